@@ -54,7 +54,8 @@ const FORMS = [
 
 /** undefined: it is no date. */
 export function parseHttpDate(text = ''): Micros | undefined {
-  const fields = FORMS.map((form) => form.exec(text.trim())?.groups).find((groups) => groups !== undefined);
+  let fields: Readonly<Record<string, string>> | undefined;
+  for (const form of FORMS) fields ??= form.exec(text.trim())?.groups;
   if (fields === undefined) return undefined;
   const { day, month: name = '', year = '', time = '' } = fields;
   const month = MONTHS.indexOf(name);

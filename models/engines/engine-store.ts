@@ -274,7 +274,7 @@ export class Served<S extends EngineState> {
   *read<R>(name: string, ctx: StoreContext<S>, act: (host: EngineHost<S>) => R): Flow<R> {
     yield* this.begin(name, ctx);
     const { reads } = ctx.state.engine;
-    const reply = act(hostOf(ctx));
+    const reply = act(new NodeHost(ctx));
     yield* this.fetched(ctx, reads);
     yield* committed(logOf(ctx), this.commit, false);
     return reply;
@@ -284,7 +284,7 @@ export class Served<S extends EngineState> {
   *write<R>(name: string, ctx: StoreContext<S>, act: (host: EngineHost<S>) => Written<R>): Flow<R> {
     yield* this.begin(name, ctx);
     yield* this.room(ctx);
-    const host = hostOf(ctx);
+    const host = new NodeHost(ctx);
     const { reads } = ctx.state.engine;
     const { reply, changes, removes, note } = act(host);
     const isChanged = changes.length > 0 || removes !== undefined;
@@ -362,7 +362,7 @@ export class Served<S extends EngineState> {
 
   /** What goes on in the background, for as long as the node lives and its disk syncs. */
   private *work(ctx: StoreContext<S>): Flow {
-    const host = hostOf(ctx);
+    const host = new NodeHost(ctx);
     const { refused } = host.state;
     if (refused !== undefined) return ctx.note(`refuses its disk: ${refused}`);
     while (!ctx.state.failed) {
@@ -401,13 +401,23 @@ export class Served<S extends EngineState> {
 
 const logOf = (ctx: unknown): Context<CommitState> => ctx as Context<CommitState>;
 
-const hostOf = <S extends EngineState>(ctx: StoreContext<S>): EngineHost<S> => ({
-  get state() {
-    return ctx.state.engine;
-  },
-  get now() {
-    return ctx.clock.wall;
-  },
-  disk: ctx.disk,
-  update: (recipe) => counting(ctx, recipe),
-});
+/** A node as its engine sees it. Each operation makes one, and a literal with getters would cost a twentieth of a run. */
+class NodeHost<S extends EngineState> implements EngineHost<S> {
+  readonly disk: EngineDisk;
+  readonly update: EngineHost<S>['update'];
+  private readonly ctx: StoreContext<S>;
+
+  constructor(ctx: StoreContext<S>) {
+    this.ctx = ctx;
+    this.disk = ctx.disk;
+    this.update = (recipe) => counting(ctx, recipe);
+  }
+
+  get state(): S {
+    return this.ctx.state.engine;
+  }
+
+  get now(): Micros {
+    return this.ctx.clock.wall;
+  }
+}

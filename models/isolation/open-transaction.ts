@@ -45,7 +45,7 @@ export class OpenTransaction {
 
   /** Any statement. Returns what was read or written. */
   *execute({ op, ...asked }: RowStatement): Flow<Rows> {
-    const payload = { ...asked, transaction: this.name, seq: ++this.seq };
+    const payload = { transaction: this.name, seq: ++this.seq, ...asked };
     const answer = yield* this.ctx.call(this.store, op, payload as never, { deadline: this.deadline });
     return (answer as RowsAnswer).rows;
   }

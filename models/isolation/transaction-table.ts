@@ -63,8 +63,16 @@ export class TransactionTable {
   begin(state: IsolationState, age?: number): number {
     const id = ++state.begun;
     state.transactions.set(id, {
-      ...{ id, age: age ?? id, statementAt: state.commits, writes: new Map(), locked: [], ranges: [] },
-      ...{ read: new Map(), readBy: [], before: [], after: [] },
+      id,
+      age: age ?? id,
+      statementAt: state.commits,
+      writes: new Map(),
+      locked: [],
+      ranges: [],
+      read: new Map(),
+      readBy: [],
+      before: [],
+      after: [],
     });
     return id;
   }
@@ -363,10 +371,12 @@ type Performed = { readonly kind: 'done'; readonly rows: Rows } | LockWish | str
 
 /** Every row that there is, or that somebody is about to add, in a stable order. */
 function keysOf(state: IsolationState, txn: TransactionRecord): string[] {
-  const keys = new Set([...state.rows.keys(), ...txn.writes.keys()]);
+  const written = new Set(txn.writes.keys());
   for (const other of state.transactions.values())
-    if (isActive(other)) for (const key of other.writes.keys()) keys.add(key);
-  return [...keys];
+    if (isActive(other)) for (const key of other.writes.keys()) written.add(key);
+  const keys = [...state.rows.keys()];
+  for (const key of written) if (!state.rows.has(key)) keys.push(key);
+  return keys;
 }
 
 /** Whether nobody has committed a change of what an optimistic transaction has read. */

@@ -102,7 +102,7 @@ export function transactionalStore(
   const statement =
     <O extends RowStatement['op']>(op: O) =>
     ({ transaction, seq, ...asked }: InTransaction & object, ctx: StoreContext): Flow<RowsAnswer> =>
-      desk.execute({ transaction, seq }, { ...asked, op } as unknown as RowStatement, ctx);
+      desk.execute({ transaction, seq }, { op, ...asked } as unknown as RowStatement, ctx);
   return defineActor<TransactionalStoreState, TransactionalStoreProtocol>({
     role: options.role ?? 'store',
     init: (ctx) => booted(ctx.self.id, []),

@@ -60,8 +60,10 @@ export const bestHashes = (bitsPerKey: number): number => Math.max(1, Math.round
 export const falsePositiveRate = (bitsPerKey: number, hashes: number): number =>
   maths.pow(1 - maths.exp(-hashes / bitsPerKey), hashes);
 
-function* placesOf(key: string, size: number, hashes: number): Iterable<number> {
+function placesOf(key: string, size: number, hashes: number): readonly number[] {
   const first = murmur3(key);
   const second = murmur3(key, SECOND_SEED);
-  for (let i = 0; i < hashes; i++) yield stirred(first ^ stirred(second + i)) % size;
+  const places: number[] = [];
+  for (let i = 0; i < hashes; i++) places.push(stirred(first ^ stirred(second + i)) % size);
+  return places;
 }
