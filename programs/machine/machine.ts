@@ -207,11 +207,11 @@ export class Machine implements Inhabitant, Network {
     return Object.values(this.addresses).filter((address) => address !== this.address);
   }
 
-  transmit(peer: string, segment: Omit<Segment, 'source'>): void {
+  transmit(peer: string, segment: Segment): void {
     if (this.exitCode !== undefined && segment.kind !== 'reset') return;
     this.fold(`${peer} ${segment.kind} ${segment.from} ${segment.to} ${segment.seq} ${segment.ack} `);
     this.fold(segment.data ?? '');
-    this.host.send(peer, { source: this.address, ...segment });
+    this.host.send(peer, segment);
   }
 
   heard(text: string): void {

@@ -34,13 +34,13 @@ export interface Reader {
   acknowledged(bytes: number): void;
 }
 
-/** What is to be sent, or was and is not acknowledged. `data` absent: the end of the stream, which counts as a byte. */
+/** What was sent and is not acknowledged. `data` undefined: the end of the stream, which counts as a byte. */
 interface Piece {
   readonly seq: number;
-  readonly data?: string;
+  readonly data: string | undefined;
 }
 
-const lengthOf = ({ data }: Pick<Piece, 'data'>): number => data?.length ?? 1;
+const lengthOf = (data: string | undefined): number => data?.length ?? 1;
 
 export interface Ends {
   readonly port: number;
@@ -75,7 +75,8 @@ export class Connection implements Ends {
 
   private readonly network: Network;
   private readonly table: ConnectionTable;
-  private readonly unsent: Omit<Piece, 'seq'>[] = [];
+  /** undefined stands for the end. */
+  private readonly unsent: (string | undefined)[] = [];
   private readonly flying: Piece[] = [];
   private nextSeq = 0;
   private ackedSeq = 0;
@@ -106,9 +107,9 @@ export class Connection implements Ends {
 
   // What the program does.
 
-  write(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; at += MOST_IN_SEGMENT)
-      this.unsent.push({ data: bytes.toString('latin1', at, Math.min(bytes.length, at + MOST_IN_SEGMENT)) });
+  /** A letter a byte. */
+  write(bytes: string): void {
+    for (let at = 0; at < bytes.length; at += MOST_IN_SEGMENT) this.unsent.push(bytes.slice(at, at + MOST_IN_SEGMENT));
     this.taken += bytes.length;
     this.queued += bytes.length;
     this.pump();
@@ -118,7 +119,7 @@ export class Connection implements Ends {
   end(): void {
     if (this.ownEnded) return;
     this.ownEnded = true;
-    this.unsent.push({});
+    this.unsent.push(undefined);
     this.pump();
   }
 
@@ -186,7 +187,7 @@ export class Connection implements Ends {
       this.quiet();
       while (this.flying.length > 0) {
         const first = this.flying[0] as Piece;
-        if (first.seq + lengthOf(first) > ack) break;
+        if (first.seq + lengthOf(first.data) > ack) break;
         this.flying.shift();
         this.queued -= first.data?.length ?? 0;
       }
@@ -203,7 +204,7 @@ export class Connection implements Ends {
     if (seq >= this.expected) this.early.set(seq, segment);
     for (let next = this.early.get(this.expected); next !== undefined; next = this.early.get(this.expected)) {
       this.early.delete(this.expected);
-      this.expected += lengthOf(next);
+      this.expected += lengthOf(next.data);
       this.unread += next.data?.length ?? 0;
       this.peerEnded ||= next.kind === 'end';
       this.inbox.push(next.data);
@@ -214,22 +215,32 @@ export class Connection implements Ends {
 
   // Sending.
 
-  private say(kind: SegmentKind, piece: Partial<Piece> = {}): void {
+  private say(kind: SegmentKind, piece?: Piece): void {
     this.table.owing.delete(this);
     const window = Math.max(0, RECEIVE_BUFFER - this.unread);
     const { port: from, peerPort: to, expected: ack } = this;
-    this.network.transmit(this.peer, { kind, from, to, ack, window, ...piece });
+    const segment: { -readonly [K in keyof Segment]: Segment[K] } = {
+      source: this.network.address,
+      kind,
+      from,
+      to,
+      ack,
+      window,
+    };
+    if (piece?.data !== undefined) segment.data = piece.data;
+    if (piece !== undefined) segment.seq = piece.seq;
+    this.network.transmit(this.peer, segment);
   }
 
   private pump(): void {
     if (this.state !== 'open') return;
     while (this.unsent.length > 0) {
-      const next = this.unsent[0] as Omit<Piece, 'seq'>;
+      const next = this.unsent[0];
       const room = Math.min(MOST_IN_FLIGHT, this.peerWindow) - (this.nextSeq - this.ackedSeq);
       // One goes out even into a closed window, and is repeated until there is room.
       if (lengthOf(next) > room && this.flying.length > 0) break;
       this.unsent.shift();
-      const piece = { ...next, seq: this.nextSeq };
+      const piece = { data: next, seq: this.nextSeq };
       this.nextSeq += lengthOf(next);
       this.flying.push(piece);
       this.sayPiece(piece);

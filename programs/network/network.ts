@@ -14,7 +14,7 @@ export interface Network {
   nameOf(address: string): string | undefined;
   /** All other machines. */
   readonly others: readonly string[];
-  transmit(peer: string, segment: Omit<Segment, 'source'>): void;
+  transmit(peer: string, segment: Segment): void;
   /** Text that a program has read from a socket. */
   heard(text: string): void;
   /** An error that says what cannot run here. */

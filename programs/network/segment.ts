@@ -24,3 +24,14 @@ export type SegmentKind = (typeof SEGMENT_KINDS)[number];
 const HEADERS = 66;
 
 export const sizeOf = ({ data }: Segment): number => HEADERS + (data?.length ?? 0);
+
+/** Bytes as the `data` of a segment. */
+export const lettersOf = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
+  Buffer.from(buffer, byteOffset, byteLength).toString('latin1');
+
+const BEYOND_ASCII = /[\u0080-\uffff]/;
+const KEEP_ASCII: ReadonlySet<string> = new Set(['utf8', 'latin1', 'ascii']);
+
+/** The same for a text. Most protocols speak ASCII, which needs no way through a buffer. */
+export const encoded = (text: string, encoding: BufferEncoding): string =>
+  KEEP_ASCII.has(encoding) && !BEYOND_ASCII.test(text) ? text : Buffer.from(text, encoding).toString('latin1');

@@ -10,6 +10,7 @@ import { uv } from '../node/uv.ts';
 import { SEND_BUFFER, type Connection, type Failure, type Reader } from './connection.ts';
 import { Handle } from './handle.ts';
 import type { Network } from './network.ts';
+import { encoded, lettersOf } from './segment.ts';
 import type { Listener, Tcp } from './tcp.ts';
 
 interface StreamWrap {
@@ -208,10 +209,13 @@ class TcpHandle extends Handle implements Reader, Listener {
   // Writing.
 
   writeBuffer(request: Request | null, bytes: Uint8Array): number | Request {
+    return this.write(request, lettersOf(bytes));
+  }
+  private write(request: Request | null, bytes: string): number | Request {
     const { connection } = this;
     this.sockets.wrote(bytes.length, false);
     if (this.failure !== 0 || connection === undefined || connection.state === 'closed') return uv('EPIPE');
-    connection.write(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
+    connection.write(bytes);
     this.bytesWritten += bytes.length;
     if (connection.queued <= SEND_BUFFER) return 0;
     // Since Node 24 the request is made here, where it is needed.
@@ -227,24 +231,24 @@ class TcpHandle extends Handle implements Reader, Listener {
     }
   }
   writev(request: Request | null, chunks: readonly unknown[], areBuffers: boolean): number | Request {
-    const parts: Uint8Array[] = [];
+    let bytes = '';
     for (let i = 0; i < chunks.length; i += areBuffers ? 1 : 2) {
       const chunk = chunks[i] as string | Uint8Array;
-      parts.push(typeof chunk === 'string' ? Buffer.from(chunk, chunks[i + 1] as BufferEncoding) : chunk);
+      bytes += typeof chunk === 'string' ? encoded(chunk, chunks[i + 1] as BufferEncoding) : lettersOf(chunk);
     }
-    return this.writeBuffer(request, Buffer.concat(parts));
+    return this.write(request, bytes);
   }
   writeUtf8String(request: Request | null, text: string): number | Request {
-    return this.writeBuffer(request, Buffer.from(text, 'utf8'));
+    return this.write(request, encoded(text, 'utf8'));
   }
   writeLatin1String(request: Request | null, text: string): number | Request {
-    return this.writeBuffer(request, Buffer.from(text, 'latin1'));
+    return this.write(request, encoded(text, 'latin1'));
   }
   writeAsciiString(request: Request | null, text: string): number | Request {
-    return this.writeBuffer(request, Buffer.from(text, 'ascii'));
+    return this.write(request, encoded(text, 'ascii'));
   }
   writeUcs2String(request: Request | null, text: string): number | Request {
-    return this.writeBuffer(request, Buffer.from(text, 'utf16le'));
+    return this.write(request, encoded(text, 'utf16le'));
   }
   shutdown(request: Request): number {
     if (this.connection === undefined || this.connection.state === 'closed') return uv('ENOTCONN');

@@ -76,7 +76,8 @@ export class Tcp {
     const listener = this.listeners.get(port);
     if (connection !== undefined) connection.receive(segment);
     else if (kind === 'connect' && listener !== undefined) this.take(ends, listener);
-    else if (kind !== 'reset') this.network.transmit(peer, { kind: 'reset', from: port, to: peerPort });
+    else if (kind !== 'reset')
+      this.network.transmit(peer, { source: this.network.address, kind: 'reset', from: port, to: peerPort });
   }
 
   private take(ends: Ends, listener: Listener): void {

@@ -72,7 +72,13 @@ class UdpHandle extends Handle {
     const peers = address === EVERYBODY ? network.others : [network.route(address)];
     for (const peer of peers)
       if (peer !== undefined)
-        network.transmit(peer, { kind: 'datagram', from: this.port, to: port, data: bytes.toString('latin1') });
+        network.transmit(peer, {
+          source: network.address,
+          kind: 'datagram',
+          from: this.port,
+          to: port,
+          data: bytes.toString('latin1'),
+        });
     return bytes.length + 1;
   }
   send6(request: object, parts: readonly (string | Uint8Array)[], count: number, ...to: unknown[]): number {
