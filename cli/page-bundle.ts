@@ -57,6 +57,11 @@ self.orrery.serve(Object.values(scenario), self);`,
         path: inPackage(`dist/page/${path}.js`),
         sideEffects: false,
       }));
+      // Scenarios that the build has bundled name the engine's door in the build.
+      build.onResolve({ filter: /^\.\.\/\.\.\/sim\/index\.js$/ }, () => ({
+        path: inPackage('sim/index.ts'),
+        sideEffects: false,
+      }));
       // A user's code was bundled with the doors outside, by the address under which this process has loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
         const door = DOORS.find(({ url }) => url === path);

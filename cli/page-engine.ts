@@ -1,16 +1,24 @@
 /**
  * The simulator and one scenario as a script that a page carries: the part that every scenario needs, made by the build
- * (scripts/build-page.mjs), and what this one needs besides, bundled here from the package's sources. A user's own scenario is taken from
+ * (scripts/build-page.mjs), and what this one needs besides, bundled here. A user's own scenario is taken from
  * the very code that was loaded and not from what its file has become since.
  */
 import { readFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import { inPackage, scenarioFile } from './in-package.ts';
 import type { LoadedScenario } from './load-scenario.ts';
 import { bundleForPages } from './page-bundle.ts';
+import { singleModule } from './single-scenario.ts';
 
 let shared: string | undefined;
 /** The part of the simulator that every page has: what a page's script begins with. */
 export const sharedEngine = (): string => (shared ??= readFileSync(inPackage('dist/page/engine.js'), 'utf8'));
+
+/** A bundled scenario as it was built: that is what has run, and it is bundled in a third of the time that its sources take. */
+function fileOf({ scenario: { name } }: LoadedScenario): string {
+  const built = singleModule(name);
+  return built === undefined ? scenarioFile(name) : fileURLToPath(built);
+}
 
 /** A scenario with the script for its pages. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {
@@ -23,7 +31,6 @@ export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenari
  * that they cannot run again.
  */
 export async function withPageEngines(loaded: readonly LoadedScenario[]): Promise<LoadedScenario[]> {
-  const fileOf = ({ scenario }: LoadedScenario): string => scenarioFile(scenario.name);
   // Designs that answer one question have one file, and one script.
   const ours = [...new Set(loaded.filter(({ bundle }) => bundle === undefined).map(fileOf))];
   const own = [...new Set(loaded.flatMap(({ bundle }) => bundle ?? []))];

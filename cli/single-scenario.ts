@@ -6,12 +6,17 @@ import { scenarioStems } from './in-package.ts';
 /** Beside what was built. Sources that run as they are have none. */
 const FOLDER = new URL('../scenarios/single/', import.meta.url);
 
-/** Undefined: there is none of that name, or nothing was built. */
-export async function singleScenario(name: string): Promise<Scenario | undefined> {
+/** The built module that would hold a scenario of that name. Undefined: there is none, or nothing was built. */
+export function singleModule(name: string): URL | undefined {
   if (!/^[a-z0-9-]+$/.test(name)) return undefined;
-  const file = scenarioStems(name)
+  return scenarioStems(name)
     .map((stem) => new URL(`${stem}.js`, FOLDER))
     .find((url) => existsSync(url));
+}
+
+/** Undefined: there is none of that name, or nothing was built. */
+export async function singleScenario(name: string): Promise<Scenario | undefined> {
+  const file = singleModule(name);
   if (file === undefined) return undefined;
   const { default: held } = (await import(file.href)) as { readonly default: Scenario | readonly Scenario[] };
   return [held].flat().find((scenario) => scenario.name === name);
