@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import type { OutletArguments } from './experiment-options.ts';
 import { outletOptions } from './experiment-options.ts';
-import { PARAM, SCENARIO } from './shared-options.ts';
+import { PARAM, SCENARIO, words } from './shared-options.ts';
 
 export interface WeakPointsArguments extends OutletArguments {
   readonly scenario: string;
@@ -10,6 +10,7 @@ export interface WeakPointsArguments extends OutletArguments {
   readonly param?: readonly string[] | undefined;
   readonly at?: string | undefined;
   readonly for?: string | undefined;
+  readonly shared?: readonly string[] | undefined;
   readonly pairs: boolean;
   readonly jobs?: number | undefined;
 }
@@ -26,7 +27,8 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
         describe: 'when it strikes. Default: after a quarter of the run',
       })
       .option('for', { type: 'string', requiresArg: true, describe: 'for how long. Default: two fifths of the run' })
-      .option('pairs', { type: 'boolean', default: true, describe: 'kill each pair, too' })
+      .option('pairs', { type: 'boolean', default: true, describe: 'strike each pair, too' })
+      .option('shared', words('name=node,node, repeatable: something that these nodes share, such as a certificate'))
       .option('jobs', {
         alias: 'j',
         type: 'number',

@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import {
   bySeverity,
+  ConfigError,
   durationText,
   pairBlows,
   singleBlows,
@@ -33,6 +34,7 @@ export async function findWeakPoints(
   const jobs = wholeNumber('--jobs', args.jobs ?? availableParallelism());
   const options: WeakPointsOptions = {
     params: readParamWords(args.param ?? []),
+    shared: sharedIn(args.shared ?? []),
     ...(args.seed === undefined ? {} : { seed: args.seed }),
     ...(args.at === undefined ? {} : { at: args.at }),
     ...(args.for === undefined ? {} : { for: args.for }),
@@ -60,7 +62,7 @@ export async function findWeakPoints(
     terminal.live?.('');
   }
   // In an order that does not depend on who was faster.
-  const textOf = ({ kind, nodes }: Damage): string => `${nodes.join(' ')} ${kind}`;
+  const textOf = ({ kind, nodes, shared }: Damage): string => JSON.stringify([nodes, shared, kind]);
   damages.sort((a, b) => bySeverity(a, b) || (textOf(a) < textOf(b) ? -1 : 1));
   const head = {
     title: `weak points of ${scenario.name}`,
@@ -80,4 +82,16 @@ export async function findWeakPoints(
     terminal,
   );
   return damages.some(isSinglePoint) ? ExitCode.violated : ExitCode.asExpected;
+}
+
+/** `certificate=lb1,lb2`. */
+function sharedIn(words: readonly string[]): Readonly<Record<string, readonly string[]>> {
+  const shared = new Map<string, readonly string[]>();
+  for (const word of words) {
+    const [, name, nodes] = /^\s*([^=]*[^=\s])\s*=(.+)$/.exec(word) ?? [];
+    if (name === undefined || nodes === undefined)
+      throw new ConfigError('--shared', word, 'a name and its nodes, such as certificate=lb1,lb2');
+    shared.set(name, [...new Set([...(shared.get(name) ?? []), ...nodes.split(',').map((node) => node.trim())])]);
+  }
+  return Object.fromEntries(shared);
 }

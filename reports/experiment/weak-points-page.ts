@@ -1,18 +1,18 @@
 /** The page of a system's weak points: plain HTML, no script. */
+import type { BlowKind } from '../../sim/experiment/blows.ts';
 import type { Damage } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
 import type { PageAssets } from '../html.ts';
-import { html, isolated, printable } from '../markup.ts';
+import { html, isolated, printable, type Markup } from '../markup.ts';
 import type { ExperimentHead } from './experiment-page.ts';
-import { isSinglePoint, weakCells, weakSentence } from './weak-points-text.ts';
+import { backText, isHarmful, isSinglePoint, lostText, partText, weakSentence } from './weak-points-text.ts';
 
 export function weakPointsPage(
   { title, question, seed, command }: Omit<ExperimentHead, 'replications'>,
   damages: readonly Damage[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
-  const { head, rows } = weakCells(damages);
   const body = html`<header class="verdict ${damages.some(isSinglePoint) ? 'is-violated' : 'is-held'}">
       <h1><span class="scenario">${isolated(title)}</span></h1>
       <p class="sentence">${isolated(weakSentence(damages))}</p>
@@ -24,10 +24,36 @@ export function weakPointsPage(
       <p class="replay"><code>${isolated(command)}</code></p>
     </header>
     <main>
-      <section aria-labelledby="table">
+      <section aria-labelledby="table" class="blows">
         <h2 id="table">Blows</h2>
-        ${table(head, rows)}
+        ${grid(damages)}
       </section>
     </main>`;
   return documentOf({ title: printable(title), body, assets: { style } });
+}
+
+const COLUMNS: Readonly<Record<BlowKind, string>> = {
+  kill: 'killed',
+  pause: 'paused',
+  slow: 'slowed',
+  'cut off': 'cut off',
+};
+
+/** A row for each part, in the order of its worst blow. */
+function grid(damages: readonly Damage[]): Markup {
+  const byPart = new Map<string, Damage[]>();
+  for (const damage of damages) byPart.set(partText(damage), [...(byPart.get(partText(damage)) ?? []), damage]);
+  const rows = [...byPart].map(([part, own]) => [
+    part,
+    ...Object.keys(COLUMNS).map((column) => cell(own.find(({ kind }) => kind === column))),
+  ]);
+  return table(['part', ...Object.values(COLUMNS)], rows);
+}
+
+function cell(damage: Damage | undefined): Markup {
+  if (damage === undefined) return html`<span class="quiet">not tried</span>`;
+  if (!isHarmful(damage)) return html`<span class="good">up</span>, ${lostText(damage)} lost`;
+  const service = damage.takesDown ? html`<strong class="bad">down</strong>` : html`<span class="warn">hurt</span>`;
+  return html`${service}, ${lostText(damage)} lost, back: ${backText(damage)}
+  ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
 }

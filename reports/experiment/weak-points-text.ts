@@ -5,47 +5,59 @@ import { counted, length } from '../quantity.ts';
 import type { Cells } from './rows.ts';
 import { textTable } from './text-table.ts';
 
-/** Whether one part, or one zone, is enough to take the service down. */
-export const isSinglePoint = ({ takesDown, nodes, zone }: Damage): boolean =>
-  takesDown && (nodes.length === 1 || zone !== undefined);
+/** No design serves without its network, its disks or all copies of a part: what counts of these is how it comes back. */
+const isAvoidable = ({ shared }: Damage): boolean => !['role', 'network', 'disks'].includes(shared?.is ?? '');
 
-const partText = ({ zone, nodes }: Pick<Damage, 'zone' | 'nodes'>): string =>
-  zone === undefined ? nodes.join(' + ') : `zone ${zone}`;
+const isPair = ({ nodes, shared }: Damage): boolean => nodes.length > 1 && shared === undefined;
+
+/** Whether one part, one place or one thing that was named is enough to take the service down. */
+export const isSinglePoint = (damage: Damage): boolean => damage.takesDown && isAvoidable(damage) && !isPair(damage);
+
+export function partText({ shared, nodes }: Damage): string {
+  if (shared === undefined) return nodes.join(' + ');
+  if (!('name' in shared)) return `the ${shared.is}`;
+  return shared.is === 'named' ? shared.name : `${shared.is === 'role' ? 'every' : shared.is} ${shared.name}`;
+}
+
+export const lostText = ({ lost, of }: Damage): string => shareText(lost / Math.max(1, of));
+
+export const backText = ({ backAfter }: Damage): string =>
+  typeof backAfter === 'string' ? backAfter : backAfter === 0 ? 'at once' : length(backAfter);
 
 const shareText = (share: number): string =>
   share === 0 ? '0 %' : share < 0.001 ? '< 0.1 %' : `${(share * 100).toFixed(1)} %`;
 
 /** What hurt nobody is not told. */
-const harmful = (damages: readonly Damage[]): readonly Damage[] =>
-  damages.filter(({ lost, of, takesDown, broke }) => takesDown || broke.length > 0 || lost > of / 100);
+export const isHarmful = ({ lost, of, takesDown, broke }: Damage): boolean =>
+  takesDown || broke.length > 0 || lost > of / 100;
 
-export const weakCells = (damages: readonly Damage[]): Cells => ({
+const weakCells = (damages: readonly Damage[]): Cells => ({
   head: ['part', 'blow', 'service', 'broke', 'answers lost', 'back after'],
   rows: damages.map((damage) => [
     partText(damage),
     damage.kind,
     damage.takesDown ? 'DOWN' : 'up',
     damage.broke.join(', '),
-    shareText(damage.lost / Math.max(1, damage.of)),
-    damage.backAfter === null ? 'never' : damage.backAfter === 0 ? 'at once' : length(damage.backAfter),
+    lostText(damage),
+    backText(damage),
   ]),
 });
 
 /** The answer in a sentence. */
 export function weakSentence(damages: readonly Damage[]): string {
-  const down = damages.filter(({ takesDown }) => takesDown);
+  const down = damages.filter((damage) => damage.takesDown && isAvoidable(damage));
   const named = (some: readonly Damage[]): string[] => [...new Set(some.map(partText))];
   const alone = named(down.filter(isSinglePoint));
   if (alone.length > 0)
     return `${alone.join(', ')} ${alone.length === 1 ? 'takes the service down alone' : 'take the service down, each alone'}`;
-  const isTried = damages.some(({ nodes, zone }) => nodes.length > 1 && zone === undefined);
+  const isTried = damages.some(isPair);
   const none = isTried ? 'nor does any pair' : 'pairs were not tried';
   const pairs = down.length === 0 ? none : `these pairs do: ${named(down).join(', ')}`;
   return `no part takes the service down alone; ${pairs}`;
 }
 
 export function weakPointsText(damages: readonly Damage[]): string {
-  const told = harmful(damages);
+  const told = damages.filter(isHarmful);
   const { head, rows } = weakCells(told);
   const quiet = damages.length - told.length;
   const rest = quiet === 0 ? '' : `\n\n${counted(quiet, 'blow')} cost less than one answer in a hundred`;
@@ -64,7 +76,7 @@ export const weakPointsCsv = (damages: readonly Damage[]): string =>
         String(damage.takesDown),
         damage.lost,
         damage.of,
-        damage.backAfter ?? '',
+        damage.backAfter,
         damage.broke.join('; '),
       ]),
     ),

@@ -18,17 +18,15 @@ export { figuresOf, type FigureOptions, type Figures } from './figures.ts';
 export { objectiveText, parseObjective, type Objective } from './objective.ts';
 export type { Answers, Replicated, ReplicationOptions } from './replications.ts';
 export {
-  BLOWS,
   bySeverity,
   damageOf,
   pairBlows,
   singleBlows,
   unharmed,
   weakPoints,
-  type Blow,
-  type BlowKind,
   type Damage,
   type Unharmed,
   type WeakPointsOptions,
 } from './weak-points.ts';
 export { placesOf, sweep, type SweepOptions, type SweepPlace } from './sweep.ts';
+export { BLOWS, type Blow, type BlowKind, type SharedThing } from './blows.ts';

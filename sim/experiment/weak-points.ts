@@ -1,23 +1,21 @@
 /**
- * What goes when a part of a system does: each part is killed, paused, slowed and cut off in turn, then each pair, and zones as a whole, and clients say
+ * What goes when a part of a system does: each part is killed, paused, slowed and cut off in turn, then what parts share, and each pair; clients say
  * what they miss.
  *
  * Every run has the same seed and one blow, for a long while in the middle; it is held against the run without any. A part takes the service down when next
- * to nobody is answered in the second half of the blow: whoever was to take over has had the time to do so. Parts that ask for something themselves are
- * clients, and are left alone.
+ * to nobody is answered in the second half of the blow: whoever was to take over has had the time to do so. Clients are left alone: nodes of
+ * that role, or where none of these asks for anything, whoever does.
  */
 import { ConfigError } from '../base/errors.ts';
+import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { durationText, ms, parsePeriod, type Duration, type Micros } from '../base/time.ts';
-import { crash, isolate, pause, slow } from '../faults/index.ts';
-import { schedule, type FaultSchedule } from '../faults/schedule.ts';
+import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
+import { schedule } from '../faults/schedule.ts';
 import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 import { topologyOf } from '../topology-of.ts';
-
-export const BLOWS = ['kill', 'pause', 'slow', 'cut off'] as const;
-export type BlowKind = (typeof BLOWS)[number];
+import { blowsAt, faultsOf, sharedBlows, type Blow } from './blows.ts';
 
 export interface WeakPointsOptions {
   /** Default: the scenario's. */
@@ -27,18 +25,17 @@ export interface WeakPointsOptions {
   readonly at?: Duration;
   /** For how long. Default: two fifths of the run. */
   readonly for?: Duration;
+  /** What parts share and the world does not show, by name: `{ certificate: ['lb1', 'lb2'] }`. Default: nothing. */
+  readonly shared?: Readonly<Record<string, readonly string[]>>;
 }
 
-const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = { seed: true, params: true, at: true, for: true };
-
-/** What is done to a system. Plain data. */
-export interface Blow {
-  readonly kind: BlowKind;
-  /** The nodes that it strikes. */
-  readonly nodes: readonly string[];
-  /** The zone that they are, if it is one. */
-  readonly zone?: string;
-}
+const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
+  seed: true,
+  params: true,
+  at: true,
+  for: true,
+  shared: true,
+};
 
 /** The run without a blow, as far as others are held against it, and when they strike. Plain data. */
 export interface Unharmed {
@@ -49,7 +46,8 @@ export interface Unharmed {
   readonly end: Micros;
   /** When operations were answered, in order. */
   readonly answers: readonly Micros[];
-  /** Nodes that ask for something. */
+  readonly shared: NonNullable<WeakPointsOptions['shared']>;
+  /** Nodes that are left alone. */
   readonly clients: readonly string[];
   /** Checks that are violated anyway. */
   readonly violated: readonly string[];
@@ -61,8 +59,8 @@ export interface Damage extends Blow {
   /** Of so many. */
   readonly of: number;
   readonly takesDown: boolean;
-  /** From the end of the blow until at least half as many are answered as without it, to the end; null: not in this run. */
-  readonly backAfter: Micros | null;
+  /** From the end of the blow until at least half as many are answered as without it, to the end; `never`: not in this run; `unknown`: too few ask by then. */
+  readonly backAfter: Micros | 'never' | 'unknown';
   /** Names of the checks that it broke. */
   readonly broke: readonly string[];
 }
@@ -73,8 +71,14 @@ const NEXT_TO_NOBODY = 0.1;
 /** Runs the scenario without its faults. Throws ConfigError when it has nobody who asks for anything. */
 export function unharmed(scenario: Scenario, options: WeakPointsOptions = {}): Unharmed {
   checkOptions(options, WEAK_POINTS_OPTIONS, 'weakPoints');
-  const { seed = scenario.seed, params = {} } = options;
-  const { end } = topologyOf(scenario, params);
+  const { seed = scenario.seed, params = {}, shared = {} } = options;
+  const { end, nodes } = topologyOf(scenario, params);
+  const names = nodes.map(({ id }) => id);
+  for (const [name, users] of Object.entries(shared)) {
+    if (!Array.isArray(users) || users.length === 0)
+      throw new ConfigError(`weakPoints.shared.${name}`, users, 'a list of nodes');
+    for (const user of users) oneOf(user, names, `weakPoints.shared.${name}`);
+  }
   const at = options.at === undefined ? Math.floor(end / 4) : parsePeriod(options.at, 'weakPoints.at');
   const length = options.for === undefined ? Math.floor(end * 0.4) : parsePeriod(options.for, 'weakPoints.for');
   if (at + length >= end) {
@@ -94,8 +98,10 @@ export function unharmed(scenario: Scenario, options: WeakPointsOptions = {}): U
       scenario.name,
       'one whose clients are answered at that time: else nothing can be missed',
     );
-  const clients = [...new Set(result.operations.map(({ client }) => client.split('/')[0] as string))];
-  return { seed, params, at, for: length, end, answers, clients, violated: violatedIn(result) };
+  const asking = [...new Set(result.operations.map(({ client }) => client.split('/')[0] as string))];
+  const byRole = nodes.filter(({ role }) => role === 'client').map(({ id }) => id);
+  const clients = byRole.some((id) => asking.includes(id)) ? byRole : asking;
+  return { seed, params, at, for: length, end, answers, shared, clients, violated: violatedIn(result) };
 }
 
 const answersIn = ({ operations }: RunResult): Micros[] =>
@@ -104,45 +110,30 @@ const answersIn = ({ operations }: RunResult): Micros[] =>
 const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
 
-/** Each part in turn, and the zones where there are several. */
-export function singleBlows(scenario: Scenario, { params, clients }: Unharmed): readonly Blow[] {
-  const parts = topologyOf(scenario, params).nodes.filter(({ id }) => !clients.includes(id));
-  const zones = [...new Set(parts.map(({ zone }) => zone))];
-  const inZones = zones.map((zone): Blow => ({
-    kind: 'kill',
-    zone,
-    nodes: parts.flatMap((part) => (part.zone === zone ? [part.id] : [])),
-  }));
+/** Each part in turn, and each thing that parts share. */
+export function singleBlows(scenario: Scenario, { params, clients, shared }: Unharmed): readonly Blow[] {
+  const { nodes } = topologyOf(scenario, params);
+  const parts = nodes.filter(({ id }) => !clients.includes(id));
   return [
-    ...parts.flatMap(({ id }) => BLOWS.map((kind): Blow => ({ kind, nodes: [id] }))),
-    ...(zones.length < 2 ? [] : inZones.filter(({ nodes }) => nodes.length > 1)),
+    ...parts.flatMap(({ id }) => blowsAt([id])),
+    ...sharedBlows(parts, nodes),
+    ...Object.entries(shared).flatMap(([name, users]) => blowsAt(users, { is: 'named', name })),
   ];
 }
 
 /** Each pair of parts of which neither takes the service down by itself. */
 export function pairBlows(singles: readonly Damage[]): readonly Blow[] {
-  const killed = singles.filter(({ kind, zone }) => kind === 'kill' && zone === undefined);
-  const left = killed.flatMap(({ nodes: [node = ''], takesDown }) => (takesDown ? [] : [node]));
-  return left.flatMap((first, i) =>
-    left.slice(i + 1).map((second): Blow => ({ kind: 'kill', nodes: [first, second] })),
-  );
-}
-
-function faultsOf({ kind, nodes }: Blow, { at, for: length }: Unharmed): FaultSchedule {
-  const window = { at, for: length };
-  return schedule(
-    nodes.map((node) => {
-      if (kind === 'kill') return crash({ node, ...window });
-      if (kind === 'pause') return pause({ node, ...window });
-      return kind === 'slow' ? slow({ node, ...window, factor: 5, delay: ms(20) }) : isolate({ node, ...window });
-    }),
-  );
+  const alone = singles.filter(({ shared }) => shared === undefined);
+  const weak = new Set(alone.flatMap(({ nodes, takesDown }) => (takesDown ? nodes : [])));
+  // Sorted, since threads end their runs in any order.
+  const left = [...new Set(alone.flatMap(({ nodes }) => nodes))].filter((node) => !weak.has(node)).sort();
+  return left.flatMap((first, i) => left.slice(i + 1).flatMap((second) => blowsAt([first, second])));
 }
 
 /** Strikes once, and says what became of it. */
 export function damageOf(scenario: Scenario, blow: Blow, without: Unharmed): Damage {
   const { seed, params, at, for: length, end, violated } = without;
-  const result = run(scenario, { seed, params, faults: faultsOf(blow, without) });
+  const result = run(scenario, { seed, params, faults: schedule(faultsOf(blow, { at, for: length })) });
   const answers = answersIn(result);
   const [of, left] = [without.answers, answers].map((all) => between(all, at, end)) as [number, number];
   const half = at + length / 2;
@@ -172,16 +163,23 @@ function placeOf(instants: readonly Micros[], instant: Micros): number {
   return low;
 }
 
+/** Fewer answers than these are missed by chance. */
+const TELLING = 10;
+
 /** In steps of a hundredth of the run: when it is back for good, since what has piled up may bring it down again. */
-function backAfter(answers: readonly Micros[], { at, for: length, end, answers: usual }: Unharmed): Micros | null {
+function backAfter(
+  answers: readonly Micros[],
+  { at, for: length, end, answers: usual }: Unharmed,
+): Damage['backAfter'] {
   const step = Math.max(1, Math.floor(end / 100));
   const healed = at + length;
-  let back: Micros | null = null;
-  for (let from = healed; from + step <= end; from += step) {
-    const expected = between(usual, from, from + step);
-    if (expected === 0) continue;
-    if (between(answers, from, from + step) * 2 < expected) back = null;
-    else back ??= from - healed;
+  let back: Damage['backAfter'] = 'unknown';
+  for (let from = healed, to = healed + step; to <= end; to += step) {
+    const expected = between(usual, from, to);
+    if (expected < TELLING) continue;
+    if (between(answers, from, to) * 2 < expected) back = 'never';
+    else if (typeof back !== 'number') back = from - healed;
+    from = to;
   }
   return back;
 }

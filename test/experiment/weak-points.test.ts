@@ -5,6 +5,7 @@ import {
   defineScenario,
   holds,
   ms,
+  pairBlows,
   s,
   singleBlows,
   unharmed,
@@ -20,7 +21,7 @@ const named = (name: string): Scenario => scenarios.find((one) => one.name === n
 const takesDown = (name: string, params: Record<string, unknown> = {}): string[] => [
   ...new Set(
     weakPoints(named(name), { params })
-      .filter((damage) => damage.takesDown)
+      .filter((damage) => damage.takesDown && damage.shared === undefined)
       .map(({ nodes }) => nodes.join(' + ')),
   ),
 ];
@@ -32,6 +33,48 @@ describe('weak points', () => {
 
   test('two balancers that clients know are one together', () => {
     expect(takesDown('lone-balancer-pair', { redundancy: 'both-known' })).toEqual(['lb1 + lb2']);
+  });
+
+  test('a certificate that both of them have is one again', () => {
+    const scenario = named('lone-balancer-pair');
+    const without = unharmed(scenario, {
+      params: { redundancy: 'both-known' },
+      shared: { certificate: ['lb1', 'lb2'] },
+    });
+    const blows = singleBlows(scenario, without).filter(({ shared }) => shared?.is === 'named');
+    const down = blows.filter((blow) => damageOf(scenario, blow, without).takesDown);
+    expect(down.map(({ kind }) => kind)).toEqual(['kill', 'pause', 'cut off']);
+    expect(() => unharmed(scenario, { shared: { certificate: ['lb3'] } })).toThrow('weakPoints.shared.certificate');
+  });
+
+  test('the one zone that holds all parts is one, when clients are elsewhere', () => {
+    const scenario = named('unseen-outage');
+    const without = unharmed(scenario);
+    const blows = singleBlows(scenario, without).filter(({ shared }) => shared?.is === 'zone');
+    expect(blows.map((blow) => damageOf(scenario, blow, without).takesDown)).toEqual([true, true, false, true]);
+  });
+
+  test('a pair gets each kind of blow, in whichever order its parts were struck', () => {
+    const unhurt = { kind: 'kill', lost: 0, of: 1, takesDown: false, backAfter: 0, broke: [] } as const;
+    const blows = pairBlows([
+      { ...unhurt, nodes: ['b'] },
+      { ...unhurt, nodes: ['a'] },
+    ]);
+    expect(blows.map(({ kind, nodes }) => `${kind} ${nodes}`)).toEqual([
+      'kill a,b',
+      'pause a,b',
+      'slow a,b',
+      'cut off a,b',
+    ]);
+  });
+
+  test('a part that records its own work is no client', () => {
+    expect(unharmed(named('forgotten-call-kept')).clients).toEqual(['people']);
+  });
+
+  test('the time to return is unknown when nobody asks after the blow', () => {
+    const scenario = named('gap-between-polls-connection');
+    expect(damageOf(scenario, { kind: 'kill', nodes: ['g1'] }, unharmed(scenario)).backAfter).toBe('unknown');
   });
 
   test('a scenario whose clients get no answers has none to name', () => {
@@ -124,20 +167,27 @@ function isCut(edges: readonly (readonly [number, number])[], from: number, to: 
 const clique = (first: number): [number, number][] =>
   [0, 1, 2, 3].flatMap((i) => [0, 1, 2, 3].flatMap((j): [number, number][] => (i < j ? [[first + i, first + j]] : [])));
 
-describe('killing each part in turn agrees with the cut points of the graph', () => {
+describe('[J2a] killing each part in turn agrees with the cut points of the graph', () => {
   /** Two cliques of four that a path of two joins, and the same with one more way between them. */
   const joined: [number, number][] = [...clique(0), ...clique(6), [3, 4], [4, 5], [5, 6]];
+  const uneven =
+    '0-1 0-5 0-6 0-14 1-5 1-6 1-14 2-4 2-10 3-4 3-15 4-6 4-7 4-10 5-14 6-14 7-9 8-9 8-12 8-13 10-15 11-12 11-13 12-13'
+      .split(' ')
+      .map((edge) => edge.split('-').map(Number) as [number, number]);
   test.each([
+    ['an uneven graph', uneven, [0, 4, 6, 7, 8, 9, 11]],
     ['cliques and a path', joined, [0, 3, 4, 5, 6, 9]],
     ['cliques and two ways', [...joined, [1, 7]], [0, 9]],
   ] as const)('%s', (_name, edges, expected) => {
-    const scenario = flooding(edges, 0, 9);
+    // Both ends of the way count among them.
+    const to = Math.max(...expected);
+    const scenario = flooding(edges, 0, to);
     const without = unharmed(scenario);
     const down = singleBlows(scenario, without)
-      .filter(({ kind }) => kind === 'kill')
+      .filter(({ kind, shared }) => kind === 'kill' && shared === undefined)
       .filter((blow) => damageOf(scenario, blow, without).takesDown)
       .map(({ nodes }) => Number(nodes[0]?.slice(1)));
     expect(down.sort((a, b) => a - b)).toEqual(expected);
-    expect(expected).toEqual([...new Set(edges.flat())].filter((n) => isCut(edges, 0, 9, n)).sort((a, b) => a - b));
+    expect(expected).toEqual([...new Set(edges.flat())].filter((n) => isCut(edges, 0, to, n)).sort((a, b) => a - b));
   });
 });

@@ -14,3 +14,11 @@ test('nobody is told of pairs that were not tried', () => {
     /these pairs do: a \+ b$/,
   );
 });
+
+test('a zone is a single point of failure, and the whole network is none', () => {
+  const down = { ...damage, nodes: ['a', 'b'], takesDown: true };
+  expect(weakPointsText([{ ...down, shared: { is: 'zone', name: 'east' } }])).toMatch(
+    /zone east takes the service down alone$/,
+  );
+  expect(weakPointsText([{ ...down, shared: { is: 'network' } }])).toMatch(/the network .*DOWN[^]*no part takes/);
+});
