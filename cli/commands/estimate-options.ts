@@ -16,6 +16,8 @@ export interface EstimateArguments {
   readonly replicas?: number | undefined;
   readonly measure?: string | undefined;
   readonly seed?: string | undefined;
+  readonly design: boolean;
+  readonly latencies: boolean;
   readonly json: boolean;
 }
 
@@ -38,4 +40,6 @@ export const estimateOptions = <T>(command: Argv<T>) =>
     .option('replicas', number('copies of everything. Default 3'))
     .option('measure', text('run the parts of the file for so long, such as 100years, and say how available they were'))
     .option('seed', text('from which their failures derive. Default estimate'))
+    .option('design', { type: 'boolean', default: false, describe: 'print a design to run: one server at the peak' })
+    .option('latencies', { type: 'boolean', default: false, describe: 'list what memory, disks and networks take' })
     .option('json', { type: 'boolean', default: false, describe: 'as JSON' });

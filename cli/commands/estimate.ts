@@ -1,7 +1,7 @@
 /** `orrery estimate`: assumptions in, numbers out, each with its formula. */
 import { parseDocument } from 'yaml';
 import { ConfigError } from '../../sim/index.ts';
-import { estimate, type EstimateOptions } from '../../models/index.ts';
+import { estimate, estimatedDesign, usualLatencies, type EstimateOptions } from '../../models/index.ts';
 import { estimateText } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { experimentJson } from '../experiment/output.ts';
@@ -22,7 +22,17 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
     throw new ConfigError('--writes', writes, 'what is written, such as 2 or 500/min');
   const read = file === undefined ? {} : assumptionsIn(file);
   const items = writes === undefined ? {} : { items: [...(read.items ?? []), { writes, ...item }] };
-  const steps = estimate({ ...read, ...given, ...items });
+  const assumptions = { ...read, ...given, ...items };
+  const isBare = file === undefined && Object.keys(assumptions).length === 0;
+  if (isBare && !args.latencies)
+    throw new Exit(ExitCode.usage, 'estimate needs a file, or assumptions such as --users 1M --writes 2');
+  if (args.design) {
+    if (json || args.latencies || measure !== undefined)
+      throw new Exit(ExitCode.usage, '--design prints a document alone: leave out --json, --latencies and --measure');
+    terminal.out(estimatedDesign(assumptions));
+    return ExitCode.asExpected;
+  }
+  const steps = [...(isBare ? [] : estimate(assumptions)), ...(args.latencies ? usualLatencies() : [])];
   terminal.out(json ? experimentJson('estimate', { steps }) : estimateText(steps));
   return ExitCode.asExpected;
 }

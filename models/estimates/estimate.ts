@@ -108,9 +108,26 @@ export function estimate(options: EstimateOptions): readonly EstimateStep[] {
   wholeNumber(replicas, 'estimate.replicas');
   const system = readParts(parts, listOf(options.causes, 'estimate.causes'));
   return [
-    ...(items.length === 0 ? [] : loadSteps(options, items)),
+    ...(items.length === 0 ? [] : loadOf(options, items).steps),
     ...availabilitySteps(system, measurementOf(options, parts.length)),
   ];
+}
+
+/** What clients ask in the busiest hour. */
+export interface EstimatedLoad {
+  /** Requests a second, for `openLoop`. */
+  readonly rate: number;
+  /** Share of them that read, for `asks`. */
+  readonly reads: number;
+}
+
+/** The workload that the assumptions come to. Throws ConfigError naming the field. */
+export function estimatedLoad(options: EstimateOptions): EstimatedLoad {
+  checkOptions(options, OPTIONS, 'estimate');
+  const peak = numberWithin(options.peak ?? 2, 'estimate.peak', { least: 1 });
+  const { reads, writes } = loadOf(options, listOf(options.items, 'estimate.items')).sum;
+  if (reads + writes === 0) throw new ConfigError('estimate.items', options.items, 'something that is written or read');
+  return { rate: (reads + writes) * peak, reads: reads / (reads + writes) };
 }
 
 function measurementOf({ measure, seed = 'estimate' }: EstimateOptions, parts: number): Measurement | undefined {
@@ -140,7 +157,7 @@ interface Sum {
 /** Notes a step and gives its value back. */
 type Note = (name: string, value: number, textOf: (value: number) => string, formula: string) => number;
 
-function loadSteps(options: EstimateOptions, items: readonly EstimatedItem[]): EstimateStep[] {
+function loadOf(options: EstimateOptions, items: readonly EstimatedItem[]): { steps: EstimateStep[]; sum: Sum } {
   const steps: EstimateStep[] = [];
   const note: Note = (name, value, textOf, formula) => {
     steps.push({ name, value, text: textOf(value), formula });
@@ -153,7 +170,7 @@ function loadSteps(options: EstimateOptions, items: readonly EstimatedItem[]): E
   const sum: Sum = { writes: 0, reads: 0, bytes: 0, readBytes: 0 };
   for (const [i, item] of items.entries()) addItem(sum, item, { daily, field: `estimate.items[${i}]`, note });
   noteTotals(sum, options, note);
-  return steps;
+  return { steps, sum };
 }
 
 function addItem(
@@ -200,6 +217,7 @@ function noteTotals({ writes, reads, bytes, readBytes }: Sum, options: EstimateO
   }
   if (server === undefined) return;
   const bears = readRate(server, 'estimate.server');
+  if (bears === 0) throw new ConfigError('estimate.server', server, 'a rate above 0');
   note('servers', Math.ceil(requests / bears), countText, `${rateText(requests)} ÷ ${rateText(bears)}, rounded up`);
 }
 

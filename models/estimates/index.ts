@@ -11,6 +11,15 @@ export {
   type RedundantOptions,
   type RepairedOptions,
 } from './availability.ts';
-export { estimate, type EstimatedItem, type EstimateOptions, type EstimateStep } from './estimate.ts';
+export {
+  estimate,
+  estimatedLoad,
+  type EstimatedItem,
+  type EstimatedLoad,
+  type EstimateOptions,
+  type EstimateStep,
+} from './estimate.ts';
+export { estimatedDesign } from './estimated-design.ts';
+export { usualLatencies } from './latencies.ts';
 export type { EstimatedCause, EstimatedPart } from './parts.ts';
 export type { Quantity } from './quantities.ts';

@@ -79,8 +79,12 @@ export const readCount = (value: Quantity, field: string): number =>
   read(value, field, COUNTS, 'a number such as 300M or 1.5 billion');
 
 /** Bytes. */
-export const readSize = (value: Quantity, field: string): number =>
-  read(value, field, SIZES, 'a size such as 140 B, 1.5 GB or 64 KiB');
+export function readSize(value: Quantity, field: string): number {
+  const [bits] = /[KMGTPE]b(?=\s*$)/.exec(String(value)) ?? [];
+  if (bits !== undefined)
+    throw new ConfigError(field, value, `a size in bytes, and ${bits} are bits; did you mean ${bits.toUpperCase()}?`);
+  return read(value, field, SIZES, 'a size such as 140 B, 1.5 GB or 64 KiB');
+}
 
 /** Seconds. */
 export const readTime = (value: Quantity, field: string): number =>
@@ -121,7 +125,7 @@ export const sizeText = (bytes: number): string =>
   scaled(bytes, [[1e18, 'EB'], [1e15, 'PB'], [1e12, 'TB'], [1e9, 'GB'], [1e6, 'MB'], [1e3, 'kB'], [1, 'B']]); // prettier-ignore
 
 export const timeText = (seconds: number): string =>
-  scaled(seconds, [[YEAR, 'years'], [DAY, 'days'], [3_600, 'h'], [60, 'min'], [1, 's'], [1e-3, 'ms']]).replace(/^(1 \w+)s$/, '$1'); // prettier-ignore
+  seconds === 0 ? '0 s' : scaled(seconds, [[YEAR, 'years'], [DAY, 'days'], [3_600, 'h'], [60, 'min'], [1, 's'], [1e-3, 'ms'], [1e-6, 'µs'], [1e-9, 'ns']]).replace(/^(1 (?:year|day))s$/, '$1'); // prettier-ignore
 
 export const rateText = (perSecond: number): string => `${countText(perSecond)}/s`;
 

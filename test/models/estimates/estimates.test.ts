@@ -1,12 +1,21 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { downtimeAYear, estimate, inSeries, redundant, repaired, type EstimateOptions } from '../../../models/index.ts';
+import {
+  downtimeAYear,
+  estimate,
+  estimatedLoad,
+  inSeries,
+  redundant,
+  repaired,
+  usualLatencies,
+  type EstimateOptions,
+} from '../../../models/index.ts';
 
 const valueOf = (name: string, options: EstimateOptions): number =>
   estimate(options).find((step) => step.name === name)?.value ?? NaN;
 
 describe('availability', () => {
-  test('parts in series and spare ones come to the published shares', () => {
+  test('[J4a] parts in series and spare ones come to the published shares', () => {
     const web = redundant({ share: 0.99, count: 3 });
     const whole = inSeries([redundant({ share: 0.999, count: 2 }), web, redundant({ share: 0.995, count: 2 }), 0.999]);
     expect(whole).toBeCloseTo(0.998973, 6);
@@ -92,12 +101,33 @@ describe('a run of the parts', () => {
 describe('an estimate', () => {
   const posts = { users: '300M', active: '50 %', items: [{ name: 'post', writes: 2, size: '140 B', share: '90%' }] };
 
-  test('comes to the numbers that are worked out by hand', () => {
+  test('[J5b] comes to the numbers that are worked out by hand', () => {
     expect(valueOf('post: writes', posts)).toBeCloseTo(3_472.2, 1);
     expect(valueOf('post: written a day', posts)).toBeCloseTo(37.8e9, 0);
     expect(valueOf('stored', posts)).toBeCloseTo(68.985e12, -8);
     const video = { items: [{ name: 'hour', writes: '500/min', size: '1.5 GB' }] };
     expect(valueOf('hour: written a day', video)).toBeCloseTo(1.08e15, 0);
+    const media = [
+      { writes: '100M/day', size: '1 MB' },
+      { writes: '20M/day', size: '20 MB' },
+    ];
+    expect(valueOf('stored', { items: media, keep: '1 day' })).toBeCloseTo(500e12, 0);
+    expect(valueOf('item: written a day', { items: [{ writes: '500M/day', size: '500 KB' }] })).toBeCloseTo(250e12, 0);
+  });
+
+  test('[J5a] shows what things take in the units of the published table', () => {
+    expect(
+      usualLatencies()
+        .map(({ text }) => text)
+        .join(', '),
+    ).toBe('0.5 ns, 7 ns, 25 ns, 100 ns, 10 µs, 10 µs, 150 µs, 250 µs, 500 µs, 1 ms, 10 ms, 30 ms, 150 ms');
+  });
+
+  test('gives the rate at the peak and the share of reads to a workload', () => {
+    expect(estimatedLoad({ users: 86_400, peak: 3, items: [{ writes: 1, reads: 9 }] })).toEqual({
+      rate: 30,
+      reads: 0.9,
+    });
   });
 
   test('says how each number was made, rounded only where it is shown', () => {
@@ -121,6 +151,8 @@ describe('an estimate', () => {
 
   test.each<[EstimateOptions, string]>([
     [{}, 'items that are written'],
+    [{ items: [{ writes: '1/s', size: '140Mb' }] }, 'Mb are bits; did you mean MB?'],
+    [{ items: [{ writes: '1/s' }], server: '0/s' }, 'a rate above 0'],
     [{ items: [{ writes: 2 }] }, 'estimate.items[0].writes: got 2, expected a rate such as 500/min'],
     [{ items: [{ writes: '500/constructor' }] }, 'a rate such as 500/min'],
     [{ users: '300 milion', items: [{ writes: 2 }] }, 'did you mean million?'],
