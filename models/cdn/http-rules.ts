@@ -108,9 +108,11 @@ export class HttpRules {
     const control = this.control(headers);
     const forced = status >= 400 ? Math.max(this.least, this.leastOfErrors) : this.least;
     const asked = lowerCased(request.headers);
-    if (forced === 0 && !this.mayKeep(status, headers, control, asked)) return undefined;
+    const mayKeep = this.mayKeep(status, headers, control, asked);
+    if (forced === 0 && !mayKeep) return undefined;
     const isStrict = STRICT.some((name) => control.has(name));
-    const own = control.has('no-cache') ? 0 : this.lifetime(status, headers, control);
+    // What is kept against its will is kept no longer than it is forced to.
+    const own = !mayKeep || control.has('no-cache') ? 0 : this.lifetime(status, headers, control);
     const given = (usual: Micros | false, directive: string): Micros => {
       if (usual === false || isStrict) return 0;
       const told = secondsOf(control, directive);

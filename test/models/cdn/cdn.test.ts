@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { constant, ms, s, type Context, type Flow } from '../../../sim/index.ts';
+import { constant, hours, ms, s, type Context, type Flow } from '../../../sim/index.ts';
+import { cdnProducts } from '../../../models/index.ts';
+import { played as playedCase } from './cache-case.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
 import { cdnWorld, told, type CdnWorld, type Edge } from './cdn-world.ts';
@@ -175,4 +177,52 @@ test('a versioned page is never old, and each version is fetched once', () => {
   const seen = played(cdn, [at(0, 'ask', write('k', 'a')), look, look, at(1, 'ask', write('k', 'b')), look, look]);
   expect(seen).toEqual(['done', 'a', 'a', 'done', 'b', 'b']);
   expect(cdn.count('e1', 'hits')).toBe(2);
+});
+
+describe('[A3e] with the defaults of CloudFront', () => {
+  const edge = cdnProducts.cloudFront;
+  const get = at(0, 'request', { method: 'GET', url: '/k' });
+  const put = at(0, 'ask', write('k', 'v'));
+
+  test('an answer that says nothing is kept for a day', () => {
+    const cdn = cdnWorld({ edge, headers: {} });
+    played(cdn, [put, get, '86398s', get, '4s', get], hours(24));
+    expect(cdn.count('e1', 'fetches')).toBe(1);
+    drive(cdn.world, hours(25));
+    expect(cdn.count('e1', 'fetches')).toBe(2);
+  });
+
+  test('an error is kept for ten seconds', () => {
+    const everyThreeSeconds = Array.from({ length: 5 }, () => ({
+      response_status: [503, ''] as const,
+      pause_after: true,
+    }));
+    expect(playedCase(everyThreeSeconds, edge).seen.map(({ step }) => step)).toEqual([1, 5]);
+  });
+
+  test('a least time to live keeps even what must not be stored', () => {
+    const cdn = cdnWorld({ edge: { ...edge, minTtl: '5s' }, headers: { 'cache-control': 'no-store' } });
+    played(cdn, [put, get, '3s', get, '3s', get]);
+    expect(cdn.count('e1', 'fetches')).toBe(2);
+  });
+
+  test('each read gives a silent origin three attempts of ten seconds, and no write goes to the second one', () => {
+    const cdn = cdnWorld({ edge, secondOrigin: true, service: hours(1) });
+    const lines = told(
+      cdn,
+      function* (ctx, log): Flow {
+        for (const asked of [read('k'), read('l'), write('k', 'v')]) {
+          let end = 'answered';
+          try {
+            yield* ctx.call(cdn.edges[0], 'ask', asked, { deadline: s(100) });
+          } catch {
+            end = 'failed';
+          }
+          log(`${end} at ${Math.round(ctx.clock.monotonic / s(1))} s`);
+        }
+      } as never,
+      s(200),
+    );
+    expect(lines).toEqual(['answered at 30 s', 'answered at 60 s', 'failed at 70 s']);
+  });
 });
