@@ -78,6 +78,7 @@ export const PARTS: Readonly<Record<string, Fields>> = {
     copies: field(count, 'default 1'),
     policy: field(oneOf('round robin', 'least connections', 'random'), 'default round robin'),
     timeout: field(period, 'for each backend; default 1s'),
+    retries: field(countOrNone, 'other backends that get a request which one has refused; default: all'),
     probes: field(every, 'asks each backend whether it is well; default: it learns from requests that fail'),
     ...PLACE,
   },

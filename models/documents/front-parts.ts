@@ -16,6 +16,7 @@ const POLICIES = {
 const balancer: Builder = (part, site) => {
   const { use } = site;
   const interval = valueOf<Micros>(part, 'probes');
+  const retries = valueOf<number>(part, 'retries');
   const policy = POLICIES[valueOf<keyof typeof POLICIES>(part, 'policy') ?? 'round robin'];
   // Who has a session at one of them has to come back to it.
   const sticks = part.calls.some(({ to }) => site.parts.get(to)?.values['sessions'] === 'in memory');
@@ -25,6 +26,7 @@ const balancer: Builder = (part, site) => {
       policy: (sticks ? use.consistentHash() : use[policy]()) as BalancerPolicy<unknown>,
       ...(sticks ? { keyOf: use.requestKey() } : {}),
       deadline: valueOf<Micros>(part, 'timeout') ?? s(1),
+      ...(retries === undefined ? {} : { attempts: 1 + retries }),
       ...(interval === undefined ? {} : { active: { interval, timeout: interval } }),
     }),
   });

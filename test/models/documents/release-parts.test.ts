@@ -55,3 +55,12 @@ test.each([
   const told = readDocument(source, 'x').problems.map((problem) => `${problem.path}: ${problem.message}`);
   expect(told.join('\n')).toContain(message);
 });
+
+test('a balancer hides a version that fails now and then, unless it has no retries', () => {
+  const seldom = SOURCE.replace('errors: 90%', 'errors: 20%').replace('run: 30s', 'run: 12s');
+  const statusOf = (source) => played(source).status;
+  expect([seldom, seldom.replace('is: balancer,', 'is: balancer, retries: 0,')].map(statusOf)).toEqual([
+    'held',
+    'violated',
+  ]);
+});
