@@ -16,7 +16,6 @@ export interface RequestCosts {
 
 const [rounds = 0, requests = 0] = process.argv.slice(2).map(Number);
 const FOLDER = inPackage('bench/programs');
-const WARM_UP = 2;
 
 const load = <T>(name: string): Promise<T> => import(pathToFileURL(`${FOLDER}/${name}.js`).href) as Promise<T>;
 const { ask } = await load<{ ask: (host: string, port: number, requests: number) => Promise<void> }>('client');
@@ -47,10 +46,9 @@ async function costOf(work: () => Promise<unknown>): Promise<number> {
 await new Promise<void>((listening) => void server.listen(0, '127.0.0.1', () => listening()));
 const { port } = server.address() as AddressInfo;
 const costs: { simulated: number[]; real: number[] } = { simulated: [], real: [] };
-for (let round = -WARM_UP; round < rounds; round++) {
+for (let round = 0; round < rounds; round++) {
   const simulated = await costOf(() => inOwnTurn(() => run(scenario, { seed: String(round) })));
   const real = await costOf(() => ask('127.0.0.1', port, requests));
-  if (round < 0) continue;
   costs.simulated.push(simulated);
   costs.real.push(real);
 }

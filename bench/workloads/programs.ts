@@ -1,6 +1,6 @@
 /**
- * HTTP requests between two programs on simulated machines, beside the same ones over the loopback interface: processor time. A run evaluates
- * Node's library anew, which V8 has to compile again, while the real server is warm: short runs pay for it, long ones hardly.
+ * HTTP requests between two programs on simulated machines, beside the same ones over the loopback interface: processor time. Each run
+ * evaluates Node's library anew, and V8 compiles it again until the code fits every copy: the first runs of a process pay for that, those of a search do not.
  */
 import { execFileSync } from 'node:child_process';
 import { inPackage } from '../../cli/in-package.ts';
@@ -9,14 +9,16 @@ import type { RequestCosts } from '../program-requests.ts';
 import type { Line, Row } from '../row.ts';
 import { perRound, spreadOf } from '../statistics.ts';
 
-const SHORT = 1_000;
-const LONG = 10_000;
+const REQUESTS = 1_000;
+/** After so many rounds the real requests have stopped getting cheaper, and after so many the simulated ones. */
+const REAL_WARM_UP = 2;
+const WARM_UP = 20;
 
-function lineOf(requests: number, rounds: number): Line {
-  const args = [...NODE_FLAGS, inPackage('dist/bench/program-requests.js'), String(rounds), String(requests)];
-  const { simulated, real } = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as RequestCosts;
+function lineOf(costs: RequestCosts, from: number, rounds: number): Line {
+  const simulated = costs.simulated.slice(from, from + rounds);
+  const real = costs.real.slice(from, from + rounds);
   return {
-    work: `HTTP request between simulated machines, ${requests} a run, to a real one`,
+    work: `HTTP request between simulated machines, runs ${from + 1} to ${from + rounds}, to a real one`,
     cost: spreadOf(simulated),
     reference: spreadOf(real),
     figure: spreadOf(perRound(simulated, real, (ours, theirs) => ours / theirs)),
@@ -27,8 +29,15 @@ function lineOf(requests: number, rounds: number): Line {
 
 export const programs: Row = {
   name: 'programs',
-  measure: ({ rounds, size }): readonly Line[] => [
-    lineOf(Math.round(SHORT * size), rounds),
-    lineOf(Math.round(LONG * size), Math.ceil(rounds / 2)),
-  ],
+  measure({ rounds, size }): readonly Line[] {
+    const all = WARM_UP + 4 * rounds;
+    const args = [
+      ...NODE_FLAGS,
+      inPackage('dist/bench/program-requests.js'),
+      String(all),
+      String(Math.round(REQUESTS * size)),
+    ];
+    const costs = JSON.parse(execFileSync(process.execPath, args, { encoding: 'utf8' })) as RequestCosts;
+    return [lineOf(costs, 0, all), lineOf(costs, REAL_WARM_UP, rounds), lineOf(costs, WARM_UP, all - WARM_UP)];
+  },
 };
