@@ -37,7 +37,7 @@ export default [
   design({
     name: 'failover-overload-shedding',
     question: 'One of two regions at 60 % is lost: how many are served when the other one refuses what it cannot do?',
-    with: { workers: 2, queue: 4 },
+    with: { workers: 2, queue: 10 },
     expect: holds(),
   }),
   design({

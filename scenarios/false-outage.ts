@@ -7,9 +7,12 @@ import { sharing } from './worlds/sharing.ts';
 
 const TAKEN_OUT = 'no region is taken out that serves';
 
-/** A region serves that has answered somebody just now and a while ago: between the two a check that fails begins, and ends. */
+/**
+ * A region serves that has answered somebody just now, and also between the three checks that take it out, of which the first began 550 ms ago.
+ * One that was away for all three is rightly taken out, even if it is back by then.
+ */
 const WINDOWS = [
-  [ms(600), ms(300)],
+  [ms(540), ms(300)],
   [ms(120), 0],
 ] as const;
 

@@ -100,6 +100,7 @@ import stampede from './stampede.ts';
 import switchedOffRegion from './switched-off-region.ts';
 import tornPage from './torn-page.ts';
 import twoSides from './two-sides.ts';
+import twoTabs from './two-tabs.ts';
 import unansweredOrder from './unanswered-order.ts';
 import unbilledOrder from './unbilled-order.ts';
 import unexplainedFailure from './unexplained-failure.ts';
@@ -214,6 +215,7 @@ export const questions: readonly (readonly Scenario[])[] = [
   switchedOffRegion,
   tornPage,
   twoSides,
+  twoTabs,
   unansweredOrder,
   unbilledOrder,
   unexplainedFailure,

@@ -1,5 +1,17 @@
-/** A zone goes down with all that is in it: the shop, and perhaps whoever was to notice. */
-import { constant, count, holds, ms, s, sometimes, violates, zoneOutage, type NodeRef } from '../sim/index.ts';
+/** A zone goes down, or is cut off, with all that is in it: the shop, and perhaps whoever was to notice. */
+import {
+  choice,
+  constant,
+  count,
+  holds,
+  ms,
+  s,
+  sometimes,
+  violates,
+  zoneOutage,
+  type Fault,
+  type NodeRef,
+} from '../sim/index.ts';
 import { asks, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
 import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -7,6 +19,8 @@ import { sharing } from './worlds/sharing.ts';
 interface Watched {
   readonly watch: NodeRef;
 }
+
+const eastGoes = (mode: 'crash' | 'isolate'): Fault[] => [zoneOutage({ zone: 'east', mode, at: s(4), for: s(4) })];
 
 const design = sharing({
   seed: 'unseen-outage',
@@ -25,7 +39,7 @@ const design = sharing({
     });
     return { watch };
   },
-  faults: () => [zoneOutage({ zone: 'east', at: s(4), for: s(4) })],
+  faults: () => eastGoes('crash'),
   checks: (built) => [
     noticed(built.watch),
     sometimes('customers get no answer', ({ operations }) => operations.some(({ outcome }) => outcome === 'info'), {
@@ -50,10 +64,20 @@ export default [
     with: { zone: 'east' },
     expect: violates(NOTICED),
   }),
+  // The monitor lives, and so does the shop: they tell each other that all is well.
+  design({
+    name: 'unseen-outage-partition',
+    question: 'Is anybody woken when a partition leaves the monitoring on the side of the shop?',
+    with: { zone: 'east' },
+    faults: () => eastGoes('isolate'),
+    expect: violates(NOTICED),
+  }),
   design({
     name: 'unseen-outage-from-outside',
     question: 'Is somebody woken when the monitoring stands where the customers are?',
+    params: { outage: choice('crash', ['crash', 'isolate'], 'whether the zone goes down or is cut off') },
     with: { zone: 'west' },
+    faults: ({ params }) => eastGoes(params.outage),
     expect: holds(),
   }),
 ];

@@ -11,7 +11,8 @@
  * - `delivery` puts a copy into the inbox of everybody who was in the chat then; all devices of a user listen to his inbox (fan-out on write). Of a chat that is `followed`
  *   there is one copy for all, and devices listen to the chat itself (fan-out on read): that is for large groups.
  * - A device goes on where it was, on any gateway. Whoever has not got a message after a while is told by push.
- * - Devices say up to where their user has come. A mark moves on, whichever device was first, and a tick says what is true of everybody.
+ * - A mark says up to which message a user has got a chat (delivered) or seen it (read); it moves on with whichever device is first.
+ * - A message's ticks say what is true of everybody in the chat: sent, delivered to all, read by all.
  *
  * Left out: presence and typing; devices do not begin to follow a chat while they run.
  */
@@ -86,25 +87,30 @@ export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, optio
   checkChat(options);
   const { users, followed = {}, repeats = 'known', members = 'when-said', sorts = 'place' } = options;
 
+  // What is said, in one order.
   const store = world.node('store', { actor: eventStore({ numbered: 'at-commit' }) });
   const chats = world.refs<CommandProtocol<ChatCommand>>('chats', 2);
   const takesMessages = commandServer({ ...CHATS, store, repeats, role: 'chats' });
   for (const ref of chats) world.node(ref, { actor: takesMessages });
   const history = world.node('history', { actor: projection({ ...historyOf(sorts), store }) });
 
+  // A picture first, then the message that names it.
   const pictures = world.node('pictures', { actor: kvStore({ role: 'pictures' }) });
   const calls = [{ target: pictures, payload: pictureOf }, { target: chats }];
   const uploads = world.node('uploads', serverNode({ calls, role: 'uploads' }));
 
+  // A copy for each member.
   const inboxes = world.node('inboxes', { actor: messageFeed({ remembers: REMEMBERS, role: 'inboxes' }) });
   const isFollowed = (name: string): boolean => Object.hasOwn(followed, name);
   const said = delivers({ inboxes, isFollowed, ...(members === 'when-said' ? {} : { members: history }) });
   world.node('delivery', { actor: reactor({ store, inOrder: true, reactions: { said }, role: 'delivery' }) });
 
+  // For those who are away.
   const push = world.node('push', { actor: courier({ role: 'push' }) });
   const tells = notifies({ push, history, after: parsePeriod(options.pushAfter ?? s(1), 'chat.pushAfter') });
   world.node('notices', { actor: reactor({ store, atOnce: 1_000, reactions: { said: tells }, role: 'notices' }) });
 
+  // Devices listen at gateways, and say how far they have come.
   const marks = world.node('marks', {
     actor: commandServer({ ...marking(options.lateMarks === 'go-back'), store, role: 'marks' }),
   });

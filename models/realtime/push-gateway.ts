@@ -16,6 +16,7 @@ import {
   defineActor,
   ms,
   NEVER,
+  oneOf,
   parsePeriod,
   reject,
   s,
@@ -104,6 +105,8 @@ export interface PushGatewayOptions {
   readonly directory?: NodeRef<ConnectionDirectoryProtocol>;
   /** Between two reports of all connections to the directory, above 0. Default 3 s. */
   readonly reports?: Duration;
+  /** `newest`: it knows one connection for each channel, and older ones get nothing but pings. Default `all`. */
+  readonly sendsTo?: 'all' | 'newest';
   /** Default `gateway`. */
   readonly role?: string;
 }
@@ -118,6 +121,7 @@ const OPTIONS: OptionFields<PushGatewayOptions> = {
   pingTimeout: true,
   directory: true,
   reports: true,
+  sendsTo: true,
   role: true,
 };
 
@@ -215,6 +219,7 @@ class GatewayDesk {
   private readonly pingTimeout: Micros;
   private readonly directory: NodeRef<ConnectionDirectoryProtocol> | undefined;
   private readonly reports: Micros;
+  private readonly sendsTo: 'all' | 'newest';
 
   constructor({
     feed,
@@ -233,6 +238,15 @@ class GatewayDesk {
     this.pingTimeout = parsePeriod(rest.pingTimeout ?? s(20), 'pushGateway.pingTimeout');
     this.directory = rest.directory;
     this.reports = parsePeriod(rest.reports ?? s(3), 'pushGateway.reports');
+    this.sendsTo = oneOf(rest.sendsTo ?? 'all', ['all', 'newest'], 'pushGateway.sendsTo');
+  }
+
+  /** Those of its channels whose messages a connection gets. */
+  private channelsOf(key: string, channel: Channels, { connections }: PushGatewayState): Channels {
+    if (this.sendsTo === 'all') return channel;
+    return [channel]
+      .flat()
+      .filter((name) => [...connections].findLast(([, one]) => isOn(one.channel, name))?.[0] === key);
   }
 
   /** Again and again: what the directory has heard is over after a while. */
@@ -321,12 +335,14 @@ class GatewayDesk {
   ): Flow<Closed['why']> {
     let quietSince = -this.pingInterval;
     let catchesUp = true;
+    // Messages of other channels go by untold: each event begins where the last one ended, or the device would wait for what lies between.
+    let told = (ctx.state.connections.get(key) as Connection).sent;
     for (;;) {
       const { connections, tail } = ctx.state;
       const { sent, unheard, heardAt, endsAt, why } = connections.get(key) as Connection;
       const now = ctx.clock.monotonic;
       if (now >= endsAt) return why;
-      const news = since(tail, sent, channel);
+      const news = since(tail, sent, this.channelsOf(key, channel, ctx.state));
       if (news.anew) return 'anew';
       const room = answers ? this.buffer - unheard.length : Infinity;
       const isFull = news.messages.length > room;
@@ -343,7 +359,8 @@ class GatewayDesk {
       const position = isFull ? (messages.at(-1)?.position ?? sent) : news.position;
       if (messages.length > 0 || now >= quietSince + this.pingInterval) {
         ctx.count('pushed', messages.length);
-        ctx.send(device, 'event', { attempt, messages, after: sent, position });
+        ctx.send(device, 'event', { attempt, messages, after: told, position });
+        told = position;
         quietSince = now;
       }
       ctx.update((state) => {

@@ -132,6 +132,8 @@ export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>
   'unheeded-alert': { 'a version that sets off an alert is taken back': 0 },
   'unheeded-limit': { 'everybody is served in the end': 1 },
   'unread-backup': { 'loss is within the objective': 1 },
+  'two-tabs': { 'every device hears each message once, in one order': 1 },
+  'unseen-outage-partition': { 'somebody is woken within two seconds of an outage': 1 },
   'unseen-outage': { 'somebody is woken within two seconds of an outage': 1 },
   'unsynced-gateways': { 'the limit holds in any second': 1 },
   'wasted-work': { 'work is for those who still wait': 1 },

@@ -41,7 +41,25 @@ test('a device that keeps what it has heard has every message once and in order,
   expect(heard).toEqual(posted.slice(0, heard.length));
 });
 
-test('a receipt says up to where it has heard, and comes again after a restart', () => {
+test('[I1a] a device that has handled seven messages of ten is sent the last three, and nothing before them', () => {
+  const live = liveWorld({ gateways: 1, device: { begins: 'first', keeps: true } });
+  const { world } = live;
+  const untilPosted = (messages: number): void => {
+    while (live.posted().length < messages) drive(world, world.now + ms(10));
+    drive(world, world.now + ms(10));
+  };
+  untilPosted(7);
+  crash(world, world.named('d1'));
+  untilPosted(10);
+  crash(world, world.named('author'));
+  expect([live.count('d1', 'messages'), live.count('g1', 'pushed')]).toEqual([7, 10]);
+  restart(world, world.named('d1'));
+  drive(world, world.now + s(5));
+  expect(live.count('g1', 'pushed')).toBe(13);
+  expect(live.state('d1').heard).toEqual(live.posted());
+});
+
+test('[I1a] a receipt says up to where it has heard, and comes again after a restart', () => {
   const of = (value: string) => ({ op: 'write', key: 'read', value, operation: value }) as const;
   const live = liveWorld({ rate: 50, device: { keeps: true }, receipt: { of, after: constant(s(1)) } });
   drive(live.world, s(10));
@@ -194,4 +212,12 @@ describe("[A9b] Socket.IO's defaults", () => {
     // Evenly spread over 25 s: four standard errors.
     expect(Math.abs(mean - 32.5)).toBeLessThan((4 * 25) / Math.sqrt(12 * noticed.length));
   });
+});
+
+test('a device keeps its connection while messages of other channels go by', () => {
+  const live = liveWorld({ device: { channel: 'sport' } });
+  drive(live.world, s(10));
+  const connections = live.count('d1', 'connections');
+  drive(live.world, s(200));
+  expect(live.count('d1', 'connections')).toBe(connections);
 });
