@@ -21,7 +21,7 @@ function told(samples: readonly boolean[], every: number, rule: Pick<AlertRule, 
   });
 }
 
-describe('an alert', () => {
+describe('[J1a] an alert', () => {
   test('is pending for as long as it has to hold, and fires then', () => {
     const down = Array.from({ length: 7 }, () => true);
     expect(told(down, MINUTE, { for: 5 * MINUTE, keepFiringFor: 0 }).slice(4)).toEqual(['pending', 'firing', 'firing']);
@@ -63,7 +63,7 @@ function noticed(errors: number, rule: AlertRule, lasts: number): { readonly aft
 
 const page = burnRateAlert({ name: 'budget', objective: 0.999, threshold: 14.4, long: '1h', short: '5m' });
 
-describe('a burn-rate alert', () => {
+describe('[J1c] a burn-rate alert', () => {
   test.each([
     [1, 51.8],
     [0.1, 8.64 * 60],
@@ -75,6 +75,27 @@ describe('a burn-rate alert', () => {
 
   test('does not fire while the budget lasts for days', () => {
     expect(noticed(0.01, page, 7_200).after).toBe(Infinity);
+  });
+
+  test('over six hours notices one failure in a hundred after 3.6 hours', () => {
+    const slow = burnRateAlert({ name: 'budget', objective: 0.999, threshold: 6, long: '6h', short: '30m' });
+    // A hundred requests a minute, of which one fails from the seventh hour on.
+    const marks = Array.from({ length: 720 }, (_, i) => ({
+      at: i * MINUTE,
+      asked: i * 100,
+      failed: Math.max(0, i - 420),
+    }));
+    const first = marks.findIndex(({ at }, i) =>
+      slow.isTrue((window) => failedShare(marks.slice(0, i + 1), at, window)),
+    );
+    expect(Math.abs(first - 420 - 3.6 * 60)).toBeLessThanOrEqual(1);
+  });
+
+  test('without a short stretch goes on for nearly an hour', () => {
+    const alone = burnRateAlert({ name: 'budget', objective: 0.999, threshold: 36, long: '1h', short: '1h' });
+    const { after, over } = noticed(1, alone, 600);
+    expect(Math.abs(after - 2.16 * 60)).toBeLessThanOrEqual(1);
+    expect(over / 60).toBeCloseTo(57.8, 1);
   });
 
   test('clears soon, since the short stretch is over soon', () => {
