@@ -58,6 +58,7 @@ export const machinesIn =
     const names = Object.keys(programs) as (keyof typeof programs)[];
     const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
     const park: Park = {
+      world,
       programs: Object.fromEntries(
         names.map((name) => [name, programFrom(programs[name], `machines.${name}`, folder)]),
       ),

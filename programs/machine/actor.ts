@@ -7,6 +7,7 @@ import type { FileRecord, Storage } from '../devices/disk.ts';
 import { recorded, type OpenOperation, type Recorder } from '../history/recorder.ts';
 import { resetDescriptors } from '../devices/volume.ts';
 import { SEGMENT_KINDS, sizeOf, type Segment, type SegmentKind } from '../network/segment.ts';
+import { closeParsers } from '../node/http-binding.ts';
 import { shareGlobals } from '../realm/globals.ts';
 import { assertDrainable } from '../realm/turn.ts';
 import type { Addresses, Host, OutputStream } from './host.ts';
@@ -34,6 +35,8 @@ export interface ProgramState {
 
 /** The programs of one world. */
 export interface Park {
+  /** Tells runs apart. */
+  readonly world: object;
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
@@ -251,7 +254,7 @@ export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> {
     // What the program finds on its disk is its own affair.
     recover: fresh,
     start(state, ctx) {
-      if (park.running.size === 0) beginRun();
+      if (!begun.has(park.world)) beginRun(park.world);
       const life = new Hosted(park, ctx);
       park.running.set(ctx.self.id, life);
       life.step(state, (machine) => machine.boot());
@@ -267,8 +270,12 @@ export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> {
   });
 }
 
-function beginRun(): void {
+const begun = new WeakSet<object>();
+
+function beginRun(world: object): void {
+  begun.add(world);
   assertDrainable();
+  closeParsers();
   shareGlobals();
   resetDescriptors();
 }

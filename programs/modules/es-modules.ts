@@ -50,6 +50,23 @@ function wrapOf(module: VmModule): Wrap {
   return (module as unknown as Record<symbol, Wrap>)[key] as Wrap;
 }
 
+const LINKS_BY_NAME = process.versions.node.startsWith('20.');
+
+let nothing: VmModule | undefined;
+
+/** Node 20 holds on to what a module was linked with, where no collector sees that it leads back: its machine would stay for ever. */
+function forgetLinks(module: VmModule): void {
+  if (!(module instanceof SourceTextModule)) return;
+  const empty = wrapOf((nothing ??= new SourceTextModule('', {})));
+  const specifiers = wrapOf(module)
+    .getModuleRequests()
+    .map(({ specifier }) => specifier);
+  wrapOf(module).link(
+    specifiers,
+    specifiers.map(() => empty),
+  );
+}
+
 const resolveUrl = (specifier: string, parentURL: string): string => {
   const { defaultResolve } = nodeRequire('internal/modules/esm/resolve') as Resolution;
   return defaultResolve(specifier, { parentURL, conditions: ['node', 'import'], importAttributes: {} }).url;
@@ -87,8 +104,10 @@ export class EsModules {
   }
 
   private ready(module: VmModule): VmModule {
+    const before = this.linked.size;
     this.link(module);
     if (module.status === 'unlinked') wrapOf(module).instantiate();
+    if (LINKS_BY_NAME && this.linked.size > before) for (const one of [...this.linked].slice(before)) forgetLinks(one);
     return module;
   }
 
@@ -99,7 +118,7 @@ export class EsModules {
     const wrap = wrapOf(module);
     const specifiers = wrap.getModuleRequests().map(({ specifier }) => specifier);
     const parts = specifiers.map((specifier) => this.moduleFor(specifier, module.identifier));
-    if (process.versions.node.startsWith('20.')) wrap.link(specifiers, parts.map(wrapOf));
+    if (LINKS_BY_NAME) wrap.link(specifiers, parts.map(wrapOf));
     else wrap.link(parts.map(wrapOf));
     for (const part of parts) this.link(part);
   }

@@ -42,11 +42,24 @@ export function httpBinding(loop: EventLoop): object {
   return { ...given, HTTPParser: parserClass(given.HTTPParser, now), ConnectionsList: OwnList };
 }
 
+/** Node keeps a parser until it is closed, and a parser keeps its machine. */
+const open = new Set<Parser>();
+
+/** Lets go of the machines of runs that are over. */
+export function closeParsers(): void {
+  for (const parser of open) parser.close();
+}
+
 function parserClass(given: ParserClass, now: () => number): ParserClass {
   const { kOnMessageBegin, kOnMessageComplete } = given;
   return class HTTPParser extends given {
     private list: ConnectionsList | undefined;
     private isWatched = false;
+
+    constructor() {
+      super();
+      open.add(this);
+    }
 
     override initialize(type: number, resource: object, ...rest: unknown[]): void {
       const [size, lenient, list] = rest;
@@ -75,6 +88,7 @@ function parserClass(given: ParserClass, now: () => number): ParserClass {
     }
     override close(): void {
       this.list?.since.delete(this);
+      open.delete(this);
       super.close();
     }
   };

@@ -3,6 +3,7 @@
  * the background thread that compiles WebAssembly.
  */
 import { createHash } from 'node:crypto';
+import { setFlagsFromString } from 'node:v8';
 import { currentMachine } from './turn.ts';
 import { VirtualDate, HostDate } from './virtual-date.ts';
 
@@ -16,6 +17,8 @@ export function replaceHostOnly(): void {
   replaceCompilation();
   replaceFormats();
   takeErrors();
+  // V8's cache of compiled scripts would keep each ES module of each run, and with it its machine. It never has a second use for one.
+  setFlagsFromString('--no-compilation-cache');
 }
 
 /** When memory is collected is the host's affair: what would be emptied then is kept, and what would be called never is. */

@@ -1,0 +1,5 @@
+/** Holds ten megabytes, and a request to itself that is never answered. */
+import http from 'node:http';
+
+process.hoard = Buffer.alloc(10e6);
+http.createServer(() => console.log('asked')).listen(80, () => http.get('http://localhost/'));
