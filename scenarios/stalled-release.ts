@@ -22,13 +22,14 @@ const design = sharing({
   build({ world, duration, params: { rate } }, { strategy }: Own): Released {
     const versions = { old: {}, new: { getsReady: false } };
     const server = { versions, startUp: ms(500) };
-    const servers = releasedService({ world, duration, servers: 8, spare: 2, server, rate });
+    // Servers queue without bound: a crowd that they let in would keep them busy long after it has gone.
+    const servers = releasedService({ world, duration, servers: 8, spare: 2, server, rate, admits: 3_000 });
     world.node('release', { actor: rollout({ servers, replicas: 6, from: 'old', to: 'new', at: s(3), strategy }) });
     return { servers };
   },
   faults: () => [],
   checks: ({ servers }) => [answeredInTime({ within: ms(500), share: 0.95, excuse: 'faults' }), isReleased(servers)],
-  nemesis: { profiles: ['crashes', 'clocks', 'load'], limits: RELEASE_LIMITS },
+  nemesis: { profiles: ['crashes', 'clocks', 'load'], limits: { ...RELEASE_LIMITS, spare: ['gate'] } },
 });
 
 export default [

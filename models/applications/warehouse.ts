@@ -44,6 +44,8 @@ export interface WarehouseState {
   /** By order: until when it is reserved, on the wall clock. */
   reserved: Map<string, Micros>;
   sold: Set<string>;
+  /** Orders whose reservation is over. They get no other: copies of their requests that come late would sell what nobody pays for any more. */
+  lapsed: Set<string>;
   broken: boolean;
 }
 
@@ -58,7 +60,13 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
   checkOptions(options, OPTIONS, 'warehouse');
   const stock = wholeNumber(options.stock, 'warehouse.stock', { least: 0 });
   const expiresAfter = parsePeriod(options.expiresAfter ?? s(900), 'warehouse.expiresAfter');
-  const full = (): WarehouseState => ({ free: stock, reserved: new Map(), sold: new Set(), broken: false });
+  const full = (): WarehouseState => ({
+    free: stock,
+    reserved: new Map(),
+    sold: new Set(),
+    lapsed: new Set(),
+    broken: false,
+  });
   const journal = new Journal<WarehouseState, Move>('moves', full, apply);
   /** `decide` says what is to be moved; undefined: nothing. Answered when that is on disk. */
   function* perform(ctx: WarehouseContext, decide: (state: WarehouseState) => Move | undefined): Flow {
@@ -85,8 +93,8 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
         return { free: ctx.state.free };
       },
       reserve: ({ order }, ctx) =>
-        perform(ctx, ({ free, reserved, sold }) => {
-          if (reserved.has(order) || sold.has(order)) return undefined;
+        perform(ctx, ({ free, reserved, sold, lapsed }) => {
+          if (reserved.has(order) || sold.has(order) || lapsed.has(order)) return undefined;
           if (free <= 0) throw reject('sold-out');
           return { kind: 'reserve', order, until: ctx.clock.wall + expiresAfter };
         }),
@@ -123,7 +131,9 @@ function apply(state: WarehouseState, move: Move): void {
     return;
   }
   const wasReserved = state.reserved.delete(order);
-  if (move.kind === 'release') state.free++;
-  else state.sold.add(order);
+  if (move.kind === 'release') {
+    state.free++;
+    state.lapsed.add(order);
+  } else state.sold.add(order);
   if (move.kind === 'take' && !wasReserved) state.free--;
 }

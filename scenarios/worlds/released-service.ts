@@ -1,7 +1,16 @@
 /** Customers who ask a service of several servers through a balancer, while the servers get another version. */
 import { ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
-import { asks, client, loadBalancer, openLoop, roundRobin, versionedServer } from '../../models/index.ts';
+import {
+  asks,
+  client,
+  limiter,
+  loadBalancer,
+  openLoop,
+  roundRobin,
+  tokenBucket,
+  versionedServer,
+} from '../../models/index.ts';
 import type {
   AskProtocol,
   AsksOptions,
@@ -27,6 +36,8 @@ export interface ReleasedServiceOptions {
   readonly probes?: Duration;
   /** Servers that the balancer tries for one request. Default: all. */
   readonly attempts?: number;
+  /** Requests a second that `gate` lets in. Default: there is no gate. */
+  readonly admits?: number;
   /** What customers ask for. Default: things to do. */
   readonly asks?: AsksOptions;
 }
@@ -48,9 +59,15 @@ export function releasedService(options: ReleasedServiceOptions): readonly Serve
       active: { interval: probes, timeout: ms(50), down: 1, up: 1 },
     }),
   });
+  const { admits } = options;
+  const gate =
+    admits === undefined
+      ? undefined
+      : limiter({ target: balancer, policy: tokenBucket({ rate: admits, burst: Math.ceil(admits / 10) }) });
+  const target = gate === undefined ? balancer : world.node('gate', { actor: gate });
   const workload = openLoop({ rate, until: duration - s(1) });
   const what = asks(options.asks ?? { does: true });
-  world.node('customers', { actor: client({ ...what, target: balancer, workload, deadline: ms(500) }) });
+  world.node('customers', { actor: client({ ...what, target, workload, deadline: ms(500) }) });
   return servers;
 }
 

@@ -81,7 +81,10 @@ export function steppedCanary(options: SteppedCanaryOptions): RolloutStrategy {
       yield* stopAll(compared, pace);
       yield* steer(compared, started(baseline), pace);
       const usual = answersOf({ ...compared, to: from });
-      return yield* watching(fleet, analysis, answersOf(release), climb({ ...release, last: some }), usual);
+      // Servers of later steps are younger than the baseline, and would be blamed for it.
+      const [weight = 100] = steps.flatMap((step) => ('weight' in step && step.weight > 0 ? step.weight : []));
+      const ofItsAge = Math.max(1, updateOf(fleet.servers.length, release.replicas).wanted(weight).canary);
+      return yield* watching(fleet, analysis, answersOf(release, ofItsAge), climb({ ...release, last: some }), usual);
     },
     *takeBack(release) {
       while (!(yield* go(0, release)));

@@ -63,11 +63,16 @@ export class AnswerSum {
   }
 }
 
-/** What has become of all requests to the new version. */
-export function answersOf({ fleet, to }: Pick<Release, 'fleet' | 'to'>): Count {
+/** What has become of all requests to the new version, on the `first` so many servers that have it. */
+export function answersOf({ fleet, to }: Pick<Release, 'fleet' | 'to'>, first = Infinity): Count {
   const sum = new AnswerSum();
+  const counted = new Set<string>();
   return function* () {
-    for (const sight of yield* fleet.look()) if (sight.version === to) sum.count(sight.server.id, sight);
+    for (const sight of yield* fleet.look()) {
+      if (sight.version !== to) continue;
+      if (counted.size < first) counted.add(sight.server.id);
+      if (counted.has(sight.server.id)) sum.count(sight.server.id, sight);
+    }
     return sum.all;
   };
 }
