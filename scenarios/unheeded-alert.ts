@@ -88,8 +88,8 @@ const design = sharing({
     profiles: ['crashes', 'partitions', 'network', 'clocks'],
     limits: {
       roles: { ...RELEASE_LIMITS.roles, rollout: COMES_BACK, monitor: COMES_BACK },
-      // Who can never be reached by the release, and still is by customers, keeps what he has.
-      mustHeal: ['partition', 'partition-partial', 'partition-one-way', 'isolate', 'flapping'],
+      // Who can never be reached by the release, and still is by customers, keeps what he has. A link that stays too narrow for an answer in time is no way either.
+      mustHeal: ['partition', 'partition-partial', 'partition-one-way', 'isolate', 'flapping', 'bandwidth'],
       quietAfter: s(14),
     },
   },

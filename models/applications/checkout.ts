@@ -67,6 +67,8 @@ const BOUGHT = 'bought';
 const STOCK = 'stock';
 const PRICE = 100;
 const PAUSE: Micros = 50_000;
+/** Hundreds of orders that ask again at once keep a provider too slow for all of them, long after it has recovered. */
+const LONGEST_PAUSE: Micros = 1_000_000;
 
 /** The actor. Throws ConfigError. */
 export function checkout(options: CheckoutOptions): Actor<CheckoutState, AskProtocol> {
@@ -203,7 +205,7 @@ class CheckoutDesk {
     payload: object,
     ctx: CheckoutContext,
   ): Flow<string | undefined> {
-    return untilAnswered(ctx, target, message, payload, this.deadline);
+    return untilAnswered(ctx, target, message, payload, this.deadline, LONGEST_PAUSE);
   }
 
   private *write(noted: Noted, ctx: CheckoutContext): Flow {

@@ -7,22 +7,23 @@ const FOR_NOW = new Set(['disk-failed', 'unavailable', 'storage-failed', 'not-re
 /** Between two attempts. */
 const PAUSE = ms(50);
 
-/** Returns the code of a refusal that is final; undefined: it is done. */
+/** Returns the code of a refusal that is final; undefined: it is done. Pauses double up to `longestPause`. */
 export function* untilAnswered<P, M extends keyof P & string>(
   ctx: Pick<Context, 'call' | 'sleep'>,
   target: NodeRef<P>,
   message: M,
   payload: object,
   deadline: Micros,
+  longestPause: Micros = PAUSE,
 ): Flow<string | undefined> {
-  for (;;) {
+  for (let pause = PAUSE; ; pause = Math.min(2 * pause, longestPause)) {
     try {
       yield* ctx.call(target, message, payload as never, { deadline });
       return undefined;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       if (error.kind === 'rejected' && error.definite && !FOR_NOW.has(error.code)) return error.code;
-      yield* ctx.sleep(PAUSE);
+      yield* ctx.sleep(pause);
     }
   }
 }
