@@ -74,6 +74,8 @@ class Hosted implements Host, Storage, Recorder {
     this.ctx = ctx;
     this.name = ctx.self.id;
     this.records = ctx.disk.log<FileRecord>(LOG);
+    // A torn record would hide all that this life writes behind it.
+    if (ctx.disk.damage().length > 0) ctx.disk.truncate(LOG, this.records.length);
     const { addresses, nodes, programs } = park;
     this.byAddress = Object.fromEntries(
       Object.entries(addresses).map(([name, at]) => [at, nodes[name] as NodeRef<ProgramProtocol>]),

@@ -1,0 +1,7 @@
+/** Says what it finds, writes one line for good, and begins another. */
+import fs from 'node:fs';
+
+const file = fs.openSync('journal.txt', 'a');
+console.log(fs.readFileSync('journal.txt', 'utf8').split('synced').length - 1);
+fs.writeSync(file, 'synced\n');
+fs.fsync(file, () => fs.writeSync(file, 'begun\n'));
