@@ -97,11 +97,11 @@ export default [
     with: {},
     expect: violates(BUDGET),
   }),
-  // One server in ten shows it to a few, and gets the old version back.
+  // One server in ten shows it to a few, and gets the old version back. One failure in 70 is let pass: this version is so lucky three times in a million.
   design({
     name: 'bad-release-canary',
     question: 'Does a canary that is judged by its answers keep a bad version from most customers?',
-    with: { canary: { requests: 60, failures: 0.05 } },
+    with: { canary: { requests: 70, failures: 0.02 } },
     expect: holds(),
   }),
 ];

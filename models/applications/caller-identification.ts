@@ -46,6 +46,9 @@ export interface CallerIdentification {
 /** The number, and who has marked it. */
 type Mark = readonly [number: string, by: string | number];
 
+/** A crowd waits before the directory, not in it, and no longer than a phone does: else it would be busy with them long after they have gone. */
+const BOUNDED = { threads: 50, maxQueueTime: '500ms' };
+
 /** Places its nodes. Throws ConfigError. */
 export function callerIdentification(
   world: Pick<WorldBuilder, 'refs' | 'node'>,
@@ -65,7 +68,7 @@ export function callerIdentification(
     const kept = cacheServer({ capacity: 10_000, policy: lru(), ttl, tokens: 'exclusive', tokenFor: '100ms' });
     const cache = world.node(`cache${i + 1}`, { actor: kept, region });
     const calls = [{ target: directory as NodeRef, cached: { tier: singleCache(cache), patience: '100ms' } }];
-    const lookUp = world.node(`look-up${i + 1}`, { ...serverNode({ servers: 4, calls }), region });
+    const lookUp = world.node(`look-up${i + 1}`, { ...serverNode({ servers: 4, ...BOUNDED, calls }), region });
     return { cache, lookUp };
   });
 

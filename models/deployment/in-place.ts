@@ -15,6 +15,7 @@ import type { CalledOff } from './called-off.ts';
 import { checkKnown, PAUSE } from './fleet.ts';
 import type { CanaryOptions, RolloutContext, RolloutOptions, RolloutState } from './rollout.ts';
 import type { ReleaseEnd } from './strategies/strategy.ts';
+import { AnswerSum } from './strategies/watching.ts';
 import type { DeployProtocol, VersionReport } from './versioned-server.ts';
 
 const CANARY: OptionFields<CanaryOptions> = { servers: true, requests: true, failures: true };
@@ -85,13 +86,13 @@ export class InPlace {
 
   private *passes(first: number, { requests, failures }: Required<CanaryOptions>, ctx: RolloutContext): Flow<boolean> {
     const canaries = this.servers.slice(0, first);
-    const seen = new Map<string, VersionReport>();
-    const count = (field: 'served' | 'failed'): number => [...seen.values()].reduce((sum, one) => sum + one[field], 0);
+    // A canary that crashes forgets what it has failed.
+    const sum = new AnswerSum();
     const isJudged = yield* this.until(canaries, ctx, (report, server) => {
-      seen.set(server.id, report);
-      return count('served') >= requests;
+      sum.count(server.id, report);
+      return sum.all.served >= requests;
     });
-    return isJudged && count('failed') <= failures * count('served');
+    return isJudged && sum.all.failed <= failures * sum.all.served;
   }
 
   private *takeBack(ctx: RolloutContext): Flow {
