@@ -44,7 +44,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
     name: 'commit-not-forced',
     bug: 'A commit is answered before it is on disk.',
     file: STORE,
-    find: '    yield* syncOrStop(ctx, (state) => (state.broken = true));\n',
-    replace: '    void syncOrStop;\n',
+    find: "    yield* logSynced(ctx, 'broken');\n",
+    replace: '    void logSynced;\n',
   },
 ];

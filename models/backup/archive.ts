@@ -79,7 +79,7 @@ function onwards(
   }
 }
 
-export const logIn = (disk: Reading, { kind, log }: Backup): readonly Change[] =>
+const logIn = (disk: Reading, { kind, log }: Backup): readonly Change[] =>
   kind === 'full' ? disk.log<Change>(log) : [];
 
 /** The state that was asked for, or the nearest one before it. Undefined: no copy that is early enough can be read. */

@@ -28,9 +28,10 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
+import { LogFile } from '../storage/log-file.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';
-import { lastChanges, logIn, reachOf, restorableFrom, unrestorable, type Backup, type Part } from './archive.ts';
+import { lastChanges, reachOf, restorableFrom, unrestorable, type Backup, type Part } from './archive.ts';
 import { make } from './kv-change.ts';
 import type { ArchiveProtocol, Change, Point, Restorable, RestoreRequest, SourceProtocol } from './protocol.ts';
 import { rowWork } from './row-work.ts';
@@ -114,8 +115,8 @@ export function backupServer(options: BackupServerOptions): Actor<BackupServerSt
       const newest = state.backups.findLast(({ kind }) => kind === 'full');
       if (newest !== undefined) {
         // What is shipped next is appended behind what can be read, and follows from it.
-        const log = following(logIn(ctx.disk, newest), newest.position);
-        ctx.disk.truncate(newest.log, log.length);
+        const log = shippedLog(newest).recovered(ctx.disk);
+        shippedLog(newest).cut(ctx.disk, log.length);
         state.shipped = log.at(-1)?.position ?? newest.position;
       }
       ctx.spawn(server.work(ctx));
@@ -131,11 +132,9 @@ function recovered(disk: DiskView, due: BackupServerState['due']): BackupServerS
   return { backups, serial, first, shipped: 0, due: backups.length === 0 ? { ...due, full: 0 } : due };
 }
 
-/** The records up to the first gap; a log may begin before the copy that it belongs to. */
-function following(log: readonly Change[], position: number): readonly Change[] {
-  const end = log.findIndex((change, i) => change.position > (log[i - 1]?.position ?? position) + 1);
-  return end < 0 ? log : log.slice(0, end);
-}
+/** The log that is shipped behind a full copy. It may begin before the copy. */
+const shippedLog = ({ log, position }: Backup): LogFile<Change> =>
+  new LogFile<Change>(log, (change, before) => change.position <= (before?.position ?? position) + 1);
 
 /** What a backup server does. Holds options only. */
 class Archiving {
@@ -258,13 +257,14 @@ class Archiving {
   private *ship(ctx: BackupContext): Flow {
     const newest = ctx.state.backups.findLast(({ kind }) => kind === 'full');
     if (newest === undefined) return;
-    const { timeline, log } = newest;
+    const { timeline } = newest;
     const position = ctx.state.shipped;
     const changes = yield* ctx.call(this.source, 'changes', { timeline, position }, { deadline: DEADLINE });
     // Another shipment, or a new full copy, was quicker.
     const { shipped, backups } = ctx.state;
     if (shipped !== position || backups.findLast(({ kind }) => kind === 'full')?.file !== newest.file) return;
-    for (const change of changes) ctx.disk.append(log, change);
+    const log = shippedLog(newest);
+    for (const change of changes) log.append(ctx.disk, change);
     ctx.update((state) => void (state.shipped = changes.at(-1)?.position ?? position));
     ctx.count('changes shipped', changes.length);
     yield* this.durable(ctx);

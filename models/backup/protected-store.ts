@@ -37,7 +37,7 @@ import {
   type Reply,
   type Sampler,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { logSynced } from '../storage/log-file.ts';
 import { effectOf, make } from './kv-change.ts';
 import {
   firstPosition,
@@ -107,7 +107,7 @@ export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedS
     start(_state, ctx) {
       // What lies behind a gap, or a torn record, would hide what is appended.
       const { records } = recoveredStore(ctx.disk, store.keepLog);
-      if (records < ctx.disk.log(LOG).length || ctx.disk.damage().length > 0) ctx.disk.truncate(LOG, records);
+      if (records < LOG.readable(ctx.disk).length || ctx.disk.damage().length > 0) LOG.cut(ctx.disk, records);
       if (store.standby !== 'cold') ctx.spawn(store.follow(ctx));
     },
     on: {
@@ -320,13 +320,11 @@ const heldBy = ({ timeline, position, target, duty }: ProtectedStoreState): Held
 const targetText = ({ to, undo }: Target): string =>
   to === undefined && undo === undefined ? '' : canonicalJson({ to, undo });
 
-const append = (record: StoreRecord, ctx: StoreContext): void => ctx.disk.append(LOG, record);
+const append = (record: StoreRecord, ctx: StoreContext): void => LOG.append(ctx.disk, record);
 
 function* synced(ctx: StoreContext): Flow {
   const { timeline, position } = ctx.state;
-  yield* syncOrStop(ctx, (state) => void (state.failed = true));
-  // Another sync has failed meanwhile: the log has a gap before what this one was for.
-  if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync`, undefined, false);
+  yield* logSynced(ctx, 'failed');
   ctx.update((state) => {
     if (state.timeline === timeline) state.synced = Math.max(state.synced, position);
   });

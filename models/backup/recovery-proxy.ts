@@ -28,6 +28,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
+import { LogFile } from '../storage/log-file.ts';
 import { eachOnce } from '../replication/each-once.ts';
 import type { KvMessage, Point, ProtectedStoreProtocol, SourceProtocol, Target } from './protocol.ts';
 import {
@@ -89,7 +90,7 @@ interface Step extends Target {
   readonly old: 'drained' | 'off' | 'on';
 }
 
-const ASSIGNMENTS = 'assignments';
+const ASSIGNMENTS = new LogFile<Assignment>('assignments');
 const FIRST: Assignment = { serving: 0, timeline: 0, issued: 0, done: 0 };
 /** For a restore, which takes as long as the table is large. */
 const RESTORE_DEADLINE = s(30);
@@ -108,9 +109,9 @@ export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, 
   return defineActor<ProxyState, RecoveryProxyProtocol>({
     role: 'proxy',
     init: () => stateFrom(FIRST, true),
-    recover: (disk) => stateFrom(disk.log<Assignment>(ASSIGNMENTS).at(-1) ?? FIRST, false),
+    recover: (disk) => stateFrom(ASSIGNMENTS.recovered(disk).at(-1) ?? FIRST, false),
     start(state, ctx) {
-      if (ctx.disk.damage().length > 0) ctx.disk.truncate(ASSIGNMENTS, ctx.disk.log(ASSIGNMENTS).length);
+      if (ctx.disk.damage().length > 0) ASSIGNMENTS.cut(ctx.disk, ASSIGNMENTS.recovered(ctx.disk).length);
       state.heardAt = ctx.clock.monotonic;
       ctx.spawn(proxy.watch(ctx));
     },
@@ -255,7 +256,7 @@ class Recovering {
 
   /** On disk first: a proxy that restarts must not go back to a store that has been replaced. */
   private *assign(assignment: Assignment, ctx: ProxyContext, reached?: Point): Flow {
-    ctx.disk.append(ASSIGNMENTS, assignment);
+    ASSIGNMENTS.append(ctx.disk, assignment);
     yield* ctx.disk.fsync();
     ctx.update((state) => void Object.assign(state, assignment));
     if (reached !== undefined) replaced(reached, ctx);

@@ -1,6 +1,7 @@
 /** What a store holds, and what its disk gives back after a crash. */
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
+import { LogFile } from '../storage/log-file.ts';
 import { make } from './kv-change.ts';
 import { firstPosition, type Change, type Row } from './protocol.ts';
 
@@ -32,7 +33,7 @@ export type StoreContext = Context<ProtectedStoreState>;
 export type StoreRecord =
   { readonly adopted: number; readonly rows: readonly Row[] } | { readonly drained: number } | Change;
 
-export const LOG = 'log';
+export const LOG = new LogFile<StoreRecord>('log');
 
 export const emptyStore = (): ProtectedStoreState => ({
   rows: new Map(),
@@ -53,7 +54,7 @@ export function recoveredStore(
   keepLog: number,
 ): { state: ProtectedStoreState; records: number } {
   const state = emptyStore();
-  const log = disk.log<StoreRecord>(LOG);
+  const log = LOG.readable(disk);
   let records = 0;
   for (const record of log) {
     if ('adopted' in record) {

@@ -9,6 +9,7 @@
  * tail, and `skip-damaged` goes on with the next segment.
  */
 import { oneOf } from '../../sim/index.ts';
+import { LogFile } from '../storage/log-file.ts';
 import type { EngineChange, EngineDisk, EngineWork } from './engine.ts';
 
 /** What to do about a log with damaged or missing records. */
@@ -71,19 +72,22 @@ export interface LogFound<R> {
 /** The file of a segment. */
 const segmentName = (segment: number): string => `wal-${segment}`;
 
+/** Numbers run on from one segment to the next, so `recoverLog` looks for gaps itself. */
+const segmentFile = <R>(segment: number): LogFile<Header | Numbered<R>> => new LogFile(segmentName(segment));
+
 /** The modes, for checks of options. */
 export const checkRecovery = (mode: LogRecovery, field: string): LogRecovery =>
   oneOf(mode, ['point-in-time', 'tolerate-tail', 'absolute', 'skip-damaged'], field);
 
 /** Numbers the record. Durable after the next fsync. Throws CallError when the disk is full. */
 export function appendToLog(disk: Pick<EngineDisk, 'append'>, end: LogEnd, record: unknown): void {
-  disk.append(segmentName(end.segment), { n: end.last + 1, r: record } satisfies Numbered<unknown>);
+  segmentFile(end.segment).append(disk, { n: end.last + 1, r: record } satisfies Numbered<unknown>);
   end.last++;
 }
 
 /** Begins the next segment. All that was appended must be durable. Throws CallError when the disk is full. */
 export function beginSegment(disk: Pick<EngineDisk, 'append'>, end: LogEnd): void {
-  disk.append(segmentName(end.segment + 1), { after: end.last } satisfies Header);
+  segmentFile(end.segment + 1).append(disk, { after: end.last } satisfies Header);
   end.segment++;
 }
 
@@ -104,7 +108,7 @@ export function recoverLog<R>(
   let kept = 0;
   let damaged = 0;
   for (let next = segment; ; next++) {
-    const [head, ...entries] = disk.log<Header | Numbered<R>>(segmentName(next));
+    const [head, ...entries] = segmentFile<R>(next).readable(disk);
     const isDamaged = unreadable.has(segmentName(next));
     if (head === undefined && !isDamaged) break;
     const begins = head !== undefined && 'after' in head;
@@ -152,7 +156,7 @@ export function* settleLog(
 ): EngineWork {
   // A segment of which nothing counts is begun anew.
   const now = kept === 0 ? { ...end, segment: end.segment - 1 } : { ...end };
-  if (kept > 0) disk.truncate(segmentName(end.segment), kept);
+  if (kept > 0) segmentFile(end.segment).cut(disk, kept);
   const unreadable = damagedFiles(disk);
   for (let next = now.segment + 1; ; next++) {
     const name = segmentName(next);

@@ -14,7 +14,7 @@ import { checkOptions, compile, copyOf, defineActor, exponential, ms, oneOf, rej
 import type { Actor, CallError, Context, Distribution, Flow, OptionFields, Payload, Sampler } from '../../sim/index.ts';
 import type { Answer, Ask } from '../parts/ask.ts';
 import { signalWithin } from '../replication/until-signal.ts';
-import { numberedLog } from '../storage/numbered-log.ts';
+import { numberedFile } from '../storage/numbered-log.ts';
 import { syncOrStop } from '../storage/sync-or-stop.ts';
 import { judgeAppend, whyNotExpected } from './expected-version.ts';
 import { ASKED, type Appended, type EventStoreProtocol, type StoredEvent } from './stored-event.ts';
@@ -64,7 +64,7 @@ interface AppendRecord {
 type StoreContext = Context<EventStoreState>;
 type AppendRequest = Payload<EventStoreProtocol, 'append'>;
 
-const LOG = 'events';
+const LOG = numberedFile<AppendRecord>('events');
 
 /** Counters: appended, repeated, conflicts. Throws ConfigError. */
 export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreState, EventStoreProtocol> {
@@ -73,8 +73,8 @@ export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreSta
   return defineActor<EventStoreState, EventStoreProtocol>({
     role: options.role ?? 'store',
     init: () => booted([]),
-    recover: (disk) => booted(numberedLog<AppendRecord>(disk, LOG)),
-    start: (state, ctx) => ctx.disk.truncate(LOG, state.logged),
+    recover: (disk) => booted(LOG.recovered(disk)),
+    start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
     on: {
       read(state, { stream, from = 0 }, ctx) {
         if (state.broken) throw broken(ctx);
@@ -218,7 +218,7 @@ class AppendDesk {
         // Never what a writer may have left beside it to be read.
         ...(personal === undefined ? {} : { personal: { person: personal.person, sealed: personal.sealed } }),
       }));
-      ctx.disk.append(LOG, { n: state.logged, events: stored } satisfies AppendRecord);
+      LOG.append(ctx.disk, { n: state.logged, events: stored } satisfies AppendRecord);
       state.logged++;
       if (!this.isNumberedEarly) state.next += given.length;
       return stored;

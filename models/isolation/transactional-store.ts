@@ -11,9 +11,9 @@ import { CallError, checkOptions, copyOf, defineActor, parsePeriod, reject } fro
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { Answer, Ask } from '../parts/ask.ts';
 import { signalWithin } from '../replication/until-signal.ts';
+import { logSynced } from '../storage/log-file.ts';
 import { nextLife } from '../storage/next-life.ts';
-import { numberedLog } from '../storage/numbered-log.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { numberedFile } from '../storage/numbered-log.ts';
 import { postgres, type IsolationRules } from './levels.ts';
 import type { RowStatement } from './statement.ts';
 import type {
@@ -79,7 +79,7 @@ export interface TransactionalStoreState {
 
 type StoreContext = Context<TransactionalStoreState>;
 
-const LOG = 'commits';
+const LOG = numberedFile<CommitRecord>('commits');
 /** Attempts of what is asked without a transaction. */
 const MOST_ATTEMPTS = 20;
 
@@ -106,8 +106,8 @@ export function transactionalStore(
   return defineActor<TransactionalStoreState, TransactionalStoreProtocol>({
     role: options.role ?? 'store',
     init: (ctx) => booted(ctx.self.id, []),
-    recover: (disk, ctx) => booted(nextLife(ctx), numberedLog<CommitRecord>(disk, LOG)),
-    start: (state, ctx) => ctx.disk.truncate(LOG, state.logged),
+    recover: (disk, ctx) => booted(nextLife(ctx), LOG.recovered(disk)),
+    start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
     on: {
       begin: (state, { age }, ctx) => desk.begin(state, age, ctx),
       abort: (state, { transaction }, ctx) => desk.abort(state, transaction, ctx),
@@ -175,13 +175,13 @@ class TransactionDesk {
   *commit(asked: InTransaction, ctx: StoreContext): Flow<RowsAnswer> {
     const log = (state: TransactionalStoreState) => (rows: Rows) => {
       const record: CommitRecord = { n: state.logged, rows: copyOf(rows) };
-      ctx.disk.append(LOG, record);
+      LOG.append(ctx.disk, record);
       state.logged++;
       state.feed?.commits.push(copyOf(record));
     };
     const answer = yield* this.step(asked, (state, id) => this.table.commit(state.table, id, log(state)), ctx);
     const { logged } = ctx.state;
-    yield* syncOrStop(ctx, (state) => (state.broken = true));
+    yield* logSynced(ctx, 'broken');
     if (ctx.state.feed !== undefined) {
       ctx.update(({ feed }) => void (feed !== undefined && (feed.durable = Math.max(feed.durable, logged))));
       ctx.signal('committed');

@@ -5,6 +5,7 @@
  * What is damaged ends the log: what stands behind it is cut off. After a failed sync nothing is written any more until a restart (sync-or-stop.ts).
  */
 import { copyOf, reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
+import { LogFile } from './log-file.ts';
 import { syncOrStop } from './sync-or-stop.ts';
 
 export interface JournalledState {
@@ -14,11 +15,11 @@ export interface JournalledState {
 
 export class Journal<S extends JournalledState, R> {
   readonly initial: () => S;
-  private readonly file: string;
+  private readonly log: LogFile<R>;
   private readonly apply: (state: S, record: R) => void;
 
   constructor(file: string, initial: () => S, apply: (state: S, record: R) => void) {
-    this.file = file;
+    this.log = new LogFile(file);
     this.initial = initial;
     this.apply = apply;
   }
@@ -26,8 +27,8 @@ export class Journal<S extends JournalledState, R> {
   /** For an actor's `recover`. */
   readonly recover = (disk: DiskView, ctx: Pick<Context<S>, 'disk'>): S => {
     const state = this.initial();
-    const records = disk.log<R>(this.file);
-    ctx.disk.truncate(this.file, records.length);
+    const records = this.log.recovered(disk);
+    this.log.cut(ctx.disk, records.length);
     // The disk keeps what it has, whatever becomes of the state.
     for (const record of records) this.apply(state, copyOf(record));
     return state;
@@ -37,7 +38,7 @@ export class Journal<S extends JournalledState, R> {
   write(state: S, ctx: Pick<Context<S>, 'disk'>, ...records: readonly R[]): void {
     if (state.broken) throw reject('disk-failed');
     for (const record of records) {
-      ctx.disk.append(this.file, record);
+      this.log.append(ctx.disk, record);
       this.apply(state, record);
     }
   }

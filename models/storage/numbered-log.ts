@@ -1,8 +1,10 @@
 import type { DiskView } from '../../sim/index.ts';
+import { LogFile } from './log-file.ts';
 
-/** Records that know their places in the log, up to the first gap: later ones may rest on what is missing. */
-export function numberedLog<R extends { readonly n: number }>(disk: DiskView, file: string): R[] {
-  const log = disk.log<R>(file);
-  const gap = log.findIndex(({ n }, at) => n !== at);
-  return gap < 0 ? log : log.slice(0, gap);
-}
+/** A log whose records are numbered from 0. */
+export const numberedFile = <R extends { readonly n: number }>(file: string): LogFile<R> =>
+  new LogFile<R>(file, ({ n }, before) => n === (before?.n ?? -1) + 1);
+
+/** Its records up to the first gap: later ones may rest on what is missing. */
+export const numberedLog = <R extends { readonly n: number }>(disk: DiskView, file: string): R[] =>
+  numberedFile<R>(file).recovered(disk);

@@ -1,0 +1,32 @@
+import { expect, test } from '@jest/globals';
+import { constant, defineScenario, fsyncFail, holds, ms, run, s } from '../../../sim/index.ts';
+import { asks, client, openLoop, transactionalStore } from '../../../models/index.ts';
+import { numberedFile } from '../../../models/storage/numbered-log.ts';
+
+test.each([
+  [[0, 1, 2], 3],
+  [[0, 2, 3], 1],
+  [[1, 2], 0],
+])('of the records %j the first %d count after a crash', (numbers, kept) => {
+  const records = numbers.map((n) => ({ n }));
+  expect(numberedFile('log').recovered({ log: () => records })).toEqual(records.slice(0, kept));
+});
+
+test('a commit behind one whose sync has failed is not acknowledged, although its own sync succeeds', () => {
+  const scenario = defineScenario({
+    name: 'two-commits',
+    question: 'Is a failed sync final?',
+    duration: s(2),
+    recovery: false,
+    build({ world }) {
+      const target = world.node('db', { actor: transactionalStore(), disk: { fsync: constant(ms(100)) } });
+      const workload = openLoop({ gap: '10ms', operations: 2 });
+      world.node('ann', { actor: client({ ...asks({ reads: 0, keys: 100 }), target, workload }) });
+      return {};
+    },
+    faults: () => [fsyncFail({ node: 'db', at: ms(50), for: ms(100) })],
+    checks: () => [],
+    expect: holds(),
+  });
+  expect(run(scenario, { seed: '1' }).operations.map(({ outcome }) => outcome)).toEqual(['info', 'info']);
+});
