@@ -39,7 +39,9 @@ function recentCell({ memory, removed, frozen, frozenRemoved }: Tables, key: str
   const cell = memory.get(key);
   if (cell !== undefined) return cell;
   if (isRemoved(removed, key)) return null;
-  return frozen?.get(key) ?? (isRemoved(frozenRemoved, key) ? null : undefined);
+  const flushing = frozen?.get(key);
+  if (flushing !== undefined) return flushing;
+  return isRemoved(frozenRemoved, key) ? null : undefined;
 }
 
 const blockOf = ({ serial }: Table, row: number, blockRows: number): number =>

@@ -146,3 +146,13 @@ describe('tables that are kept by their age', () => {
     expect([rows, written, tables]).toEqual([[6, 7, 8, 9, 10, 11], 12, [2, 2, 2]]);
   });
 });
+
+test('a removed row is not read at any step of the flush of its tombstone', () => {
+  const engine = lsm({ memoryRows: 1 });
+  const host = driven(engine);
+  engine.write(host, [['a', 1]]);
+  rest(host);
+  engine.write(host, [['a', undefined]]);
+  const read = Array.from(engine.due(host) ?? [], () => engine.get(host, 'a'));
+  expect(new Set(read)).toEqual(new Set([undefined]));
+});
