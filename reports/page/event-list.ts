@@ -11,6 +11,7 @@ import type { PageTrace } from '../trace-columns.ts';
 import { element, made } from './elements.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
+import { hasWord } from './word-search.ts';
 
 const ROW = 22;
 const TALLEST = 12_000_000;
@@ -106,7 +107,7 @@ export class EventList {
       this.#texts ??= all.map((row) => this.text(row).toLowerCase());
       const texts = this.#texts;
       this.#matching = Int32Array.from(
-        all.filter((row) => wanted.every((word) => (texts[row - 1] as string).includes(word))),
+        all.filter((row) => wanted.every((word) => hasWord(texts[row - 1] as string, word))),
       );
     } else this.#matching = Int32Array.from(all);
     this.#followed = -1;
