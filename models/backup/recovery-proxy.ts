@@ -35,6 +35,7 @@ import {
   acknowledged,
   answered,
   asked,
+  lossFigures,
   replaced,
   stateFrom,
   type Assignment,
@@ -97,7 +98,7 @@ const RESTORE_DEADLINE = s(30);
 
 /**
  * The actor. Counters: `writes lost`, `restores`. Histograms, in µs: `loss`, from the last acknowledged write that is kept to the last that is not;
- * `away`, from the first request that waited to the next answer, where that took 100 ms or more. Throws ConfigError.
+ * `away`, from the first request that waited to the next answer, where that took 100 ms or more. Figures of the run: the worst of each. Throws ConfigError.
  */
 export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
   checkOptions(options, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
@@ -115,6 +116,7 @@ export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, 
       state.heardAt = ctx.clock.monotonic;
       ctx.spawn(proxy.watch(ctx));
     },
+    figures: (state) => lossFigures(state),
     on: { health: () => ({ ok: true }) },
     flows: {
       get: pass('get'),

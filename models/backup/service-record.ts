@@ -1,5 +1,5 @@
 /** What a recovery proxy knows: who is in service, what was acknowledged, and what each loss has cost. */
-import { ms, type Context, type Micros } from '../../sim/index.ts';
+import { ms, s, type Context, type Micros } from '../../sim/index.ts';
 import type { Point } from './protocol.ts';
 
 /** What survives a crash of the proxy. */
@@ -128,4 +128,15 @@ export function replaced({ position: reached }: Point, ctx: ProxyContext): void 
   ctx.count('restores');
   ctx.count('writes lost', loss.operations);
   ctx.observe('loss', loss.time);
+}
+
+/** The worst loss and the longest outage that has ended, in this life of the proxy. No figure where it is down, or cannot know what was lost. */
+export function lossFigures(state: ProxyState | undefined): Readonly<Record<string, number | undefined>> {
+  const losses = state?.complete === true && state.losses.every(({ complete }) => complete) ? state.losses : undefined;
+  const outages = state?.isOpen === true ? state.outages : undefined;
+  return {
+    'acknowledged writes lost': losses && Math.max(0, ...losses.map(({ operations }) => operations)),
+    'seconds of loss': losses && Math.max(0, ...losses.map(({ time }) => time)) / s(1),
+    'seconds to return': outages && Math.max(0, ...outages.map(({ from, to }) => to - from)) / s(1),
+  };
 }

@@ -8,6 +8,8 @@ import {
   returnWithin,
   type BackupServerOptions,
 } from '../../../models/index.ts';
+import unreadBackup from '../../../scenarios/unread-backup.ts';
+import { designOf } from '../../support/design.ts';
 import { service, type Service, type ServiceOptions } from './service.ts';
 
 const drillChecks = ({ backup, proxy, stores }: Service): Check[] => [
@@ -61,4 +63,11 @@ test('a drill finds copies that a loss of power has damaged, and takes a full on
     );
   expect(end(undefined).status).toBe('violated');
   expect(end(s(1)).verdicts.map(({ status }) => status)).toEqual(['held', 'held', 'held']);
+});
+
+test('a run in which a store burns tells what was lost, and how long the return took', () => {
+  const scenario = designOf(unreadBackup, 'unread-backup-drilled');
+  const { figures = [] } = run(scenario, { seed: scenario.seed }).metrics;
+  const told = figures.filter(({ value }) => Number(value) > 0).map(({ name }) => name);
+  expect(told).toEqual(['acknowledged writes lost', 'seconds of loss', 'seconds to return']);
 });
