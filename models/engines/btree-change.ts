@@ -43,6 +43,8 @@ const put = <T>(items: readonly T[], at: number, remove: number, ...added: reado
 export class TreeChange {
   /** New contents of pages; null: the page is free. */
   readonly pages = new Map<number, Page | null>();
+  /** Leaves that have given their upper half to a new page. */
+  readonly splitLeaves: number[] = [];
   private readonly readOld: PageReader;
   private readonly shape: BtreeShape;
   private root: number;
@@ -117,6 +119,7 @@ export class TreeChange {
     const full = { ...leaf, keys: put(leaf.keys, at, old, key), values: put(leaf.values, at, old, value) };
     this.pages.set(page, full);
     if (full.keys.length <= this.shape.leafRows) return;
+    this.splitLeaves.push(page);
     const isLast = leaf.after === 0 && at === leaf.keys.length;
     const half = isLast && this.shape.splitLast === 'end' ? leaf.keys.length : (full.keys.length + 1) >>> 1;
     const right = this.added({ ...full, keys: full.keys.slice(half), values: full.values.slice(half), before: page });

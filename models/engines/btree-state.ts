@@ -18,6 +18,7 @@ export type PageProtection =
 export interface BtreeSettings extends BtreeShape {
   readonly poolPages: number;
   readonly checkpointAfter: number;
+  readonly splits: 'beside' | 'in-place';
   readonly protection: PageProtection;
   readonly recovery: LogRecovery;
 }

@@ -35,6 +35,8 @@ export interface BtreeOptions {
   readonly protection?: PageProtection;
   /** Where the last leaf is split when keys come in ascending order: `end` leaves it full, so that the tree takes half the pages. Default `middle`. */
   readonly splitLast?: 'middle' | 'end';
+  /** `beside`: a split takes effect as a whole. `in-place`: the leaf is cut before the disk is asked for room, and a full disk loses its upper half. Default `beside`. */
+  readonly splits?: 'beside' | 'in-place';
   /** What to do about a damaged log. Default `point-in-time`. */
   readonly recovery?: LogRecovery;
 }
@@ -46,6 +48,7 @@ const BTREE_OPTIONS: OptionFields<BtreeOptions> = {
   checkpointAfter: true,
   protection: true,
   splitLast: true,
+  splits: true,
   recovery: true,
 };
 
@@ -76,6 +79,7 @@ export function btree(options: BtreeOptions = {}): StorageEngine<BtreeState> {
       const read = pageReader(host.state, host.disk, { loaded });
       const change = new TreeChange(read, host.state.tree, settings).make(changes);
       const record: BtreeRecord = { changes: logged(changes), ...imagesFor(host.state, change, loaded, settings) };
+      if (settings.splits === 'in-place') host.update((state) => cutLeaves(state, change));
       host.update((state) => {
         appendToLog(host.disk, state.log, record);
         install(state, change);
@@ -108,8 +112,19 @@ function settingsFrom(options: BtreeOptions): BtreeSettings {
     checkpointAfter: wholeNumber(checkpointAfter, 'btree.checkpointAfter'),
     protection: oneOf(protection, ['page-images', 'double-write', 'none'], 'btree.protection'),
     splitLast: oneOf(splitLast, ['middle', 'end'], 'btree.splitLast'),
+    splits: oneOf(options.splits ?? 'beside', ['beside', 'in-place'], 'btree.splits'),
     recovery: checkRecovery(recovery, 'btree.recovery'),
   };
+}
+
+/** The first step of a split in place: a full leaf keeps its lower half. */
+function cutLeaves({ pool, changed }: BtreeState, { pages, splitLeaves }: TreeChange): void {
+  for (const page of splitLeaves) {
+    const lower = pages.get(page);
+    if (lower?.kind !== 'leaf') continue;
+    pool.set(page, lower);
+    changed.add(page);
+  }
 }
 
 /** Pages as they were before their first change since the last checkpoint began. */

@@ -22,6 +22,8 @@ export interface CompactionSettings {
   readonly memoryRows: number;
   /** Runs in level 0 that are merged with level 1; 0: memory tables are merged with level 1 as they are flushed. `levelled` only. */
   readonly gather: number;
+  /** What a level may hold: `staticTargets` or `dynamicTargets`. `levelled` only. */
+  readonly targets: 'static' | 'dynamic';
 }
 
 /** Makes one run of several. */
@@ -40,12 +42,13 @@ export interface Merge {
 
 /** The next merge, given the rows of each run by level, newest first; undefined: none is due. */
 export function nextMerge(levels: readonly (readonly number[])[], settings: CompactionSettings): Merge | undefined {
-  const { compaction, ratio, memoryRows, gather } = settings;
+  const { compaction, ratio, gather } = settings;
+  const targets = compaction === 'levelled' ? levelTargets(levels, settings) : [];
   for (const [from, runs] of levels.entries()) {
     if (runs.length === 0) continue;
     const into = from + 1;
     if (compaction === 'levelled') {
-      const isFull = from === 0 ? runs.length >= gather : sum(runs) >= memoryRows * power(ratio, from);
+      const isFull = from === 0 ? runs.length >= gather : sum(runs) >= (targets[from - 1] as number);
       if (isFull) return { from, runs: runs.length, also: into, into };
     } else if (runs.length >= ratio) {
       const oldest = { from, runs: ratio, into };
@@ -53,6 +56,17 @@ export function nextMerge(levels: readonly (readonly number[])[], settings: Comp
     }
   }
   return undefined;
+}
+
+/** Rows from which levels 1, 2, … are full. The last one has its static target either way: beyond that the tree gets another level. */
+function levelTargets(
+  levels: readonly (readonly number[])[],
+  { targets, ratio, memoryRows }: CompactionSettings,
+): readonly (number | undefined)[] {
+  const last = levels.findLastIndex((runs) => runs.length > 0);
+  const shape = { base: memoryRows * ratio, ratio, sizes: levels.slice(1, last + 1).map(sum) };
+  const fixed = fromFirstLevel(shape);
+  return targets === 'static' ? fixed : [...fromLastLevel(shape).slice(0, -1), fixed.at(-1)];
 }
 
 /** The last level has one run; once that is as large as one of the level after it, it goes there. */
@@ -87,9 +101,11 @@ const LEVEL_TARGET_OPTIONS: OptionFields<LevelTargetOptions> = {
 /** How much levels 1, 2, … may hold, where each is `ratio` times the one before. */
 export function staticTargets(options: LevelTargetOptions): readonly number[] {
   checkOptions(options, LEVEL_TARGET_OPTIONS, 'staticTargets');
-  const { base, ratio, sizes } = options;
-  return sizes.map((_, i) => base * power(ratio, i));
+  return fromFirstLevel(options);
 }
+
+const fromFirstLevel = ({ base, ratio, sizes }: LevelTargetOptions): readonly number[] =>
+  sizes.map((_, i) => base * power(ratio, i));
 
 /**
  * How much levels 1, 2, … may hold when that follows from what the last one has (RocksDB's `level_compaction_dynamic_level_bytes`), so that the levels
@@ -97,7 +113,10 @@ export function staticTargets(options: LevelTargetOptions): readonly number[] {
  */
 export function dynamicTargets(options: LevelTargetOptions): readonly (number | undefined)[] {
   checkOptions(options, LEVEL_TARGET_OPTIONS, 'dynamicTargets');
-  const { base, ratio, sizes } = options;
+  return fromLastLevel(options);
+}
+
+function fromLastLevel({ base, ratio, sizes }: LevelTargetOptions): readonly (number | undefined)[] {
   const largest = Math.max(0, ...sizes);
   if (largest === 0) return sizes.map((_, i) => (i === sizes.length - 1 ? base : undefined));
   let first = sizes.findIndex((size) => size > 0);

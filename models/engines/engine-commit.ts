@@ -92,6 +92,8 @@ export function* flushed(ctx: CommitContext, { afterFailedSync }: Pick<CommitSet
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.note(afterFailedSync === 'retry' ? 'syncs again' : 'stops: a sync has failed');
+      // The pages of a failed sync count as clean: with nothing else to write, the next one succeeds without asking the disk.
+      if (afterFailedSync === 'retry' && ctx.disk.unsynced === 0) break;
       if (afterFailedSync === 'retry') continue;
       ctx.update((state) => void (state.failed = true));
       ctx.signal(FLUSHED);

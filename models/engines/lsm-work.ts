@@ -20,6 +20,8 @@ import { beginSegment, dropSegments, type LogRecovery } from './write-ahead-log.
 
 /** Options of `lsm`, complete. */
 export interface LsmSettings extends CompactionSettings, WindowSettings {
+  readonly dropsTables: 'after-manifest' | 'before-manifest';
+  readonly dropsTombstones: 'oldest-table' | 'any-merge';
   readonly slowFrom: number;
   readonly stopFrom: number;
   readonly bitsPerKey: number;
@@ -111,12 +113,14 @@ function* replace(host: Host, replacement: Replacement, settings: LsmSettings): 
   const isOldest =
     older === 0 && others.every((tables, level) => tables.length === 0 || (level <= from && inputs.length > 0));
   // Where there is nothing older, tombstones have done their work.
-  const kept = isOldest ? rows.filter(([, cell]) => cell !== null) : rows;
-  const hiding = isOldest ? [] : removed;
+  const purges = isOldest || (settings.dropsTombstones === 'any-merge' && inputs.length > 0);
+  const kept = purges ? rows.filter(([, cell]) => cell !== null) : rows;
+  const hiding = purges ? [] : removed;
   while (others.length <= into) others.push([]);
   const sizes = others.map((tables, level) => rowsIn(tables) + (level === into ? kept.length : 0));
   const isEmpty = kept.length + hiding.length === 0;
   const added = isEmpty ? [] : [writeTable(host, { rows: kept, removed: hiding }, bitsOf(into, sizes, settings))];
+  if (settings.dropsTables === 'before-manifest') dropTables(host, replaced);
   yield 'sync';
   const isInPlace = inputs.length > 0 && from === into;
   const levels: Levels = others.map((tables, level) => {
@@ -143,8 +147,12 @@ function* replace(host: Host, replacement: Replacement, settings: LsmSettings): 
     state.frozen = undefined;
     if (state.frozenRemoved !== undefined) state.frozenRemoved = undefined;
   });
-  for (const serial of replaced) host.disk.remove(tableFile(serial));
+  if (settings.dropsTables === 'after-manifest') dropTables(host, replaced);
   dropSegments(host.disk, before.log.segment, manifest.log.segment);
+}
+
+function dropTables({ disk }: Host, serials: Iterable<number>): void {
+  for (const serial of serials) disk.remove(tableFile(serial));
 }
 
 function writeTable(host: Host, { rows, removed }: MergedRows, bitsPerKey: number): Table {

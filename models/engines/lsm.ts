@@ -51,9 +51,15 @@ export interface LsmOptions {
   readonly memoryRows?: number;
   /** Tables in level 0 that are merged with level 1; 0: memory tables are merged with it as they are flushed. `levelled` only. Default 4. */
   readonly gather?: number;
-  /** Tables in level 0 from which on writes are slowed down. Default 20. */
+  /** What a level may hold. `static`: `ratio` times the one before. `dynamic`: a share of what the last one has, which saves space. `levelled` only. Default `static`. */
+  readonly targets?: 'static' | 'dynamic';
+  /** When merged tables are removed. `before-manifest` frees their space sooner, and a crash in between loses them. Default `after-manifest`. */
+  readonly dropsTables?: 'after-manifest' | 'before-manifest';
+  /** Which merges leave tombstones out. With `any-merge` a removed row comes back from an older table. Default `oldest-table`. */
+  readonly dropsTombstones?: 'oldest-table' | 'any-merge';
+  /** Tables in level 0 from which on writes are slowed down; Infinity: never. Default 20. */
   readonly slowFrom?: number;
-  /** Tables in level 0 from which on writes wait. Default 36. */
+  /** Tables in level 0 from which on writes wait; Infinity: never. Default 36. */
   readonly stopFrom?: number;
   /** Bits of the Bloom filters for each key. Default 10. */
   readonly bitsPerKey?: number;
@@ -75,6 +81,9 @@ const LSM_OPTIONS: OptionFields<LsmOptions> = {
   keepRows: true,
   memoryRows: true,
   gather: true,
+  targets: true,
+  dropsTables: true,
+  dropsTombstones: true,
   slowFrom: true,
   stopFrom: true,
   bitsPerKey: true,
@@ -121,6 +130,7 @@ function settingsFrom(options: LsmOptions): LsmSettings {
   checkOptions(options, LSM_OPTIONS, 'lsm');
   const { compaction = 'levelled', memoryRows = 1_000, gather = 4, slowFrom = 20, stopFrom = 36 } = options;
   const { bitsPerKey = 10, filters = 'even', recovery = 'point-in-time' } = options;
+  const { targets = 'static', dropsTables = 'after-manifest', dropsTombstones = 'oldest-table' } = options;
   const { blockRows = 64, cacheBlocks = 1_000 } = options;
   const { window = s(3_600), keepWindows = Infinity, keepRows = 1_000_000 } = options;
   oneOf(compaction, ['levelled', 'tiered', 'lazy-levelled', 'time-window', 'fifo'], 'lsm.compaction');
@@ -134,8 +144,11 @@ function settingsFrom(options: LsmOptions): LsmSettings {
     keepRows: wholeNumber(keepRows, 'lsm.keepRows'),
     memoryRows: wholeNumber(memoryRows, 'lsm.memoryRows'),
     gather: wholeNumber(gather, 'lsm.gather', { least: 0 }),
-    slowFrom: wholeNumber(slowFrom, 'lsm.slowFrom'),
-    stopFrom: wholeNumber(stopFrom, 'lsm.stopFrom', { least: Math.max(1, gather) }),
+    targets: oneOf(targets, ['static', 'dynamic'], 'lsm.targets'),
+    dropsTables: oneOf(dropsTables, ['after-manifest', 'before-manifest'], 'lsm.dropsTables'),
+    dropsTombstones: oneOf(dropsTombstones, ['oldest-table', 'any-merge'], 'lsm.dropsTombstones'),
+    slowFrom: wholeNumber(slowFrom, 'lsm.slowFrom', { most: Infinity }),
+    stopFrom: wholeNumber(stopFrom, 'lsm.stopFrom', { least: Math.max(1, gather), most: Infinity }),
     bitsPerKey: numberWithin(bitsPerKey, 'lsm.bitsPerKey', { above: 0, most: 1_000 }),
     filters,
     blockRows: wholeNumber(blockRows, 'lsm.blockRows'),

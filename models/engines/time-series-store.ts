@@ -10,6 +10,7 @@ import {
   checkOptions,
   defineActor,
   numberWithin,
+  oneOf,
   parseDuration,
   type Actor,
   type Duration,
@@ -70,12 +71,15 @@ export interface TimeSeriesStoreOptions extends Committed {
   readonly ahead?: Duration;
   /** The time that samples have when clocks read 0, in milliseconds: a clock may be set back behind the start of the run. Default 0. */
   readonly epoch?: number;
+  /** Whose clock gives a sample its time. With `store`, as in InfluxDB for points without one, a sample that is sent again is another sample. Default `source`. */
+  readonly stampedBy?: 'source' | 'store';
 }
 
 const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
   engine: true,
   ahead: true,
   epoch: true,
+  stampedBy: true,
   fsync: true,
   groupDelay: true,
   siblings: true,
@@ -94,7 +98,8 @@ export function timeSeriesStore(
   options: TimeSeriesStoreOptions = {},
 ): Actor<EngineStoreState<TimeSeriesState>, TimeSeriesProtocol> {
   checkOptions(options, TIME_SERIES_STORE_OPTIONS, 'timeSeriesStore');
-  const { engine = timeSeries(), ahead = '10m', epoch = 0, ...others } = options;
+  const { engine = timeSeries(), ahead = '10m', epoch = 0, stampedBy = 'source', ...others } = options;
+  const stamps = oneOf(stampedBy, ['source', 'store'], 'timeSeriesStore.stampedBy') === 'store';
   const latest =
     parseDuration(ahead, 'timeSeriesStore.ahead') / 1_000 + numberWithin(epoch, 'timeSeriesStore.epoch', { least: 0 });
   const store = new Served<TimeSeriesState>({ ...others, engine }, 'timeSeriesStore');
@@ -115,7 +120,9 @@ export function timeSeriesStore(
         store.write('append', ctx, (host) => {
           const now = latest + ctx.clock.wall / 1_000;
           const refused: RefusedAppend[] = [];
-          const present = samples.filter((sample) => {
+          const arrival = Math.floor(epoch + ctx.clock.wall / 1_000);
+          const timed = stamps ? samples.map((sample) => ({ ...sample, time: arrival })) : samples;
+          const present = timed.filter((sample) => {
             const refusal = misplaced(sample, now);
             if (refusal !== undefined) refused.push({ ...sample, ...refusal });
             return refusal === undefined;

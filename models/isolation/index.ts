@@ -17,6 +17,7 @@ export {
   type TwoPhaseLockingOptions,
 } from './levels.ts';
 export { pageReader, type PageReaderOptions, type PageReaderState, type Paging } from './page-reader.ts';
+export { isDeadlocked } from './row-locks.ts';
 export { playSchedule, type PlayedSchedule, type PlayedStatement } from './schedule.ts';
 export type {
   RowDelete,

@@ -74,3 +74,7 @@ export function writerOf(state: IsolationState, key: string, but: number): Trans
   }
   return undefined;
 }
+
+/** Whether some transactions wait for each other in a circle. */
+export const isDeadlocked = (state: IsolationState): boolean =>
+  state.waiting.some((id) => cycleFrom(state, id) !== undefined);

@@ -1,5 +1,13 @@
 /** Transactions for clients to do: lists that a checker can judge, counters, and a bank. */
-import { checkOptions, ConfigError, oneOf, wholeNumber, type Flow, type OptionFields } from '../../sim/index.ts';
+import {
+  checkOptions,
+  ConfigError,
+  oneOf,
+  shareOf,
+  wholeNumber,
+  type Flow,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { OpenTransaction } from './open-transaction.ts';
 import type { NextTransaction } from './transaction-client.ts';
 
@@ -74,21 +82,28 @@ export interface TransfersOptions {
   readonly accounts: readonly string[];
   /** Most that is moved at once. Default 10. */
   readonly most?: number;
+  /** Share of the transactions that add up all accounts, 0…1. They are as long as the bank is large. Default 0.5. */
+  readonly reports?: number;
 }
 
-const TRANSFERS: OptionFields<TransfersOptions> = { accounts: 'a list of at least two accounts', most: true };
+const TRANSFERS: OptionFields<TransfersOptions> = {
+  accounts: 'a list of at least two accounts',
+  most: true,
+  reports: true,
+};
 
 /**
- * A bank: half of the transactions move money between two accounts (`transfer`), half add up all accounts (`total`). The sum never changes, and
+ * A bank: some transactions move money between two accounts (`transfer`), the others add up all accounts (`total`). The sum never changes, and
  * whoever reads another one has not seen one state of the bank.
  */
 export function transfers(options: TransfersOptions): NextTransaction {
   checkOptions(options, TRANSFERS, 'transfers');
-  const { accounts, most = 10 } = options;
+  const { accounts, most = 10, reports = 0.5 } = options;
   if (accounts.length < 2) throw new ConfigError('transfers.accounts', accounts, 'a list of at least two accounts');
   wholeNumber(most, 'transfers.most');
+  shareOf(reports, 'transfers.reports');
   return (random) => {
-    if (random.chance(0.5)) {
+    if (random.chance(reports)) {
       return {
         f: 'total',
         *run(transaction): Flow<number> {

@@ -7,7 +7,7 @@
  *
  * Left out: the log is never cut, and operations are never forgotten.
  */
-import { CallError, checkOptions, copyOf, defineActor, parsePeriod, reject } from '../../sim/index.ts';
+import { CallError, checkOptions, copyOf, defineActor, oneOf, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { Answer, Ask } from '../parts/ask.ts';
 import { signalWithin } from '../replication/until-signal.ts';
@@ -41,6 +41,8 @@ export interface TransactionalStoreOptions {
   readonly idleTimeout?: Duration;
   /** Others can follow what is committed (`changes`), as logical replication lets them. Default false. */
   readonly changeFeed?: boolean;
+  /** What one record of the log holds. With `row` nothing says where a commit ends, and a crash can keep half of it. Default `commit`. */
+  readonly logs?: 'commit' | 'row';
   /** Default `store`. */
   readonly role?: string;
 }
@@ -50,6 +52,7 @@ const STORE_OPTIONS: OptionFields<TransactionalStoreOptions> = {
   rows: true,
   idleTimeout: true,
   changeFeed: true,
+  logs: true,
   role: true,
 };
 
@@ -129,8 +132,10 @@ export function transactionalStore(
 class TransactionDesk {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
+  private readonly logsRows: boolean;
 
-  constructor({ level = postgres(), idleTimeout = '5s' }: TransactionalStoreOptions) {
+  constructor({ level = postgres(), idleTimeout = '5s', logs = 'commit' }: TransactionalStoreOptions) {
+    this.logsRows = oneOf(logs, ['commit', 'row'], 'transactionalStore.logs') === 'row';
     this.table = new TransactionTable(level);
     this.idleTimeout = parsePeriod(idleTimeout, 'transactionalStore.idleTimeout');
   }
@@ -174,10 +179,12 @@ class TransactionDesk {
 
   *commit(asked: InTransaction, ctx: StoreContext): Flow<RowsAnswer> {
     const log = (state: TransactionalStoreState) => (rows: Rows) => {
-      const record: CommitRecord = { n: state.logged, rows: copyOf(rows) };
-      LOG.append(ctx.disk, record);
-      state.logged++;
-      state.feed?.commits.push(copyOf(record));
+      for (const part of this.logsRows ? rows.map((row) => [row]) : [rows]) {
+        const record: CommitRecord = { n: state.logged, rows: copyOf(part) };
+        LOG.append(ctx.disk, record);
+        state.logged++;
+        state.feed?.commits.push(copyOf(record));
+      }
     };
     const answer = yield* this.step(asked, (state, id) => this.table.commit(state.table, id, log(state)), ctx);
     const { logged } = ctx.state;

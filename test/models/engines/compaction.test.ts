@@ -10,7 +10,7 @@ import {
   type LsmOptions,
 } from '../../../models/index.ts';
 import { CrashingDisk } from './crashing-disk.ts';
-import { driven, rest } from './driven-engine.ts';
+import { driven, finish, rest } from './driven-engine.ts';
 
 describe('[G2a] what levels may hold', () => {
   test('static', () => {
@@ -155,4 +155,50 @@ test('a removed row is not read at any step of the flush of its tombstone', () =
   engine.write(host, [['a', undefined]]);
   const read = Array.from(engine.due(host) ?? [], () => engine.get(host, 'a'));
   expect(new Set(read)).toEqual(new Set([undefined]));
+});
+
+describe("[G2d] the defaults are RocksDB's, counted in tables", () => {
+  test('the fourth table in level 0 starts a merge', () => {
+    expect([3, 4].map((flushes) => written({}, flushes).runs)).toEqual([[3], [0, 1]]);
+  });
+
+  test('each level holds ten times as much as the one before', () => {
+    const depths = [9, 10, 99, 100].map((flushes) => written({ gather: 0 }, flushes).runs.length - 1);
+    expect(depths).toEqual([1, 2, 2, 3]);
+  });
+
+  test.each([
+    ['by default', 20, 36, {}],
+    ['as in LevelDB', 8, 12, { slowFrom: 8, stopFrom: 12 }],
+  ])('%s %d tables slow writers, and %d stop them', (_, slow, stop, options) => {
+    const engine = lsm({ memoryRows: 1, ...options });
+    const host = driven(engine);
+    // A flush comes before any merge, and nothing else gets a turn here.
+    const pressures = Array.from({ length: stop }, (_, row) => {
+      engine.write(host, [[String(row), row]]);
+      finish(host, engine.due(host)!);
+      return engine.pressure(host.state);
+    });
+    expect([pressures.indexOf('slow') + 1, pressures.indexOf('stop') + 1]).toEqual([slow, stop]);
+  });
+});
+
+test('rows that are written over take less space with dynamic targets', () => {
+  const mostSpace = (targets: 'static' | 'dynamic'): number => {
+    const engine = lsm({ memoryRows: 2, ratio: 4, gather: 0, targets });
+    const host = driven(engine);
+    const spaces = Array.from({ length: 600 }, (_, row) => {
+      engine.write(host, [[String(row % 140), row]]);
+      rest(host);
+      return engine.figures(host).spaceAmplification;
+    });
+    return Math.max(...spaces);
+  };
+  expect(mostSpace('static')).toBeGreaterThan(1.8);
+  // 1 + 1/4 + 1/16 + …
+  expect(mostSpace('dynamic')).toBeLessThan(4 / 3);
+});
+
+test.each(['targets', 'dropsTables', 'dropsTombstones'])('an unknown word for %s is refused by name', (option) => {
+  expect(() => lsm({ [option]: 'soon' })).toThrow(`lsm.${option}`);
 });
