@@ -12,6 +12,7 @@ import {
   checkOptions,
   defineActor,
   oneOf,
+  parseDuration,
   parsePeriod,
   reject,
   shareOf,
@@ -24,6 +25,7 @@ import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol, SettlementFile, SettlementProtocol } from './card-provider.ts';
 import { emptyLedger, post, type Ledger, type LedgerEntry } from './ledger.ts';
+import { isFinalRefusal } from './until-answered.ts';
 
 export type OnSilence = 'same-payment' | 'new-payment' | 'no';
 
@@ -35,6 +37,10 @@ export interface CardMerchantOptions {
   readonly returns?: number;
   /** What an order costs; whole, above 0. Default 100. */
   readonly price?: number;
+  /** The time between authorisation and capture, in which goods are packed. Default 0. */
+  readonly capturesAfter?: Duration;
+  /** What makes an order a sale. With `authorised` it stays one when the hold has expired before its capture. Default `captured`. */
+  readonly soldWhen?: 'captured' | 'authorised';
   /** How settlement files are posted. Default `once`. */
   readonly files?: 'once' | 'as-they-come';
   /** How long the provider may take, above 0. Default 200 ms. */
@@ -46,6 +52,8 @@ const OPTIONS: OptionFields<CardMerchantOptions> = {
   onSilence: true,
   returns: true,
   price: true,
+  capturesAfter: true,
+  soldWhen: true,
   files: true,
   deadline: true,
 };
@@ -116,6 +124,8 @@ class CardTill {
   private readonly onSilence: OnSilence;
   private readonly returns: number;
   private readonly price: number;
+  private readonly capturesAfter: Micros;
+  private readonly trustsHold: boolean;
   private readonly postsOnce: boolean;
   private readonly deadline: Micros;
 
@@ -124,6 +134,8 @@ class CardTill {
     onSilence = 'same-payment',
     returns = 0,
     price = 100,
+    capturesAfter = 0,
+    soldWhen = 'captured',
     files = 'once',
     deadline,
   }: CardMerchantOptions) {
@@ -131,6 +143,8 @@ class CardTill {
     this.onSilence = oneOf(onSilence, ['same-payment', 'new-payment', 'no'], 'cardMerchant.onSilence');
     this.returns = shareOf(returns, 'cardMerchant.returns');
     this.price = wholeNumber(price, 'cardMerchant.price');
+    this.capturesAfter = parseDuration(capturesAfter, 'cardMerchant.capturesAfter');
+    this.trustsHold = oneOf(soldWhen, ['captured', 'authorised'], 'cardMerchant.soldWhen') === 'authorised';
     this.postsOnce = oneOf(files, ['once', 'as-they-come'], 'cardMerchant.files') === 'once';
     this.deadline = parsePeriod(deadline ?? '200ms', 'cardMerchant.deadline');
   }
@@ -178,11 +192,13 @@ class CardTill {
     const { deadline, price: amount } = this;
     try {
       yield* ctx.call(this.provider, 'authorise', { payment, amount }, { deadline });
+      if (this.capturesAfter > 0) yield* ctx.sleep(this.capturesAfter);
       yield* ctx.call(this.provider, 'capture', { payment, id: `capture ${payment}`, amount }, { deadline });
       return 'paid';
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      return error.definite && error.kind === 'rejected' && error.code !== 'disk-failed' ? 'refused' : 'silence';
+      if (error.code === 'expired' && this.trustsHold) return 'paid';
+      return isFinalRefusal(error) ? 'refused' : 'silence';
     }
   }
 

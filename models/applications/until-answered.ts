@@ -4,6 +4,10 @@ import { CallError, ms, type Context, type Flow, type Micros, type NodeRef } fro
 /** Refusals that say nothing of the request. */
 const FOR_NOW = new Set(['disk-failed', 'unavailable', 'storage-failed', 'not-read', 'not-stored', 'conflict']);
 
+/** Whether the request itself was refused. After any other failure an earlier attempt may have been done. */
+export const isFinalRefusal = ({ kind, definite, code }: CallError): boolean =>
+  kind === 'rejected' && definite && !FOR_NOW.has(code);
+
 /** Between two attempts. */
 const PAUSE = ms(50);
 
@@ -21,7 +25,7 @@ export function* untilAnswered<P, M extends keyof P & string>(
       return undefined;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      if (error.kind === 'rejected' && error.definite && !FOR_NOW.has(error.code)) return error.code;
+      if (isFinalRefusal(error)) return error.code;
       yield* ctx.sleep(PAUSE);
     }
   }

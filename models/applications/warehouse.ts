@@ -7,7 +7,7 @@
  *
  * Asked as any other part (`ask`), it answers a read with how many are free; anything else buys one, if there is one.
  */
-import { checkOptions, defineActor, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, defineActor, oneOf, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
 import { ownName } from '../replication/ask-group.ts';
@@ -18,9 +18,14 @@ export interface WarehouseOptions {
   readonly stock: number;
   /** How long a reservation holds, above 0. Default 15 minutes. */
   readonly expiresAfter?: Duration;
+  /**
+   * Whether an order whose reservation is over can have another. Callers who replay old requests, as reactors do, need `once`: otherwise an order that was paid
+   * back is reserved and sold after all. Default `again`.
+   */
+  readonly reserves?: 'again' | 'once';
 }
 
-const OPTIONS: OptionFields<WarehouseOptions> = { stock: 'how many there are', expiresAfter: true };
+const OPTIONS: OptionFields<WarehouseOptions> = { stock: 'how many there are', expiresAfter: true, reserves: true };
 
 /** What an order is about. */
 export interface Ordered {
@@ -44,6 +49,8 @@ export interface WarehouseState {
   /** By order: until when it is reserved, on the wall clock. */
   reserved: Map<string, Micros>;
   sold: Set<string>;
+  /** Orders whose reservations are over; only where it reserves `once`. */
+  over?: Set<string>;
   broken: boolean;
 }
 
@@ -53,12 +60,15 @@ type Move =
 
 type WarehouseContext = Context<WarehouseState>;
 
+const stocked = (free: number): WarehouseState => ({ free, reserved: new Map(), sold: new Set(), broken: false });
+
 /** The actor. Counters: sold, expired. Throws ConfigError. */
 export function warehouse(options: WarehouseOptions): Actor<WarehouseState, WarehouseProtocol> {
   checkOptions(options, OPTIONS, 'warehouse');
   const stock = wholeNumber(options.stock, 'warehouse.stock', { least: 0 });
   const expiresAfter = parsePeriod(options.expiresAfter ?? s(900), 'warehouse.expiresAfter');
-  const full = (): WarehouseState => ({ free: stock, reserved: new Map(), sold: new Set(), broken: false });
+  const isOnce = oneOf(options.reserves ?? 'again', ['again', 'once'], 'warehouse.reserves') === 'once';
+  const full = (): WarehouseState => ({ ...stocked(stock), ...(isOnce ? { over: new Set() } : {}) });
   const journal = new Journal<WarehouseState, Move>('moves', full, apply);
   /** `decide` says what is to be moved; undefined: nothing. Answered when that is on disk. */
   function* perform(ctx: WarehouseContext, decide: (state: WarehouseState) => Move | undefined): Flow {
@@ -85,17 +95,20 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
         return { free: ctx.state.free };
       },
       reserve: ({ order }, ctx) =>
-        perform(ctx, ({ free, reserved, sold }) => {
-          if (reserved.has(order) || sold.has(order)) return undefined;
+        perform(ctx, ({ free, reserved, sold, over }) => {
+          if (reserved.has(order) || sold.has(order) || over?.has(order) === true) return undefined;
           if (free <= 0) throw reject('sold-out');
           return { kind: 'reserve', order, until: ctx.clock.wall + expiresAfter };
         }),
-      confirm: ({ order }, ctx) =>
-        perform(ctx, ({ reserved, sold }) => {
-          if (sold.has(order)) return undefined;
+      *confirm({ order }, ctx) {
+        yield* perform(ctx, ({ reserved, sold, over }) => {
+          if (sold.has(order) || over?.has(order) === true) return undefined;
           if (!reserved.has(order)) throw reject('expired', `${order} has no reservation`);
           return { kind: 'confirm', order };
-        }),
+        });
+        // A refusal that is to be final waits until the end of the reservation is on disk.
+        if (!ctx.state.sold.has(order)) throw reject('expired', `the reservation of ${order} is over`);
+      },
       release: ({ order }, ctx) =>
         perform(ctx, ({ reserved }) => (reserved.has(order) ? { kind: 'release', order } : undefined)),
       take: ({ order }, ctx) => perform(ctx, ({ sold }) => (sold.has(order) ? undefined : { kind: 'take', order })),
@@ -125,5 +138,6 @@ function apply(state: WarehouseState, move: Move): void {
   const wasReserved = state.reserved.delete(order);
   if (move.kind === 'release') state.free++;
   else state.sold.add(order);
+  if (move.kind === 'release') state.over?.add(order);
   if (move.kind === 'take' && !wasReserved) state.free--;
 }

@@ -49,6 +49,8 @@ export interface InboxWorkerOptions {
   readonly service?: Distribution;
   /** Events that are worked on at the same time, at least 1. Default 1. */
   readonly atOnce?: number;
+  /** How long one request waits for an event, above 0; after a failure the worker pauses for a 25th of it. Default 500 ms. */
+  readonly wait?: Duration;
   /** Of each statement, above 0. Default 200 ms. */
   readonly deadline?: Duration;
 }
@@ -61,6 +63,7 @@ const OPTIONS: OptionFields<InboxWorkerOptions> = {
   effect: true,
   service: true,
   atOnce: true,
+  wait: true,
   deadline: true,
 };
 
@@ -75,8 +78,6 @@ export interface InboxWorkerState {
 type WorkerContext = Context<InboxWorkerState>;
 
 const INBOX = 'inbox/';
-/** How long one request waits for an event. */
-const WAIT = ms(500);
 
 /** Counters: done, skipped, failures. Throws ConfigError. */
 export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
@@ -102,6 +103,7 @@ class Inbox {
   private readonly effect: string;
   private readonly service: Sampler;
   private readonly deadline: Micros;
+  private readonly wait: Micros;
   private readonly keepFor: Micros;
 
   constructor(options: InboxWorkerOptions) {
@@ -110,6 +112,7 @@ class Inbox {
     this.effect = effect;
     this.service = compile(options.service ?? exponential({ mean: ms(2) }), 'inboxWorker.service');
     this.deadline = parsePeriod(deadline ?? ms(200), 'inboxWorker.deadline');
+    this.wait = parsePeriod(options.wait ?? ms(500), 'inboxWorker.wait');
     this.keepFor = keepFor === undefined ? Infinity : parsePeriod(keepFor, 'inboxWorker.keepFor');
     this.forgets = this.keepFor !== Infinity;
   }
@@ -118,13 +121,17 @@ class Inbox {
     const { queue } = this.options;
     for (let seq = 1; ; seq++) {
       try {
-        const request = { consumer: ctx.self.id, wait: WAIT, asks: { session: `${ctx.state.session}/${lane}`, seq } };
-        const message = yield* ctx.call(queue, 'receive', request, { deadline: WAIT + ms(200) });
+        const request = {
+          consumer: ctx.self.id,
+          wait: this.wait,
+          asks: { session: `${ctx.state.session}/${lane}`, seq },
+        };
+        const message = yield* ctx.call(queue, 'receive', request, { deadline: this.wait + ms(200) });
         if (message !== undefined) yield* this.handle(message, ctx);
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         ctx.count('failures');
-        yield* ctx.sleep(ms(20));
+        yield* ctx.sleep(Math.ceil(this.wait / 25));
       }
     }
   }

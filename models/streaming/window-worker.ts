@@ -20,6 +20,7 @@ import {
   ms,
   oneOf,
   parseDuration,
+  parsePeriod,
   us,
   wholeNumber,
 } from '../../sim/index.ts';
@@ -69,6 +70,8 @@ export interface WindowWorkerOptions {
   readonly answers?: 'with-checkpoint' | 'at-once';
   /** Where it is in the sources: written with the state, or apart from it. Default `with-state`. */
   readonly positions?: 'with-state' | 'apart';
+  /** The pause after the sources had nothing new, above 0. Default 20 ms. */
+  readonly pollEvery?: Duration;
   /** What an entry takes of the CPU. Default constant 20 µs. */
   readonly service?: Distribution;
 }
@@ -80,6 +83,7 @@ const OPTIONS: OptionFields<WindowWorkerOptions> = {
   pattern: true,
   aggregate: true,
   lateness: true,
+  pollEvery: true,
   part: true,
   parts: true,
   answers: true,
@@ -171,6 +175,7 @@ class Worker {
   private readonly parts: number;
   private readonly isAtOnce: boolean;
   private readonly isApart: boolean;
+  private readonly pollEvery: Micros;
   private readonly service: Sampler;
 
   constructor(options: WindowWorkerOptions) {
@@ -183,6 +188,7 @@ class Worker {
     this.isAtOnce =
       oneOf(answers ?? 'with-checkpoint', ['with-checkpoint', 'at-once'], 'windowWorker.answers') === 'at-once';
     this.isApart = oneOf(positions ?? 'with-state', ['with-state', 'apart'], 'windowWorker.positions') === 'apart';
+    this.pollEvery = parsePeriod(options.pollEvery ?? PAUSE, 'windowWorker.pollEvery');
     this.service = compile(options.service ?? constant(us(20)), 'windowWorker.service');
   }
 
@@ -213,7 +219,7 @@ class Worker {
         ctx.update((state) => state.checkpoint++);
         yield* this.keep(fileOf(checkpoint + 1), (state) => state, ctx);
         if (life === undefined) yield* this.deliver(checkpoint + 1, life, ctx);
-      } else if (read === 0) yield* ctx.sleep(PAUSE);
+      } else if (read === 0) yield* ctx.sleep(this.pollEvery);
     }
   }
 
