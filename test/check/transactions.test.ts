@@ -51,7 +51,7 @@ const names = (operations: readonly Operation[], level: Level = 'strict serializ
 const weakest = (operations: readonly Operation[]): readonly Level[] =>
   checkTransactions(operations, 'strict serializable').weakest;
 
-describe('textbook anomalies', () => {
+describe('[E13c] textbook anomalies', () => {
   const BOOK: readonly (readonly [
     name: string,
     history: Operation[],

@@ -42,7 +42,7 @@ function sold(goods, { stock: pieces, customers, seed }) {
   return count;
 }
 
-test('who looks first and takes later sells at most S + c - 1, and sometimes more than S; who reserves never does', () => {
+test('[I3a] who looks first and takes later sells at most S + c - 1, and sometimes more than S; who reserves never does', () => {
   let most = 0;
   const rush = fc.record({
     stock: fc.integer({ min: 1, max: 5 }),

@@ -30,7 +30,7 @@ function after(appends: readonly Append[]): unknown {
 const [STORED, REPEATED, REFUSED] = [false, true, 'wrong-version'];
 
 // The cases of EventStoreDB's own tests.
-describe('an append is judged by the version that it expects', () => {
+describe('[C5a] an append is judged by the version that it expects', () => {
   test.each<[string, Append[], unknown, number]>([
     ['6 events, then 0 as the first', [...each(6), [[0], 'no-stream']], REPEATED, 6],
     ['6 events, then 0 anywhere', [...each(6), [[0], 'any']], REPEATED, 6],

@@ -15,7 +15,7 @@ import { follows, giveUpGaps, hasFollowed, type Followed } from '../../../models
 import { drive } from '../../support/bare-world.ts';
 import { codeOr, linesOf, storeBench, type Asking, type Store } from './store-bench.ts';
 
-describe('gaps in the global order', () => {
+describe('[C5b] gaps in the global order', () => {
   const followed = (positions: readonly (readonly [number, number])[], maxGapOffset = 10_000): Followed => {
     const state: Followed = { position: 0, gaps: new Map() };
     for (const [position, at] of positions)
@@ -87,7 +87,7 @@ function foldOf(world: World): Sold {
 }
 
 // Axon's reason for remembering gaps.
-test('a projection that asks for what is behind its last position loses an event when two writers overlap', () => {
+test('[C5b] a projection that asks for what is behind its last position loses an event when two writers overlap', () => {
   const seen = (gaps: 'remembered' | 'skipped') => {
     const lost: boolean[] = [];
     for (let seed = 1; seed <= 20; seed++) {

@@ -22,7 +22,7 @@ const STORES: Readonly<Record<string, (level: never) => IsolationRules>> = {
 
 const FILE = `${casesFolder}isolation-dev.json`;
 
-describeIfPresent(FILE, 'published levels', () => {
+describeIfPresent(FILE, '[E13a] published levels', () => {
   const { table, schedules } = JSON.parse(readFileSync(FILE, 'utf8')) as Cases;
   const cells = table.flatMap(({ store, level, anomalies }) =>
     Object.entries(anomalies).map(([anomaly, mark]) => ({ store, level, anomaly, mark })),

@@ -20,7 +20,7 @@ const told = (rules: IsolationRules, schedule: readonly string[], rows: Readonly
 
 const LOST_UPDATE = ['T1 r1', 'T2 r1', 'T1 w1=11', 'T2 w1=12', 'T1 c', 'T2 c'];
 
-describe('two transactions that change what both have read', () => {
+describe('[E13b] two transactions that change what both have read', () => {
   test('PostgreSQL, repeatable read: the second writer waits, and is aborted when the first commits', () => {
     expect(told(postgres('repeatable read'), LOST_UPDATE)).toEqual([
       'T1 r1: done 1=10',
@@ -70,7 +70,7 @@ describe('two transactions that change what both have read', () => {
   });
 });
 
-describe('what a level prevents only sometimes', () => {
+describe('[E13b] what a level prevents only sometimes', () => {
   test('MySQL, repeatable read: who writes meets rows that it does not see', () => {
     const schedule = ['T1 r value=30', 'T2 insert 3=30 c', 'T1 r value=30', 'T1 set value=30 to 31', 'T1 r value=31'];
     expect(told(mysql('repeatable read'), schedule).slice(3)).toEqual([
@@ -90,7 +90,7 @@ describe('what a level prevents only sometimes', () => {
   });
 });
 
-test('a write by a predicate that had to wait finds other rows in PostgreSQL than in MySQL', () => {
+test('[E13b] a write by a predicate that had to wait finds other rows in PostgreSQL than in MySQL', () => {
   const schedule = ['T1 w1=20 w2=30', 'T2 delete value=20', 'T1 c', 'T2 c'];
   expect(playSchedule(postgres('read committed'), ROWS, schedule).rows).toEqual({ 1: 20, 2: 30 });
   expect(playSchedule(mysql('read committed'), ROWS, schedule).rows).toEqual({ 2: 30 });
@@ -115,7 +115,7 @@ describe('by age', () => {
   });
 });
 
-describe('serializable snapshot isolation', () => {
+describe('[E13d] serializable snapshot isolation', () => {
   const interleavings = (a: readonly string[], b: readonly string[]): string[][] =>
     a.length === 0 || b.length === 0
       ? [[...a, ...b]]

@@ -78,7 +78,7 @@ const deadlocks = (name: string, runs: readonly LockRates[], published: number):
 const pairwise = ({ size, locks, rows }: LockLoad): number =>
   ((size - 1) * locks * (locks - 1) ** 2 * (locks + 1)) / (12 * rows * rows);
 
-test('[E13] two-phase locking: waits and deadlocks per transaction', () => {
+test('[E13e] two-phase locking: waits and deadlocks per transaction', () => {
   const [few, many] = [
     { size: 20, locks: 4, rows: 2_000 },
     { size: 20, locks: 8, rows: 8_000 },
@@ -86,27 +86,27 @@ test('[E13] two-phase locking: waits and deadlocks per transaction', () => {
   const [small, large] = [measured(few, 0), measured(many, 1)];
   const waits = (runs: readonly LockRates[]): number[] => runs.map((run) => run.waits);
   judge([
-    { name: '[E13] waits, 20 × 4 of 2,000 rows', published: 0.095, figures: waits(small), tolerance: 0.04 },
-    { name: '[E13] waits, 20 × 8 of 8,000 rows', published: 0.0855, figures: waits(large), tolerance: 0.04 },
-    deadlocks('[E13] deadlocks, 20 × 4 of 2,000 rows', small, pairwise(few)),
-    deadlocks('[E13] deadlocks, 20 × 8 of 8,000 rows', large, pairwise(many)),
+    { name: '[E13e] waits, 20 × 4 of 2,000 rows', published: 0.095, figures: waits(small), tolerance: 0.04 },
+    { name: '[E13e] waits, 20 × 8 of 8,000 rows', published: 0.0855, figures: waits(large), tolerance: 0.04 },
+    deadlocks('[E13e] deadlocks, 20 × 4 of 2,000 rows', small, pairwise(few)),
+    deadlocks('[E13e] deadlocks, 20 × 8 of 8,000 rows', large, pairwise(many)),
   ]);
 });
 
 test.each([
   { size: 2, locks: 4, rows: 40 },
   { size: 3, locks: 2, rows: 10 },
-])('[E13] $size × $locks of $rows rows deadlock as often as they must', (load) => {
+])('[E13e] $size × $locks of $rows rows deadlock as often as they must', (load) => {
   const expected = exactRates(load);
   const name = `${load.size} × ${load.locks} of ${load.rows} rows`;
   const runs = measured(load, 2);
-  const cell = deadlocks(`[E13] deadlocks, ${name}`, runs, expected.deadlocks);
+  const cell = deadlocks(`[E13e] deadlocks, ${name}`, runs, expected.deadlocks);
   // Who overlooks one deadlock in eight, or sees one that is none as often, is told.
   expect(cell.absolute).toBeLessThan(expected.deadlocks / 8);
   judge([
     cell,
     {
-      name: `[E13] waits, ${name}`,
+      name: `[E13e] waits, ${name}`,
       published: expected.waits,
       figures: runs.map(({ waits }) => waits),
       tolerance: 0.01,
@@ -114,7 +114,7 @@ test.each([
   ]);
 });
 
-test('[E13] where waits are rare the exact rates are those of pairs', () => {
+test('[E13e] where waits are rare the exact rates are those of pairs', () => {
   const load = { size: 2, locks: 4, rows: 2_000 };
   expect(exactRates(load).deadlocks / pairwise(load)).toBeCloseTo(1, 2);
 });

@@ -190,7 +190,7 @@ const repeating = (count, delay) =>
     },
   });
 
-describe('an inbox that keeps ids for a while', () => {
+describe('[C3a] an inbox that keeps ids for a while', () => {
   // As SQS' deduplication within 5 minutes, a hundred times as fast: a repeat after an exponential delay of mean m counts again with e^(-W/m).
   test.each([
     [ms(1_200), 0.0821],
@@ -222,6 +222,37 @@ describe('an inbox that keeps ids for a while', () => {
     // Four standard errors.
     expect(Math.abs(again - share)).toBeLessThan(4 * Math.sqrt((share * (1 - share)) / count));
   });
+});
+
+test.each([
+  [299, 1],
+  [301, 2],
+])('[C3a] in a window of 5 minutes an event that comes again after %d s has had %d effects', (after, effects) => {
+  const { states, check } = statesAtEnd();
+  const scenario = defineScenario({
+    name: 'window',
+    question: 'Does a repeat count again?',
+    duration: '11m',
+    recovery: false,
+    build({ world }) {
+      const queue = world.node('queue', { actor: workQueue() });
+      const store = world.node('store', { actor: transactionalStore() });
+      world.node('billing', { actor: inboxWorker({ queue, store, keepFor: '5m', wait: '20s' }) });
+      const operation = (_ctx, n) => ({
+        message: 'publish',
+        payload: { id: `m${n}`, body: { id: 'e' } },
+        f: 'publish',
+      });
+      world.node('shop', {
+        actor: client({ target: queue, operation, workload: openLoop({ gap: s(after), operations: 2 }) }),
+      });
+      return {};
+    },
+    checks: () => [check],
+    expect: holds(),
+  });
+  run(scenario, { seed: '1' });
+  expect(rowsOf(states, 'store', 'bill/')).toEqual([['e', effects]]);
 });
 
 describe('rows by the beginning of their keys', () => {
