@@ -6,8 +6,10 @@
 import type { Scenario } from '../sim/index.ts';
 import asymmetricPartition from './asymmetric-partition.ts';
 import badRelease from './bad-release.ts';
+import badSector from './bad-sector.ts';
 import blamedCanary from './blamed-canary.ts';
 import blockedCommit from './blocked-commit.ts';
+import brokenLog from './broken-log.ts';
 import cacheRace from './cache-race.ts';
 import canary from './canary.ts';
 import cap from './cap.ts';
@@ -26,6 +28,7 @@ import earlyAnswer from './early-answer.ts';
 import edgeBurst from './edge-burst.ts';
 import endlessLabel from './endless-label.ts';
 import engineChoice from './engine-choice.ts';
+import expiredHold from './expired-hold.ts';
 import failoverOverload from './failover-overload.ts';
 import failover from './failover.ts';
 import falseAlarm from './false-alarm.ts';
@@ -41,10 +44,16 @@ import garbledFeed from './garbled-feed.ts';
 import ghostOnline from './ghost-online.ts';
 import grayBackend from './gray-backend.ts';
 import halfDoneSaga from './half-done-saga.ts';
+import halfSplit from './half-split.ts';
+import halfTransfer from './half-transfer.ts';
+import hastyMerge from './hasty-merge.ts';
 import hotNumber from './hot-number.ts';
 import idClockBack from './id-clock-back.ts';
 import idSameMachine from './id-same-machine.ts';
 import ignoredAge from './ignored-age.ts';
+import lastSeat from './last-seat.ts';
+import lateEvents from './late-events.ts';
+import lateRepeat from './late-repeat.ts';
 import lateSamples from './late-samples.ts';
 import leaderLost from './leader-lost.ts';
 import leakyRelease from './leaky-release.ts';
@@ -69,6 +78,7 @@ import missedMatch from './missed-match.ts';
 import missedRow from './missed-row.ts';
 import missedSale from './missed-sale.ts';
 import mixedDownload from './mixed-download.ts';
+import muddledOrder from './muddled-order.ts';
 import originOutage from './origin-outage.ts';
 import overload from './overload.ts';
 import oversold from './oversold.ts';
@@ -87,6 +97,7 @@ import sharedAccount from './shared-account.ts';
 import silentMetrics from './silent-metrics.ts';
 import silentProvider from './silent-provider.ts';
 import skewedClockUpdate from './skewed-clock-update.ts';
+import slowEndpoint from './slow-endpoint.ts';
 import slowReplica from './slow-replica.ts';
 import slowWayBack from './slow-way-back.ts';
 import splitBrain from './split-brain.ts';
@@ -97,6 +108,7 @@ import staleRead from './stale-read.ts';
 import staleShardMap from './stale-shard-map.ts';
 import stalledRelease from './stalled-release.ts';
 import stampede from './stampede.ts';
+import surplusSamples from './surplus-samples.ts';
 import switchedOffRegion from './switched-off-region.ts';
 import tornPage from './torn-page.ts';
 import twoSides from './two-sides.ts';
@@ -120,8 +132,10 @@ import zombieRow from './zombie-row.ts';
 export const questions: readonly (readonly Scenario[])[] = [
   asymmetricPartition,
   badRelease,
+  badSector,
   blamedCanary,
   blockedCommit,
+  brokenLog,
   cacheRace,
   [canary],
   cap,
@@ -140,6 +154,7 @@ export const questions: readonly (readonly Scenario[])[] = [
   edgeBurst,
   endlessLabel,
   [engineChoice],
+  expiredHold,
   failoverOverload,
   failover,
   falseAlarm,
@@ -155,10 +170,16 @@ export const questions: readonly (readonly Scenario[])[] = [
   ghostOnline,
   grayBackend,
   halfDoneSaga,
+  halfSplit,
+  halfTransfer,
+  hastyMerge,
   hotNumber,
   idClockBack,
   idSameMachine,
   ignoredAge,
+  lastSeat,
+  lateEvents,
+  lateRepeat,
   lateSamples,
   leaderLost,
   leakyRelease,
@@ -183,6 +204,7 @@ export const questions: readonly (readonly Scenario[])[] = [
   missedRow,
   missedSale,
   mixedDownload,
+  muddledOrder,
   originOutage,
   overload,
   oversold,
@@ -201,6 +223,7 @@ export const questions: readonly (readonly Scenario[])[] = [
   silentMetrics,
   silentProvider,
   skewedClockUpdate,
+  slowEndpoint,
   slowReplica,
   slowWayBack,
   splitBrain,
@@ -211,6 +234,7 @@ export const questions: readonly (readonly Scenario[])[] = [
   staleShardMap,
   stalledRelease,
   stampede,
+  surplusSamples,
   switchedOffRegion,
   tornPage,
   twoSides,

@@ -1,5 +1,5 @@
 /** A shop writes an order to its database and tells the billing department of it. It dies in between. */
-import { choice, count, holds, s, violates } from '../sim/index.ts';
+import { choice, count, flag, holds, s, violates } from '../sim/index.ts';
 import {
   BILLED_ONCE,
   billedOrders,
@@ -26,12 +26,16 @@ const design = sharing({
 const WAYS = {
   outbox: { announce: 'outbox' },
   'change-feed': { announce: 'outbox', reads: 'log' },
+  window: { announce: 'outbox', keepFor: s(5) },
   'no-inbox': { announce: 'outbox', inbox: false },
   'after-commit': { announce: 'after-commit' },
   'before-commit': { announce: 'before-commit' },
-} as const satisfies Record<string, Pick<BilledOrdersOptions, 'announce' | 'reads' | 'inbox'>>;
+} as const satisfies Record<string, Pick<BilledOrdersOptions, 'announce' | 'reads' | 'inbox' | 'keepFor'>>;
 
 const ways = Object.keys(WAYS) as (keyof typeof WAYS)[];
+
+/** The window outlasts each repeat that these crashes cause; late-repeat.ts has one that does not. */
+const SOUND: readonly (keyof typeof WAYS)[] = ['outbox', 'change-feed', 'window'];
 
 export default [
   // Two writes to two places. The order is there when the shop dies, the event is not, and nobody will ever send it.
@@ -59,8 +63,11 @@ export default [
   design({
     name: 'unbilled-order-outbox',
     question: 'Do an outbox in the shop and an inbox in the billing department bill each order once?',
-    params: { tells: choice('outbox', ways, 'how billing hears of an order') },
-    with: ({ tells }) => ({ ...WAYS[tells], audited: true }),
-    expect: holds(),
+    params: {
+      tells: choice('outbox', ways, 'how billing hears of an order'),
+      timed: flag(false, 'measure the time from order to bill'),
+    },
+    with: ({ tells, timed }) => ({ ...WAYS[tells], timed, audited: true }),
+    expect: ({ tells }) => (SOUND.includes(tells) ? holds() : violates(BILLED_ONCE)),
   }),
 ];

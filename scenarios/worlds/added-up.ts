@@ -36,7 +36,7 @@ export interface AddedUpOptions extends Pick<WindowWorkerOptions, 'answers' | 'p
 
 /** Events end so long before the run that each window can be answered. */
 const LAST_EVENT = s(6);
-const WINDOWING = tumblingWindows(s(1));
+export const WINDOWING = tumblingWindows(s(1));
 
 export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedUpOptions): AddedUp {
   const source = eventSource(goesOn ? { idleAfter: ms(500) } : {});

@@ -17,6 +17,7 @@ import {
   type TransactionalStoreProtocol,
   type TransactionalStoreState,
 } from '../../models/index.ts';
+import { billStopwatch } from './bill-stopwatch.ts';
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
 
 export interface BilledOrders {
@@ -35,6 +36,10 @@ export interface BilledOrdersOptions {
   readonly reads?: NonNullable<OutboxRelayOptions['reads']>;
   /** The billing department knows events that it has had. */
   readonly inbox?: boolean;
+  /** How long it knows them. Default: for ever. */
+  readonly keepFor?: Micros;
+  /** Somebody measures the time from order to bill: figures of `stopwatch`. */
+  readonly timed?: boolean;
   /** Somebody compares the two books at the end: figures of `audit`. */
   readonly audited?: boolean;
 }
@@ -52,12 +57,14 @@ export function billedOrders({
   announce,
   reads = 'table',
   inbox = true,
+  keepFor,
+  timed = false,
   audited = false,
 }: BilledOrdersOptions): BilledOrders {
   const orders = world.node('orders', {
     actor: transactionalStore({ changeFeed: reads === 'log', idleTimeout: s(1) }),
   });
-  const bills = world.node('bills', { actor: transactionalStore({ idleTimeout: s(1) }) });
+  const bills = world.node('bills', { actor: transactionalStore({ changeFeed: timed, idleTimeout: s(1) }) });
   // An event that is given up is an order without a bill.
   const queue = world.node('queue', { actor: workQueue({ maxAttempts: Infinity, visibilityTimeout: '500ms' }) });
   const own = announce === 'outbox' ? { announce } : { announce, queue };
@@ -66,7 +73,7 @@ export function billedOrders({
   // Ten times the usual orders for four seconds are to be billed before the run ends.
   const billing = world.node('billing', {
     cpu: { servers: 4 },
-    actor: inboxWorker({ queue, store: bills, inbox, atOnce: 8 }),
+    actor: inboxWorker({ queue, store: bills, inbox, atOnce: 8, ...(keepFor === undefined ? {} : { keepFor }) }),
   });
   const customers = client<AskProtocol>({
     ...asks({ does: true, keys: 1_000 }),
@@ -77,6 +84,7 @@ export function billedOrders({
   });
   world.node('customers', { actor: customers });
   if (audited) world.node('audit', { actor: auditor(orders, bills, duration - ms(500)) });
+  if (timed) world.node('stopwatch', { actor: billStopwatch(bills) });
   return { shop, orders, bills, billing };
 }
 
@@ -143,6 +151,9 @@ function rowsOf(
   });
 }
 
+/** Each order as often as it was billed. */
+export const billsIn = (view: RunView, bills: NodeRef): string[] | undefined => rowsOf(view, bills, 'bill/', Number);
+
 export const BILLED_ONCE = 'each order is billed once';
 
 export const billedOrdersChecks = ({ orders, bills }: BilledOrders): readonly Check[] => [
@@ -151,7 +162,7 @@ export const billedOrdersChecks = ({ orders, bills }: BilledOrders): readonly Ch
     cause: 'order',
     effect: 'bill',
     causes: (view) => rowsOf(view, orders, 'order/', () => 1),
-    effects: (view) => rowsOf(view, bills, 'bill/', Number),
+    effects: (view) => billsIn(view, bills),
   }),
   sometimes(
     'an order is placed',

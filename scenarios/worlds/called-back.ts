@@ -16,7 +16,7 @@ export interface CalledBack {
   readonly shop: NodeRef;
 }
 
-export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores'> {
+export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** Events a second. */
@@ -28,14 +28,8 @@ export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores'
 /** Events end so long before the run that each can be delivered. */
 const LAST_EVENT = s(6);
 
-export function calledBack({
-  world,
-  duration,
-  rate,
-  attempts,
-  stores = 'before-answering',
-}: CalledBackOptions): CalledBack {
-  const shop = world.node('shop', { actor: webhookReceiver({ stores, service: constant(ms(4)) }) });
+export function calledBack({ world, duration, rate, attempts, ...own }: CalledBackOptions): CalledBack {
+  const shop = world.node('shop', { actor: webhookReceiver({ ...own, service: constant(ms(4)) }) });
   const retry = equalJitter({ attempts, base: ms(200), cap: s(1) });
   const sender = world.node('sender', { actor: webhookSender({ endpoint: shop, deadline: ms(200), retry }) });
   const workload = openLoop({ rate, until: duration - LAST_EVENT });

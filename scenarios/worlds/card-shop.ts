@@ -20,19 +20,26 @@ export interface CardShop {
   readonly provider: NodeRef;
 }
 
-export interface CardShopOptions extends Pick<CardMerchantOptions, 'onSilence' | 'files'> {
+export interface CardShopOptions extends Pick<
+  CardMerchantOptions,
+  'onSilence' | 'files' | 'capturesAfter' | 'soldWhen'
+> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** Orders a second. */
   readonly rate: number;
+  /** How long an authorisation holds. Default 7 days. */
+  readonly holdFor?: Micros;
 }
 
 /** Orders end so long before the run that every payment can be settled. */
 const LAST_ORDER = s(5);
 
-export function cardShop({ world, duration, rate, ...own }: CardShopOptions): CardShop {
+export function cardShop({ world, duration, rate, holdFor = s(7 * 86_400), ...own }: CardShopOptions): CardShop {
   const merchant = world.ref<CardMerchantProtocol>('shop');
-  const provider = world.node('provider', { actor: cardProvider({ merchant, settleEvery: s(1), declines: 0.02 }) });
+  const provider = world.node('provider', {
+    actor: cardProvider({ merchant, holdFor, settleEvery: s(1), declines: 0.02 }),
+  });
   world.node(merchant, { actor: cardMerchant({ provider, returns: 0.05, ...own }) });
   const workload = openLoop({ rate, until: duration - LAST_ORDER });
   world.node('customers', { actor: client({ ...asks({ does: true }), target: merchant, workload, deadline: s(1) }) });

@@ -2,8 +2,8 @@
  * A shop whose services react to each other's events, and nobody directs them: goods are reserved, paid, packed and shipped, and the customer is told how it ended.
  * What becomes of an order stands in its stream, for whoever wants to know.
  */
-import { constant, crash, eachHasOne, fullJitter, ms, s, slow, sometimes } from '../../sim/index.ts';
-import type { Check, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import { CallError, constant, crash, eachHasOne, fullJitter, ms, s, slow, sometimes } from '../../sim/index.ts';
+import type { Check, Distribution, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
   cardProvider,
   client,
@@ -15,11 +15,13 @@ import {
   reactor,
   untilAnswered,
   warehouse,
+  type AmountRequest,
   type CardProtocol,
   type CardProviderState,
   type CommandProtocol,
   type CourierProtocol,
   type CourierState,
+  type EventStoreProtocol,
   type EventStoreState,
   type Reaction,
   type ReactorContext,
@@ -29,9 +31,11 @@ import {
   type WarehouseState,
 } from '../../models/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { stockAddsUp } from './stock-adds-up.ts';
 
 export interface ChoreographedShop {
-  readonly orders: NodeRef;
+  readonly pieces: number;
+  readonly orders: NodeRef<EventStoreProtocol>;
   readonly stock: NodeRef;
   readonly cards: NodeRef;
   readonly carrier: NodeRef;
@@ -40,13 +44,24 @@ export interface ChoreographedShop {
   readonly services: readonly NodeRef[];
 }
 
-export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'remembers'> {
+/** A mistake of one service. */
+export type Shortcut = 'refund-tried-once' | 'parcel-for-each-delivery' | 'reservation-trusted';
+
+export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'remembers' | 'atOnce'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** Orders a second. */
   readonly rate: number;
+  /** Orders come at equal intervals. Default: at random. */
+  readonly steady?: boolean;
   /** What there is to sell. */
   readonly pieces: number;
+  /** How long a reservation holds. Default 2 s. */
+  readonly expiresAfter?: Micros;
+  /** What a request takes at the card provider, and how many it works on at once. Default 2 ms, and one. */
+  readonly paying?: { readonly service: Distribution; readonly servers: number };
+  /** Default: none. */
+  readonly shortcut?: Shortcut;
 }
 
 /** Orders end so long before the run that each can come to its end. */
@@ -69,8 +84,21 @@ const asked = <P, M extends keyof P & string>(
   payload: object,
 ): Flow<string | undefined> => untilAnswered(ctx, target, message, payload, PATIENCE);
 
+/** Goes on whether the request was done or not. */
+function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: AmountRequest): Flow {
+  try {
+    yield* ctx.call(cards, 'refund', refund, { deadline: PATIENCE });
+  } catch (error) {
+    if (!(error instanceof CallError)) throw error;
+    ctx.note(`the refund of ${refund.payment} has failed`);
+  }
+}
+
 /** What each service does about which event: the whole shop. */
-function reactions({ stock, cards, carrier, post }: Partners): Readonly<Record<string, Record<string, Reaction>>> {
+function reactions(
+  { stock, cards, carrier, post }: Partners,
+  shortcut?: Shortcut,
+): Readonly<Record<string, Record<string, Reaction>>> {
   const told: Reaction = function* ({ stream: of, id }, ctx) {
     yield* asked(ctx, post, 'send', { id, of });
     return [];
@@ -88,7 +116,7 @@ function reactions({ stock, cards, carrier, post }: Partners): Readonly<Record<s
       *paid({ stream: order }, ctx) {
         // The money may have come after the reservation was over.
         const refused = yield* asked(ctx, stock, 'confirm', { order });
-        return [{ type: refused === undefined ? 'packed' : 'not-kept' }];
+        return [{ type: refused === undefined || shortcut === 'reservation-trusted' ? 'packed' : 'not-kept' }];
       },
     },
     billing: {
@@ -99,13 +127,16 @@ function reactions({ stock, cards, carrier, post }: Partners): Readonly<Record<s
         return [{ type: refused === undefined ? 'paid' : 'declined' }];
       },
       *['not-kept']({ stream: payment }, ctx) {
-        yield* asked(ctx, cards, 'refund', { payment, amount: PRICE, id: `${payment} back` });
+        const refund = { payment, amount: PRICE, id: `${payment} back` };
+        if (shortcut === 'refund-tried-once') yield* refundOnce(ctx, cards, refund);
+        else yield* asked(ctx, cards, 'refund', refund);
         return [{ type: 'paid-back' }];
       },
     },
     shipping: {
       *packed({ stream: of, id }, ctx) {
-        yield* asked(ctx, carrier, 'send', { id, of });
+        const parcel = shortcut === 'parcel-for-each-delivery' ? `parcel-${ctx.random.uint32()}` : id;
+        yield* asked(ctx, carrier, 'send', { id: parcel, of });
         return [{ type: 'shipped' }];
       },
     },
@@ -117,17 +148,21 @@ export function choreographedShop({
   world,
   duration,
   rate,
+  steady = false,
   pieces,
+  expiresAfter = s(2),
+  paying: { service, servers } = { service: constant(ms(2)), servers: 1 },
+  shortcut,
   ...own
 }: ChoreographedShopOptions): ChoreographedShop {
   const orders = world.node('orders', { actor: eventStore() });
   const partners = {
-    stock: world.node('stock', { actor: warehouse({ stock: pieces, expiresAfter: s(2) }) }),
-    cards: world.node('cards', { actor: cardProvider({ declines: 0.05, service: constant(ms(2)) }) }),
+    stock: world.node('stock', { actor: warehouse({ stock: pieces, expiresAfter, reserves: 'once' }) }),
+    cards: world.node('cards', { actor: cardProvider({ declines: 0.05, service }), cpu: { servers } }),
     carrier: world.node('carrier', { actor: courier({ role: 'carrier' }) }),
     post: world.node('post', { actor: courier({ role: 'post' }) }),
   };
-  const services = Object.entries(reactions(partners)).map(([role, does]) =>
+  const services = Object.entries(reactions(partners, shortcut)).map(([role, does]) =>
     world.node(role, { actor: reactor({ store: orders, role, reactions: does, ...own }) }),
   );
   const takesOrders = commandServer<null, null>({
@@ -145,12 +180,12 @@ export function choreographedShop({
     },
     outcome: () => ({ outcome: 'ok' }),
     target: shop,
-    workload: openLoop({ rate, until: duration - LAST_ORDER }),
+    workload: openLoop({ ...(steady ? { gap: Math.round(s(1) / rate) } : { rate }), until: duration - LAST_ORDER }),
     deadline: ms(300),
     retry: fullJitter({ attempts: 4, base: ms(50), cap: ms(500) }),
   });
   world.node('customers', { actor: customers });
-  return { orders, ...partners, services };
+  return { pieces, orders, ...partners, services };
 }
 
 /** Payments take long, and every service dies once with orders in its hands. */
@@ -160,6 +195,7 @@ export const servicesDie = ({ cards, services }: ChoreographedShop): Fault[] => 
 ];
 
 export const PAID_IS_SHIPPED = 'what is paid for is shipped, and nothing else';
+export const LEFT_THE_STOCK = 'what is shipped has left the stock';
 export const TOLD_ONCE = 'each customer is told once how the order ended';
 
 const eventsIn = (view: RunView, { orders }: ChoreographedShop): readonly StoredEvent[] | undefined =>
@@ -195,12 +231,13 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
     effects: (view) => sentBy(view, built.carrier),
   }),
   eachHasOne({
-    name: 'what is shipped has left the stock',
+    name: LEFT_THE_STOCK,
     cause: 'parcel',
     effect: 'sold piece',
     causes: (view) => sentBy(view, built.carrier),
     effects: (view) => view.state<WarehouseState>(built.stock)?.sold,
   }),
+  stockAddsUp(built.stock, built.pieces),
   sometimes('an order is placed', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
     roles: ['client'],
   }),

@@ -13,6 +13,7 @@ import {
   type WarehouseState,
 } from '../../models/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { stockAddsUp } from './stock-adds-up.ts';
 
 export interface FlashSale {
   readonly stock: NodeRef;
@@ -54,14 +55,7 @@ const stockOf = (view: RunView, { stock }: FlashSale): WarehouseState | undefine
 
 export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
   always(NO_OVERSELL, (view) => (stockOf(view, built)?.sold.size ?? 0) <= built.pieces, { roles: ['warehouse'] }),
-  always(
-    'free, reserved and sold are what there was',
-    (view) => {
-      const state = stockOf(view, built);
-      return state === undefined || state.free + state.reserved.size + state.sold.size === built.pieces;
-    },
-    { roles: ['warehouse'] },
-  ),
+  stockAddsUp(built.stock, built.pieces),
   eachHasOne({
     name: 'what is sold is paid, and what is paid is sold',
     cause: 'sold article',

@@ -1,0 +1,78 @@
+/** A B+ tree splits a leaf, and the disk is full or power fails before all pages of the split are there. */
+import { choice, diskFull, holds, s, violates } from '../sim/index.ts';
+import { btree, type BtreeOptions } from '../models/index.ts';
+import { atEnd } from './worlds/at-end.ts';
+import { oneDiskChecks, oneDiskNemesis } from './worlds/one-disk.ts';
+import { sharing } from './worlds/sharing.ts';
+import { powerFlickers, slowDisks } from './worlds/slow-disks.ts';
+
+const FOUND = 'a row that was stored is found';
+const DAMAGED: readonly unknown[] = ['page-damaged', 'storage-refused'];
+
+const storedIsFound = atEnd(FOUND, 'no read misses a stored row, and nobody meets a damaged tree', ({ operations }) => {
+  const stored = new Map(
+    operations
+      .filter(({ f, outcome }) => f === 'write' && outcome === 'ok')
+      .map(({ key, completedAt }) => [key, completedAt] as const)
+      .reverse(),
+  );
+  const missed = operations.find(
+    ({ f, key, outcome, output, error, invokedAt }) =>
+      DAMAGED.includes(error) ||
+      (f === 'read' && outcome === 'ok' && output === null && invokedAt > (stored.get(key) ?? Infinity)),
+  );
+  return (
+    missed && {
+      sentence: `the tree no longer leads to ${missed.key}: ${missed.error ?? 'a read found nothing'}`,
+      operations: [missed.id],
+    }
+  );
+});
+
+const design = sharing({
+  seed: 'half-split',
+  duration: s(14),
+  recovery: s(2),
+  // No page is torn here, as in torn-page.ts: each is on the disk as a whole, or not at all.
+  build: ({ world, duration }, own: BtreeOptions) =>
+    slowDisks({
+      world,
+      duration,
+      keys: 100,
+      rate: 40,
+      crashKeeps: 'subset',
+      store: { engine: btree({ leafRows: 2, fanOut: 4, checkpointAfter: 1, ...own }) },
+    }),
+  faults: ({ store }) => [diskFull({ node: store, at: s(1.5), for: s(3) }), powerFlickers(store, s(5.5), s(5))],
+  checks: (built) => [storedIsFound, ...oneDiskChecks(built)],
+  nemesis: oneDiskNemesis,
+});
+
+const LOSES_ROWS = violates(FOUND, { also: ['linearizable register', 'goodput returns'] });
+
+export default [
+  // The leaf is on disk without its upper half, and the branch above does not know the new one; or the other way round.
+  design({
+    name: 'half-split',
+    question: 'Does a B+ tree need no page images on a disk that never tears a page?',
+    with: { protection: 'none' },
+    expect: LOSES_ROWS,
+  }),
+  // The write is refused, and takes rows of others with it.
+  design({
+    name: 'half-split-full-disk',
+    question: 'Does a B+ tree keep its rows when it cuts a leaf before it knows that the disk has room?',
+    with: { splits: 'in-place' },
+    expect: LOSES_ROWS,
+  }),
+  design({
+    name: 'half-split-logged',
+    question:
+      'Does a B+ tree keep its rows when a split takes effect only once the log has it, with images of its pages?',
+    params: {
+      protection: choice('page-images', ['page-images', 'double-write'], 'what makes half-written pages good'),
+    },
+    with: ({ protection }) => ({ protection }),
+    expect: holds(),
+  }),
+];

@@ -1,0 +1,78 @@
+/** Two tills sell the last seat of a show at the same moment: two writers of one stream. */
+import { constant, holds, linkDelay, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
+import {
+  client,
+  commandServer,
+  eventsOf,
+  eventStore,
+  openLoop,
+  type CommandProtocol,
+  type EventStoreState,
+} from '../models/index.ts';
+import { atEnd } from './worlds/at-end.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
+import { sharing } from './worlds/sharing.ts';
+
+const SOLD_ONCE = 'no seat is sold twice';
+
+const soldOnce = (store: NodeRef): Check =>
+  atEnd(SOLD_ONCE, 'the last seat of each show has one buyer', (view) => {
+    const sales = eventsOf(view.state<EventStoreState>(store));
+    if (sales === undefined) return 'nothing to judge';
+    const second = sales.find(({ version }) => version > 0);
+    return second && { sentence: `the last seat of ${second.stream} was sold again, as ${second.id}` };
+  });
+
+const design = sharing({
+  seed: 'last-seat',
+  duration: s(10),
+  recovery: s(2),
+  build({ world, duration }, own: { readonly conflicts: 'decide-again' | 'append-again' }) {
+    const store = world.node('store', { actor: eventStore() });
+    const till = commandServer<{ free: number }, null>({
+      store,
+      initial: () => ({ free: 1 }),
+      apply: (show) => void show.free--,
+      decide: ({ free }) => (free > 0 ? [{ type: 'sold' }] : []),
+      ...own,
+    });
+    for (const [i, buyer] of ['ann', 'bob'].entries()) {
+      const actor = client<CommandProtocol<null>>({
+        target: world.node(`till${i + 1}`, { actor: till }),
+        // Bob is always a little later.
+        workload: openLoop({ gap: ms(200), from: i * ms(30), until: duration - s(1) }),
+        operation(_ctx, n) {
+          const payload = { stream: `show-${n}`, operation: `${buyer}-${n}`, command: null };
+          return { message: 'command', payload, f: 'book', key: payload.stream };
+        },
+      });
+      world.node(buyer, { actor });
+    }
+    return { store };
+  },
+  faults: ({ store }) => [linkDelay({ from: store, to: '*', at: s(2), for: s(2), extra: constant(ms(50)) })],
+  checks: ({ store }) => [
+    soldOnce(store),
+    sometimes('a seat is sold', (view) => view.metrics.counter(store.id, 'appended').value > 0, { roles: ['store'] }),
+  ],
+  nemesis: {
+    profiles: ALL_THAT_HEALS,
+    limits: { roles: { store: COMES_BACK, server: COMES_BACK, client: STAYS_UP }, quietAfter: s(5) },
+  },
+});
+
+export default [
+  // The store refuses the second append. The till takes that for a hitch, and sends the same sale with the new version.
+  design({
+    name: 'last-seat',
+    question: 'Is a seat sold once when a till that finds another version appends its sale again?',
+    with: { conflicts: 'append-again' },
+    expect: violates(SOLD_ONCE),
+  }),
+  design({
+    name: 'last-seat-decided-again',
+    question: 'Is a seat sold once when a till that finds another version reads the stream and decides again?',
+    with: { conflicts: 'decide-again' },
+    expect: holds(),
+  }),
+];

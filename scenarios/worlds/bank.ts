@@ -1,0 +1,41 @@
+/** The accounts of a bank in a database, and the check that their sum never changes. */
+import type { Check } from '../../sim/index.ts';
+import type { TransactionalStoreState } from '../../models/index.ts';
+import type { Database } from './database.ts';
+
+/** In each account at the beginning. */
+const BALANCE = 100;
+
+/** The rows of so many accounts. */
+export const openedAccounts = (length: number): Readonly<Record<string, number>> =>
+  Object.fromEntries(Array.from({ length }, (_, i) => [`account-${i + 1}`, BALANCE]));
+
+export const SUM_STAYS = 'the sum of all accounts never changes';
+
+/** Of each report that was read, and of the accounts themselves when the run ends. */
+export const sumNeverChanges = ({ store }: Database, accounts: number): Check => ({
+  name: SUM_STAYS,
+  kind: 'history',
+  promise: 'every report of the whole bank shows what was paid in, and so do the accounts at the end',
+  begin: (view) => ({
+    finish() {
+      const sum = accounts * BALANCE;
+      const common = { check: SUM_STAYS, kind: 'history' } as const;
+      const reports = view.operations.filter(({ f, outcome }) => f === 'total' && outcome === 'ok');
+      const wrong = reports.filter(({ output }) => output !== sum);
+      const [first] = wrong;
+      if (first !== undefined) {
+        const message = `${first.client} read a total of ${first.output}, and ${sum} was paid in; ${wrong.length} of ${reports.length} reports are wrong`;
+        const witness = { sentence: message, at: first.completedAt ?? view.now, operations: [first.id] };
+        return { ...common, status: 'violated', message, witness };
+      }
+      const rows = view.state<TransactionalStoreState>(store)?.table.rows;
+      if (rows === undefined) return { ...common, status: 'undecided', message: `${store.id} is down at the end` };
+      let held = 0;
+      for (const versions of rows.values()) held += Number(versions.at(-1)?.value);
+      const message = `${reports.length} reports show ${sum}, and the accounts hold ${held}`;
+      if (held === sum) return { ...common, status: 'held', message };
+      return { ...common, status: 'violated', message, witness: { sentence: message, at: view.now, operations: [] } };
+    },
+  }),
+});

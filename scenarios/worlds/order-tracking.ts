@@ -1,0 +1,35 @@
+/** One more service of a shop: it tells the customer's phone how far an order has come. */
+import { ms, type Check, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
+import { courier, eventsOf, reactor, untilAnswered } from '../../models/index.ts';
+import type { CourierState, EventStoreProtocol, EventStoreState, Reaction, StoredEvent } from '../../models/index.ts';
+import { atEnd } from './at-end.ts';
+
+/** Places `tracking` and `phones`, and returns the latter. */
+export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProtocol>, inOrder: boolean): NodeRef {
+  const phones = world.node('phones', { actor: courier({ role: 'phones' }) });
+  const tell: Reaction = function* ({ id, stream: of }, ctx) {
+    yield* untilAnswered(ctx, phones, 'send', { id, of }, ms(300));
+    return [];
+  };
+  const reactions = { ordered: tell, paid: tell, shipped: tell, 'paid-back': tell };
+  world.node('tracking', { actor: reactor({ store, role: 'tracking', reactions, inOrder }) });
+  return phones;
+}
+
+export const IN_ORDER = 'customers hear of the steps of an order in their order';
+
+export const toldInOrder = (store: NodeRef, phones: NodeRef): Check =>
+  atEnd(IN_ORDER, 'no message about an order is older than the one before it', (view) => {
+    const events = eventsOf(view.state<EventStoreState>(store));
+    const sent = view.state<CourierState>(phones)?.sent;
+    if (events === undefined || sent === undefined) return 'nothing to judge';
+    const byId = new Map(events.map((event) => [event.id, event]));
+    const last = new Map<string, StoredEvent>();
+    for (const event of [...sent.keys()].flatMap((id) => byId.get(id) ?? [])) {
+      const before = last.get(event.stream);
+      if (before !== undefined && before.version > event.version)
+        return { sentence: `the customer of ${event.stream} heard "${event.type}" after "${before.type}"` };
+      last.set(event.stream, event);
+    }
+    return undefined;
+  });

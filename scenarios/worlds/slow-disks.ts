@@ -1,0 +1,76 @@
+/** Stores with a client each, on disks so slow that few operations keep them busy: faults fall into syncs, merges and splits. */
+import { always, constant, crashLoop, ms, s } from '../../sim/index.ts';
+import type { Check, DiskOptions, Fault, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import {
+  client,
+  engineStore,
+  kvOperations,
+  openLoop,
+  type EngineState,
+  type EngineStoreOptions,
+  type EngineStoreState,
+  type KvProtocol,
+} from '../../models/index.ts';
+import { oneDiskChecks, type OneDisk } from './one-disk.ts';
+
+/** `store` is the first of the stores. */
+export interface SlowDisks extends OneDisk {
+  readonly stores: readonly NodeRef[];
+}
+
+interface SlowDisksOptions<S extends EngineState> extends Pick<DiskOptions, 'crashKeeps'> {
+  readonly world: WorldBuilder;
+  readonly duration: Micros;
+  readonly store: EngineStoreOptions<S>;
+  /** How many stores there are. Default 1. */
+  readonly shards?: number;
+  /** Keys of each store, and its operations a second. */
+  readonly keys: number;
+  readonly rate: number;
+  /** Share of the writes that remove their key. Default 0. */
+  readonly removals?: number;
+}
+
+/** Places stores s1… and their clients c1…. */
+export function slowDisks<S extends EngineState>(options: SlowDisksOptions<S>): SlowDisks {
+  const { world, duration, store, shards = 1, keys, rate, removals = 0, ...disk } = options;
+  world.links({ transport: 'stream' });
+  const stores = Array.from({ length: shards }, (_, i) =>
+    world.node<EngineStoreState<S>, KvProtocol>(`s${i + 1}`, {
+      actor: engineStore(store),
+      disk: { fsync: constant(ms(30)), ...disk },
+    }),
+  );
+  const clients = stores.map((target, i) => {
+    const { operation, outcome } = kvOperations({ keys });
+    const actor = client<KvProtocol>({
+      target,
+      workload: openLoop({ rate, until: duration - s(1) }),
+      outcome,
+      operation(ctx, n, draws, intended) {
+        const request = operation(ctx, n, draws, intended);
+        // Each shard has its own rows, whatever they are called.
+        const key = `${target.id}.${request.key}`;
+        if (request.message !== 'put' || draws.next() >= removals) return { ...request, key };
+        return { message: 'remove', payload: { key: request.payload.key }, f: 'write', key, input: null };
+      },
+    });
+    return world.node(`c${i + 1}`, { actor });
+  });
+  return { clients, stores, store: stores[0] as NodeRef<KvProtocol> };
+}
+
+/** Power fails again and again: not every failure comes at a bad moment. */
+export const powerFlickers = (node: NodeRef, at: Micros, length: Micros): Fault =>
+  crashLoop({ node, at, for: length, every: ms(290), down: ms(1) });
+
+export const OPENS = 'a store can use what a crash has left on its disk';
+
+export const slowDisksChecks = (built: SlowDisks): readonly Check[] => [
+  always(
+    OPENS,
+    (view) => built.stores.every((store) => view.state<EngineStoreState>(store)?.engine.refused === undefined),
+    { roles: ['store'] },
+  ),
+  ...oneDiskChecks(built),
+];

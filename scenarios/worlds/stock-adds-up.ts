@@ -1,0 +1,13 @@
+/** No piece of a warehouse vanishes, and none appears. */
+import { always, type Check, type NodeRef } from '../../sim/index.ts';
+import type { WarehouseState } from '../../models/index.ts';
+
+export const stockAddsUp = (stock: NodeRef, pieces: number): Check =>
+  always(
+    'free, reserved and sold are what there was',
+    (view) => {
+      const state = view.state<WarehouseState>(stock);
+      return state === undefined || state.free + state.reserved.size + state.sold.size === pieces;
+    },
+    { roles: ['warehouse'] },
+  );

@@ -1,0 +1,40 @@
+/** What the sound shops and the bank withstand beyond their own faults, and what their runs tell. */
+import { expect, test } from '@jest/globals';
+import { brownOut, diskFull, loss, restart, run, s } from '../../sim/index.ts';
+import expiredHold from '../../scenarios/expired-hold.ts';
+import muddledOrder from '../../scenarios/muddled-order.ts';
+import unbilledOrder from '../../scenarios/unbilled-order.ts';
+import wrongTotal from '../../scenarios/wrong-total.ts';
+import { designOf } from '../support/design.ts';
+
+test('a merchant does not take a provider that is unavailable for one that has refused', () => {
+  const during = { at: s(2), for: s(3), probability: 0.3 };
+  const faults = [
+    loss({ from: 'provider', to: 'shop', ...during }),
+    brownOut({ node: 'provider', factor: 1, ...during }),
+  ];
+  expect(run(designOf(expiredHold, 'expired-hold-heeded'), { seed: '1', faults }).status).toBe('held');
+});
+
+test('an order that was paid back is not sold when warehousing goes through its events again', () => {
+  const faults = [diskFull({ node: 'warehousing', at: s(1), for: s(5) }), restart({ node: 'warehousing', at: s(6) })];
+  expect(run(designOf(muddledOrder, 'muddled-order-careful'), { seed: '1', faults }).status).toBe('held');
+});
+
+test('a naive way to tell billing is expected to fail', () => {
+  const { status, expectation } = run(designOf(unbilledOrder, 'unbilled-order-outbox'), {
+    seed: '1',
+    params: { tells: 'no-inbox' },
+  });
+  expect([status, expectation.met]).toEqual(['violated', true]);
+});
+
+test('without reports a bank does more transfers the more accounts it has', () => {
+  const [few, many] = [2, 128].map((accounts) => {
+    const params = { accounts, mechanism: 'locks', clients: 10, reports: false };
+    return run(designOf(wrongTotal, 'wrong-total-isolated'), { seed: '1', params }).operations.filter(
+      ({ outcome }) => outcome === 'ok',
+    ).length;
+  });
+  expect(many).toBeGreaterThan(few);
+});
