@@ -1,5 +1,6 @@
 /** All planted bugs. */
 import { APPLICATION_MUTANTS } from './application-mutants.ts';
+import { BACKUP_MUTANTS } from './backup-mutants.ts';
 import { CASSANDRA_MUTANTS } from './cassandra-mutants.ts';
 import { CDN_MUTANTS } from './cdn-mutants.ts';
 import { COMMIT_MUTANTS } from './commit-mutants.ts';
@@ -49,6 +50,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...TRANSPORT_MUTANTS,
   ...ISOLATION_MUTANTS,
   ...ENGINE_MUTANTS,
+  ...BACKUP_MUTANTS,
   ...TIME_SERIES_MUTANTS,
   ...APPLICATION_MUTANTS,
   ...STREAMING_MUTANTS,

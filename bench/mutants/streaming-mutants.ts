@@ -24,4 +24,14 @@ export const STREAMING_MUTANTS: readonly Mutant[] = [
     find: 'if ((had.get(lifeOf(delivery)) ?? 0) >= delivery.batch) return undefined;',
     replace: 'void had;',
   },
+  {
+    name: 'lateness-not-granted',
+    bug: 'Windows are kept for late events, which are turned away by the watermark all the same.',
+    file: 'models/streaming/keyed-windows.ts',
+    find: 'state.watermark - lateness;',
+    replace: 'state.watermark;',
+    scenario: 'late-events-allowed',
+    profile: 'network',
+    property: 'no event is left out for being late',
+  },
 ];

@@ -23,4 +23,14 @@ export const TIME_SERIES_MUTANTS: readonly Mutant[] = [
     find: 'samplesWithin({ head: new Map(), frozen, blocks }, name,',
     replace: 'samplesWithin({ head: new Map(), frozen, blocks: [] }, name,',
   },
+  {
+    name: 'series-limit-for-each-request',
+    bug: 'The limit on series counts those of one request only.',
+    file: 'models/engines/time-series-admission.ts',
+    find: 'this.series = state.head.size;',
+    replace: 'this.series = 0;',
+    scenario: 'surplus-samples-refused',
+    profile: 'mixed',
+    property: 'the series fit into memory',
+  },
 ];
