@@ -141,7 +141,7 @@ const KEEPERS: Readonly<Record<string, readonly string[]>> = {
   latency: ['clients'],
   recovery: ['clients'],
   writes: ['store', 'database'],
-  reads: ['store', 'database'],
+  reads: ['store', 'database', 'projection'],
   messages: ['queue'],
   payments: ['payments'],
   effects: ['endpoint', 'courier', 'workers with an inbox'],

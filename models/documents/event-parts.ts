@@ -1,5 +1,6 @@
-/** Builders of the parts that keep what has happened and tell others of it: outboxes, webhooks, event stores and who reacts to them. */
+/** Builders of the parts that keep what has happened and tell others of it: outboxes, webhooks, event stores, who follows them, and the books of a shop. */
 import { ms, type Distribution, type Micros, type NodeRef } from '../../sim/index.ts';
+import type { CardProtocol, SettlementProtocol } from '../applications/card-provider.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
 import type { PostgresLevel } from '../isolation/levels.ts';
 import type { TransactionalStoreProtocol } from '../isolation/store-protocol.ts';
@@ -135,6 +136,33 @@ export const EVENT_PARTS: Readonly<Record<string, Builder>> = {
         reactions: { [valueOf<string>(part, 'reacts to') ?? 'asked']: errand },
         remembers: valueOf<'afterwards' | 'first'>(part, 'remembers') ?? 'afterwards',
         atOnce: valueOf<number>(part, 'at once') ?? 20,
+      }),
+    });
+  },
+  projection: (part, site) =>
+    node({
+      actor: site.use.latestValues({
+        store: nodesNamed(site, valueOf<string>(part, 'follows') as string)[0] as NodeRef<EventStoreProtocol>,
+        gaps: valueOf<'remembered' | 'skipped'>(part, 'gaps') ?? 'remembered',
+        ...optional('service', valueOf<Distribution>(part, 'work')),
+      }),
+    }),
+  warehouse: (part, { use }) => node({ actor: use.warehouse({ stock: valueOf<number>(part, 'stock') as number }) }),
+  'card ledger': (part, site) =>
+    node({
+      actor: site.use.cardMerchant({
+        provider: calledOf<CardProtocol>(part, 'card provider', site) as NodeRef<CardProtocol>,
+        ...optional('deadline', valueOf<Micros>(part, 'timeout')),
+      }),
+    }),
+  'card provider'(part, site) {
+    const ledger = [...site.parts.values()].find(({ calls }) => calls.some(({ to }) => to === part.name));
+    return node({
+      ...cpuOf(part),
+      actor: site.use.cardProvider({
+        ...optional('merchant', ledger && (nodesNamed(site, ledger.name)[0] as NodeRef<SettlementProtocol>)),
+        ...optional('settleEvery', valueOf<Micros>(part, 'settles')),
+        service: valueOf<Distribution>(part, 'work') ?? ms(1),
       }),
     });
   },

@@ -221,6 +221,26 @@ export const PARTS: Readonly<Record<string, Fields>> = {
     cores: field(count, 'default 1'),
     ...PLACE,
   },
+  projection: {
+    follows: { ...needed(text, 'an event store, whose latest values it answers reads with'), names: 'event store' },
+    gaps: field(oneOf('remembered', 'skipped'), 'numbers whose events are not committed yet; default remembered'),
+    work: field(distribution, 'processor time of an event; default 20us'),
+    ...PLACE,
+  },
+  warehouse: {
+    stock: needed(count, 'pieces at the beginning: a read says how many are left, anything else buys one'),
+    ...PLACE,
+  },
+  'card ledger': {
+    timeout: field(period, 'for each request to the provider; default 200ms'),
+    ...PLACE,
+  },
+  'card provider': {
+    settles: field(every, 'sends its ledger a settlement file; default once a day'),
+    work: field(distribution, 'processor time of a request; default 1ms'),
+    cores: field(count, 'default 1'),
+    ...PLACE,
+  },
   courier: {
     work: field(distribution, 'processor time of a parcel or a letter; default 1ms'),
     cores: field(count, 'default 1'),
@@ -245,6 +265,7 @@ export const CALLERS: readonly string[] = [
 export const CALLS_ONLY: Readonly<Record<string, readonly string[]>> = {
   'outbox service': ['database', 'queue'],
   relay: ['database', 'queue'],
+  'card ledger': ['card provider'],
 };
 
 /** What can be said of the calls of a kind of part, where that is not everything. */
@@ -253,6 +274,7 @@ export const SAID_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
   monitor: [],
   'outbox service': [],
   relay: [],
+  'card ledger': [],
   webhooks: ['timeout', 'retries', 'backoff', 'breaker'],
 };
 

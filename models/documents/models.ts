@@ -11,9 +11,12 @@ import {
   register,
   takesEffectOnce,
 } from '../../sim/index.ts';
+import { cardMerchant } from '../applications/card-merchant.ts';
+import { cardProvider } from '../applications/card-provider.ts';
 import { courier } from '../applications/courier.ts';
 import { ownSessions } from '../applications/own-sessions.ts';
 import { payments } from '../applications/payments.ts';
+import { warehouse } from '../applications/warehouse.ts';
 import { consistentHash } from '../balancer/consistent-hash.ts';
 import { leastConnections } from '../balancer/least-connections.ts';
 import { loadBalancer } from '../balancer/load-balancer.ts';
@@ -31,6 +34,7 @@ import { openLoop } from '../client/workload.ts';
 import { rollout } from '../deployment/rollout.ts';
 import { versionedServer } from '../deployment/versioned-server.ts';
 import { eventStore } from '../event-sourcing/event-store.ts';
+import { latestValues } from '../event-sourcing/latest-values.ts';
 import { reactor } from '../event-sourcing/reactor.ts';
 import { postgres } from '../isolation/levels.ts';
 import { transactionalStore } from '../isolation/transactional-store.ts';
@@ -94,6 +98,8 @@ export const MODELS = {
   announcingServer,
   asks,
   cacheServer,
+  cardMerchant,
+  cardProvider,
   cdnCache,
   circuitBreaker,
   client,
@@ -105,6 +111,7 @@ export const MODELS = {
   failoverOperator,
   inboxWorker,
   kvStore,
+  latestValues,
   leastConnections,
   limiter,
   loadBalancer,
@@ -131,6 +138,7 @@ export const MODELS = {
   tokenBucket,
   transactionalStore,
   versionedServer,
+  warehouse,
   webhookReceiver,
   webhookSender,
   workQueue,

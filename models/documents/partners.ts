@@ -29,6 +29,10 @@ const UNCALLED: Readonly<Record<string, string>> = {
   reactor: 'a reactor follows an event store, and nobody calls it: call the store',
 };
 
+/** Who gets the settlement files of a provider. */
+const ledgerOf = (provider: string, { parts }: Known): PartDesign | undefined =>
+  parts.find(({ is, calls }) => is === 'card ledger' && calls.some(({ to }) => to === provider));
+
 export function callProblems(part: PartDesign, design: Known): Inconsistency[] {
   const path = `parts.${part.name}.calls`;
   const { calls, is } = part;
@@ -55,8 +59,11 @@ export function callProblems(part: PartDesign, design: Known): Inconsistency[] {
     if (callee === undefined) return told(at, noPart(to, design));
     const uncalled = UNCALLED[callee.is];
     if (uncalled !== undefined) return [{ path: at, message: uncalled }];
+    if (callee.is === 'card provider' && ledgerOf(to, design)?.name !== part.name)
+      return [{ path: at, message: 'a card provider is called by one card ledger, and nobody else: call the ledger' }];
     if (callees !== undefined && !callees.includes(callee.is))
       return [{ path: at, message: `expected a ${callees.join(' or a ')}, and ${to} is ${callee.is}` }];
+    if (is === 'card ledger' && calls[0]?.to !== to) return [{ path: at, message: 'a card ledger calls one provider' }];
     const unsaid = Object.keys(values).filter((field) => SAID_OF_CALLS[is]?.includes(field) === false);
     if (unsaid.length > 0)
       return unsaid.map((field) => ({ path: `${at}.${field}`, message: `calls of ${is} have no ${field}` }));
@@ -121,6 +128,7 @@ const NEEDS: readonly Need[] = [
   { is: 'workers', field: 'inbox', callee: 'database', message: 'where are its effects?' },
   { is: 'outbox service', callee: 'database', message: 'where does it keep what it does?' },
   { is: 'outbox service', field: 'tells', unless: 'by outbox', callee: 'queue', message: 'whom does it tell?' },
+  { is: 'card ledger', callee: 'card provider', message: 'who charges the cards?' },
   { is: 'relay', callee: 'database', message: 'whose outbox does it empty?' },
   { is: 'relay', callee: 'queue', message: 'where does it take events?' },
 ];

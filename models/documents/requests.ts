@@ -3,10 +3,10 @@ import type { PartDesign } from './design.ts';
 
 type Parts = ReadonlyMap<string, PartDesign>;
 
-const STORES: readonly string[] = ['store', 'database'];
+const STORES: readonly string[] = ['store', 'database', 'projection'];
 /** They answer when they have a request. What it comes to is done later, by others. */
 const TAKERS: readonly string[] = ['queue', 'outbox service', 'webhooks', 'event store'];
-const DOERS: readonly string[] = [...TAKERS, 'payments', 'endpoint', 'courier'];
+const DOERS: readonly string[] = [...TAKERS, 'payments', 'endpoint', 'courier', 'warehouse', 'card ledger'];
 
 /** Whether a caller waits for one of these. */
 function waitsFor(caller: PartDesign, kinds: readonly string[], parts: Parts, passed = new Set<PartDesign>()): boolean {

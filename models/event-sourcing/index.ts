@@ -14,6 +14,7 @@ export { eventsOf, eventStore, type EventStoreOptions, type EventStoreState } fr
 export { judgeAppend, type AppendVerdict, type ExpectedVersion } from './expected-version.ts';
 export type { Fold } from './fold.ts';
 export { keyStore, type KeyStoreOptions, type KeyStoreProtocol, type KeyStoreState } from './key-store.ts';
+export { latestValues, type LatestValuesOptions } from './latest-values.ts';
 export { projection, type ProjectionOptions, type ProjectionProtocol, type ProjectionState } from './projection.ts';
 export type { Errand, Reaction, ReactorContext, ReactorState } from './reaction.ts';
 export { reactor, type ReactorOptions } from './reactor.ts';

@@ -293,10 +293,28 @@ promises: { latency: 1% within 1s }
     expect(operations.some(({ outcome }) => outcome === 'ok')).toBe(true);
   });
 
+  // A projection takes no writes, and a card provider answers its ledger only: shop-parts.test.ts.
   const CALLED = Object.keys(PARTS).filter(
-    (kind) => !['clients', 'workers', 'cache', 'relay', 'reactor', 'monitor', 'release'].includes(kind),
+    (kind) =>
+      ![
+        'clients',
+        'workers',
+        'cache',
+        'relay',
+        'reactor',
+        'monitor',
+        'release',
+        'projection',
+        'card provider',
+      ].includes(kind),
   );
-  const NEEDS = { limiter: 'lets in: 1000/s', balancer: '', server: '' };
+  const NEEDS = {
+    limiter: 'lets in: 1000/s',
+    balancer: '',
+    server: '',
+    warehouse: 'stock: 1000',
+    'card ledger': 'calls: cards',
+  };
   const pairs = CALLERS.filter((kind) => kind !== 'monitor').flatMap((caller) =>
     CALLED.map((callee) => [caller, callee]),
   );
@@ -319,6 +337,7 @@ promises: { latency: 1% within 1s }
         .join('')} }`,
       'end: { is: store }',
       'log: { is: event store }',
+      ...(callee === 'card ledger' ? ['cards: { is: card provider }'] : []),
       ...(callee === 'outbox service'
         ? ['base: { is: database }', 'later: { is: queue }', 'relay: { is: relay, calls: [base, later] }']
         : []),
