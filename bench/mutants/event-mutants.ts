@@ -13,12 +13,12 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     name: 'event-shown-before-fsync',
     bug: 'Followers see an event before it is on disk.',
     file: 'models/event-sourcing/event-store.ts',
-    find: `    yield* syncOrStop(ctx, (state) => (state.broken = true));
+    find: `    yield* logSynced(ctx, 'broken');
     ctx.update((state) => show(state, events));
     ctx.signal('committed');`,
     replace: `    ctx.update((state) => show(state, events));
     ctx.signal('committed');
-    yield* syncOrStop(ctx, (state) => (state.broken = true));`,
+    yield* logSynced(ctx, 'broken');`,
   },
   {
     ...MISSED,
@@ -27,5 +27,55 @@ export const EVENT_MUTANTS: readonly Mutant[] = [
     file: 'models/event-sourcing/projection.ts',
     find: 'ctx.disk.write(KEPT, { ...course, followed,',
     replace: 'ctx.disk.write(KEPT, { ...course, followed: { ...followed, gaps: new Map() },',
+  },
+  {
+    name: 'window-in-the-wrong-unit',
+    bug: 'The age of an id in microseconds is compared with a window in milliseconds.',
+    file: 'models/outbox/inbox-worker.ts',
+    find: '< this.keepFor) return',
+    replace: '< this.keepFor / 1_000) return',
+    scenario: 'late-repeat-remembered',
+    profile: 'network',
+    property: 'each order is billed once',
+  },
+  {
+    name: 'first-append-expects-nothing',
+    bug: 'The first event of a stream is appended whatever is there.',
+    file: 'models/event-sourcing/command-server.ts',
+    find: "version < 0 ? 'no-stream'",
+    replace: "version < 0 ? 'any'",
+    scenario: 'last-seat-decided-again',
+    profile: 'mixed',
+    property: 'no seat is sold twice',
+  },
+  {
+    name: 'ids-known-until-the-next',
+    bug: 'An endpoint knows only the last event that it has had.',
+    file: 'models/webhooks/webhook-receiver.ts',
+    find: 'known.add(id);',
+    replace: 'known.clear();\n    known.add(id);',
+    scenario: 'slow-endpoint-idempotent',
+    profile: 'mixed',
+    property: 'the shop hears of each accepted event once',
+  },
+  {
+    name: 'expired-capture-confirmed',
+    bug: 'A capture after the hold has expired is answered as if it were a repeat.',
+    file: 'models/applications/card-provider.ts',
+    find: "throw reject('expired', `the authorisation of ${payment} is over`);",
+    replace: 'return undefined;',
+    scenario: 'expired-hold-heeded',
+    profile: 'crashes',
+    property: 'the provider has charged exactly what the shop has sold',
+  },
+  {
+    name: 'expired-piece-not-freed',
+    bug: 'A reservation that is over does not give its piece back.',
+    file: 'models/applications/warehouse.ts',
+    find: 'state.free++;',
+    replace: '',
+    scenario: 'muddled-order-careful',
+    profile: 'mixed',
+    property: 'free, reserved and sold are what there was',
   },
 ];

@@ -7,13 +7,13 @@
  *
  * Left out: the log is never cut, and operations are never forgotten.
  */
-import { CallError, checkOptions, copyOf, defineActor, parsePeriod, reject } from '../../sim/index.ts';
+import { CallError, checkOptions, copyOf, defineActor, oneOf, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
 import type { Answer, Ask } from '../parts/ask.ts';
 import { signalWithin } from '../replication/until-signal.ts';
+import { logSynced } from '../storage/log-file.ts';
 import { nextLife } from '../storage/next-life.ts';
-import { numberedLog } from '../storage/numbered-log.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { numberedFile } from '../storage/numbered-log.ts';
 import { postgres, type IsolationRules } from './levels.ts';
 import type { RowStatement } from './statement.ts';
 import type {
@@ -41,6 +41,8 @@ export interface TransactionalStoreOptions {
   readonly idleTimeout?: Duration;
   /** Others can follow what is committed (`changes`), as logical replication lets them. Default false. */
   readonly changeFeed?: boolean;
+  /** What one record of the log holds. With `row` nothing says where a commit ends, and a crash can keep half of it. Default `commit`. */
+  readonly logs?: 'commit' | 'row';
   /** Default `store`. */
   readonly role?: string;
 }
@@ -50,6 +52,7 @@ const STORE_OPTIONS: OptionFields<TransactionalStoreOptions> = {
   rows: true,
   idleTimeout: true,
   changeFeed: true,
+  logs: true,
   role: true,
 };
 
@@ -79,7 +82,7 @@ export interface TransactionalStoreState {
 
 type StoreContext = Context<TransactionalStoreState>;
 
-const LOG = 'commits';
+const LOG = numberedFile<CommitRecord>('commits');
 /** Attempts of what is asked without a transaction. */
 const MOST_ATTEMPTS = 20;
 
@@ -106,8 +109,8 @@ export function transactionalStore(
   return defineActor<TransactionalStoreState, TransactionalStoreProtocol>({
     role: options.role ?? 'store',
     init: (ctx) => booted(ctx.self.id, []),
-    recover: (disk, ctx) => booted(nextLife(ctx), numberedLog<CommitRecord>(disk, LOG)),
-    start: (state, ctx) => ctx.disk.truncate(LOG, state.logged),
+    recover: (disk, ctx) => booted(nextLife(ctx), LOG.recovered(disk)),
+    start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
     on: {
       begin: (state, { age }, ctx) => desk.begin(state, age, ctx),
       abort: (state, { transaction }, ctx) => desk.abort(state, transaction, ctx),
@@ -129,8 +132,10 @@ export function transactionalStore(
 class TransactionDesk {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
+  private readonly logsRows: boolean;
 
-  constructor({ level = postgres(), idleTimeout = '5s' }: TransactionalStoreOptions) {
+  constructor({ level = postgres(), idleTimeout = '5s', logs = 'commit' }: TransactionalStoreOptions) {
+    this.logsRows = oneOf(logs, ['commit', 'row'], 'transactionalStore.logs') === 'row';
     this.table = new TransactionTable(level);
     this.idleTimeout = parsePeriod(idleTimeout, 'transactionalStore.idleTimeout');
   }
@@ -174,14 +179,16 @@ class TransactionDesk {
 
   *commit(asked: InTransaction, ctx: StoreContext): Flow<RowsAnswer> {
     const log = (state: TransactionalStoreState) => (rows: Rows) => {
-      const record: CommitRecord = { n: state.logged, rows: copyOf(rows) };
-      ctx.disk.append(LOG, record);
-      state.logged++;
-      state.feed?.commits.push(copyOf(record));
+      for (const part of this.logsRows ? rows.map((row) => [row]) : [rows]) {
+        const record: CommitRecord = { n: state.logged, rows: copyOf(part) };
+        LOG.append(ctx.disk, record);
+        state.logged++;
+        state.feed?.commits.push(copyOf(record));
+      }
     };
     const answer = yield* this.step(asked, (state, id) => this.table.commit(state.table, id, log(state)), ctx);
     const { logged } = ctx.state;
-    yield* syncOrStop(ctx, (state) => (state.broken = true));
+    yield* logSynced(ctx, 'broken');
     if (ctx.state.feed !== undefined) {
       ctx.update(({ feed }) => void (feed !== undefined && (feed.durable = Math.max(feed.durable, logged))));
       ctx.signal('committed');
