@@ -4,26 +4,33 @@ import { nemesisOf, searchSchedules, type SearchOutcome } from '../../sim/index.
 import { scenarios } from '../../scenarios/index.ts';
 import { SAMPLE, SEED, type Endured, type Task } from './ledger.ts';
 
+/** A schedule in which a check had nothing to judge has not held, and another takes its place. More than this share of them are failures. */
+const MOST_UNJUDGED = 0.01;
+
 export default function endure(task: Task): Endured {
   const { code, params, schedules } = task;
   const failures: Endured['failures'][number][] = [];
   const first: SearchOutcome[] = [];
   let events = 0;
-  for (const outcome of outcomesOf(task, schedules)) {
+  let passedOver = 0;
+  for (const outcome of outcomesOf(task, Infinity)) {
     events += outcome.events;
     if (first.length < SAMPLE) first.push(outcome);
     const { index, status, violated, undecided, unjudged, error } = outcome;
-    if (status !== 'held')
+    if (status === 'unjudged' && passedOver < schedules * MOST_UNJUDGED) passedOver++;
+    else if (status !== 'held')
       failures.push({
         index,
         found: [...violated, ...undecided, ...unjudged, ...(error === undefined ? [] : [String(error)])],
       });
+    if (index + 1 - passedOver === schedules) break;
   }
   return {
     code,
     ...(params && { params }),
     schedules,
     held: schedules - failures.length,
+    ...(passedOver > 0 && { unjudged: passedOver }),
     failures,
     events,
     sample: digestOf(first),

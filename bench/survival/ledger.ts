@@ -13,6 +13,8 @@ export interface Endured {
   /** Schedules of the search, from the first on. */
   readonly schedules: number;
   readonly held: number;
+  /** Schedules beside these, in which a check had nothing to judge; absent for none. */
+  readonly unjudged?: number;
   /** The numbers of those that did not hold, with what they violated or how they ended. */
   readonly failures: readonly { readonly index: number; readonly found: readonly string[] }[];
   readonly events: number;
