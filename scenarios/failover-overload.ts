@@ -10,7 +10,7 @@ const design = sharing({
   params: { rate: count(120, { min: 1, max: 1_000, doc: 'requests a second; two workers can do 100' }) },
   duration: s(16),
   recovery: false,
-  build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'workers' | 'queue'>) =>
+  build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'workers' | 'queue' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(9) })],
   checks: (built) => [answeredInTime({ within: ms(300), share: 0.8, name: SERVED }), somebodyMoves(built)],
@@ -33,11 +33,11 @@ export default [
     with: { workers: 2 },
     expect: violates(SERVED),
   }),
-  // Somebody is refused, and the others are served.
+  // Somebody is refused, and the others are served. There is no room for moving twice: a region that comes and goes stays out.
   design({
     name: 'failover-overload-shedding',
     question: 'One of two regions at 60 % is lost: how many are served when the other one refuses what it cannot do?',
-    with: { workers: 2, queue: 10 },
+    with: { workers: 2, queue: 16, up: 8 },
     expect: holds(),
   }),
   design({

@@ -18,7 +18,7 @@ const onePage: Check = {
       const base = { check: ONE_PAGE, kind: 'history' } as const;
       const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
       const loaded = view.operations.filter(({ f, outcome }) => f === 'download' && outcome === 'ok');
-      if (loaded.length === 0) return { ...base, status: 'undecided', message: 'nothing was loaded' };
+      if (loaded.length === 0) return { ...base, status: 'undecided', unjudged: true, message: 'nothing was loaded' };
       const mixed = loaded.find(({ output }) => !written.has(output));
       if (mixed === undefined) return { ...base, status: 'held', message: `${loaded.length} pages were loaded` };
       const sentence = `${mixed.client} has loaded “${String(mixed.output)}”, which nobody has written`;

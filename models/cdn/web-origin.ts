@@ -1,8 +1,8 @@
 /**
  * An origin: the web server behind a CDN. What it shows comes from any part that answers `ask`; `/k1` is what is stored as `k1`.
  *
- * What is written through it is purged from the caches that it knows, whatever has become of the write: if it takes effect late, that is before any later
- * read over the same connection. A restarted origin has everything purged.
+ * What is written through it is purged from the caches that it knows, whatever has become of the write. One without an answer may take effect later, so it is
+ * purged again when the store answers. A restarted origin has everything purged.
  *
  * `versioned` needs no purges: `/k1` is asked for anew each time and points to an address that has the version in its name, and what is there never changes.
  */
@@ -18,6 +18,7 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
+import { untilAnswered } from '../applications/until-answered.ts';
 import { canonicalJson } from '../../sim/index.ts';
 import { InvalidationFeed, type FeedOptions, type FeedState } from '../cache/invalidation-feed.ts';
 import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
@@ -91,6 +92,7 @@ class OriginDesk {
   private readonly headers: HttpHeaders;
   private readonly variesBy: string | undefined;
   private readonly isVersioned: boolean;
+  private readonly purges: boolean;
   private readonly service: Sampler | undefined;
   private readonly deadline: Micros;
 
@@ -99,6 +101,7 @@ class OriginDesk {
     this.target = target;
     this.headers = lowerCased(headers);
     this.variesBy = variesBy?.toLowerCase();
+    this.purges = purges !== undefined;
     this.isVersioned = versioned;
     this.service = service === undefined ? undefined : compile(service, 'webOrigin.service');
     this.deadline = parsePeriod(deadline, 'webOrigin.deadline');
@@ -152,8 +155,18 @@ class OriginDesk {
     ctx.count('writes');
     try {
       return yield* this.pass(ask, ctx);
+    } catch (error) {
+      if (this.purges && error instanceof CallError && !error.definite) ctx.spawn(this.purgeAgain(url, ask, ctx));
+      throw error;
     } finally {
       ctx.update(({ feed }) => this.feed.publish(feed, { url }, ctx));
     }
+  }
+
+  /** A write with a name is settled by repeating it. Of anything else a read can only tell that the store is back. */
+  private *purgeAgain(url: string, ask: Ask, ctx: OriginContext): Flow {
+    const again: Ask = ask.op === 'write' && ask.operation !== undefined ? ask : { op: 'read', key: ask.key ?? '' };
+    yield* untilAnswered(ctx, this.target, 'ask', again, this.deadline, this.deadline);
+    ctx.update(({ feed }) => this.feed.publish(feed, { url }, ctx));
   }
 }

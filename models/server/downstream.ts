@@ -209,6 +209,7 @@ function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object)
 
 function firstOf<S extends Guarded>({ routing, targets, place }: Call, n: number, ctx: Context<S>): number {
   if (routing === 'random') return ctx.random.int(targets.length);
+  if (routing === 'in-order') return 0;
   if (routing === 'sticky') return ctx.state.guard?.preferred?.[placeAmongCalls(ctx.state, place)] ?? 0;
   return n % targets.length;
 }

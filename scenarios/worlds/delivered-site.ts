@@ -107,7 +107,7 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
     const reader = client({
       ...asks({ keys: pages, reads: 1 }),
       target: known as NodeRef<AskProtocol>[],
-      routing: 'sticky',
+      routing: 'in-order',
       workload,
       deadline: PATIENCE,
       ...(attempts === 1 ? {} : { retry: fixedBackoff({ attempts, base: ms(100), cap: ms(100) }) }),
