@@ -14,13 +14,14 @@ const design = sharing({
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(9) })],
   checks: (built) => [answeredInTime({ within: ms(300), share: 0.8, name: SERVED }), somebodyMoves(built)],
-  // One region goes, once.
+  // One region goes, once. Two workers serve five requests of six at best: over a longer outage, chance decides whether it is four of five.
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
       roles: { client: [], name: [], resolver: [], 'name-server': [], checker: [] },
       families: ['crash'],
       maxFaults: 1,
+      maxDuration: s(9),
     },
   },
 });
@@ -37,7 +38,7 @@ export default [
   design({
     name: 'failover-overload-shedding',
     question: 'One of two regions at 60 % is lost: how many are served when the other one refuses what it cannot do?',
-    with: { workers: 2, queue: 16, up: 8 },
+    with: { workers: 2, queue: 12, up: 8 },
     expect: holds(),
   }),
   design({
