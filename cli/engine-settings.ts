@@ -2,6 +2,8 @@
 import * as nodeModule from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 
+const [MAJOR = ''] = process.versions.v8.split('.');
+
 /** By V8's major version: 11 is Node 20's, 12 that of 22, 13 that of 24. One that does not know a flag says so on stderr, so others get none. */
 const LATER: Readonly<Record<string, string>> = {
   11: '--interrupt-budget=300000',
@@ -17,9 +19,18 @@ const LATER: Readonly<Record<string, string>> = {
  * long as usual saves a quarter of the processor time of short runs, and costs long ones a moment at their beginning.
  */
 export function optimiseLater(): void {
-  const [major = ''] = process.versions.v8.split('.');
-  const flag = LATER[major];
+  const flag = LATER[MAJOR];
   if (flag !== undefined) setFlagsFromString(flag);
+}
+
+/**
+ * For a command that runs many different scenarios. Each new one has V8 optimise the simulator's functions again, and that takes the longer,
+ * the more of what they call is copied into them. The versions of V8 above have both flags.
+ */
+export function optimiseLightly(): void {
+  if (LATER[MAJOR] === undefined) return;
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=250');
+  setFlagsFromString('--no-turbo-loop-peeling');
 }
 
 /** Modules that are loaded from now on are taken as compiled by an earlier process. Node has this since 22.1. */

@@ -42,7 +42,7 @@ export function parseJson(text: string, path: string, what: string): unknown {
 }
 
 /** Writes a file through a temporary one beside it: readers see the old file or the new one, never half of it. */
-export function writeWhole(path: string, text: string | readonly string[]): void {
+export function writeWhole(path: string, text: string | readonly (string | Uint8Array)[]): void {
   const temporary = join(dirname(path), `.${basename(path)}.${crypto.randomUUID()}`);
   let begun = false;
   try {

@@ -34,8 +34,8 @@ export interface LoadedScenario {
   readonly bundle?: string;
   /** Absolute paths of what the bundled code was made of. */
   readonly inputs?: readonly string[];
-  /** The simulator with this scenario as a script for its pages, where pages are to be written (page-engine.ts). */
-  readonly pageEngine?: string;
+  /** What its pages need beside the part of the simulator that all have, where pages are to be written (page-engine.ts). */
+  readonly pageScript?: string;
 }
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];

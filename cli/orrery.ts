@@ -2,6 +2,8 @@
 /** The command line. Trivial flags are answered before yargs is loaded (it costs about 100 ms). */
 import { VERSION } from '../sim/version.ts';
 import { keepCompiled, optimiseLater } from './engine-settings.ts';
+import { restartWhenNeeded } from './node-flags.ts';
+import { oldBuildWarning } from './old-build.ts';
 
 // A reader that goes away, as `head` does, or a terminal that is closed changes neither the verdict nor what is written.
 for (const stream of [process.stdout, process.stderr])
@@ -22,11 +24,9 @@ if (first === '--version' || first === '-V') {
 } else {
   optimiseLater();
   keepCompiled();
-  const { oldBuildWarning } = await import('./old-build.ts');
   const warning = oldBuildWarning();
   // Scripts for completion take every line as a word to offer.
   if (warning !== undefined && first !== '--get-yargs-completions') process.stderr.write(`${warning}\n`);
-  const { restartWhenNeeded } = await import('./node-flags.ts');
   restartWhenNeeded();
   const { main } = await import('./main.ts');
   await end(await main(process.argv.slice(2)));

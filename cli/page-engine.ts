@@ -20,6 +20,10 @@ function fileOf({ scenario: { name } }: LoadedScenario): string {
   return built === undefined ? scenarioFile(name) : fileURLToPath(built);
 }
 
+/** The whole script that its pages carry; undefined: no page can run it. */
+export const pageEngineOf = ({ pageScript }: LoadedScenario): string | undefined =>
+  pageScript === undefined ? undefined : `${sharedEngine()}\n${pageScript}`;
+
 /** A scenario with the script for its pages. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {
   const [equipped = one] = await withPageEngines([one]);
@@ -49,6 +53,6 @@ export async function withPageEngines(loaded: readonly LoadedScenario[]): Promis
   ]);
   return loaded.map((one) => {
     const part = parts.get(one.bundle ?? fileOf(one));
-    return part === undefined ? one : { ...one, pageEngine: `${sharedEngine()}\n${part}` };
+    return part === undefined ? one : { ...one, pageScript: part };
   });
 }

@@ -39,7 +39,7 @@ import type { PageKind } from './commands/shared-options.ts';
 import { writeWhole } from './files.ts';
 import { inPackage } from './in-package.ts';
 import type { LoadedScenario } from './load-scenario.ts';
-import { sharedEngine } from './page-engine.ts';
+import { pageEngineOf, sharedEngine } from './page-engine.ts';
 import { gzipAfter } from './page-gzip.ts';
 import { safe } from './safe-name.ts';
 import { sourceFor } from './scenario-source.ts';
@@ -147,7 +147,7 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
   const { result, replayCommand } = entry;
   const repro = reproOf(result, sourceFor(one, folder));
   const record = recordingOf(result);
-  const script = one.pageEngine;
+  const script = pageEngineOf(one);
   // What no page can run has to be recorded.
   const kind = place.kind === 'quick' && script === undefined ? 'recorded' : (place.kind ?? 'recorded');
   const recorded =

@@ -1,15 +1,12 @@
 /** Reporters: which ones, and where each writes. `list`, `json`, `junit`, `github` to stdout or to a file, `html` to a folder. */
 import { Chalk } from 'chalk';
 import { ConfigError, nearest } from '../sim/index.ts';
-import {
-  entryText,
-  githubReport,
-  jsonReportParts,
-  junitReport,
-  summaryText,
-  type Paint,
-  type ReportEntry,
-} from '../reports/index.ts';
+// Not through the door, which would have every run load what makes pages.
+import type { ReportEntry } from '../reports/entry.ts';
+import { githubReport } from '../reports/github.ts';
+import { jsonReportParts } from '../reports/json.ts';
+import { junitReport } from '../reports/junit.ts';
+import { entryText, summaryText, type Paint } from '../reports/text.ts';
 import { REPORTERS } from './commands/run-options.ts';
 import { writeWhole } from './files.ts';
 import type { Terminal } from './terminal.ts';

@@ -1,14 +1,16 @@
 /** Runs the scenarios of a command, on one thread or on many: what comes out is the same. */
 import type { ReportEntry } from '../reports/index.ts';
+import { optimiseLightly } from './engine-settings.ts';
 import type { LoadedScenario } from './load-scenario.ts';
-import { enginesAhead } from './run-engines.ts';
 import { runForEntry, unlessBroken, type RunPlan, type Write } from './run-one.ts';
 import type { RunTask } from './run-task.ts';
-import { answersInOrder, type ThreadAnswer } from './run-threads.ts';
+import type { ThreadAnswer } from './run-threads.ts';
 
 /** What it takes to start threads, ms, and what a scenario takes at least that gets a page. */
 const STARTING = 400;
 const WITH_PAGE = 200;
+/** From so many scenarios on, optimising code anew for each takes more than the best code saves. */
+const MANY = 20;
 
 export interface Jobs {
   /** Threads at most. */
@@ -26,7 +28,11 @@ export async function* runAll(
   plan: RunPlan,
   { most, asked, interrupt, write }: Jobs,
 ): AsyncGenerator<ReportEntry> {
-  const ready = plan.pages === undefined ? async (i: number) => loaded[i] as LoadedScenario : enginesAhead(loaded);
+  if (loaded.length >= MANY) optimiseLightly();
+  const ready =
+    plan.pages === undefined
+      ? async (i: number) => loaded[i] as LoadedScenario
+      : (await import('./run-engines.ts')).enginesAhead(loaded);
   let done = 0;
   let spent = 0;
   /** How long a scenario takes is known when one has run. */
@@ -44,6 +50,7 @@ export async function* runAll(
   const first = done;
   const taskOf = async (i: number): Promise<RunTask> => taskFor(await ready(first + i), loaded);
   if (first === loaded.length) return;
+  const { answersInOrder } = await import('./run-threads.ts');
   process.on('SIGINT', interrupt);
   try {
     for await (const answer of answersInOrder(loaded.length - first, { count: most, plan, taskOf }))
@@ -54,13 +61,13 @@ export async function* runAll(
 }
 
 function taskFor(one: LoadedScenario, loaded: readonly LoadedScenario[]): RunTask {
-  const { scenario, bundle, given, pageEngine } = one;
+  const { scenario, bundle, given, pageScript } = one;
   const alike = loaded.filter((other) => other.bundle === bundle && other.scenario.name === scenario.name);
   return {
     name: scenario.name,
     nth: alike.findIndex((other) => other.scenario === scenario),
     ...(bundle === undefined || given === undefined ? {} : { source: { bundle, given } }),
-    ...(pageEngine === undefined ? {} : { pageEngine }),
+    ...(pageScript === undefined ? {} : { pageScript }),
   };
 }
 

@@ -11,6 +11,7 @@ import {
 } from '../sim/index.ts';
 import { inOwnTurn } from '../programs/realm/own-turn.ts';
 import type { ReportEntry, RunEntry } from '../reports/index.ts';
+import { abridged } from './abridged.ts';
 import { commandFor, replayCommandFor } from './command-text.ts';
 import type { PageKind } from './commands/shared-options.ts';
 import { messageOf } from './error-place.ts';
@@ -18,7 +19,7 @@ import type { writeWhole } from './files.ts';
 import { awayFromTheHost, withStrays } from './host-guard.ts';
 import { within } from './time-limit.ts';
 import type { LoadedScenario } from './load-scenario.ts';
-import { runForPage, writePage } from './pages.ts';
+import type * as Pages from './pages.ts';
 import { nameOfRun } from './safe-name.ts';
 import { sourceFor } from './scenario-source.ts';
 
@@ -36,21 +37,29 @@ export interface RunPlan {
   readonly limit: number;
   /** There is one scenario, and no report of it but a line: what breaks it is thrown, not told in an entry. */
   readonly lone: boolean;
+  /** No reporter is asked for but the list and the pages, for which abridged entries do. */
+  readonly isBrief: boolean;
 }
 
 export type Write = typeof writeWhole;
 
-function runOne(one: LoadedScenario, plan: RunPlan, write: Write): RunEntry {
-  const { params, faults, pages, kind, out } = plan;
+/** `pages`: where they go and what makes them; undefined: none are written. */
+function runOne(
+  one: LoadedScenario,
+  plan: RunPlan,
+  write: Write,
+  pages: (typeof Pages & { readonly folder: string }) | undefined,
+): RunEntry {
+  const { params, faults, kind, out } = plan;
   const seed = seedOf(one, plan);
   const options: RunOptions = { seed, params, ...(faults === undefined ? {} : { faults }) };
   // Tests hold the bundled ones to one digest, recorded or not; a user's own has to be run twice to know.
-  const recorded = pages === undefined || one.bundle !== undefined ? undefined : runForPage(one, options, kind);
+  const recorded = one.bundle === undefined ? pages?.runForPage(one, options, kind) : undefined;
   const result = recorded === undefined ? run(one.scenario, options) : unrecorded(recorded);
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {
-    const folder = pages ?? out;
+    const folder = pages?.folder ?? out;
     const file = join(folder, `${name}.repro.json`);
     const repro = `${JSON.stringify(reproOf(result, sourceFor(one, folder)), null, 2)}\n`;
     for (const path of [file, join(folder, 'last.repro.json')]) write(path, repro);
@@ -59,7 +68,10 @@ function runOne(one: LoadedScenario, plan: RunPlan, write: Write): RunEntry {
   const entry: RunEntry = { result, replayCommand };
   return pages === undefined
     ? entry
-    : { ...entry, page: writePage(pages, one, entry, { name, kind, write, ...(recorded && { recorded }) }) };
+    : {
+        ...entry,
+        page: pages.writePage(pages.folder, one, entry, { name, kind, write, ...(recorded && { recorded }) }),
+      };
 }
 
 /** As it would have come without a recording. */
@@ -77,17 +89,18 @@ const commandOf = (one: LoadedScenario, plan: RunPlan): string =>
 
 /** Runs it so that the others run whatever becomes of it. Throws what is a fault of ours. */
 export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
+  const pages = plan.pages === undefined ? undefined : { ...(await import('./pages.ts')), folder: plan.pages };
   const began = performance.now();
   const { result, stray } = await inOwnTurn(() =>
     withStrays(() =>
-      unlessBroken(one, plan, () => awayFromTheHost(() => within(plan.limit, () => runOne(one, plan, write)))),
+      unlessBroken(one, plan, () => awayFromTheHost(() => within(plan.limit, () => runOne(one, plan, write, pages)))),
     ),
   );
   const entry = unlessBroken(one, plan, () => {
     if (stray !== undefined) throw stray;
     return result;
   });
-  return { ...entry, elapsedMs: performance.now() - began };
+  return { ...(plan.isBrief ? abridged(entry) : entry), elapsedMs: performance.now() - began };
 }
 
 /** What `work` gives, or the entry that tells why it broke off. */

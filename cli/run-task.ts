@@ -8,13 +8,13 @@ export interface RunTask {
   /** The user's file as it was bundled, and as it was named; absent for a scenario that comes with orrery. */
   readonly source?: { readonly bundle: string; readonly given: string };
   /** The script for its page. */
-  readonly pageEngine?: string;
+  readonly pageScript?: string;
 }
 
 export interface RunAnswer {
   readonly entry: ReportEntry;
-  /** What there is to write, in this order. */
-  readonly files: readonly (readonly [path: string, text: string | readonly string[]])[];
+  /** What there is to write, in this order: as bytes, which cross threads without a copy. */
+  readonly files: readonly (readonly [path: string, parts: readonly Uint8Array[]])[];
   /** What the scenario's own code has printed. */
   readonly printed: readonly (readonly [stream: 'stdout' | 'stderr', text: string])[];
 }

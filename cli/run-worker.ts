@@ -4,7 +4,7 @@
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { loadBundle, resolveScenarios, type LoadedScenario } from './load-scenario.ts';
-import { runForEntry, type RunPlan } from './run-one.ts';
+import { runForEntry, type RunPlan, type Write } from './run-one.ts';
 import { SimulationError } from '../sim/index.ts';
 import { messageOf } from './error-place.ts';
 import { READY, type RunAnswer, type RunBroken, type RunTask } from './run-task.ts';
@@ -20,14 +20,18 @@ for (const stream of ['stdout', 'stderr'] as const)
 /** By the code of the user's file, which may hold many; by name for those that come with orrery. */
 const loaded = new Map<string, Promise<readonly LoadedScenario[]>>();
 
-async function load({ name, nth, source, pageEngine }: RunTask): Promise<LoadedScenario | undefined> {
+async function load({ name, nth, source, pageScript }: RunTask): Promise<LoadedScenario | undefined> {
   const key = source?.bundle ?? name;
   const loading =
     loaded.get(key) ?? (source === undefined ? resolveScenarios([name]) : loadBundle(source.bundle, source.given));
   loaded.set(key, loading);
   const one = (await loading).filter(({ scenario }) => scenario.name === name)[nth];
-  return one === undefined || pageEngine === undefined ? one : { ...one, pageEngine };
+  return one === undefined || pageScript === undefined ? one : { ...one, pageScript };
 }
+
+/** In memory of their own. */
+const bytesOf = (part: string | Uint8Array): Uint8Array =>
+  typeof part === 'string' ? new TextEncoder().encode(part) : new Uint8Array(part);
 
 /** Sends the answer; or nothing, when there is none that can cross threads: then the main thread finds out by itself. */
 async function answer(task: RunTask): Promise<void> {
@@ -35,9 +39,11 @@ async function answer(task: RunTask): Promise<void> {
     const one = await load(task);
     // What a file prints on loading has been printed by the main thread.
     printed = [];
-    const files: [path: string, text: string | readonly string[]][] = [];
-    const entry = one && (await runForEntry(one, plan, (path, text) => void files.push([path, text])));
-    parentPort?.postMessage(entry && ({ entry, files, printed } satisfies RunAnswer));
+    const files: [path: string, parts: Uint8Array[]][] = [];
+    const write: Write = (path, text) => void files.push([path, [text].flat().map(bytesOf)]);
+    const entry = one && (await runForEntry(one, plan, write));
+    const handedOver = files.flatMap(([, parts]) => parts.map(({ buffer }) => buffer as ArrayBuffer));
+    parentPort?.postMessage(entry && ({ entry, files, printed } satisfies RunAnswer), handedOver);
   } catch (error) {
     // Run again only to be told, it might take as long again.
     const isBroken = error instanceof SimulationError;

@@ -19,8 +19,8 @@ import { verdictHeader } from './html/verdict-header.ts';
 import { headline } from './headline.ts';
 import { clipped, html, type Markup, printable } from './markup.ts';
 import { squeezed } from './packing/squeeze.ts';
-import { type PageData, pageData } from './page-data.ts';
-import { type Parts, partsOf, placed } from './parts.ts';
+import { type PageData, pageData, unmeasuredData } from './page-data.ts';
+import { type Parts, partsOf, placed, unmeasuredParts } from './parts.ts';
 import { stepsOf } from './steps.ts';
 import { packTrace } from './trace-columns.ts';
 
@@ -85,9 +85,9 @@ function unrecorded(result: RunResult, options: HtmlOptions): Unrecorded {
   if (engine === undefined || repro === undefined)
     throw new RangeError('a page that runs its run on opening needs the engine and the repro');
   const { trace: _trace, ...bare } = result;
-  const parts = { ...partsOf(result, options.necessity), measures: '', operations: '' };
+  const parts = unmeasuredParts(result, options.necessity);
   const unmeasured = { ...bare, operations: [], metrics: { counters: [], gauges: [], histograms: [] } };
-  const { map: _map, ...written } = pageData(result);
+  const written = unmeasuredData(result);
   // There are no rows yet to go to.
   const steps = written.steps.map((step) => ({ ...step, row: 0 }));
   const page = { ...written, steps, highlighted: [], charts: chartsOf(unmeasured) };

@@ -12,7 +12,7 @@ interface Form {
 /** Characters of a piece, about: few pieces, each far from the limit. */
 const PIECE = 2 ** 24;
 
-/** The text of `JSON.stringify(value, replacer, indent)`. What lies deeper than `depth` levels has to fit into a piece. */
+/** The text of `JSON.stringify(value, replacer, indent)`. What lies deeper than `depth` levels has to fit into a piece, 32 at a time. */
 export function* jsonParts(value: unknown, form: Form, depth: number): Generator<string, void, void> {
   let piece: string[] = [];
   let size = 0;
@@ -34,6 +34,10 @@ function* textsOf(value: unknown, form: Form, depth: number, margin: string): Ge
     return;
   }
   const isList = Array.isArray(plain);
+  if (isList && depth === 1 && plain.length > 0) {
+    yield* itemsOf(plain, form, margin);
+    return;
+  }
   const [open, close] = isList ? '[]' : '{}';
   const inner = margin + ' '.repeat(indent);
   let before = open + (indent === 0 ? '' : `\n${inner}`);
@@ -53,8 +57,19 @@ function* textsOf(value: unknown, form: Form, depth: number, margin: string): Ge
   yield isEmpty ? `${open}${close}` : `${indent === 0 ? '' : `\n${margin}`}${close}`;
 }
 
+/** Items that are written in one call: a call costs about as much as a small item. */
+const AT_ONCE = 32;
+
+/** A list that is not empty, whose items are not taken apart. */
+function* itemsOf(items: readonly unknown[], form: Form, margin: string): Generator<string, void, void> {
+  const close = form.indent === 0 ? ']' : `\n${margin}]`;
+  for (let i = 0; i < items.length; i += AT_ONCE)
+    yield (i === 0 ? '[' : ',') + textOf(items.slice(i, i + AT_ONCE), form, margin).slice(1, -close.length);
+  yield close;
+}
+
 function textOf(value: unknown, { replacer, indent }: Form, margin: string): string {
-  // JSON.stringify takes three times as long with a replacer, also with one that replaces nothing.
+  // JSON.stringify is slow with a replacer, also with one that replaces nothing.
   const text = JSON.stringify(value, isReplaced(value, replacer, 0) ? replacer : undefined, indent) ?? 'null';
   return margin === '' ? text : text.replaceAll('\n', `\n${margin}`);
 }

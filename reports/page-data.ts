@@ -74,12 +74,17 @@ function faultOf(fault: FaultOutcome, i: number, result: RunResult, told: Headli
 export const FAULT_HUES = 6;
 
 export function pageData(result: RunResult): PageData {
+  const map = mapOf(result);
+  return { ...unmeasuredData(result), charts: chartsOf(result), ...(map === undefined ? {} : { map }) };
+}
+
+/** Without what takes a look at every operation. */
+export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'map'> {
   const told = headline(result);
   const { verdict, at } = told;
   const recorded = partlyRecorded(result);
   const steps = stepsOf(result);
   const lanes = lanesOf(result, steps, at ?? result.engine.reached);
-  const map = mapOf(result);
   return {
     nodes: result.trace?.nodes ?? result.nodes.map((node) => node.id),
     lanes,
@@ -92,8 +97,6 @@ export function pageData(result: RunResult): PageData {
     steps,
     contradiction: contradiction(verdict, result.operations).map((op) => op.id),
     highlighted: highlightedRows(result, steps),
-    charts: chartsOf(result),
-    ...(map === undefined ? {} : { map }),
     ...(verdict === undefined ? {} : { property: verdict.check }),
   };
 }

@@ -11,26 +11,27 @@ import { missingRows } from './html/trace-sections.ts';
 import { html, Markup } from './markup.ts';
 import { stepsOf } from './steps.ts';
 
-const PARTS = ['steps', 'faults', 'missing', 'measures', 'operations', 'checks', 'environment'] as const;
-export type PartName = (typeof PARTS)[number];
+export type PartName = 'steps' | 'faults' | 'missing' | 'measures' | 'operations' | 'checks' | 'environment';
 
 /** Markup of every part, by name. */
 export type Parts = Readonly<Record<PartName, string>>;
 
 /** `necessity`: what becomes of the run without each fault, where that is known. */
 export function partsOf(result: RunResult, necessity: readonly NecessityRow[] = []): Parts {
-  const markup: Readonly<Record<PartName, Markup | string>> = {
-    steps: stepsSection(result, stepsOf(result)),
-    faults: faultsSection(result, necessity),
-    missing: missingRows(result),
-    measures: measuresSection(result),
-    operations: operationsSection(result),
-    checks: checksSection(result),
-    environment: environmentSection(result),
-  };
-  const texts = PARTS.map((name) => [name, html`${markup[name]}`.text] as const);
-  return Object.fromEntries(texts) as Record<PartName, string>;
+  const measured = { measures: measuresSection(result).text, operations: html`${operationsSection(result)}`.text };
+  return { ...unmeasuredParts(result, necessity), ...measured };
 }
+
+/** With those empty that take a look at every operation. */
+export const unmeasuredParts = (result: RunResult, necessity: readonly NecessityRow[] = []): Parts => ({
+  steps: html`${stepsSection(result, stepsOf(result))}`.text,
+  faults: html`${faultsSection(result, necessity)}`.text,
+  missing: html`${missingRows(result)}`.text,
+  measures: '',
+  operations: '',
+  checks: html`${checksSection(result)}`.text,
+  environment: html`${environmentSection(result)}`.text,
+});
 
 /** A part in its place in the page, where the script finds it. */
 export const placed = (parts: Parts, name: PartName): Markup =>

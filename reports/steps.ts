@@ -225,7 +225,10 @@ function phaseStep(change: TraceRow, before: string, phases: ReadonlyMap<string,
 // ── The witness ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** A client's operations are drawn on the lane of the node that it runs on. */
-export const hostOf = (client: string): string => client.split('/')[0] as string;
+export function hostOf(client: string): string {
+  const slash = client.indexOf('/');
+  return slash < 0 ? client : client.slice(0, slash);
+}
 
 /** The operations of the contradiction: the last one is the wrong answer, the others are what it contradicts. */
 export function contradiction(verdict: Verdict | undefined, operations: readonly Operation[]): readonly Operation[] {

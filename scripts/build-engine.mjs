@@ -6,7 +6,7 @@
  * chunks, and every start of the command line would pay for it.
  */
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT, SHORT } from './sources.mjs';
 
@@ -49,6 +49,31 @@ const OWN_FILES = {
   setup: ({ onResolve }) =>
     onResolve({ filter: /^[^./]|^\.\.\// }, ({ path, kind }) => ({ path, external: kind !== 'entry-point' })),
 };
+
+/**
+ * esbuild makes a chunk of the modules that the same entry points reach, so twenty commands would cut what they share into fifty files, and
+ * Node takes as long to find and link a file as to compile 10 KB. Here each command reaches all that `orrery run` does, `orrery list` all of
+ * the parser.
+ */
+const COMMANDS_TOGETHER = {
+  name: 'commands-together',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^\.\.?\// }, ({ kind, importer, path, resolveDir }) =>
+      kind === 'dynamic-import' && TOGETHER.test(importer)
+        ? { path: relative(ROOT, join(resolveDir, path)).replaceAll('\\', '/'), namespace: 'command' }
+        : undefined,
+    );
+    onLoad({ filter: /.*/, namespace: 'command' }, ({ path }) => {
+      const reached =
+        path === 'cli/commands/list.ts'
+          ? ['cli/main.ts']
+          : ['cli/main.ts', 'cli/commands/run.ts', 'cli/project/own-scenarios.ts'];
+      const imports = reached.map((other) => `export {} from './${other}';`);
+      return { contents: `${imports.join('')} export * from './${path}';`, resolveDir: ROOT };
+    });
+  },
+};
+const TOGETHER = /cli[\\/](command-list|main|commands[\\/][\w-]+)\.ts$/;
 
 /** @param {string} folder */
 async function writeRoomDoors(folder) {
@@ -109,7 +134,13 @@ export async function buildEngine(folder) {
     logLevel: 'warning',
   };
   const [product, fileSystem] = await Promise.all([
-    build({ ...shared, entryPoints: PRODUCT, chunkNames: 'chunks/[name]-[hash]', metafile: true }),
+    build({
+      ...shared,
+      entryPoints: PRODUCT,
+      chunkNames: 'chunks/[name]-[hash]',
+      metafile: true,
+      plugins: [COMMANDS_TOGETHER],
+    }),
     buildFileSystem(folder),
     build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]') }),
     writeRoomDoors(folder),

@@ -2,7 +2,7 @@
  * Bundles each bundled scenario with the models that it uses, on top of the engine that `orrery/sim` is: whoever asks for one by its name
  * need not load all models. They share what several of them use.
  */
-import { readdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT, SHORT } from './sources.mjs';
@@ -15,13 +15,21 @@ const engineFromDoor = {
   setup: ({ onResolve }) => onResolve({ filter: /\/sim\/index\.ts$/ }, () => ({ path: ENGINE, external: true })),
 };
 
+/**
+ * esbuild has a file import every chunk that it can reach, for what loading might do, and through a room's door it reaches all of the room.
+ * Loading a model does nothing (`sideEffects` in package.json), so only chunks that it takes names from have to be loaded.
+ */
+const FOR_EFFECTS = /\bimport\s*"\.\/chunk-\w+\.js";/g;
+
 /** @param {string} folder */
 export async function buildScenarios(folder) {
   const files = readdirSync(join(ROOT, 'scenarios')).filter((name) => name.endsWith('.ts') && name !== 'index.ts');
-  await build({
+  const outdir = join(folder, 'scenarios/single');
+  const { outputFiles } = await build({
     absWorkingDir: ROOT,
     entryPoints: files.map((name) => `scenarios/${name}`),
-    outdir: join(folder, 'scenarios/single'),
+    outdir,
+    write: false,
     outbase: 'scenarios',
     chunkNames: '[name]-[hash]',
     bundle: true,
@@ -37,4 +45,6 @@ export async function buildScenarios(folder) {
     legalComments: 'none',
     logLevel: 'warning',
   });
+  mkdirSync(outdir, { recursive: true });
+  for (const { path, text } of outputFiles) writeFileSync(path, text.replace(FOR_EFFECTS, ''));
 }

@@ -2,11 +2,10 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, type RunResult } from '../../sim/index.ts';
-import { isBroken, type ReportEntry } from '../../reports/index.ts';
+import { isBroken, type ReportEntry } from '../../reports/entry.ts';
 import type { Call } from '../command-list.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { resolveScenarios, type LoadedScenario } from '../load-scenario.ts';
-import { writeSuite } from '../pages.ts';
 import { readParamWords } from '../param-words.ts';
 import { loadProject } from '../project/load-project.ts';
 import { projectAt, type Project } from '../project/project.ts';
@@ -55,11 +54,12 @@ function settingsFrom(args: RunArguments): Settings {
   const faults = args.faults === undefined ? undefined : readFaults(args.faults);
   if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty text');
   const pages = folderOf(reporters, args.out);
+  const isBrief = reporters.every(({ name }) => name === 'list' || name === 'html' || name === 'silent');
   return {
     args,
     reporters,
     jobs,
-    plan: { seed: args.seed, params, faults, pages, kind: args.pages, out: args.out, limit },
+    plan: { seed: args.seed, params, faults, pages, kind: args.pages, out: args.out, limit, isBrief },
   };
 }
 
@@ -126,7 +126,7 @@ async function runLoaded(
     progress.show(entries.length);
   }
   progress.clear();
-  if (pages !== undefined) writeSuite(pages, entries, files.write);
+  if (pages !== undefined) (await import('../pages.ts')).writeSuite(pages, entries, files.write);
   reportAll(entries, reporters, terminal, files.write);
   if (files.trouble !== undefined) {
     terminal.err(`orrery: ${files.trouble}`);

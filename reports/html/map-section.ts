@@ -3,7 +3,7 @@ import type { RunResult } from '../../sim/result.ts';
 import { html, type Markup } from '../markup.ts';
 import { frameOf } from '../map/frame.ts';
 import { mapFigure } from '../map/figure.ts';
-import { type MapData, mapOf } from '../map/map-data.ts';
+import { hasMap, type MapData, mapOf } from '../map/map-data.ts';
 import { mapTable, mapWords } from '../map/words.ts';
 import { instant } from '../quantity.ts';
 
@@ -18,22 +18,23 @@ export const isMapFirst = ({ nodes, metrics }: RunResult): boolean =>
 
 /** `drawn`: what the run was is known already; otherwise the page's script draws it when it has run it. */
 export function mapSection(result: RunResult, drawn: boolean): Markup | '' {
-  const map = mapOf(result);
-  if (map === undefined) return '';
+  if (!hasMap(result)) return '';
+  const map = drawn ? mapOf(result) : undefined;
+  const { end = result.engine.reached, opening = 0 } = map ?? {};
   return html`<section id="map" aria-labelledby="map-title" class="${isMapFirst(result) ? 'large' : 'small'}">
     <div class="bar">
       <h2 id="map-title">Map</h2>
-      <p id="map-words">${drawn ? mapWords(map, map.opening) : ''}</p>
+      <p id="map-words">${map === undefined ? '' : mapWords(map, opening)}</p>
     </div>
-    <div id="map-figure" class="table-frame">${drawn ? figureOf(map) : ''}</div>
+    <div id="map-figure" class="table-frame">${map === undefined ? '' : figureOf(map)}</div>
     <div class="player">
       <button type="button" id="map-play" aria-label="Play">▶</button>
-      <input type="range" id="map-at" min="0" max="${map.end}" value="${map.opening}" aria-label="Instant of the map" />
-      <output id="map-clock" for="map-at">${instant(map.opening)}</output>
+      <input type="range" id="map-at" min="0" max="${end}" value="${opening}" aria-label="Instant of the map" />
+      <output id="map-clock" for="map-at">${instant(opening)}</output>
     </div>
     <details>
       <summary>The map as a table</summary>
-      <div id="map-table">${drawn ? mapTable(map, map.opening) : ''}</div>
+      <div id="map-table">${map === undefined ? '' : mapTable(map, opening)}</div>
     </details>
   </section>`;
 }

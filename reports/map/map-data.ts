@@ -49,10 +49,14 @@ export interface MapData {
 /** About as many as can be told apart on a slider. */
 const MOST_BINS = 128;
 
+/** There is nothing to draw when traffic was not counted, or there is one node. */
+export const hasMap = (result: RunResult): result is RunResult & Required<Pick<RunResult, 'traffic'>> =>
+  result.traffic !== undefined && result.nodes.length >= 2;
+
 /** Undefined when there is nothing to draw: traffic was not counted, or there is one node. */
 export function mapOf(result: RunResult): MapData | undefined {
+  if (!hasMap(result)) return undefined;
   const { traffic, nodes, engine } = result;
-  if (traffic === undefined || nodes.length < 2) return undefined;
   const end = Math.max(1, engine.reached);
   const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
   const bins = { width, count: Math.ceil(end / width) };

@@ -170,9 +170,8 @@ export class TrafficCounts {
   private link(from: number, to: number, cells: Cells): LinkTraffic {
     const counts: Partial<Record<Count, readonly number[]>> = {};
     for (const [name, i] of Object.entries(COUNT) as [Count, number][]) {
-      const values = cells.filter((_, cell) => cell % WIDTH === i);
-      const length = values.findLastIndex((value) => value > 0) + 1;
-      if (length > 0) counts[name] = values.slice(0, length);
+      const values = columnOf(cells, i);
+      if (values.length > 0) counts[name] = values;
     }
     return { from: this.idOf(from), to: this.idOf(to), ...counts };
   }
@@ -180,6 +179,15 @@ export class TrafficCounts {
   private idOf(index: number): string {
     return (this.nodes[index] as Node).id;
   }
+}
+
+/** One count in each interval, up to the last in which it is not 0. */
+function columnOf(cells: Cells, what: number): number[] {
+  let last = cells.length - WIDTH + what;
+  while (last >= 0 && cells[last] === 0) last -= WIDTH;
+  const values: number[] = [];
+  for (let cell = what; cell <= last; cell += WIDTH) values.push(cells[cell] as number);
+  return values;
 }
 
 function halve(cells: Cells): void {
