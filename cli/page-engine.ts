@@ -11,7 +11,7 @@ import { bundleForPages } from './page-bundle.ts';
 import { singleModule } from './single-scenario.ts';
 
 let shared: string | undefined;
-/** The part of the simulator that every page has: what a page's script begins with. */
+/** The part of the simulator that every page has, and that runs before a scenario's script. */
 export const sharedEngine = (): string => (shared ??= readFileSync(inPackage('dist/page/engine.js'), 'utf8'));
 
 /** A bundled scenario as it was built: that is what has run, and it is bundled in a third of the time that its sources take. */
@@ -19,10 +19,6 @@ function fileOf({ scenario: { name } }: LoadedScenario): string {
   const built = singleModule(name);
   return built === undefined ? scenarioFile(name) : fileURLToPath(built);
 }
-
-/** The whole script that its pages carry; undefined: no page can run it. */
-export const pageEngineOf = ({ pageScript }: LoadedScenario): string | undefined =>
-  pageScript === undefined ? undefined : `${sharedEngine()}\n${pageScript}`;
 
 /** A scenario with the script for its pages. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {

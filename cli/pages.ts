@@ -1,6 +1,7 @@
 /** Pages: each run again on the recorded path, which must come to the same digest, and the index of a suite. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import {
   ConfigError,
   necessity,
@@ -39,8 +40,7 @@ import type { PageKind } from './commands/shared-options.ts';
 import { writeWhole } from './files.ts';
 import { inPackage } from './in-package.ts';
 import type { LoadedScenario } from './load-scenario.ts';
-import { pageEngineOf, sharedEngine } from './page-engine.ts';
-import { gzipAfter } from './page-gzip.ts';
+import { sharedEngine } from './page-engine.ts';
 import { safe } from './safe-name.ts';
 import { sourceFor } from './scenario-source.ts';
 import { tightened } from './tightened.ts';
@@ -70,8 +70,8 @@ export const pageStyle = (): Pick<PageAssets, 'style'> => ({
   style: (tables ??= readFileSync(inPackage('dist/page/tables.css'), 'utf8')),
 });
 
-let gzip: ReturnType<typeof gzipAfter> | undefined;
-const compress = (bytes: Uint8Array): Uint8Array => (gzip ??= gzipAfter(Buffer.from(sharedEngine())))(bytes);
+/** Two in a hundred larger than at the highest level, in a sixth of the time. */
+const compress = (bytes: Uint8Array): Uint8Array => gzipSync(bytes, { level: 7 });
 
 /** All of it. */
 const WHOLE: TraceOptions = { maxRows: MOST_ROWS };
@@ -147,7 +147,7 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
   const { result, replayCommand } = entry;
   const repro = reproOf(result, sourceFor(one, folder));
   const record = recordingOf(result);
-  const script = pageEngineOf(one);
+  const script = one.pageScript;
   // What no page can run has to be recorded.
   const kind = place.kind === 'quick' && script === undefined ? 'recorded' : (place.kind ?? 'recorded');
   const recorded =
@@ -183,7 +183,7 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
     repro,
     ...known,
     ...(found?.inevitability === undefined ? {} : { inevitability: found.inevitability }),
-    ...(script === undefined ? {} : { engine: { script, record } }),
+    ...(script === undefined ? {} : { engine: { shared: sharedEngine(), script, record } }),
   });
   write(join(folder, `${name}.html`), page);
   write(join(folder, `${name}.md`), markdownReport({ ...entry, ...known, result: recorded }));

@@ -1,7 +1,6 @@
 /** Scripts of pages made as small as they get, for pages whose size matters more than the seconds it takes to write them. */
 import { createRequire } from 'node:module';
 import type * as Terser from 'terser';
-import { sharedEngine } from './page-engine.ts';
 
 /** By script: the page's own is the same in every page, and so is most of the simulator. */
 const made = new Map<string, string>();
@@ -11,13 +10,6 @@ const made = new Map<string, string>();
  * everywhere is easier to guess, and so takes 4 % less room once packed.
  */
 export function tightened(script: string): string {
-  const shared = sharedEngine();
-  return script.length > shared.length && script.startsWith(shared)
-    ? `${tightenedPart(shared)}\n${tightenedPart(script.slice(shared.length))}`
-    : tightenedPart(script);
-}
-
-function tightenedPart(script: string): string {
   const known = made.get(script);
   if (known !== undefined) return known;
   const { minify_sync: minify } = createRequire(import.meta.url)('terser') as typeof Terser;

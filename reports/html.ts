@@ -11,7 +11,7 @@ import { chartsOf } from './charts.ts';
 import { documentOf, seedDocumentOf } from './html/document.ts';
 import { isMapFirst, mapSection } from './html/map-section.ts';
 import { inevitabilitySection } from './html/inevitability-section.ts';
-import { bytesBlock, jsonBlock, textBlock, utf8 } from './html/packed-block.ts';
+import { bytesBlock, type Compress, jsonBlock, textBlock, utf8 } from './html/packed-block.ts';
 import { programsSection } from './html/programs-section.ts';
 import { rerunBar } from './html/rerun-bar.ts';
 import { stateSection, traceSections } from './html/trace-sections.ts';
@@ -21,6 +21,7 @@ import { clipped, html, type Markup, printable } from './markup.ts';
 import { squeezed } from './packing/squeeze.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
 import { type Parts, partsOf, placed, unmeasuredParts } from './parts.ts';
+import { rememberingLast } from './remembered.ts';
 import { stepsOf } from './steps.ts';
 import { packTrace } from './trace-columns.ts';
 
@@ -34,8 +35,10 @@ export interface PageAssets {
   readonly seedLoader?: string;
 }
 
-/** The simulator and the scenario as one script, so that the page can run the run again. */
+/** The simulator and the scenario as a script, so that the page can run the run again. */
 export interface PageEngine {
+  /** What runs before `script` and is the same in many pages, for which it is packed once. */
+  readonly shared?: string;
   readonly script: string;
   /** What of the run the trace recorded: recorded again in the same way, rows keep their numbers. */
   readonly record: TraceOptions;
@@ -76,8 +79,7 @@ interface Unrecorded {
   /** The document up to the end of `<main>`, with `rest` in it. */
   body(rest: Markup | ''): Markup;
   readonly rest: Markup;
-  /** The script of its engine. */
-  readonly script: string;
+  readonly engine: PageEngine;
 }
 
 function unrecorded(result: RunResult, options: HtmlOptions): Unrecorded {
@@ -95,7 +97,7 @@ function unrecorded(result: RunResult, options: HtmlOptions): Unrecorded {
   const body = (inMain: Markup | ''): Markup =>
     html`${bodyOf(bare, options, { worker: true, parts, rest: inMain })}
     ${carried(options)}${jsonBlock('engine-record', engine.record)}`;
-  return { body, rest, script: engine.script };
+  return { body, rest, engine };
 }
 
 /**
@@ -107,13 +109,14 @@ export function seedReport(result: RunResult, options: HtmlOptions): string {
   const { assets, compress, tighten = (script) => script } = options;
   const { seedLoader } = assets;
   if (seedLoader === undefined) throw new RangeError('a page that carries a seed needs its loader');
-  const { body, rest, script } = unrecorded(result, options);
+  const { body, rest, engine } = unrecorded(result, options);
+  const scripts = engine.shared === undefined ? [engine.script] : [engine.shared, engine.script];
   return seedDocumentOf({
     title: titleOf(result),
     body: body(''),
     assets: { ...assets, script: tighten(assets.script), seedLoader },
     rest,
-    engine: tighten(script),
+    engine: scripts.map((script) => tighten(script)).join('\n'),
     squeeze: squeezed,
     compress,
   });
@@ -124,9 +127,9 @@ export function seedReport(result: RunResult, options: HtmlOptions): string {
  * the steps until the page has run the run. Throws RangeError when the options lack what such a page needs.
  */
 export function quickReport(result: RunResult, options: HtmlOptions): string {
-  const { body, rest, script } = unrecorded(result, options);
+  const { body, rest, engine } = unrecorded(result, options);
   const { assets, compress } = options;
-  const whole = html`${body(rest)}${bytesBlock('engine', utf8(script), compress)}`;
+  const whole = html`${body(rest)}${scriptBlocks(engine, compress)}`;
   return documentOf({ title: titleOf(result), body: whole, assets, worker: true, compress });
 }
 
@@ -189,6 +192,11 @@ function traceBlocks({ trace }: RunResult, { compress }: HtmlOptions): Markup | 
 }
 
 const engineBlocks = ({ engine, compress }: HtmlOptions): Markup | '' =>
-  engine === undefined
-    ? ''
-    : html`${jsonBlock('engine-record', engine.record)}${bytesBlock('engine', utf8(engine.script), compress)}`;
+  engine === undefined ? '' : html`${jsonBlock('engine-record', engine.record)}${scriptBlocks(engine, compress)}`;
+
+const sharedBlock = rememberingLast((shared: string, compress: Compress) =>
+  bytesBlock('engine-shared', utf8(shared), compress),
+);
+
+const scriptBlocks = ({ shared, script }: PageEngine, compress: Compress): Markup =>
+  html`${shared === undefined ? '' : sharedBlock(shared, compress)}${bytesBlock('engine', utf8(script), compress)}`;

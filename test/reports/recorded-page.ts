@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
-import { pageEngineOf, withPageEngines } from '../../cli/page-engine.ts';
+import { sharedEngine, withPageEngines } from '../../cli/page-engine.ts';
 import { tightened } from '../../cli/tightened.ts';
 import { htmlReport, quickReport, seedReport } from '../../reports/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
@@ -47,7 +47,7 @@ export class PageFolder {
   static async of(names?: readonly string[]): Promise<PageFolder> {
     const chosen = scenarios.filter(({ name }) => names?.includes(name) ?? true);
     const equipped = await withPageEngines(chosen.map((scenario) => ({ scenario })));
-    return new PageFolder(new Map(equipped.map((one) => [one.scenario.name, pageEngineOf(one)])));
+    return new PageFolder(new Map(equipped.map((one) => [one.scenario.name, one.pageScript])));
   }
 
   /** Writes the page of a run and returns its address. */
@@ -77,7 +77,7 @@ export class PageFolder {
       tighten: tightened,
       repro: reproOf(result),
       ...(necessity === undefined ? {} : { necessity }),
-      engine: { script: this.engines.get(scenario.name) ?? '', record },
+      engine: { shared: sharedEngine(), script: this.engines.get(scenario.name) ?? '', record },
     });
     const file = join(this.path, `${scenario.name}-${kind}.html`);
     writeFileSync(file, document);

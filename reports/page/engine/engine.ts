@@ -24,8 +24,9 @@ export class Engine {
 
   /** The engine that this page carries; undefined when it carries none. */
   static inPage(): Engine | undefined {
-    const carried = document.getElementById('engine');
-    return carried === null ? undefined : new Engine(textOf(carried));
+    const carried = ['engine-shared', 'engine'].flatMap((id) => document.getElementById(id) ?? []);
+    if (carried.length === 0) return undefined;
+    return new Engine(Promise.all(carried.map(textOf)).then((scripts) => scripts.join('\n')));
   }
 
   /** Throws EngineError when the run breaks off, makes no sense, or was called off. */
