@@ -1,6 +1,6 @@
 /** Bundles scenarios for pages, without the part of the simulator that all pages have: its modules are taken from there. */
 import { readFileSync } from 'node:fs';
-import type { Plugin } from 'esbuild';
+import type { BuildOptions, Plugin } from 'esbuild';
 import { DOORS } from './doors.ts';
 import { inPackage } from './in-package.ts';
 
@@ -10,27 +10,31 @@ export interface PageScenario {
   readonly code?: string;
 }
 
+const FOR_BROWSERS = {
+  absWorkingDir: inPackage('.'),
+  outdir: inPackage('.'),
+  bundle: true,
+  write: false,
+  // Neutral: whatever reaches for a Node API fails to build.
+  platform: 'neutral',
+  mainFields: ['module', 'main'],
+  target: 'es2022',
+  legalComments: 'none',
+  logLevel: 'silent',
+  define: { 'process.env.NODE_ENV': '"production"' },
+  tsconfigRaw: { compilerOptions: { useDefineForClassFields: false, verbatimModuleSyntax: true } },
+} as const satisfies BuildOptions;
+
 /** One script for each. Rejects when one of them needs what no browser has. */
 export async function bundleForPages(scenarios: readonly PageScenario[]): Promise<string[]> {
   if (scenarios.length === 0) return [];
   const { build } = await import('esbuild');
   const { outputFiles } = await build({
-    absWorkingDir: inPackage('.'),
+    ...FOR_BROWSERS,
     entryPoints: scenarios.map((_, i) => ({ in: `page:${i}`, out: String(i) })),
-    outdir: inPackage('.'),
-    bundle: true,
-    write: false,
     minify: true,
     format: 'iife',
-    // Neutral: whatever reaches for a Node API fails to build.
-    platform: 'neutral',
-    mainFields: ['module', 'main'],
-    target: 'es2022',
-    legalComments: 'none',
-    logLevel: 'silent',
-    define: { 'process.env.NODE_ENV': '"production"' },
-    tsconfigRaw: { compilerOptions: { useDefineForClassFields: false, verbatimModuleSyntax: true } },
-    plugins: [scenariosToServe(scenarios), offeredModules()],
+    plugins: [scenariosToServe(scenarios), builtDoor, offeredModules()],
   });
   return outputFiles.map(({ text }) => text.trim());
 }
@@ -57,11 +61,6 @@ self.orrery.serve(Object.values(scenario), self);`,
         path: inPackage(`dist/page/${path}.js`),
         sideEffects: false,
       }));
-      // Scenarios that the build has bundled name the engine's door in the build.
-      build.onResolve({ filter: /^\.\.\/\.\.\/sim\/index\.js$/ }, () => ({
-        path: inPackage('sim/index.ts'),
-        sideEffects: false,
-      }));
       // A user's code was bundled with the doors outside, by the address under which this process has loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
         const door = DOORS.find(({ url }) => url === path);
@@ -70,6 +69,28 @@ self.orrery.serve(Object.values(scenario), self);`,
     },
   };
 }
+
+let door: Promise<string> | undefined;
+
+async function doorAsOneModule(): Promise<string> {
+  const { build } = await import('esbuild');
+  const { outputFiles } = await build({
+    ...FOR_BROWSERS,
+    entryPoints: ['sim/index.ts'],
+    format: 'esm',
+    plugins: [offeredModules()],
+  });
+  return outputFiles[0]?.text ?? '';
+}
+
+/** Scenarios that the build has bundled name the engine's door in the build. They get it as one module: each script links all that it reaches. */
+const builtDoor: Plugin = {
+  name: 'built-door',
+  setup(build) {
+    build.onResolve({ filter: /^\.\.\/\.\.\/sim\/index\.js$/ }, () => ({ path: 'sim', namespace: 'door' }));
+    build.onLoad({ filter: /.*/, namespace: 'door' }, async () => ({ contents: await (door ??= doorAsOneModule()) }));
+  },
+};
 
 let offered: Readonly<Record<string, readonly string[]>> | undefined;
 
