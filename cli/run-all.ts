@@ -5,6 +5,7 @@ import type { LoadedScenario } from './load-scenario.ts';
 import { runForEntry, unlessBroken, type RunPlan, type Write } from './run-one.ts';
 import type { RunTask } from './run-task.ts';
 import type { ThreadAnswer } from './run-threads.ts';
+import { mainModels } from './single-scenario.ts';
 
 /** What it takes to start threads, ms, and what a scenario takes at least that gets a page. */
 const STARTING = 400;
@@ -53,12 +54,14 @@ export async function* runAll(
   const { answersInOrder } = await import('./run-threads.ts');
   process.on('SIGINT', interrupt);
   try {
-    for await (const answer of answersInOrder(loaded.length - first, { count: most, plan, taskOf }))
+    for await (const answer of answersInOrder({ count: most, kins: loaded.slice(first).map(kinOf), plan, taskOf }))
       yield await entryFrom(answer, await ready(done++), plan, write);
   } finally {
     process.off('SIGINT', interrupt);
   }
 }
+
+const kinOf = ({ file, scenario }: LoadedScenario): string => file ?? mainModels(scenario.name) ?? scenario.name;
 
 function taskFor(one: LoadedScenario, loaded: readonly LoadedScenario[]): RunTask {
   const { scenario, bundle, given, pageScript } = one;

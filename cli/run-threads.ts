@@ -6,6 +6,7 @@ import { inPackage } from './in-package.ts';
 import type { RunPlan } from './run-one.ts';
 import { READY, type RunAnswer, type RunBroken, type RunTask } from './run-task.ts';
 import { keepWorkersToTheirThreads } from './search/own-thread.ts';
+import { TaskQueue } from './task-queue.ts';
 
 const WORKER = pathToFileURL(inPackage('dist/cli/run-worker.js'));
 
@@ -58,25 +59,26 @@ class Thread {
 
 export interface Threads {
   readonly count: number;
+  /** For each task a word: those with the same one run much the same code. */
+  readonly kins: readonly string[];
   readonly plan: RunPlan;
-  /** Asked for each task, in their order. */
+  /** Asked for each task when a thread takes it. */
   readonly taskOf: (i: number) => Promise<RunTask>;
 }
 
-/** The answers to so many tasks in their order, each as soon as it and those before it are there. */
-export async function* answersInOrder(tasks: number, { count, plan, taskOf }: Threads): AsyncGenerator<ThreadAnswer> {
+/** The answers to the tasks in their order, each as soon as it and those before it are there. */
+export async function* answersInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadAnswer> {
   keepWorkersToTheirThreads();
   const threads: Thread[] = [];
   const settle: ((answer: ThreadAnswer) => void)[] = [];
   const answers = Array.from(
-    { length: tasks },
+    { length: kins.length },
     (_, i) => new Promise<ThreadAnswer>((resolve) => (settle[i] = resolve)),
   );
-  let next = 0;
-  const work = async (): Promise<void> => {
+  const queue = new TaskQueue(kins);
+  const work = async (lane: number): Promise<void> => {
     let thread: Thread | undefined;
-    while (next < tasks) {
-      const i = next++;
+    for (let i = queue.take(lane); i !== undefined; i = queue.take(lane)) {
       // Started before the task is there: both take a while.
       if (thread === undefined || thread.isDead) threads.push((thread = new Thread(plan)));
       const own = thread;
@@ -88,12 +90,12 @@ export async function* answersInOrder(tasks: number, { count, plan, taskOf }: Th
       );
     }
   };
-  for (let i = 0; i < Math.min(count, tasks); i++) void work();
+  for (let i = 0; i < Math.min(count, kins.length); i++) void work(i);
   try {
     // An answer holds whole pages: none is kept.
     while (answers.length > 0) yield await answers.shift();
   } finally {
-    next = tasks;
+    queue.clear();
     await Promise.all(threads.map((thread) => thread.end()));
   }
 }

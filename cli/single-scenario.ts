@@ -1,5 +1,5 @@
 /** One bundled scenario without the others: the build has put each beside the models that it uses. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import type { Scenario } from '../sim/index.ts';
 import { scenarioStems } from './in-package.ts';
 
@@ -12,6 +12,17 @@ export function singleModule(name: string): URL | undefined {
   return scenarioStems(name)
     .map((stem) => new URL(`${stem}.js`, FOLDER))
     .find((url) => existsSync(url));
+}
+
+let mains: Readonly<Record<string, string>> | undefined;
+
+/** A word for the largest piece of the models that a scenario of that name uses. Undefined: there is none, or nothing was built. */
+export function mainModels(name: string): string | undefined {
+  const file = new URL('main-models.json', FOLDER);
+  mains ??= existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
+  return scenarioStems(name)
+    .map((stem) => mains?.[`${stem}.js`])
+    .find((main) => main !== undefined);
 }
 
 /** Undefined: there is none of that name, or nothing was built. */

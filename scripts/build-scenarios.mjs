@@ -3,7 +3,7 @@
  * need not load all models. They share what several of them use.
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT, SHORT } from './sources.mjs';
 
@@ -20,6 +20,16 @@ const engineFromDoor = {
  * Loading a model does nothing (`sideEffects` in package.json), so only chunks that it takes names from have to be loaded.
  */
 const FOR_EFFECTS = /\bimport\s*"\.\/chunk-\w+\.js";/g;
+
+/**
+ * The largest of the files that one loads, by which threads share out scenarios.
+ * @param {string} name @param {ReadonlyMap<string, string>} texts
+ */
+function largestLoaded(name, texts) {
+  const loaded = new Set([name]);
+  for (const one of loaded) for (const [, chunk] of texts.get(one).matchAll(/from\s*"\.\/(.*?)"/g)) loaded.add(chunk);
+  return [...loaded].reduce((a, b) => (texts.get(b).length > texts.get(a).length ? b : a));
+}
 
 /** @param {string} folder */
 export async function buildScenarios(folder) {
@@ -45,6 +55,9 @@ export async function buildScenarios(folder) {
     legalComments: 'none',
     logLevel: 'warning',
   });
+  const texts = new Map(outputFiles.map(({ path, text }) => [basename(path), text.replace(FOR_EFFECTS, '')]));
   mkdirSync(outdir, { recursive: true });
-  for (const { path, text } of outputFiles) writeFileSync(path, text.replace(FOR_EFFECTS, ''));
+  for (const [name, text] of texts) writeFileSync(join(outdir, name), text);
+  const mains = files.map((name) => name.replace(/ts$/, 'js')).map((name) => [name, largestLoaded(name, texts)]);
+  writeFileSync(join(outdir, 'main-models.json'), JSON.stringify(Object.fromEntries(mains)));
 }

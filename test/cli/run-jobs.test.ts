@@ -114,6 +114,15 @@ describe('several scenarios', () => {
     expect(three).toEqual(one);
   });
 
+  test('give the same list and index whether or not a document needs all of their results', () => {
+    // One loses a write, one tells figures of nodes, one holds.
+    const words = ['run', 'split-brain', 'bad-sector', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
+    const [brief, whole] = [orrery(...words), orrery(...words, '-r', 'junit=all.xml')];
+    expect(brief.out).toBe(whole.out);
+    expect(brief.files['orrery-report/index.html']).toMatch(/held over [1-9][\d,]* operations|acknowledged/);
+    expect(brief.files['orrery-report/index.html']).toBe(whole.files['orrery-report/index.html']);
+  });
+
   test('run on when one of them throws or ends the process, which is told with its line', () => {
     const { code, out } = manyOnTwo();
     const line = (text: string): number => MANY.split('\n').findIndex((row) => row.includes(text)) + 1;

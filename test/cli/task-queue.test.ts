@@ -1,0 +1,27 @@
+import { expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { TaskQueue } from '../../cli/task-queue.ts';
+
+test('threads keep to the kins that they have run', () => {
+  const queue = new TaskQueue(['raft', 'raft', 'log', 'log', 'cache', 'raft']);
+  expect([0, 1, 1, 1, 0, 0].map((thread) => queue.take(thread))).toEqual([0, 2, 3, 4, 1, 5]);
+});
+
+test('a thread helps with another kin before it runs far ahead of the answers', () => {
+  const queue = new TaskQueue([...Array.from({ length: 100 }, () => 'raft'), 'log']);
+  expect([0, 1].map((thread) => queue.take(thread))).toEqual([0, 1]);
+});
+
+test('every task is taken once, whichever threads ask', () => {
+  const tasks = fc.array(fc.record({ kin: fc.constantFrom('a', 'b', 'c', 'd'), asker: fc.nat(3) }), {
+    maxLength: 200,
+    size: 'max',
+  });
+  fc.assert(
+    fc.property(tasks, (all) => {
+      const queue = new TaskQueue(all.map(({ kin }) => kin));
+      expect(all.map(({ asker }) => queue.take(asker)).toSorted((a, b) => a - b)).toEqual([...all.keys()]);
+      expect(queue.take(0)).toBeUndefined();
+    }),
+  );
+});
