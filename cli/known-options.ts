@@ -40,8 +40,15 @@ export function optionsOf(command?: Command): readonly KnownOption[] {
     }));
 }
 
+/** yargs lays out a command's help before it runs it, to show after a failure, and we never do. */
+export function withoutHelpAhead<T>(parser: Argv<T>): Argv<T> {
+  (parser as unknown as Inside).getInternalMethods().getUsageInstance().cacheHelpMessage = () => undefined;
+  return parser;
+}
+
 /** What yargs has, and its types leave out. */
 interface Inside {
+  getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
   getGroups(): Readonly<Record<string, readonly string[]>>;
   getOptions(): {
     readonly key: Readonly<Record<string, unknown>>;

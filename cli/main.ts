@@ -4,7 +4,7 @@ import { VERSION } from '../sim/version.ts';
 import { COMMANDS, commandIn, type Call } from './command-list.ts';
 import { ASKS_COMPLETION, completions } from './completion.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
-import { commonOptions, optionsOf } from './known-options.ts';
+import { commonOptions, optionsOf, withoutHelpAhead } from './known-options.ts';
 import { refuseMisread } from './misread-options.ts';
 import { above, CONFIGURATIONS } from './project/project.ts';
 import { refuseRepeated } from './repeated-options.ts';
@@ -53,7 +53,7 @@ async function callOf(argv: readonly string[], terminal: Terminal): Promise<Call
 async function execute(argv: readonly string[], terminal: Terminal): Promise<ExitCode> {
   let exitCode: ExitCode = ExitCode.asExpected;
   const call = await callOf(argv, terminal);
-  const parser = commonOptions(yargs([...argv]))
+  const parser = commonOptions(withoutHelpAhead(yargs([...argv])))
     .scriptName('orrery')
     // Complaints are told in English (usage-text.ts), so the rest is in English too.
     .locale('en')

@@ -8,6 +8,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
 const PRODUCT = [
@@ -139,10 +140,10 @@ export async function buildEngine(folder) {
       entryPoints: PRODUCT,
       chunkNames: 'chunks/[name]-[hash]',
       metafile: true,
-      plugins: [COMMANDS_TOGETHER],
+      plugins: [native, COMMANDS_TOGETHER],
     }),
     buildFileSystem(folder),
-    build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]') }),
+    build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]'), plugins: [native] }),
     writeRoomDoors(folder),
   ]);
   return [product, fileSystem].flatMap(({ metafile }) => Object.keys(metafile.inputs));

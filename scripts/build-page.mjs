@@ -10,6 +10,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { native } from './native-stdlib.mjs';
 import { ROOT } from './sources.mjs';
 
 const shared = {
@@ -23,29 +24,6 @@ const shared = {
   target: ['es2022', 'chrome123', 'firefox120', 'safari17.5'],
   legalComments: 'none',
   logLevel: 'warning',
-};
-
-/** What stdlib makes for engines without them; every browser that a page is for has these. */
-const NATIVE = {
-  '@stdlib/array-float64': 'Float64Array',
-  '@stdlib/array-uint8': 'Uint8Array',
-  '@stdlib/array-uint16': 'Uint16Array',
-  '@stdlib/array-uint32': 'Uint32Array',
-  '@stdlib/assert-is-little-endian': 'new Uint8Array(Uint16Array.of(1).buffer)[0] === 1',
-  '@stdlib/utils-define-nonenumerable-read-only-property':
-    '(object, name, value) => Object.defineProperty(object, name, { value })',
-};
-
-const native = {
-  name: 'native',
-  setup(bundle) {
-    bundle.onResolve({ filter: /^@stdlib\// }, ({ path }) =>
-      path in NATIVE ? { path, namespace: 'native' } : undefined,
-    );
-    bundle.onLoad({ filter: /.*/, namespace: 'native' }, ({ path }) => ({
-      contents: `module.exports = ${NATIVE[path]};`,
-    }));
-  },
 };
 
 /** The engine's side of a page with these modules offered. @param {readonly string[]} modules */

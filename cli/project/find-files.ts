@@ -42,19 +42,20 @@ export function findFiles(root: string, globs: readonly string[], most = MOST_FO
     const entries = entriesOf(folder);
     const rules = entries.some(({ name }) => name === '.gitignore') ? rulesIn(folder, above) : above;
     for (const entry of entries) {
-      const path = join(folder, entry.name);
+      // Asked of few: most entries are files of other names.
+      const path = (): string => join(folder, entry.name);
       const inside = `${within}${entry.name}`;
       if (entry.isDirectory()) {
         const isPassedBy = entry.name === 'node_modules' || entry.name.startsWith('.');
-        if (!isPassedBy && places.some((place) => leadTo(inside, place)) && !isIgnored(path, true, rules))
-          waiting.push({ folder: path, inside: `${inside}/`, rules });
+        if (!isPassedBy && places.some((place) => leadTo(inside, place)) && !isIgnored(path(), true, rules))
+          waiting.push({ folder: path(), inside: `${inside}/`, rules });
       } else if (
         patterns.some((pattern) => pattern.test(inside)) &&
         !unwanted.some((pattern) => pattern.test(inside)) &&
-        isFile(entry, path) &&
-        !isIgnored(path, false, rules)
+        isFile(entry, path()) &&
+        !isIgnored(path(), false, rules)
       )
-        files.push(path);
+        files.push(path());
     }
   }
   return { files: files.sort(), folders, isCutShort: folders.length < waiting.length };

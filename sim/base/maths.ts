@@ -26,7 +26,8 @@ export const ln: (x: number) => number = stdlibLn;
 
 /** 2^(j/64), and 2^k for every normal exponent k, from −1023 on. */
 const FRACTIONS = Float64Array.from({ length: 64 }, (_, j) => stdlibPow(2, j / 64));
-const POWERS = Float64Array.from({ length: 2047 }, (_, i) => stdlibPow(2, i - 1023));
+const POWERS = new Float64Array(2047);
+for (let i = 0, power = stdlibPow(2, -1023); i < POWERS.length; i++, power *= 2) POWERS[i] = power;
 /** (ln 2) / 64 in two parts; the first is short enough for its product with a whole number to be exact. */
 const STEP_HIGH = 0.6931471803691238 / 64;
 const STEP_LOW = 1.9082149292705877e-10 / 64;
