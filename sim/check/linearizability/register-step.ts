@@ -84,7 +84,7 @@ export function registerSteps(
   return steps.sort((a, b) => a.call - b.call);
 }
 
-/** Field by field: a spread behind other fields takes five times as long. */
+/** Field by field: V8 has no quick way for a spread behind other fields. */
 function stepOf(kind: StepKind, from: number, to: number, { call, ret, required, source }: Span): RegisterStep {
   return { kind, from, to, call, ret, required, source };
 }
