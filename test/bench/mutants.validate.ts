@@ -3,9 +3,10 @@ import { describe, expect, test } from '@jest/globals';
 import { huntMutant, huntSound } from '../../bench/mutants/hunt-mutant.ts';
 import type { Mutant } from '../../bench/mutants/mutant.ts';
 import { MUTANTS, WITHIN } from '../../bench/mutants/mutants.ts';
+import { inShard } from '../support/shard.ts';
 
 /** Of the planted bugs, every eighth: searches for all of them take half an hour of processor time. `ORRERY_MUTANTS=all` for those. */
-const SOUGHT = process.env['ORRERY_MUTANTS'] === 'all' ? MUTANTS : MUTANTS.filter((_, i) => i % 8 === 0);
+const SOUGHT = inShard(process.env['ORRERY_MUTANTS'] === 'all' ? MUTANTS : MUTANTS.filter((_, i) => i % 8 === 0));
 
 const seedsOf = ({ seed = 'mutants/1' }: Mutant): readonly string[] => [seed];
 

@@ -8,6 +8,7 @@ import { scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../sim/scenario.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pace } from '../support/pace.ts';
+import { inShard, SHARDS } from '../support/shard.ts';
 import { PageFolder, saidAgain, visit } from './recorded-page.ts';
 import { seriousFaults } from './serious-faults.ts';
 
@@ -39,9 +40,6 @@ async function scrubTo(share: number): Promise<number> {
   return performance.now() - began;
 }
 
-/** `ORRERY_SHARD=2/4` opens the pages of every fourth scenario only. */
-const [part = 1, parts = 1] = (process.env['ORRERY_SHARD'] ?? '1/1').split('/').map(Number);
-
 describeInBrowser('a page that runs its run again', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
@@ -67,7 +65,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
   };
 
   test('every bundled scenario that fails comes to its digest; without a fault that is needed it holds, and with it again it fails', async () => {
-    const shown = failing.filter((_, i) => i % parts === part - 1);
+    const shown = inShard(failing);
     const left = [...shown];
     const said: [string, string][] = [];
     const [holds, averts]: [string[], string[]] = [[], []];
@@ -92,7 +90,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     for (const [name, text] of said)
       expect([name, text]).toEqual([name, expect.stringMatching(/^✓ Run again in this page: digest equal/)]);
     expect([...new Set(said.map(([name]) => name))].sort()).toEqual(names);
-    expect(averts.length).toBeGreaterThan(10 / parts);
+    expect(averts.length).toBeGreaterThan(10 / SHARDS);
     expect(holds.sort()).toEqual(averts.sort());
     expect(complained).toEqual([]);
   });

@@ -14,6 +14,7 @@ import {
   type SearchOptions,
 } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
+import { inShard } from '../support/shard.ts';
 import { SMALLEST } from './smallest-schedules.ts';
 
 /** `ORRERY_SEEDS=20` for a whole proof. */
@@ -75,7 +76,7 @@ export function describeNaiveDesigns(half: 0 | 1): void {
     console.log([head.join(' | '), ...table].join('\n'));
   });
 
-  describe.each(naive.filter((_, i) => i % 2 === half))('$name', ({ name, scenario, properties }) => {
+  describe.each(inShard(naive).filter((_, i) => i % 2 === half))('$name', ({ name, scenario, properties }) => {
     test.each(properties)(`is found to violate “%s” from each of ${SEEDS} seeds`, (property) => {
       const smallest = SMALLEST[name]?.[property];
       if (smallest === undefined) throw new Error(`add the smallest schedule known to break “${property}” of ${name}`);

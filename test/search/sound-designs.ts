@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import { nemesisOf, readParams, searchSchedules } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { SEED } from '../../bench/survival/ledger.ts';
+import { inShard } from '../support/shard.ts';
 
 const SCHEDULES = Number(process.env.ORRERY_SCHEDULES ?? 4);
 if (!Number.isSafeInteger(SCHEDULES) || SCHEDULES < 1)
@@ -17,7 +18,7 @@ const sound = scenarios.filter((scenario) => scenario.expect(readParams(scenario
 export function describeSoundDesigns(half: 0 | 1): void {
   const table: string[] = [];
   afterAll(() => console.log(['design | profile | schedules | held | virtual hours | events', ...table].join('\n')));
-  const mine = sound.filter((_, i) => i % 2 === half);
+  const mine = inShard(sound).filter((_, i) => i % 2 === half);
   describe.each(mine.map((scenario) => ({ name: scenario.name, scenario })))('$name', ({ name, scenario }) => {
     test.each(nemesisOf(scenario).profiles.map((profile) => ({ profile: profile.name, drawn: profile })))(
       `holds under ${SCHEDULES} schedules of $profile`,
