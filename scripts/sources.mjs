@@ -18,7 +18,8 @@ const BESIDE = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.
 /** @returns {Record<string, string>} By path from the root, sorted. */
 export function sourceDigests() {
   const files = ROOMS.flatMap((room) =>
-    readdirSync(join(ROOT, room), { recursive: true, withFileTypes: true })
+    // What lies deeper in scripts/ makes the API reference, with packages of its own.
+    readdirSync(join(ROOT, room), { recursive: room !== 'scripts', withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) =>
         join(entry.parentPath ?? entry.path, entry.name)
