@@ -1,9 +1,9 @@
 /**
- * The package's doors as scenario files see them: imports of `orrery`, of its subpaths, and of this package's own rooms by a relative
+ * The package's doors as scenario files see them: imports of `orrery`, of its subpaths, and of the rooms of any copy of this package by a relative
  * path, as the bundled scenarios have them, all lead to the modules of the engine that runs. A second copy would run on its own.
  */
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
-import { relative, resolve, sep } from 'node:path';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Plugin } from 'esbuild';
 import { nearest } from '../sim/index.ts';
@@ -46,18 +46,25 @@ export const hasPrograms = (bundle: string): boolean => bundle.includes(PROGRAMS
 export const inFolder = (bundle: string, folder: string): string =>
   bundle.replaceAll(`"${FOLDER}`, JSON.stringify(folder + sep).slice(0, -1));
 
-const ROOT = realpathSync(inPackage('.'));
-
-/** The door that a relative import from `folder` means, if it is one: from the sources, or from what was built of them. */
-function doorAt(path: string, folder: string): Door | undefined {
-  const file = resolve(folder, path);
-  if (!file.startsWith(ROOT + sep)) return undefined;
-  const inside = file
-    .slice(ROOT.length + 1)
+/** The door that a path would be in a copy of this package, among its sources or what was built of them, and where that copy would lie. */
+function doorAt(file: string): { readonly door: Door; readonly root: string } | undefined {
+  const path = file
     .split(sep)
-    .join('/');
-  const room = inside.replace(/^dist\//, '').replace(/\.[cm]?[jt]s$/, '');
-  return DOORS.find((one) => one.room === room || one.room === `${room}/index`);
+    .join('/')
+    .replace(/(\/index)?(\.[cm]?[jt]s)?$/, '/index');
+  const door = DOORS.find(({ room }) => path.endsWith(`/${room}`));
+  return door && { door, root: path.slice(0, -door.room.length).replace(/\/dist\/$/, '/') };
+}
+
+function isOrrery(root: string): boolean {
+  try {
+    // By its command: a project in a folder called orrery has that name too.
+    const { bin } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { bin?: { orrery?: unknown } };
+    return bin?.orrery !== undefined;
+  } catch {
+    // No package, or one that nobody can use.
+    return false;
+  }
 }
 
 /** Says which door was probably meant, or which there are. What all of them begin with makes no two names similar. */
@@ -96,8 +103,18 @@ export const throughDoors: Plugin = {
       return found === undefined ? { errors: [{ text: noDoor(path) }] } : { path: found.url, external: true };
     });
     build.onResolve({ filter: /^\.{1,2}(\/|$)/ }, ({ path, resolveDir }) => {
-      const found = doorAt(path, resolveDir);
-      return found === undefined ? undefined : { path: found.url, external: true };
+      const found = doorAt(resolve(resolveDir, path));
+      if (found === undefined) return undefined;
+      if (isOrrery(found.root)) return { path: found.door.url, external: true };
+      // As in a bundled scenario that somebody has copied. A project may well have such folders of its own.
+      const isLost = !existsSync(join(found.root, dirname(found.door.room))) && path.endsWith('/index.ts');
+      return isLost
+        ? {
+            errors: [
+              { text: `there is no ${path}: outside of Orrery's own folders, import from '${found.door.name}'` },
+            ],
+          }
+        : undefined;
     });
   },
 };

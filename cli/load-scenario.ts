@@ -216,9 +216,11 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
     return { bundle: built.outputFiles[0]?.text ?? '', inputs };
   } catch (error) {
     const [first] =
-      (error as { errors?: { text: string; location?: { line: number; column: number } | null }[] }).errors ?? [];
-    const at = first?.location ? `:${first.location.line}:${first.location.column + 1}` : '';
-    throw new Exit(ExitCode.usage, `${file}${at}: ${first?.text ?? (error as Error).message}`);
+      (error as { errors?: { text: string; location?: { file: string; line: number; column: number } | null }[] })
+        .errors ?? [];
+    const at = first?.location;
+    const place = at ? `${resolve(dirname(file), at.file)}:${at.line}:${at.column + 1}` : file;
+    throw new Exit(ExitCode.usage, `${place}: ${first?.text ?? (error as Error).message}`);
   }
 }
 

@@ -1,6 +1,6 @@
 /** Scenario files that import from single rooms: `orrery/models/raft`, `orrery/check`. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -20,6 +20,9 @@ import { linearizable, register } from 'orrery/check';
 import { crash } from 'orrery/faults';
 import { client, closedLoop, kvOperations } from 'orrery/models/client';
 import { kvStore } from 'orrery/models/storage';`;
+
+/** As the bundled scenarios import. */
+const INSIDE = FLAT.replace("'orrery'", "'../sim/index.ts'").replace("'orrery/models'", "'../models/index.ts'");
 
 const REST = `
 export default defineScenario({
@@ -60,6 +63,36 @@ test('a scenario has one digest, whether it imports from the flat doors or from 
   const digest = digestOf(file('flat.ts', FLAT));
   expect(digest).toMatch(/^[0-9a-f]{16}$/);
   expect(digestOf(file('rooms.ts', ROOMS))).toBe(digest);
+});
+
+test('a scenario in another copy of the package runs on the engine that is asked to', () => {
+  const copy = join(folder, 'copy');
+  for (const room of ['sim', 'models', 'scenarios']) mkdirSync(join(copy, room), { recursive: true });
+  copyFileSync('package.json', join(copy, 'package.json'));
+  for (const room of ['sim', 'models'])
+    writeFileSync(join(copy, room, 'index.ts'), 'throw new Error("a second engine");');
+  expect(digestOf(file('copy/scenarios/stored.ts', INSIDE))).toBe(digestOf(file('flat.ts', FLAT)));
+});
+
+test('folders of a project that are called like rooms stay its own', () => {
+  mkdirSync(join(folder, 'own/models'), { recursive: true });
+  writeFileSync(join(folder, 'own/package.json'), '{ "name": "orrery" }');
+  writeFileSync(join(folder, 'own/models/index.ts'), 'console.log("my models"); export {};');
+  expect(orrery('run', file('own/stored.ts', `import './models/index.ts';${FLAT}`))).toContain('my models');
+});
+
+test('a bundled scenario that was copied elsewhere is told what to import', async () => {
+  mkdirSync(join(folder, 'elsewhere'));
+  expect(await attempt(['run', file('elsewhere/copied.ts', INSIDE)])).toMatchObject({
+    code: 2,
+    err: expect.stringContaining("there is no ../sim/index.ts: outside of Orrery's own folders, import from 'orrery'"),
+  });
+});
+
+test('a mistake in a file that a scenario imports is told with that file', async () => {
+  writeFileSync(join(folder, 'helper.ts'), '\n\nexport const = 1;');
+  const { err } = await attempt(['run', file('importing.ts', `import './helper.ts';${FLAT}`)]);
+  expect(err).toContain('helper.ts:3:14: ');
 });
 
 test('a page of a scenario that imports from rooms has its simulator', () => {
