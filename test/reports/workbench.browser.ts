@@ -53,6 +53,15 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
+  test('has room for a map that is higher than the window leaves it', async () => {
+    const address = pathToFileURL(write('bookshop.yaml')).href;
+    const { page, close } = await visit(browser(), address, { viewport: { width: 1300, height: 1000 } });
+    await said(page, digestOf('bookshop.yaml'));
+    const [map, below] = await Promise.all(['#map-figure', '#time'].map((part) => page.locator(part).boundingBox()));
+    expect(map.y + map.height).toBeLessThanOrEqual(below.y);
+    await close();
+  });
+
   test('says at each instant what is broken, and for whom', async () => {
     const { page, close } = await visit(browser(), url);
     await scrub(page, 3);
