@@ -1,6 +1,6 @@
 /** Section C: the faults that were planned, when, and whether they changed anything. */
 import type { FaultOutcome, RunResult } from '../../sim/result.ts';
-import { faultPart, partTitle } from '../fault-part.ts';
+import { faultPart, neededTitle, partTitle } from '../fault-part.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { headline, inForceAtFailure, type Headline } from '../headline.ts';
 import { html, isolated, type Markup } from '../markup.ts';
@@ -41,10 +41,7 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
 }
 
 function title(result: RunResult, told: Headline, necessity: readonly NecessityRow[]): string {
-  if (necessity.length === result.faults.length) {
-    const needed = necessity.filter(({ without }) => without === 'passes' || without === 'other failure').length;
-    return `Faults: ${needed} of ${result.faults.length} ${needed === 1 ? 'is' : 'are'} needed for this failure`;
-  }
+  if (necessity.length === result.faults.length) return neededTitle(necessity.map(({ without }) => without));
   const idle = result.faults.filter((fault) => fault.effects === 0).length;
   const effective = result.faults.length - idle;
   const count = `of ${result.faults.length}`;

@@ -4,6 +4,7 @@ import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { editTexts, faultsOf, typed, withFaultField, withFaultSwitched, withWindow } from '../edits.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { durationText, parseDuration } from '../../sim/base/time.ts';
+import { neededTitle } from '../fault-part.ts';
 import type { PageData } from '../page-data.ts';
 import { type Plan, planOf } from '../plan.ts';
 import { failureRow } from './controls.ts';
@@ -199,10 +200,7 @@ export class Past {
     const title = document.getElementById('faults-title');
     const all = faultsOf(this.#base).length;
     if (title === null || this.#without?.size !== all) return;
-    const needed = [...this.#without.values()].filter(
-      (became) => became === 'passes' || became === 'other failure',
-    ).length;
-    title.textContent = `Faults: ${needed} of ${all} ${needed === 1 ? 'is' : 'are'} needed for this failure`;
+    title.textContent = neededTitle([...this.#without.values()]);
   }
 
   #pastChildren(): HTMLElement[] {

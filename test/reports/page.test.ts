@@ -133,6 +133,23 @@ describe('the page', () => {
     expect(page).not.toContain('without it');
   });
 
+  test.each([
+    ['passes', 'Faults: 1 of 2 is needed for this failure, 1 more may be'],
+    ['still fails', 'Faults: 1 of 2 may be needed for this failure'],
+  ] as const)(
+    'a fault without which the run is undecided may be needed, beside one without which it %s',
+    (other, title) => {
+      const { result: two } = staleRead();
+      const necessity = ([other, 'undecided'] as const).map((without, i) => ({
+        id: `F${i + 1}`,
+        text: '',
+        fault: {},
+        without,
+      }));
+      expect(htmlReport(two, { ...options, necessity })).toContain(title);
+    },
+  );
+
   test('a page with its simulator admits a worker of its own making, and one without says that it has none', () => {
     const repro = { scenario: 'x' };
     const able = htmlReport(result(), { ...options, repro, engine: { script: 'self.x = 1;', record: {} } });
