@@ -32,6 +32,7 @@ interface Counted extends Effect {
   readonly id: string;
 }
 
+/** Makes a schedule happen in a world, and counts what each fault changes. `run` makes one for a scenario's faults. */
 export class Injector {
   private readonly world: World;
   private readonly planned: FaultSchedule;

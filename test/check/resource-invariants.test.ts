@@ -292,7 +292,7 @@ describe('rate limits', () => {
         .violated(),
     ).toEqual([]);
     expect(each.set('l1', [['a', { admitted: 2 }]]).verdict(WITHIN[0] as string).message).toMatch(
-      /the 2th request of a since/,
+      /the 2nd request of a since/,
     );
   });
 

@@ -11,6 +11,7 @@
  */
 import { numberWithin } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, s, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../check.ts';
 import {
@@ -193,7 +194,7 @@ class LimitReading<S> implements Reading {
     if (excess === undefined) return;
     const who = subject === '' ? '' : ` of ${subject}`;
     this.breaches.report(WITHIN, {
-      sentence: `${id} admits the ${excess.count}th request${who} since ${instantText(excess.since)}, ${durationText(at - excess.since)} ago: ${boundText(this.options.bound)}`,
+      sentence: `${id} admits the ${ordinal(excess.count)} request${who} since ${instantText(excess.since)}, ${durationText(at - excess.since)} ago: ${boundText(this.options.bound)}`,
       nodes: [id],
       facts: { subject, since: excess.since, count: excess.count },
     });

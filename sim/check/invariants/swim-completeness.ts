@@ -9,6 +9,7 @@
  */
 import { wholeNumber } from '../../base/numbers.ts';
 import { ConfigError } from '../../base/errors.ts';
+import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { RunView } from '../check.ts';
 import type { Breach } from './shared-reading.ts';
@@ -106,7 +107,7 @@ export class Completeness {
         this.noticed++;
       } else if (passed > this.bound.periods) {
         crash.debts.delete(id);
-        this.late(id, member, crash, `in the ${passed}th of its periods after the crash`);
+        this.late(id, member, crash, `in the ${ordinal(passed)} of its periods after the crash`);
       } else if (debt.from === undefined) {
         debt.from = this.view.now;
         crash.due = Math.min(crash.due, debt.from + (this.bound.within ?? Infinity));

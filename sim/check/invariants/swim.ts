@@ -11,6 +11,7 @@
  * says that nothing has changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../check.ts';
 import {
@@ -263,7 +264,7 @@ class SwimReading<S> implements Reading {
     const { accuracy, allowed } = this.claims;
     this.mistakes++;
     if (this.mistakes <= allowed) return;
-    const times = allowed === 0 ? '' : `, the ${this.mistakes}th such mistake`;
+    const times = allowed === 0 ? '' : `, the ${ordinal(this.mistakes)} such mistake`;
     this.breaches.report(accuracy.name, {
       sentence: `${id} declares ${member} dead (incarnation ${incarnation}) at ${instantText(this.view.now)}, although ${why}${times}`,
       nodes: [id, member],
