@@ -2,7 +2,8 @@ import Sequencer from '@jest/test-sequencer';
 
 const STARTS_COMMANDS = /\/test\/(?:cli\/|testing\/|manual\.)/;
 /** These go through all designs or planted bugs, and take their share of them by themselves (test/support/shard.ts). */
-const OF_ALL_DESIGNS = /\/test\/(?:search\/(?:naive|sound)-designs[\w-]*|bench\/mutants)\.validate\.ts$/;
+const OF_ALL_DESIGNS =
+  /\/test\/(?:search\/(?:naive|sound)-designs[\w-]*|bench\/mutants|scenarios\/scenarios)\.validate\.ts$/;
 
 export default class extends Sequencer {
   shard(tests, options) {

@@ -2,9 +2,11 @@
 import { describe, expect, test } from '@jest/globals';
 import { scenarioFile } from '../../cli/in-package.ts';
 import { nemesisOf, readParams, run } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
+import { scenarios as all } from '../../scenarios/index.ts';
+import { inShard } from '../support/shard.ts';
 import { digestsIn } from './run-files.ts';
 
+const scenarios = inShard(all);
 const table = scenarios.map((scenario) => ({ name: scenario.name, scenario }));
 
 describe.each(table)('$name', ({ scenario }) => {
@@ -28,7 +30,8 @@ test('every scenario has the same digest by its path, by its name and among all'
   const amongAll = Object.fromEntries(
     scenarios.map((scenario) => [scenario.name, run(scenario, { seed: scenario.seed }).digest]),
   );
-  expect(digestsIn(files)).toEqual(amongAll);
+  // A file holds other designs too.
+  expect(digestsIn(files)).toMatchObject(amongAll);
   // The command loads each with the models that it uses.
   expect(digestsIn(scenarios.map(({ name }) => name))).toEqual(amongAll);
 });
