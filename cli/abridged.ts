@@ -3,18 +3,14 @@ import type { Operation } from '../sim/index.ts';
 import { isBroken, type ReportEntry } from '../reports/entry.ts';
 
 /**
- * What the list and the index of pages tell of the entry stays: everything of a run that is not as expected; of another its figures, how many
- * operations it had, and those that a check calls lost, each in its place.
+ * What the list and the index of pages tell of the entry stays: everything of a run that is not as expected; of another its figures, and how
+ * many operations it had.
  */
 export function abridged(entry: ReportEntry): ReportEntry {
   if (isBroken(entry) || !entry.result.expectation.met) return entry;
   const { result } = entry;
   const operations: Operation[] = [];
   operations.length = result.operations.length;
-  for (const { witness } of result.verdicts) {
-    const lost = result.operations[witness?.lost?.operation ?? -1];
-    if (lost !== undefined) operations[lost.id] = lost;
-  }
   const metrics = { ...result.metrics, counters: [], gauges: [], histograms: [] };
   return { ...entry, result: { ...result, operations, metrics } };
 }
