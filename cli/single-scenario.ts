@@ -18,11 +18,10 @@ let mains: Readonly<Record<string, string>> | undefined;
 
 /** A word for the largest piece of the models that a scenario of that name uses. Undefined: there is none, or nothing was built. */
 export function mainModels(name: string): string | undefined {
-  const file = new URL('main-models.json', FOLDER);
-  mains ??= existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>) : {};
-  return scenarioStems(name)
-    .map((stem) => mains?.[`${stem}.js`])
-    .find((main) => main !== undefined);
+  const file = singleModule(name);
+  if (file === undefined) return undefined;
+  mains ??= JSON.parse(readFileSync(new URL('main-models.json', FOLDER), 'utf8')) as Record<string, string>;
+  return mains[file.href.slice(FOLDER.href.length)];
 }
 
 /** Undefined: there is none of that name, or nothing was built. */
