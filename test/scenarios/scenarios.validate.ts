@@ -6,7 +6,9 @@ import { scenarios as all } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
 import { digestsIn } from './run-files.ts';
 
-const scenarios = inShard(all);
+/** Shared out by files, since a path runs all designs of its file. */
+const files = inShard([...new Set(all.map(({ name }) => scenarioFile(name)))]);
+const scenarios = all.filter(({ name }) => files.includes(scenarioFile(name)));
 const table = scenarios.map((scenario) => ({ name: scenario.name, scenario }));
 
 describe.each(table)('$name', ({ scenario }) => {
@@ -26,12 +28,10 @@ describe.each(table)('$name', ({ scenario }) => {
 });
 
 test('every scenario has the same digest by its path, by its name and among all', () => {
-  const files = [...new Set(scenarios.map(({ name }) => scenarioFile(name)))];
   const amongAll = Object.fromEntries(
     scenarios.map((scenario) => [scenario.name, run(scenario, { seed: scenario.seed }).digest]),
   );
-  // A file holds other designs too.
-  expect(digestsIn(files)).toMatchObject(amongAll);
+  expect(digestsIn(files)).toEqual(amongAll);
   // The command loads each with the models that it uses.
   expect(digestsIn(scenarios.map(({ name }) => name))).toEqual(amongAll);
 });
