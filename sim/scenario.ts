@@ -64,7 +64,8 @@ export interface ScenarioSpec<D extends ParamSpecs, T> {
     /** Names of the profiles that the scenario's claims cover. Default: all that heal. */
     readonly profiles?: readonly string[];
     readonly limits?:
-      NemesisLimits | ((built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }) => NemesisLimits);
+      | NemesisLimits
+      | ((built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }) => NemesisLimits);
   };
 }
 

@@ -31,7 +31,9 @@ export type StoreContext = Context<ProtectedStoreState>;
 
 /** One file holds all: where a store came into service, its changes, and that it was drained. */
 export type StoreRecord =
-  { readonly adopted: number; readonly rows: readonly Row[] } | { readonly drained: number } | Change;
+  | { readonly adopted: number; readonly rows: readonly Row[] }
+  | { readonly drained: number }
+  | Change;
 
 export const LOG = new LogFile<StoreRecord>('log');
 

@@ -9,7 +9,8 @@ import { later, neverWritten, stamped, type LwwState } from './lww-register.ts';
 export type LwwMapState<T> = Readonly<Record<string, LwwState<T>>>;
 
 export type LwwMapChange<T> =
-  { readonly f: 'put'; readonly field: string; readonly value: T } | { readonly f: 'delete'; readonly field: string };
+  | { readonly f: 'put'; readonly field: string; readonly value: T }
+  | { readonly f: 'delete'; readonly field: string };
 
 export const lwwMap = <T>(): Crdt<LwwMapState<T>, LwwMapChange<T>, Readonly<Record<string, T>>> => ({
   name: 'LWW-map',

@@ -24,7 +24,8 @@ import type { Breaker } from './words.ts';
 /** The first node of this kind that a part calls. */
 const calledOf = <P>(part: PartDesign, is: string, site: Site): NodeRef<P> | undefined =>
   part.calls.flatMap(({ to }) => (site.parts.get(to)?.is === is ? nodesNamed(site, to) : []))[0] as
-    NodeRef<P> | undefined;
+    | NodeRef<P>
+    | undefined;
 
 const databaseOf = (part: PartDesign, site: Site): NodeRef<TransactionalStoreProtocol> =>
   calledOf(part, 'database', site) as NodeRef<TransactionalStoreProtocol>;

@@ -63,7 +63,8 @@ export type StoredRow = readonly [key: string, cell: Cell];
 
 /** A file of a sorted table: its rows in order, and the ranges where there are any. */
 export type StoredTable =
-  readonly StoredRow[] | { readonly rows: readonly StoredRow[]; readonly removed: readonly RemovedRange[] };
+  | readonly StoredRow[]
+  | { readonly rows: readonly StoredRow[]; readonly removed: readonly RemovedRange[] };
 
 /** What has been written since tables were: a record of the log. */
 export type LsmRecord = readonly LoggedChange[] | { readonly removed: RemovedRange };

@@ -12,7 +12,9 @@ export type ExpectedVersion = 'any' | 'no-stream' | 'stream-exists' | number;
 
 /** `repeated`: all of it is stored, the last event as `version`. */
 export type AppendVerdict =
-  { readonly kind: 'new' } | { readonly kind: 'repeated'; readonly version: number } | { readonly kind: 'conflict' };
+  | { readonly kind: 'new' }
+  | { readonly kind: 'repeated'; readonly version: number }
+  | { readonly kind: 'conflict' };
 
 const CONFLICT: AppendVerdict = { kind: 'conflict' };
 

@@ -109,8 +109,8 @@ class Figure {
     const dot = point === undefined ? '' : html`<circle cx="${this.x(point)}" cy="${y}" r="3" />`;
     const said = certain || standing === 'beside' ? '' : ', may have happened';
     const title = `${clipped(operationLine(op), 240)} (${this.story.words[standing]}${said})`;
-    const drawn = html`<title>${title}</title
-      ><path d="${outline}" ${certain ? '' : new Markup(' class="uncertain"')} />${dot}${label}`;
+    const drawn = html`<title>${title}</title>
+      <path d="${outline}" ${certain ? '' : new Markup(' class="uncertain"')} />${dot}${label}`;
     const row = this.rowOf(op);
     return row === 0
       ? html`<g class="op ${standing}">${drawn}</g> `

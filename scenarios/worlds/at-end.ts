@@ -3,7 +3,9 @@ import type { Check, RunView } from '../../sim/index.ts';
 
 /** What is wrong, and which operations show it; or that there was nothing to look at. */
 export type Found =
-  { readonly sentence: string; readonly operations?: readonly number[] } | 'nothing to judge' | undefined;
+  | { readonly sentence: string; readonly operations?: readonly number[] }
+  | 'nothing to judge'
+  | undefined;
 
 export const atEnd = (name: string, promise: string, look: (view: RunView) => Found): Check => ({
   name,

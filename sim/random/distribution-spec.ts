@@ -81,7 +81,16 @@ export interface Shifted {
 
 /** A distribution of durations, as JSON: what constructors return and what is read back. Options take a `Distribution`. */
 export type DistributionSpec =
-  Constant | Uniform | Exponential | LogNormal | Pareto | Empirical | Mixture | Erlang | Normal | Shifted;
+  | Constant
+  | Uniform
+  | Exponential
+  | LogNormal
+  | Pareto
+  | Empirical
+  | Mixture
+  | Erlang
+  | Normal
+  | Shifted;
 
 /** What callers may write, and the type of every option that is a distribution: one, or a duration for a constant. */
 export type Distribution = DistributionSpec | Duration;

@@ -28,7 +28,8 @@ export interface UniqueConflict {
 
 /** not-unique: some observed value has two writers, so this check cannot tell. */
 export type UniqueResult =
-  { readonly status: 'held' | 'not-unique' } | { readonly status: 'violated'; readonly conflict: UniqueConflict };
+  | { readonly status: 'held' | 'not-unique' }
+  | { readonly status: 'violated'; readonly conflict: UniqueConflict };
 
 /** The clusters of a history: per value its writer, its readers and the compare-and-set that replaced it. */
 interface Clusters {

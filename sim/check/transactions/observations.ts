@@ -9,7 +9,13 @@ import { nameOfValue } from './transaction.ts';
 import type { MicroOperation, Transaction } from './transaction.ts';
 
 export type ReadAnomalyName =
-  'G1a' | 'G1b' | 'garbage read' | 'future read' | 'duplicate elements' | 'incompatible order' | 'internal';
+  | 'G1a'
+  | 'G1b'
+  | 'garbage read'
+  | 'future read'
+  | 'duplicate elements'
+  | 'incompatible order'
+  | 'internal';
 
 /** Something wrong with what `reader` read of `key`. */
 export interface ReadAnomaly {

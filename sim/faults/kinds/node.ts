@@ -47,4 +47,11 @@ export type SlowFault = Lasting &
 export type DestroyFault = Momentary & OnNode & { readonly kind: 'destroy' };
 
 export type NodeFault =
-  CrashFault | RestartFault | CrashLoopFault | WipeFault | PauseFault | StallFault | SlowFault | DestroyFault;
+  | CrashFault
+  | RestartFault
+  | CrashLoopFault
+  | WipeFault
+  | PauseFault
+  | StallFault
+  | SlowFault
+  | DestroyFault;
