@@ -1,5 +1,5 @@
 import base from './jest.config.js';
 
-/** What only a real browser can show, one browser at a time: `npm run test:browser`. */
+/** What only a real browser can show: `npm run test:browser`. */
 /** @type {import('jest').Config} */
-export default { ...base, testMatch: ['**/*.browser.ts'], maxWorkers: 1 };
+export default { ...base, testMatch: ['**/*.browser.ts'] };

@@ -28,11 +28,11 @@ const takesDown = (name: string, params: Record<string, unknown> = {}): string[]
 
 describe('weak points', () => {
   test('the only balancer is one, and none of the servers behind it', () => {
-    expect(takesDown('lone-balancer')).toEqual(['lb1']);
+    expect(takesDown('lone-balancer', { rate: 30 })).toEqual(['lb1']);
   });
 
   test('two balancers that clients know are one together', () => {
-    expect(takesDown('lone-balancer-pair', { redundancy: 'both-known' })).toEqual(['lb1 + lb2']);
+    expect(takesDown('lone-balancer-pair', { redundancy: 'both-known', rate: 30 })).toEqual(['lb1 + lb2']);
   });
 
   test('a certificate that both of them have is one again', () => {

@@ -14,6 +14,12 @@ import { reproOf, run, type NecessityRow, type RunOptions, type Scenario, type T
 
 const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport };
 
+export const named = (name: string): Scenario => {
+  const found = scenarios.find((scenario) => scenario.name === name);
+  if (found === undefined) throw new Error(`no scenario ${name}`);
+  return found;
+};
+
 export interface Visit {
   readonly page: Page;
   /** Console errors, uncaught errors, policy violations, requests other than for the file itself. */
@@ -43,9 +49,9 @@ export class PageFolder {
     this.engines = engines;
   }
 
-  /** `names`: the scenarios that it is for. Default: every bundled one. */
-  static async of(names?: readonly string[]): Promise<PageFolder> {
-    const chosen = scenarios.filter(({ name }) => names?.includes(name) ?? true);
+  /** `names`: the scenarios that it is for. */
+  static async of(names: readonly string[]): Promise<PageFolder> {
+    const chosen = scenarios.filter(({ name }) => names.includes(name));
     const equipped = await withPageEngines(chosen.map((scenario) => ({ scenario })));
     return new PageFolder(new Map(equipped.map((one) => [one.scenario.name, one.pageScript])));
   }
@@ -66,10 +72,9 @@ export class PageFolder {
       seed,
       ...(params === undefined ? {} : { params }),
       ...(faults === undefined ? {} : { faults }),
-      ...(kind === 'quick' ? { traffic: true } : { record }),
+      ...(kind === 'quick' || !trace ? { traffic: true } : { record }),
     });
-    const { trace: _trace, ...bare } = recorded;
-    const result = { ...(trace ? recorded : bare), ...(digest === undefined ? {} : { digest }) };
+    const result = digest === undefined ? recorded : { ...recorded, digest };
     const document = REPORTS[kind](result, {
       assets: pageAssets(),
       replayCommand: `orrery run ${scenario.name}`,
@@ -106,6 +111,12 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
   await page.goto(url);
   await page.locator('html[data-ready=true]').waitFor({ state: 'attached', timeout: 60_000 });
   return { page, complaints, close: () => context.close() };
+}
+
+/** What the page says of a changed past, once it has run it. */
+export async function compared(page: Page): Promise<string> {
+  await page.locator('.compared').waitFor({ timeout: 60_000 });
+  return page.locator('.compared').innerText();
 }
 
 /** What the page says when it has run its run again. */

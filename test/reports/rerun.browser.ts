@@ -1,99 +1,16 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import fc from 'fast-check';
 import { readFileSync } from 'node:fs';
-import type { Page } from 'playwright-core';
-import { headline } from '../../reports/index.ts';
-import { necessity, parseRepro, parseSchedule, replay, run, type NecessityRow } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
-import type { Scenario } from '../../sim/scenario.ts';
+import { parseRepro, replay } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
-import { pace } from '../support/pace.ts';
-import { inShard, SHARDS } from '../support/shard.ts';
-import { PageFolder, saidAgain, visit } from './recorded-page.ts';
+import { compared, named, PageFolder, saidAgain, visit } from './recorded-page.ts';
 import { seriousFaults } from './serious-faults.ts';
-
-const named = (name: string): Scenario => {
-  const found = scenarios.find((scenario) => scenario.name === name);
-  if (found === undefined) throw new Error(`no scenario ${name}`);
-  return found;
-};
-
-const failing = scenarios.filter((scenario) => run(scenario, { seed: scenario.seed }).status === 'violated');
-
-/** What becomes of a failing scenario without each of its faults. */
-function necessityOf(scenario: Scenario): readonly NecessityRow[] {
-  const result = run(scenario, { seed: scenario.seed });
-  const { seed, params, schedule } = result;
-  const property = headline(result).verdict?.check ?? '';
-  return necessity(scenario, { seed, params, faults: parseSchedule(schedule) }, { property });
-}
-
-/** Milliseconds until the states at an instant are there; in the page. */
-async function scrubTo(share: number): Promise<number> {
-  const scrub = document.getElementById('scrub') as HTMLInputElement;
-  const row = 1 + Math.floor((Number(scrub.max) - 1) * share);
-  const began = performance.now();
-  scrub.value = String(row);
-  scrub.dispatchEvent(new Event('input'));
-  const said = (): string => document.getElementById('state-said')?.textContent ?? '';
-  while (!said().includes(`event ${row} `)) await new Promise((done) => setTimeout(done, 5));
-  return performance.now() - began;
-}
 
 describeInBrowser('a page that runs its run again', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
-    folder = await PageFolder.of();
+    folder = await PageFolder.of(['canary', 'lease-drift', 'lost-message', 'split-brain', 'stale-read']);
   });
   afterAll(() => folder.remove());
-
-  const compared = async (page: Page): Promise<string> => {
-    await page.locator('.compared').waitFor({ timeout: 60_000 });
-    return page.locator('.compared').innerText();
-  };
-
-  /** Unticks the first fault that the table calls needed, and ticks it again; undefined when there is none. */
-  const averted = async (page: Page): Promise<string | undefined> => {
-    const needed = page.locator('#faults tr', { hasText: '✓ passes' });
-    if ((await needed.count()) === 0) return undefined;
-    const box = needed.first().locator('[data-fault]');
-    await box.uncheck();
-    const text = await compared(page);
-    await box.check();
-    await page.waitForFunction(() => document.querySelector('.compared') === null);
-    return text;
-  };
-
-  test('every bundled scenario that fails comes to its digest; without a fault that is needed it holds, and with it again it fails', async () => {
-    const shown = inShard(failing);
-    const left = [...shown];
-    const said: [string, string][] = [];
-    const [holds, averts]: [string[], string[]] = [[], []];
-    const complained: string[] = [];
-    const worker = async (): Promise<void> => {
-      for (let scenario = left.shift(); scenario !== undefined; scenario = left.shift()) {
-        const { name } = scenario;
-        const rows = necessityOf(scenario);
-        if (rows.some(({ without }) => without === 'passes')) averts.push(name);
-        const { page, complaints, close } = await visit(browser(), folder.write(scenario, { necessity: rows }).url);
-        said.push([name, await saidAgain(page)]);
-        const text = await averted(page);
-        if (text?.includes('✓ holds: ') === true) holds.push(name);
-        // As it was: the line on the digest stands there once more.
-        said.push([name, await saidAgain(page)]);
-        complained.push(...complaints.map((complaint) => `${name}: ${complaint}`));
-        await close();
-      }
-    };
-    await Promise.all([worker(), worker(), worker()]);
-    const names = shown.map(({ name }) => name).sort();
-    for (const [name, text] of said)
-      expect([name, text]).toEqual([name, expect.stringMatching(/^✓ Run again in this page: digest equal/)]);
-    expect([...new Set(said.map(([name]) => name))].sort()).toEqual(names);
-    expect(averts.length).toBeGreaterThan(10 / SHARDS);
-    expect(holds.sort()).toEqual(averts.sort());
-    expect(complained).toEqual([]);
-  });
 
   test('a page whose recorded digest is another says that it is not reproduced', async () => {
     const { url } = folder.write(named('canary'), { digest: '0123456789abcdef' });
@@ -195,32 +112,6 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await page.locator('#state-all').check();
     await page.locator('.state').first().getByRole('button', { name: 'term', exact: true }).click();
     expect(await page.locator('#state-tracks .track').getAttribute('aria-label')).toMatch(/^n1 term over time.*: 2/);
-    expect(complaints).toEqual([]);
-    await close();
-  });
-
-  test('any instant of a run of 100,000 messages is there in less than a second, while the page finds out other things', async () => {
-    const { url } = folder.write(named('asymmetric-partition'), {
-      params: { clients: 20, nodes: 7, think: '20ms' },
-      record: { maxRows: 800_000 },
-      trace: false,
-    });
-    const { page, complaints, close } = await visit(browser(), url);
-    await saidAgain(page);
-    await page.locator('#state-nodes .state').first().waitFor();
-    const messages = /([\d,]+) messages/.exec((await page.locator('.identity').textContent()) ?? '')?.[1];
-    expect(Number(messages?.replaceAll(',', ''))).toBeGreaterThan(100_000);
-    await page.getByRole('button', { name: 'Find out' }).click();
-    // The machine may be busy with other things: the best of three rounds counts, each with instants of its own.
-    let longest = Infinity;
-    for (let round = 0; round < 3 && longest >= 1_000; round++) {
-      const shares = fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), { numRuns: 20, seed: round });
-      const took: number[] = [];
-      for (const share of shares) took.push(await page.evaluate(scrubTo, share));
-      longest = Math.max(...took);
-    }
-    expect(longest / pace()).toBeLessThan(1_000);
-    await page.getByRole('button', { name: 'Stop' }).click();
     expect(complaints).toEqual([]);
     await close();
   });

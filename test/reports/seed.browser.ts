@@ -1,19 +1,11 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { scenarios } from '../../scenarios/index.ts';
-import type { Scenario } from '../../sim/scenario.ts';
 import { describeInBrowser } from '../support/browser.ts';
-import { PageFolder, saidAgain, visit } from './recorded-page.ts';
+import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
 import { seriousFaults } from './serious-faults.ts';
 
 /** Bytes of a page without its trace. Most of them are the simulator, which is the same for all scenarios, with what only some of them use. */
 const MOST = 152_000;
-
-const named = (name: string): Scenario => {
-  const found = scenarios.find((scenario) => scenario.name === name);
-  if (found === undefined) throw new Error(`no scenario ${name}`);
-  return found;
-};
 
 describeInBrowser('a page that carries a seed in place of a trace', (browser) => {
   let folder: PageFolder;

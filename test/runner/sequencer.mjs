@@ -1,6 +1,7 @@
 import Sequencer from '@jest/test-sequencer';
 
 const STARTS_COMMANDS = /\/test\/(?:cli\/|testing\/|manual\.)/;
+const OF_ALL_PAGES = /\/test\/reports\/every-failure\.browser\.ts$/;
 /** These go through all designs or planted bugs, and take their share of them by themselves (test/support/shard.ts). */
 const OF_ALL_DESIGNS =
   /\/test\/(?:search\/(?:naive|sound)-designs[\w-]*|bench\/mutants|scenarios\/scenarios)\.validate\.ts$/;
@@ -21,7 +22,9 @@ export default class extends Sequencer {
   sort(tests) {
     const [long, others] = [[], []];
     for (const test of super.sort(tests))
-      (STARTS_COMMANDS.test(test.path) || OF_ALL_DESIGNS.test(test.path) ? long : others).push(test);
+      ([STARTS_COMMANDS, OF_ALL_PAGES, OF_ALL_DESIGNS].some((names) => names.test(test.path)) ? long : others).push(
+        test,
+      );
     return [...long, ...others];
   }
 }

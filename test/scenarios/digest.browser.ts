@@ -1,7 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
-import { run } from '../../sim/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 
 /** The engine and every bundled scenario as one script; `platform: neutral` proves that no Node API can be reached. */
@@ -9,8 +8,8 @@ async function engineScript(): Promise<string> {
   const entry = `
     import { run } from './sim/index.ts';
     import { scenarios } from './scenarios/index.ts';
-    globalThis.digestOf = (name, seed, record) =>
-      run(scenarios.find((scenario) => scenario.name === name), { seed, record }).digest;
+    globalThis.digests = () =>
+      Object.fromEntries(scenarios.map((scenario) => [scenario.name, run(scenario, { seed: scenario.seed }).digest]));
   `;
   const built = await build({
     stdin: { contents: entry, resolveDir: process.cwd(), loader: 'ts' },
@@ -26,26 +25,14 @@ async function engineScript(): Promise<string> {
   return built.outputFiles[0]?.text ?? '';
 }
 
+/** scenarios.test.ts holds the runs in Node to these. */
+const golden: unknown = JSON.parse(readFileSync(new URL('golden-digests.json', import.meta.url), 'utf8'));
+
 describeInBrowser('in headless Chromium', (browser) => {
-  test('every bundled scenario gives the digest that it gives here', async () => {
+  test('every bundled scenario gives the digest that it gives in Node', async () => {
     const page = await browser().newPage();
     await page.addScriptTag({ content: await engineScript() });
-    const there: Record<string, string> = {};
-    const here: Record<string, string> = {};
-    for (const scenario of scenarios) {
-      const { name, seed } = scenario;
-      there[name] = await page.evaluate(
-        ([which, with_]) =>
-          (globalThis as unknown as { digestOf(name: string, seed: string, record: boolean): string }).digestOf(
-            which,
-            with_,
-            false,
-          ),
-        [name, seed] as const,
-      );
-      here[name] = run(scenario, { seed }).digest;
-    }
-    expect(there).toEqual(here);
+    expect(await page.evaluate('digests()')).toEqual(golden);
     await page.close();
   });
 });

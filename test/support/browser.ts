@@ -3,7 +3,10 @@ import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, describe, test } from '@jest/globals';
 import { type Browser, chromium } from 'playwright-core';
 
-const PLACES = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
+/** The headless shell first, as Playwright has it: the whole browser starts two processes for its toolbar with every context. */
+const PLACES = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].map(
+  (name) => `/usr/bin/${name}`,
+);
 
 /** No sandbox, because tests run as root in containers; the rest keeps the browser from talking to anybody. */
 const ARGUMENTS = [

@@ -1,0 +1,51 @@
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { describeInBrowser } from '../support/browser.ts';
+import { pace } from '../support/pace.ts';
+import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
+
+/** Milliseconds until the states at an instant are there; in the page. */
+async function scrubTo(share: number): Promise<number> {
+  const scrub = document.getElementById('scrub') as HTMLInputElement;
+  const row = 1 + Math.floor((Number(scrub.max) - 1) * share);
+  const began = performance.now();
+  scrub.value = String(row);
+  scrub.dispatchEvent(new Event('input'));
+  const said = (): string => document.getElementById('state-said')?.textContent ?? '';
+  while (!said().includes(`event ${row} `)) await new Promise((done) => setTimeout(done, 5));
+  return performance.now() - began;
+}
+
+describeInBrowser('in a page that runs its run again', (browser) => {
+  let folder: PageFolder;
+  beforeAll(async () => {
+    folder = await PageFolder.of(['asymmetric-partition']);
+  });
+  afterAll(() => folder.remove());
+
+  test('any instant of a run of 100,000 messages is there in less than a second, while the page finds out other things', async () => {
+    const { url } = folder.write(named('asymmetric-partition'), {
+      params: { clients: 20, nodes: 7, think: '20ms' },
+      record: { maxRows: 800_000 },
+      trace: false,
+    });
+    const { page, complaints, close } = await visit(browser(), url);
+    await saidAgain(page);
+    await page.locator('#state-nodes .state').first().waitFor();
+    const messages = /([\d,]+) messages/.exec((await page.locator('.identity').textContent()) ?? '')?.[1];
+    expect(Number(messages?.replaceAll(',', ''))).toBeGreaterThan(100_000);
+    await page.getByRole('button', { name: 'Find out' }).click();
+    // The machine may be busy with other things: the best of three rounds counts, each with instants of its own.
+    let longest = Infinity;
+    for (let round = 0; round < 3 && longest >= 1_000; round++) {
+      const shares = fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), { numRuns: 20, seed: round });
+      const took: number[] = [];
+      for (const share of shares) took.push(await page.evaluate(scrubTo, share));
+      longest = Math.max(...took);
+    }
+    expect(longest / pace()).toBeLessThan(1_000);
+    await page.getByRole('button', { name: 'Stop' }).click();
+    expect(complaints).toEqual([]);
+    await close();
+  });
+});
