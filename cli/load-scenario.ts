@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigError, nearest, type Scenario } from '../sim/index.ts';
+import { bundler } from './bundler.ts';
 import { decodedText } from './decoded-text.ts';
 import { inPackage } from './in-package.ts';
 import { DOORS, hasPrograms, inFolder, throughDoors } from './doors.ts';
@@ -191,7 +192,7 @@ function checkScenario(value: unknown, path: string): Scenario {
 }
 
 async function bundleOf(file: string): Promise<{ readonly bundle: string; readonly inputs: readonly string[] }> {
-  const esbuild = await import('esbuild');
+  const esbuild = bundler();
   try {
     const built = await esbuild.build({
       // Names of files in the bundle are relative to it.

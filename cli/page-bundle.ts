@@ -1,6 +1,7 @@
 /** Bundles scenarios for pages, without the part of the simulator that all pages have: its modules are taken from there. */
 import { readFileSync } from 'node:fs';
 import type { BuildOptions, Plugin } from 'esbuild';
+import { bundler } from './bundler.ts';
 import { DOORS } from './doors.ts';
 import { inPackage } from './in-package.ts';
 
@@ -28,8 +29,7 @@ const FOR_BROWSERS = {
 /** One script for each. Rejects when one of them needs what no browser has. */
 export async function bundleForPages(scenarios: readonly PageScenario[]): Promise<string[]> {
   if (scenarios.length === 0) return [];
-  const { build } = await import('esbuild');
-  const { outputFiles } = await build({
+  const { outputFiles } = await bundler().build({
     ...FOR_BROWSERS,
     entryPoints: scenarios.map((_, i) => ({ in: `page:${i}`, out: String(i) })),
     minify: true,
@@ -73,8 +73,7 @@ self.orrery.serve(Object.values(scenario), self);`,
 let door: Promise<string> | undefined;
 
 async function doorAsOneModule(): Promise<string> {
-  const { build } = await import('esbuild');
-  const { outputFiles } = await build({
+  const { outputFiles } = await bundler().build({
     ...FOR_BROWSERS,
     entryPoints: ['sim/index.ts'],
     format: 'esm',

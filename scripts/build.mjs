@@ -6,10 +6,6 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync 
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
 import { pathToFileURL } from 'node:url';
-import { buildEngine } from './build-engine.mjs';
-import { buildPage } from './build-page.mjs';
-import { buildScenarios } from './build-scenarios.mjs';
-import { writeNotices } from './notices.mjs';
 import { ROOT, sourceDigests } from './sources.mjs';
 
 const DIST = join(ROOT, 'dist');
@@ -60,6 +56,11 @@ if (stamp === lastStamp()) {
 } else {
   const began = performance.now();
   console.error('orrery: building …');
+  // Loaded here: `npm start` and `npm test` mostly find nothing to build.
+  const { buildEngine } = await import('./build-engine.mjs');
+  const { buildPage } = await import('./build-page.mjs');
+  const { buildScenarios } = await import('./build-scenarios.mjs');
+  const { writeNotices } = await import('./notices.mjs');
   const fresh = join(ROOT, `.build-${process.pid}`);
   mkdirSync(fresh);
   try {

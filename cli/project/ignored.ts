@@ -1,10 +1,10 @@
 /** What .gitignore files name. As in git: the last pattern that fits decides, and one in a folder goes before those above it. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { patternOf } from './patterns.ts';
 
 interface Rule {
-  /** Absolute folder of its file. */
+  /** Absolute folder of its file, with a separator at the end. */
   readonly folder: string;
   readonly pattern: RegExp;
   readonly foldersOnly: boolean;
@@ -51,17 +51,19 @@ function ruleOf(line: string, folder: string): Rule | undefined {
   // A name without a folder means it at any depth. Braces are letters here.
   const glob = (path.includes('/') ? path.replace(/^\//, '') : `**/${path}`).replace(/(?<!\\)[{}]/g, String.raw`\$&`);
   try {
-    return { folder, pattern: patternOf(glob), foldersOnly, keeps };
+    return { folder: join(folder, sep), pattern: patternOf(glob), foldersOnly, keeps };
   } catch {
     // A class such as [z-a] fits nothing.
     return undefined;
   }
 }
 
+/** `path` lies below the folders of all rules. */
 export function isIgnored(path: string, isFolder: boolean, rules: Rules): boolean {
+  const slashed = path.replaceAll(sep, '/');
   for (let i = rules.length - 1; i >= 0; i--) {
     const { folder, pattern, foldersOnly, keeps } = rules[i] as Rule;
-    if ((isFolder || !foldersOnly) && pattern.test(relative(folder, path).split(sep).join('/'))) return !keeps;
+    if ((isFolder || !foldersOnly) && pattern.test(slashed.slice(folder.length))) return !keeps;
   }
   return false;
 }
