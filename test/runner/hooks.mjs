@@ -25,6 +25,7 @@ export async function load(url, context, next) {
     tsconfigRaw: { compilerOptions: { useDefineForClassFields: false } },
     sourcefile: path,
     sourcemap: 'inline',
+    sourcesContent: false,
   });
   return { format: 'module', source: code, shortCircuit: true };
 }
