@@ -37,20 +37,20 @@ const PROMISED = `promises:
   latency: 99% within 100ms
 `;
 
-test('every example runs as it expects, and each of its variants beside it', () => {
+test('every example runs as it expects, with the digest of its scenario, and each of its variants beside it', () => {
   for (const file of readdirSync(EXAMPLES)) {
     const name = file.replace('.yaml', '');
-    expect(readDocument(example(name), name).problems).toEqual([]);
+    const { design, problems } = readDocument(example(name), name);
+    expect(problems).toEqual([]);
+    const scenario = scenarioOf(design);
     const outcomes = outcomesIn(told(example(name), name));
     expect(outcomes.length).toBe(2);
-    expect([name, outcomes[0]?.isExpected]).toEqual([name, true]);
+    expect([name, outcomes[0]?.digest, outcomes[0]?.isExpected]).toEqual([
+      name,
+      run(scenario, { seed: scenario.seed }).digest,
+      true,
+    ]);
   }
-});
-
-// Every example: workbench.browser.ts.
-test('a design runs with the digest of its scenario', () => {
-  const scenario = scenarioOf(designOf(SMALL + PROMISED));
-  expect(outcomesIn(told(SMALL + PROMISED, 'a'))[0]?.digest).toBe(run(scenario, { seed: scenario.seed }).digest);
 });
 
 test('a design with problems is told with all of them, and does not run', () => {
