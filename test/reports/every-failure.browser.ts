@@ -2,15 +2,18 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { headline } from '../../reports/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
-import { necessity, parseSchedule, run, type NecessityRow, type Scenario } from '../../sim/index.ts';
+import { necessity, parseSchedule, readParams, run, type NecessityRow, type Scenario } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { inShard, SHARDS } from '../support/shard.ts';
 import { compared, PageFolder, saidAgain, visit } from './recorded-page.ts';
 
-/** What becomes of a scenario without each of its faults; undefined when it does not fail. */
-function necessityOf(scenario: Scenario): readonly NecessityRow[] | undefined {
+/** scenarios.test.ts holds each to what it expects. */
+const failing = inShard(scenarios.filter((one) => one.expect(readParams(one.params)).kind === 'violates'));
+const names = failing.map(({ name }) => name);
+
+/** What becomes of a failing scenario without each of its faults. */
+function necessityOf(scenario: Scenario): readonly NecessityRow[] {
   const result = run(scenario, { seed: scenario.seed });
-  if (result.status !== 'violated') return undefined;
   const { seed, params, schedule } = result;
   const property = headline(result).verdict?.check ?? '';
   return necessity(scenario, { seed, params, faults: parseSchedule(schedule) }, { property });
@@ -31,13 +34,12 @@ const averted = async (page: Page): Promise<string | undefined> => {
 describeInBrowser('in its page', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
-    folder = await PageFolder.of(inShard(scenarios).map(({ name }) => name));
+    folder = await PageFolder.of(names);
   });
   afterAll(() => folder.remove());
 
   test('every bundled scenario that fails comes to its digest; without a fault that is needed it holds, and with it again it fails', async () => {
-    const left = inShard(scenarios);
-    const names: string[] = [];
+    const left = [...failing];
     const said: [string, string][] = [];
     const [holds, averts]: [string[], string[]] = [[], []];
     const complained: string[] = [];
@@ -45,8 +47,6 @@ describeInBrowser('in its page', (browser) => {
       for (let scenario = left.shift(); scenario !== undefined; scenario = left.shift()) {
         const { name } = scenario;
         const rows = necessityOf(scenario);
-        if (rows === undefined) continue;
-        names.push(name);
         if (rows.some(({ without }) => without === 'passes')) averts.push(name);
         const { page, complaints, close } = await visit(browser(), folder.write(scenario, { necessity: rows }).url);
         said.push([name, await saidAgain(page)]);
@@ -61,7 +61,7 @@ describeInBrowser('in its page', (browser) => {
     await Promise.all([worker(), worker(), worker()]);
     for (const [name, text] of said)
       expect([name, text]).toEqual([name, expect.stringMatching(/^✓ Run again in this page: digest equal/)]);
-    expect([...new Set(said.map(([name]) => name))].sort()).toEqual(names.sort());
+    expect([...new Set(said.map(([name]) => name))].sort()).toEqual(names.toSorted());
     expect(averts.length).toBeGreaterThan(10 / SHARDS);
     expect(holds.sort()).toEqual(averts.sort());
     expect(complained).toEqual([]);
