@@ -6,8 +6,8 @@ export const SETUP = [
 
 /**
  * Test files run in bare Node, two at a time, and share what they load: no modules are mocked and nothing is compiled in advance, so
- * Node must be started with test/runner/typescript.mjs, as package.json does. It also gives Node a larger young generation, in
- * which most of what a run allocates dies uncopied.
+ * Node must be started with test/runner/typescript.mjs, as package.json does. Its longer scripts also ask for a larger young
+ * generation, in which most of what a run allocates dies uncopied.
  */
 /** @type {import('jest').Config} */
 export default {

@@ -1,11 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { scenarios } from '../../scenarios/index.ts';
-import type { Scenario } from '../../sim/scenario.ts';
 import { describeInBrowser } from '../support/browser.ts';
-import { PageFolder, saidAgain, visit } from './recorded-page.ts';
+import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
 import { seriousFaults } from './serious-faults.ts';
-
-const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
 
 describeInBrowser('the map of a page', (browser) => {
   let folder: PageFolder;

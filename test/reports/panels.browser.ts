@@ -4,15 +4,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { BrowserContextOptions } from 'playwright-core';
 import { comparisonPage } from '../../reports/index.ts';
-import { scenarios } from '../../scenarios/index.ts';
 import { compareDesigns } from '../../sim/index.ts';
-import type { Scenario } from '../../sim/scenario.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pageAssets } from '../support/page-assets.ts';
-import { PageFolder, visit, type Visit } from './recorded-page.ts';
+import { named, PageFolder, visit, type Visit } from './recorded-page.ts';
 import { seriousFaults } from './serious-faults.ts';
 
-const named = (name: string): Scenario => scenarios.find((scenario) => scenario.name === name) as Scenario;
 const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true };
 
 describeInBrowser('the panels of a page', (browser) => {

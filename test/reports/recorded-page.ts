@@ -9,16 +9,13 @@ import { sharedEngine, withPageEngines } from '../../cli/page-engine.ts';
 import { tightened } from '../../cli/tightened.ts';
 import { htmlReport, quickReport, seedReport } from '../../reports/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
+import { designOf } from '../support/design.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { reproOf, run, type NecessityRow, type RunOptions, type Scenario, type TraceOptions } from '../../sim/index.ts';
 
 const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport };
 
-export const named = (name: string): Scenario => {
-  const found = scenarios.find((scenario) => scenario.name === name);
-  if (found === undefined) throw new Error(`no scenario ${name}`);
-  return found;
-};
+export const named = (name: string): Scenario => designOf(scenarios, name);
 
 export interface Visit {
   readonly page: Page;
