@@ -4,7 +4,7 @@
  */
 import { meant } from './meant.ts';
 import { nodesOf, withImplied, type Design, type FaultDesign, type PartDesign } from './design.ts';
-import { FAULTS } from './form.ts';
+import { FAULTS } from './fault-form.ts';
 import { namesOf, noPart, partNamed, type Inconsistency, type Known, type Unread } from './known.ts';
 import { callProblems, partProblems, valuesOf } from './partners.ts';
 

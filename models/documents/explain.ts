@@ -5,7 +5,7 @@
 import { durationText, readParams, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import { chosen, nodesAt, type Design, type PartDesign, type Values } from './design.ts';
 import { faultsOf } from './faults.ts';
-import { FAULTS } from './form.ts';
+import { FAULTS } from './fault-form.ts';
 import { ENGINE, MODELS, type Models } from './models.ts';
 import type { OwnPart } from './own-part.ts';
 import { placePart, refsOf } from './parts.ts';

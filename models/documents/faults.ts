@@ -1,7 +1,7 @@
 /** The faults of a document as the engine has them. A part stands for all its copies. */
 import { ConfigError, ms, parseFault, type Fault } from '../../sim/index.ts';
 import type { FaultDesign } from './design.ts';
-import { FAULTS, type FaultForm } from './form.ts';
+import { FAULTS, type FaultForm } from './fault-form.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -1,49 +1,26 @@
-/**
- * The form of a document: one table, from which its reader, its errors and the JSON Schema for editors come. A new part is a word here and a
- * builder in parts.ts.
- */
+/** The fields of each component type and of calls. The reader, its errors and the JSON Schema are derived from these tables. */
+import { field, needed, type Fields } from './field.ts';
 import {
-  bytesPerSecond,
+  after,
+  allowance,
+  breaker,
   count,
   countOrNone,
   deliveries,
   distribution,
   duration,
+  every,
   keys,
   names,
-  number,
-  objective,
-} from './words.ts';
-import {
-  after,
-  allowance,
-  breaker,
-  every,
   oneOf,
   percent,
   period,
   rates,
   replicas,
-  shift,
-  slowness,
   soon,
   text,
-  times,
+  yes,
 } from './words.ts';
-import { yes, type Word } from './words.ts';
-
-export interface Field {
-  readonly word: Word;
-  /** What it means, with its default. */
-  readonly doc: string;
-  readonly isRequired?: true;
-  /** It names a part of this kind. */
-  readonly names?: string;
-}
-export type Fields = Readonly<Record<string, Field>>;
-
-const field = (word: Word, doc: string): Field => ({ word, doc });
-const needed = (word: Word, doc: string): Field => ({ word, doc, isRequired: true });
 
 /** What stands on an arrow. */
 export const CALL: Fields = {
@@ -320,119 +297,3 @@ export const SAID_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
   'card ledger': [],
   webhooks: ['timeout', 'retries', 'backoff', 'breaker'],
 };
-
-/** What a fault strikes: parts or single copies, a way between two, sides that are cut off from each other, a zone, a region. */
-export type Target = 'nodes' | 'together' | 'link' | 'sides' | 'pairs' | 'zone' | 'region' | 'clients';
-
-export interface FaultForm {
-  readonly target: Target;
-  readonly fields: Fields;
-  /** It happens at one instant. */
-  readonly isInstant?: true;
-}
-
-const fault = (target: Target, fields: Fields = {}): FaultForm => ({ target, fields });
-const instant = (target: Target, fields: Fields = {}): FaultForm => ({ target, fields, isInstant: true });
-const PROBABILITY = { probability: needed(percent, 'of each message') };
-
-/** By kind of fault, written with spaces or dashes. */
-export const FAULTS: Readonly<Record<string, FaultForm>> = {
-  crash: fault('nodes'),
-  restart: instant('nodes'),
-  wipe: fault('nodes'),
-  'crash-loop': fault('nodes', {
-    every: needed(period, 'from one crash to the next'),
-    down: needed(period, 'each time'),
-  }),
-  pause: fault('nodes'),
-  stall: fault('nodes'),
-  slow: fault('nodes', { by: needed(slowness, 'the work, or later messages') }),
-  destroy: instant('nodes'),
-  partition: fault('sides'),
-  'partition-one-way': fault('link'),
-  'partition-partial': fault('pairs'),
-  flapping: fault('sides', { up: needed(period, 'each time'), down: needed(period, 'each time') }),
-  isolate: fault('nodes'),
-  clog: fault('link'),
-  'connection-reset': instant('link'),
-  'link-delay': fault('link', { by: needed(slowness, 'the way, or longer by so much') }),
-  jitter: fault('link', { extra: needed(distribution, 'for each message') }),
-  loss: fault('link', PROBABILITY),
-  duplicate: fault('link', PROBABILITY),
-  reorder: fault('link', { ...PROBABILITY, window: field(period, 'late by up to so much; default 10ms') }),
-  bandwidth: fault('link', { 'bytes per second': needed(bytesPerSecond, 'in each direction') }),
-  'node-bandwidth': fault('nodes', { 'bytes per second': needed(bytesPerSecond, 'of all its links together') }),
-  'clock-offset': fault('nodes', { by: needed(shift, 'the wall clock is wrong') }),
-  'clock-step': fault('nodes', { by: needed(shift, 'the wall clock jumps') }),
-  'clock-drift': fault('nodes', { ppm: needed(number, 'parts per million; below 0 it is slow') }),
-  'clock-freeze': fault('nodes', { clock: field(oneOf('wall', 'monotonic', 'both'), 'default both') }),
-  'ntp-loss': fault('nodes'),
-  'disk-slow': fault('nodes', { by: needed(times, 'for each flush') }),
-  'disk-full': fault('nodes'),
-  'fsync-fail': fault('nodes'),
-  'lost-writes': fault('nodes'),
-  'torn-write': fault('nodes'),
-  'bit-rot': instant('nodes', { probability: needed(percent, 'of each record') }),
-  'zone-outage': fault('zone'),
-  'region-outage': fault('region'),
-  correlated: fault('together', {
-    mode: field(oneOf('crash', 'pause'), 'default crash'),
-    stagger: field(duration, 'from one to the next; default 0'),
-  }),
-  'noisy-neighbour': fault('together', {
-    by: needed(times, 'the work, while the neighbour is busy'),
-    busy: field(period, 'on average; default 200ms'),
-    quiet: field(period, 'on average; default 1s'),
-  }),
-  breakdowns: fault('together', {
-    mtbf: needed(period, 'from a repair to the next failure, on average'),
-    mttr: needed(period, 'to repair, on average'),
-    together: field(yes, 'all at once, from one cause; default no'),
-  }),
-  'traffic-spike': fault('clients', { by: needed(times, 'as many requests') }),
-  'hot-key': fault('clients', { key: field(text, 'default k1'), share: needed(percent, 'of the requests') }),
-  'bad-version': fault('together', {
-    errors: needed(percent, 'of the requests, after they have been done'),
-    by: field(times, 'the work'),
-    'dies after': field(period, 'how long each process runs before it dies'),
-    down: field(period, 'until it is started again; default 1s'),
-    stagger: field(duration, 'from one to the next; default 0'),
-  }),
-  'brown-out': fault('nodes', { probability: needed(percent, 'of the requests that it refuses') }),
-};
-
-export const WHEN: Fields = { at: needed(duration, 'when it begins') };
-export const HOW_LONG: Fields = { for: field(period, 'how long it lasts; default: to the end') };
-
-export const PROMISES: Fields = {
-  latency: field(objective, 'requests that are answered, and in time'),
-  recovery: field(soon, '90% of what was done before the first fault is done again so soon after the last one'),
-  writes: field(oneOf('never lost'), 'what a store has acknowledged'),
-  reads: field(oneOf('never stale'), 'a read sees the last write that was acknowledged (linearizable)'),
-  messages: field(oneOf('never lost'), 'what a queue has acknowledged'),
-  payments: field(oneOf('charged once'), 'each order'),
-  effects: field(
-    oneOf('once each'),
-    'what clients were told is done, at endpoints, couriers, processors and workers with an inbox, by the end of the run',
-  ),
-  windows: field(oneOf('each event once'), 'in the results, by the end of the run'),
-  pages: field(oneOf('each row once'), 'of those that were there while a list was read'),
-  locks: field(oneOf('one holder at a time'), 'nobody writes after a later holder of the lock has written'),
-};
-
-/** What a document says besides its parts, faults, promises and expectations. */
-export const DOCUMENT: Fields = {
-  question: needed(text, 'what the run answers'),
-  run: field(period, 'how long; default 30s'),
-  seed: field(text, 'everything drawn derives from it; default: the name of the file'),
-};
-
-/** Delays of the network. */
-export const NETWORK: Fields = {
-  latency: field(distribution, 'one way, within a zone; default about 250us'),
-  'between zones': field(distribution, 'default about 800us'),
-  'between regions': field(distribution, 'default about 40ms'),
-};
-
-/** Parts of a document that are no single values. */
-export const SECTIONS = ['parts', 'faults', 'promises', 'expect', 'network', 'uses'] as const;

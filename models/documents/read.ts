@@ -5,19 +5,11 @@
 import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document, type Node, type Pair } from 'yaml';
 import { nearest, s } from '../../sim/index.ts';
 import type { CallDesign, Design, FaultDesign, PartDesign, Place, Problem, Values, Variant } from './design.ts';
-import {
-  CALL,
-  DOCUMENT,
-  FAULTS,
-  HOW_LONG,
-  NETWORK,
-  PARTS,
-  PROMISES,
-  SECTIONS,
-  WHEN,
-  type Fields,
-  type FaultForm,
-} from './form.ts';
+import { PROMISES } from './check-form.ts';
+import { DOCUMENT, NETWORK, SECTIONS } from './design-form.ts';
+import { FAULTS, HOW_LONG, WHEN, type FaultForm } from './fault-form.ts';
+import type { Fields } from './field.ts';
+import { CALL, PARTS } from './form.ts';
 import { inconsistencies } from './consistency.ts';
 import type { Unread } from './known.ts';
 import { meant } from './meant.ts';

@@ -1,5 +1,9 @@
 /** The JSON Schema of documents, from the table that reads them: editors complete fields, show what they mean, and check what is typed. */
-import { CALL, DOCUMENT, FAULTS, HOW_LONG, NETWORK, PARTS, PROMISES, WHEN, type Field, type Fields } from './form.ts';
+import { PROMISES } from './check-form.ts';
+import { DOCUMENT, NETWORK } from './design-form.ts';
+import { FAULTS, HOW_LONG, WHEN } from './fault-form.ts';
+import type { Field, Fields } from './field.ts';
+import { CALL, PARTS } from './form.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 

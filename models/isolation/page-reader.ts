@@ -100,7 +100,7 @@ class PageTurner {
   *works(ctx: ReaderContext): Flow {
     while (ctx.clock.monotonic < this.until) {
       ctx.update((state) => void state.begun++);
-      const operation = ctx.invoked({ f: 'browse', key: this.list });
+      const operation = ctx.invoked({ f: 'browse', key: this.list, background: true });
       const shown = yield* this.browse(ctx);
       // Nothing is changed by reading: an attempt without an end has no effect.
       if (shown === undefined) ctx.completed(operation, 'fail', 'the store did not answer');

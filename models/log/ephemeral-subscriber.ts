@@ -134,7 +134,7 @@ function* readOnce(partition: string, { brokers, wait, fits }: Settings, ctx: Su
       ctx.update((state) => void (state.positions[partition] = at + 1));
       continue;
     }
-    const operation = ctx.invoked({ f: 'process', key: ctx.self.id, input: message.id }, partition);
+    const operation = ctx.invoked({ f: 'process', key: ctx.self.id, input: message.id, background: true }, partition);
     ctx.update((state) => {
       state.positions[partition] = at + 1;
       state.read[partition] = { epoch, validIn: leaderEpoch };

@@ -107,7 +107,7 @@ function* reading(partition: string, generation: number, settings: Settings, ctx
 function* handle(partition: string, { message: { id } }: LogRecord, settings: Settings, ctx: ConsumerContext): Flow {
   const { group, work, store, idempotent } = settings;
   const by = ctx.update((state) => `${state.session}/${++state.handled}`);
-  for (let operation = ctx.invoked({ f: 'process', key: group, input: id }, partition); ;) {
+  for (let operation = ctx.invoked({ f: 'process', key: group, input: id, background: true }, partition); ;) {
     yield* ctx.sleep(work.sample(ctx.random));
     if (store === undefined) {
       ctx.completed(operation, 'ok', undefined, ctx.self);
@@ -122,7 +122,7 @@ function* handle(partition: string, { message: { id } }: LogRecord, settings: Se
       // Tries that have one effect are one operation; else each try may have had its own.
       if (!idempotent) ctx.completed(operation, error.definite ? 'fail' : 'info', error.code);
       yield* ctx.sleep(RETRY_BACKOFF);
-      if (!idempotent) operation = ctx.invoked({ f: 'process', key: group, input: id }, partition);
+      if (!idempotent) operation = ctx.invoked({ f: 'process', key: group, input: id, background: true }, partition);
     }
   }
 }

@@ -143,7 +143,7 @@ function* handle(message: Delivered, worker: number, settings: Settings, ctx: Co
   if (ctx.state.done.has(id)) {
     ctx.update((state) => state.skipped++);
   } else {
-    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id }, `${worker}`);
+    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id, background: true }, `${worker}`);
     yield* working(message, settings, ctx);
     if (inShare(id, poison)) {
       ctx.completed(operation, 'fail', 'poison');

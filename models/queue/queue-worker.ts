@@ -190,7 +190,10 @@ class Worker {
 
   private *perform(job: Job, held: HeldLock | undefined, lane: number, ctx: WorkerContext): Flow<boolean> {
     const { queue } = this.options;
-    const operation = ctx.invoked({ f: 'process', key: (queue ?? ctx.self).id, input: job.id }, String(lane));
+    const operation = ctx.invoked(
+      { f: 'process', key: (queue ?? ctx.self).id, input: job.id, background: true },
+      String(lane),
+    );
     ctx.update((state) => state.busy++);
     try {
       yield* held === undefined ? this.serve(job, ctx) : this.underLock(held, job, ctx);

@@ -40,7 +40,12 @@ export function messageReceiver(options: MessageReceiverOptions = {}): Actor<Mes
     throw new ConfigError('messageReceiver.stream.holds', holds, 'nothing: it takes each message at once');
   const host = new StreamHost<MessageReceiverState>(options.stream);
   const take = (state: MessageReceiverState, from: string, message: NumberedMessage, ctx: ReceiverContext): void => {
-    const operation = ctx.invoked({ f: 'process', key: ctx.self.id, input: messageName(from, message) });
+    const operation = ctx.invoked({
+      f: 'process',
+      key: ctx.self.id,
+      input: messageName(from, message),
+      background: true,
+    });
     ctx.completed(operation, 'ok');
     const session = `${from}/${message.session}`;
     const latest = state.latest.get(session) ?? 0;

@@ -150,5 +150,5 @@ export {
 export { implies, LEVELS, type Level } from './transactions/levels.ts';
 export type { TransactionOptions } from './transactions/observations.ts';
 export type { MicroOperation } from './transactions/transaction.ts';
-export type { Edge, Status, Verdict, Witness } from './verdict.ts';
+export type { Edge, Measurement, Status, Verdict, Witness } from './verdict.ts';
 export { viewIsFold, type ViewIsFoldOptions } from './view-is-fold.ts';

@@ -40,6 +40,19 @@ export interface Witness {
   readonly nodes?: readonly string[];
 }
 
+/** A measured value and the threshold that a check compared it with. */
+export interface Measurement {
+  /** The name of the metric, such as `recovery time` or `requests within 200 ms`. */
+  readonly metric: string;
+  /** The measured value, or null if it has none: for example, the recovery time of a system that never recovered. */
+  readonly value: number | null;
+  /** The check holds if `value comparison threshold` is true. */
+  readonly comparison: '<=' | '>=';
+  readonly threshold: number;
+  /** The unit of `value` and `threshold`: microseconds, a fraction from 0 to 1, or a count. */
+  readonly unit: 'us' | 'ratio' | 'count';
+}
+
 /** One property's answer for one run. */
 export interface Verdict {
   /** The property's name. */
@@ -50,6 +63,10 @@ export interface Verdict {
   /** Undecided because what it was to judge did not happen in the run. */
   readonly unjudged?: true;
   readonly witness?: Witness;
+  /** The measured value and its threshold, for checks that have one. */
+  readonly measured?: Measurement;
+  /** The number of accepted requests or messages that were still waiting to be processed when the run ended. They are not lost. */
+  readonly pending?: number;
   /** Steps the search took, where there was one. */
   readonly steps?: number;
 }

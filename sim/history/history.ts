@@ -17,6 +17,11 @@ export interface Invocation {
   input?: unknown;
   /** When it was meant to begin, µs on the client's monotonic clock; not after now. Default: now. */
   intended?: Micros;
+  /**
+   * Marks a background job. Latency checks, recovery checks and experiments count only user requests.
+   * @defaultValue false
+   */
+  background?: boolean;
 }
 
 export class History {
@@ -40,6 +45,7 @@ export class History {
       completedAt: NEVER,
     };
     if (late > 0) operation.intendedAt = Math.max(0, at - late);
+    if (invocation.background === true) operation.background = true;
     this.operations.push(operation);
     return id;
   }

@@ -31,4 +31,6 @@ export interface Operation {
   /** Who answered, when known. */
   readonly node?: string;
   readonly error?: string;
+  /** Set for a background job, such as a worker processing a message. No user waits for it. */
+  readonly background?: true;
 }

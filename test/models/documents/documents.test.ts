@@ -6,7 +6,10 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { FAULT_KINDS, run } from '../../../sim/index.ts';
 import { designFromCompose, explained, readDocument, scenarioOf } from '../../../models/index.ts';
-import { CALL, CALLERS, FAULTS, NETWORK, PARTS, PROMISES } from '../../../models/documents/form.ts';
+import { PROMISES } from '../../../models/documents/check-form.ts';
+import { NETWORK } from '../../../models/documents/design-form.ts';
+import { FAULTS } from '../../../models/documents/fault-form.ts';
+import { CALL, CALLERS, PARTS } from '../../../models/documents/form.ts';
 
 const STORM = `
 question: The database is slow for three seconds. Does the service come back by itself?

@@ -1,0 +1,15 @@
+/** One field of a YAML design: how its value is parsed, and its documentation. */
+import type { Word } from './words.ts';
+
+export interface Field {
+  readonly word: Word;
+  /** What it means, with its default. */
+  readonly doc: string;
+  readonly isRequired?: true;
+  /** It names a part of this kind. */
+  readonly names?: string;
+}
+export type Fields = Readonly<Record<string, Field>>;
+
+export const field = (word: Word, doc: string): Field => ({ word, doc });
+export const needed = (word: Word, doc: string): Field => ({ word, doc, isRequired: true });

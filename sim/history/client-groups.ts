@@ -1,0 +1,26 @@
+/** Separates user requests from background jobs, and groups operations by the client node that issued them. */
+import type { Operation } from './operation.ts';
+
+/** Returns the node that issued an operation. Concurrent sessions of the node `users` are named `users/1`, `users/2` and so on. */
+export function clientNodeOf({ client }: { readonly client: string }): string {
+  const slash = client.indexOf('/');
+  return slash < 0 ? client : client.slice(0, slash);
+}
+
+/** Returns the operations that users wait for. If a run has only background jobs, they are its workload and are returned instead. */
+export function userRequests(operations: readonly Operation[]): readonly Operation[] {
+  const requests = operations.filter(({ background }) => background !== true);
+  return requests.length === 0 ? operations : requests;
+}
+
+/** Groups operations by client node, in the order of each node's first operation. */
+export function clientGroups(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
+  const groups = new Map<string, Operation[]>();
+  for (const operation of operations) {
+    const node = clientNodeOf(operation);
+    const group = groups.get(node);
+    if (group === undefined) groups.set(node, [operation]);
+    else group.push(operation);
+  }
+  return groups;
+}
