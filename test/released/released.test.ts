@@ -1,4 +1,4 @@
-/** What programs and command lines written against version 0.1.0 rely on. `npm run types` holds the types' names in the same lists. */
+/** What programs and command lines written against version 0.1.0 rely on. api.test.ts compares the names of types, which 0.2.0 all kept. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';

@@ -8,6 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { run, type RunResult, type Scenario } from '../../sim/index.ts';
 import { questions, scenarios } from '../../scenarios/index.ts';
+import { checkNames, fieldPaths, metricNames, missing, released } from '../released/surface.ts';
 
 const FILE = new URL('golden-digests.json', import.meta.url);
 const golden = JSON.parse(readFileSync(FILE, 'utf8')) as Record<string, string>;
@@ -92,4 +93,20 @@ test('the canary is caught: a run in which it is not is itself a failure', () =>
     'no acknowledged write is lost',
     'linearizable register',
   ]);
+});
+
+describe('release 0.2.0', () => {
+  const checks = released<Record<string, { checks: string[] }>>('scenarios.json');
+  const { metrics, fields } = released<{ metrics: string[]; fields: string[] }>('scenario-results.json');
+
+  test.each(table.filter(({ name }) => name in checks))('$name keeps its check names', ({ name, scenario }) => {
+    expect(missing(checks[name]?.checks ?? [], checkNames(atItsSeed(scenario)))).toEqual([]);
+  });
+
+  test('results keep every metric name and every field', () => {
+    const results = scenarios.map(atItsSeed);
+    expect(missing(metrics, results.flatMap(metricNames))).toEqual([]);
+    const current = results.flatMap((result) => [...fieldPaths(result)]);
+    expect(missing(fields, current)).toEqual([]);
+  });
 });

@@ -1,0 +1,117 @@
+# Every field and enum value of release 0.2.0. Each entry adds fields to a component of designs.yaml.
+components:
+  - [ site, users, { rate: 10/s, until: 2s, reads: 10%, keys: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, users, { rate: [ 600/min, 20/s from 1s ] } ]
+  - [ site, front, { copies: 2, policy: round robin, timeout: 500ms, retries: 1, probes: every 250ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, front, { policy: least connections } ]
+  - [ site, front, { policy: random } ]
+  - [ site, gate, { lets in: 400/s, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, edge, { copies: 2, holds: 100 keys, expires: after 200ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, web, { copies: 2, cores: 2, work: 2ms, zones: [ east, west ], fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ stores, web, { threads: 2, sessions: shared } ]
+  - [ stores, web, { sessions: in memory } ]
+  - [ site, next, { at: 1s, strategy: rolling, heeds: watch, errors: 10%, work: 2ms, starts: after 200ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, next, { strategy: canary } ]
+  - [ site, next, { strategy: all at once } ]
+  - [ site, memory, { holds: 100 keys, expires: 500ms, on miss: everybody loads, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, memory, { on miss: one loads } ]
+  - [ site, data, { shards: 2, replicas: "1, async", failover: after 200ms, lag: 1s, work: 2ms, cores: 2, checks tokens: yes, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, data, { replicas: "1, semi-sync", checks tokens: no } ]
+  - [ site, data, { replicas: "2, sync" } ]
+  - [ site, data, { engine: lsm } ]
+  - [ site, data, { engine: btree } ]
+  - [ outbox, events, { redeliver: after 200ms, give up: after 5 deliveries, work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ outbox, billing, { copies: 2, at once: 2, inbox: yes, work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ outbox, billing, { inbox: no } ]
+  - [ locks, keeper, { copies: 2, lease: 500ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, watch, { probes: every 250ms, repairs: within 1s, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ jobs, till, { work: 2ms, keys: durable, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ jobs, till, { keys: ignored } ]
+  - [ outbox, orders, { isolation: read committed, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ outbox, orders, { isolation: repeatable read } ]
+  - [ outbox, orders, { isolation: serializable } ]
+  - [ outbox, shop, { copies: 2, tells: by outbox, timeout: 500ms, work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ outbox, shop, { tells: after commit } ]
+  - [ outbox, shop, { tells: before commit } ]
+  - [ outbox, forwarder, { reads: table, every: 500ms, timeout: 500ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ outbox, forwarder, { reads: log } ]
+  - [ webhooks, sender, { ordered: yes, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ webhooks, sender, { ordered: no } ]
+  - [ webhooks, receiver, { answers: when stored, inbox: yes, work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ webhooks, receiver, { answers: at once, inbox: no } ]
+  - [ events, orders, { numbered: at insert, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ events, orders, { numbered: at commit } ]
+  - [ events, shipping, { reacts to: asked, appends: x, remembers: afterwards, at once: 2, work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ events, shipping, { remembers: first } ]
+  - [ events, overview, { gaps: remembered, work: 2ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ events, overview, { gaps: skipped } ]
+  - [ sale, depot, { stock: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ sale, books, { timeout: 500ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ sale, acquirer, { settles: every 250ms, work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ stream, clicks, { checkpoints: every 250ms, idle: after 200ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ stream, counts, { size: 500ms, slides: every 250ms, sessions: no, lateness: 1s, answers: with checkpoint, copies: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ stream, counts, { sessions: yes, answers: at once } ]
+  - [ log, orders, { partitions: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ log, billing, { commits: together, copies: 2, work: 2ms, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ log, billing, { commits: before } ]
+  - [ log, billing, { commits: after } ]
+  - [ pages, browser, { by: cursor, rows: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ pages, browser, { by: offset } ]
+  - [ pages, browser, { by: snapshot } ]
+  - [ events, post, { work: 2ms, cores: 2, zones: [ east, west ], region: home, fails: every 250ms, repaired: after 200ms, costs: 1 } ]
+  - [ site, web, { calls: { data: { timeout: 200ms, retries: 1, backoff: 20ms, breaker: opens after 5 failures for 1s, optional: no, for: reads, cached in: memory } } } ]
+  - [ site, web, { calls: { data: { optional: yes, for: writes, timeout: 100ms | 1s } } } ]
+  - [ site, web, { work: exponential 2ms } ]
+  - [ site, web, { work: between 1ms and 5ms } ]
+  - [ site, web, { work: lognormal median 1ms p99 6ms } ]
+
+# Every fault type with all its fields, for the design "site".
+faults:
+  - { crash: data, at: 1s, for: 1s }
+  - { restart: data, at: 1s }
+  - { wipe: data, at: 1s, for: 1s }
+  - { crash loop: data, at: 1s, for: 1s, every: 800ms, down: 500ms }
+  - { pause: data, at: 1s, for: 1s }
+  - { stall: data, at: 1s, for: 1s }
+  - { slow: data, at: 1s, for: 1s, by: 2x }
+  - { slow: data, at: 1s, for: 1s, by: 20ms }
+  - { destroy: data, at: 1s }
+  - { partition: [ [ web.1 ], [ web.2, data ] ], at: 1s, for: 1s }
+  - { partition one way: web -> data, at: 1s, for: 1s }
+  - { partition partial: [ [ web.1, data ] ], at: 1s, for: 1s }
+  - { flapping: [ [ web.1 ], [ web.2, data ] ], at: 1s, for: 1s, up: 500ms, down: 500ms }
+  - { isolate: data, at: 1s, for: 1s }
+  - { clog: web -> data, at: 1s, for: 1s }
+  - { connection reset: web -> data, at: 1s }
+  - { link delay: web -> data, at: 1s, for: 1s, by: 2x }
+  - { link delay: web -> data, at: 1s, for: 1s, by: 20ms }
+  - { jitter: web -> data, at: 1s, for: 1s, extra: 2ms }
+  - { loss: web -> data, at: 1s, for: 1s, probability: 10% }
+  - { duplicate: web -> data, at: 1s, for: 1s, probability: 10% }
+  - { reorder: web -> data, at: 1s, for: 1s, probability: 10%, window: 500ms }
+  - { bandwidth: web -> data, at: 1s, for: 1s, bytes per second: 10 MB/s }
+  - { node bandwidth: data, at: 1s, for: 1s, bytes per second: 10 MB/s }
+  - { clock offset: data, at: 1s, for: 1s, by: -200ms }
+  - { clock step: data, at: 1s, for: 1s, by: -200ms }
+  - { clock drift: data, at: 1s, for: 1s, ppm: 100 }
+  - { clock freeze: data, at: 1s, for: 1s, clock: wall }
+  - { clock freeze: data, at: 1s, for: 1s, clock: monotonic }
+  - { clock freeze: data, at: 1s, for: 1s, clock: both }
+  - { ntp loss: data, at: 1s, for: 1s }
+  - { disk slow: data, at: 1s, for: 1s, by: 2x }
+  - { disk full: data, at: 1s, for: 1s }
+  - { fsync fail: data, at: 1s, for: 1s }
+  - { lost writes: data, at: 1s, for: 1s }
+  - { torn write: data, at: 1s, for: 1s }
+  - { bit rot: data, at: 1s, probability: 10% }
+  - { zone outage: east, at: 1s, for: 1s }
+  - { region outage: home, at: 1s, for: 1s }
+  - { correlated: [ web ], at: 1s, for: 1s, mode: crash, stagger: 10ms }
+  - { correlated: [ web ], at: 1s, for: 1s, mode: pause, stagger: 10ms }
+  - { noisy neighbour: [ web ], at: 1s, for: 1s, by: 2x, busy: 500ms, quiet: 500ms }
+  - { breakdowns: [ web ], at: 1s, for: 1s, mtbf: 500ms, mttr: 500ms, together: yes }
+  - { breakdowns: [ web ], at: 1s, for: 1s, mtbf: 500ms, mttr: 500ms, together: no }
+  - { traffic spike: users, at: 1s, for: 1s, by: 2x }
+  - { hot key: users, at: 1s, for: 1s, key: x, share: 10% }
+  - { bad version: [ web ], at: 1s, for: 1s, errors: 10%, by: 2x, dies after: 500ms, down: 500ms, stagger: 10ms }
+  - { brown out: data, at: 1s, for: 1s, probability: 10% }

@@ -1,0 +1,15 @@
+/** Names and parameters of the bundled scenarios of release 0.2.0. test/scenarios/scenarios.test.ts compares their results. */
+import { expect, test } from '@jest/globals';
+import { scenarios } from 'orrery/scenarios';
+import { released } from './surface.ts';
+
+const table = Object.entries(released<Record<string, { params: string[] }>>('scenarios.json'));
+
+test.each(table)('%s accepts its released parameters: every choice, and every default', (name, { params }) => {
+  const scenario = scenarios.find((one) => one.name === name);
+  expect(scenario).toBeDefined();
+  for (const assignment of params) {
+    const [param = '', value] = assignment.split(/=(.*)/s);
+    expect([param, scenario?.params[param]?.parse(value, param)]).toEqual([param, expect.anything()]);
+  }
+});
