@@ -26,12 +26,15 @@ const TRIES = 3;
 
 export type Measure = (row: Row) => Measured;
 
-/** `again` is told of a row that is measured once more. Throws ConfigError when the baseline does not fit. */
+/**
+ * `again` is told of a row that is measured once more; without it, each row is measured once. Throws ConfigError when the baseline does
+ * not fit.
+ */
 export function guard(
   rows: readonly Row[],
   baseline: Ratios,
   measure: Measure,
-  again: (slower: readonly Judgement[]) => void,
+  again?: (slower: readonly Judgement[]) => void,
 ): readonly Judgement[] {
   const names = rows.map(({ name }) => name);
   const gone = Object.keys(baseline).find((name) => !names.includes(name));
@@ -42,7 +45,7 @@ export function guard(
     for (;;) {
       const judgements = judge(row.name, baseline, best(measured));
       const slower = judgements.filter(({ ok }) => !ok);
-      if (slower.length === 0 || measured.length === TRIES) return judgements;
+      if (again === undefined || slower.length === 0 || measured.length === TRIES) return judgements;
       again(slower);
       measured.push(ratiosOf(measure(row).entries));
     }

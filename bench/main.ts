@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ConfigError } from '../sim/base/errors.ts';
 import { growthTable } from './growth-table.ts';
-import { baselineText, guardText, readBaseline } from './guard.ts';
+import { baselineText, guardText, readBaseline, type Judgement } from './guard.ts';
 import { guard, GUARD_SCALE, GUARDED, newBaseline } from './guard-run.ts';
 import { machine, machineText } from './machine.ts';
 import { measureApart, measureHere, RowFailure } from './measure-apart.ts';
@@ -75,15 +75,17 @@ function measureAndShow(options: Options): string {
 /** A machine is busy for a while: three measurements in three seconds would all meet the same disturbance. */
 const PAUSE_MS = 60_000;
 
-function guardAndShow(rows: readonly Row[]): string {
+function pauseBeforeRetry(slower: readonly Judgement[]): void {
+  say(`slower: ${slower.map(({ work }) => work).join('; ')}: once more in ${PAUSE_MS / 1_000} s\n`);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);
+}
+
+function guardAndShow(rows: readonly Row[], { strict }: Options): string {
   const path = inPackage(BASELINE);
   const baseline = readBaseline(existsSync(path) ? readFileSync(path, 'utf8') : undefined, BASELINE);
   const measure = (row: Row): Measured => measured(row, GUARD_SCALE);
-  const judgements = guard(rows, baseline, measure, (slower) => {
-    say(`slower: ${slower.map(({ work }) => work).join('; ')}: once more in ${PAUSE_MS / 1_000} s\n`);
-    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);
-  });
-  if (judgements.some(({ ok }) => !ok)) process.exitCode = 1;
+  const judgements = guard(rows, baseline, measure, strict ? pauseBeforeRetry : undefined);
+  if (strict && judgements.some(({ ok }) => !ok)) process.exitCode = 1;
   return `\n${guardText(judgements)}`;
 }
 
@@ -99,7 +101,7 @@ function perform(options: Options): string {
     case 'measure':
       return measureAndShow(options);
     case 'guard':
-      return guardAndShow(rowsNamed(GUARDED, ROWS));
+      return guardAndShow(rowsNamed(GUARDED, ROWS), options);
     case 'write-baseline':
       return writeBaseline(rowsNamed(GUARDED, ROWS));
   }

@@ -9,6 +9,8 @@ export interface Options {
   readonly task: Task;
   readonly quick: boolean;
   readonly json: boolean;
+  /** With the task `guard`: a ratio that is too low makes the command fail. Otherwise it is only reported. */
+  readonly strict: boolean;
   readonly rows: readonly Row[];
 }
 
@@ -18,8 +20,9 @@ export const HELP = `npm run bench -- [options]: what the engine takes, each row
                      not to judge by
   --only <row>       one row by its name; again for another one
   --json             measurements and facts about the machine as JSON, on stdout
-  --guard            a quick subset against the ratios of bench/baseline.json, well under 60 s: exits with 1 when one has
-                     fallen below 60 % of its baseline three times in a row, with 2 when there is no baseline to go by
+  --guard            a quick subset against the ratios of bench/baseline.json, well under 60 s: reports each ratio that
+                     is below 60 % of its baseline, and exits with 0 all the same; with 2 when there is no baseline
+  --strict           with --guard: exits with 1 when a ratio is that low three times in a row, a minute apart
   --write-baseline   measures that subset three times and writes the medians to bench/baseline.json
   --help             this
 
@@ -33,11 +36,12 @@ const FLAG = { type: 'boolean', default: false } as const;
 export function readOptions(args: readonly string[], rows: readonly Row[]): Options {
   const values = parsed(args);
   const tasks: Task[] = [];
-  if (values.help) return { task: 'help', quick: false, json: false, rows };
+  if (values.help) return { task: 'help', quick: false, json: false, strict: false, rows };
   if (values.guard) tasks.push('guard');
   if (values['write-baseline']) tasks.push('write-baseline');
   const [task = 'measure', second] = tasks;
   if (second !== undefined) throw new ConfigError(`--${second}`, true, `one of --guard and --write-baseline`);
+  if (values.strict && task !== 'guard') throw new ConfigError('--strict', true, '--guard as well');
   for (const option of ['quick', 'only', 'json'] as const) {
     const given = values[option];
     if (task !== 'measure' && given !== undefined && given !== false)
@@ -47,7 +51,7 @@ export function readOptions(args: readonly string[], rows: readonly Row[]): Opti
         `nothing else beside --${task}, which has rows and rounds of its own`,
       );
   }
-  return { task, quick: values.quick, json: values.json, rows: rowsNamed(values.only, rows) };
+  return { task, quick: values.quick, json: values.json, strict: values.strict, rows: rowsNamed(values.only, rows) };
 }
 
 function parsed(args: readonly string[]) {
@@ -55,6 +59,7 @@ function parsed(args: readonly string[]) {
     quick: FLAG,
     json: FLAG,
     guard: FLAG,
+    strict: FLAG,
     'write-baseline': FLAG,
     help: { ...FLAG, short: 'h' },
     only: { type: 'string', multiple: true },

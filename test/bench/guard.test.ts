@@ -21,7 +21,7 @@ describe('the options', () => {
   const rows = ['timers', 'ring', 'flows'].map(row);
 
   test('without any, every row is measured and shown as a table', () => {
-    expect(readOptions([], rows)).toEqual({ task: 'measure', quick: false, json: false, rows });
+    expect(readOptions([], rows)).toEqual({ task: 'measure', quick: false, json: false, strict: false, rows });
   });
 
   test('rows are chosen by name, and keep their order', () => {
@@ -42,13 +42,15 @@ describe('the options', () => {
     [['--only'], '--help lists'],
     [['--guard', '--json'], '--json: got true, expected nothing else beside --guard'],
     [['--write-baseline', '--only', 'timers'], '--only: got ["timers"], expected nothing else beside --write-baseline'],
+    [['--strict'], 'expected --guard as well'],
     [['--guard', '--write-baseline'], 'expected one of --guard and --write-baseline'],
   ])('%j is refused', (args, message) => {
     expect(() => readOptions(args, rows)).toThrow(message);
   });
 
   test('each task has its option', () => {
-    expect(readOptions(['--guard'], rows).task).toBe('guard');
+    expect(readOptions(['--guard'], rows)).toMatchObject({ task: 'guard', strict: false });
+    expect(readOptions(['--guard', '--strict'], rows)).toMatchObject({ task: 'guard', strict: true });
     expect(readOptions(['--write-baseline'], rows).task).toBe('write-baseline');
     expect(readOptions(['-h', '--quick'], rows).task).toBe('help');
   });
@@ -167,6 +169,12 @@ describe('the guard', () => {
     ]);
     expect(asked).toEqual(['a', 'a', 'b', 'b', 'b']);
     expect(again).toEqual(['a', 'b', 'b']);
+  });
+
+  test('reports a slow row after one measurement when it is not strict', () => {
+    const { asked, measure } = scripted({ a: [0.3], b: [1] });
+    expect(guard(rows, baseline, measure).map(({ ok }) => ok)).toEqual([false, true]);
+    expect(asked).toEqual(['a', 'b']);
   });
 
   test('refuses a baseline with rows that it does not know', () => {

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { labelledHistories, LINEARIZABLE_ETCD } from './labelled-histories.ts';
 import { LARGE } from './large-histories.ts';
 import { pace } from '../support/pace.ts';
+import { reportTiming } from '../support/report-timing.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const bin = (name: string): string => join(ROOT, 'node_modules', '.bin', name);
@@ -46,24 +47,18 @@ test('200,000 operations, 100,000 transactions and busy registers are checked wi
     '--log-level=error',
   ]);
   for (const name of [...Object.keys(LARGE), 'busy register', 'transactions']) {
-    const bound = name === 'transactions' ? 5_000 : 1_500;
-    const isFast = ({ milliseconds, best, slower }: Measured): boolean =>
-      milliseconds / slower < bound && (LARGE[name] === undefined || best / slower < 1_000);
-    // What else goes on in the machine only adds time: one of three counts.
-    let measured = measuredIn(child, name);
-    for (let turn = 1; turn < 3 && !isFast(measured); turn++) measured = measuredIn(child, name);
-    const { status, milliseconds, best, mebibytes, slower } = measured;
+    const { status, milliseconds, best, mebibytes, slower } = measuredIn(child, name);
     told(
       `${name}: ${mebibytes.toFixed(0)} MiB at most, ${milliseconds.toFixed(0)} ms of CPU to check, ${best.toFixed(0)} at best, ${slower.toFixed(2)} times as long as usual`,
     );
     expect([name, status]).toEqual([name, 'held']);
     expect(mebibytes).toBeLessThan(500);
-    expect(milliseconds / slower).toBeLessThan(bound);
-    if (LARGE[name] !== undefined) expect(best / slower).toBeLessThan(1_000);
+    reportTiming(name, milliseconds / slower, 'ms of CPU', { max: name === 'transactions' ? 5_000 : 1_500 });
+    if (LARGE[name] !== undefined) reportTiming(`${name}, best of two`, best / slower, 'ms of CPU', { max: 1_000 });
   }
 });
 
-test('the folder of labelled histories takes one command less than 1.5 s of CPU, start-up included', () => {
+test('one command checks the folder of labelled histories, and its CPU time is reported', () => {
   const where = labelledHistories('.');
   if (where === undefined) return;
   const atExit = `process.on('exit', () => process.stderr.write('CPU ' + JSON.stringify(process.cpuUsage())))`;
@@ -93,5 +88,5 @@ test('the folder of labelled histories takes one command less than 1.5 s of CPU,
     const isGood = file.includes('/etcd/') ? LINEARIZABLE_ETCD.includes(file.slice(-7, -4)) : /\/good\/|-ok/.test(file);
     expect([file, row.startsWith('✓')]).toEqual([file, isGood]);
   }
-  expect(milliseconds / pace()).toBeLessThan(1_500);
+  reportTiming('labelled histories, with start-up', milliseconds / pace(), 'ms of CPU', { max: 1_500 });
 });

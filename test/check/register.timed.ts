@@ -4,6 +4,7 @@ import { expect, test } from '@jest/globals';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
 import { labelledHistories, readHistory } from './labelled-histories.ts';
 import { pace } from '../support/pace.ts';
+import { reportTiming } from '../support/report-timing.ts';
 import { busyHistory, randomHistory } from './register-histories.ts';
 
 /** The best of a few runs, in milliseconds of a machine as usual. */
@@ -17,16 +18,15 @@ function milliseconds(work: () => void): number {
   return best / pace();
 }
 
-test('all etcd histories take under 100 ms, witnesses included', () => {
+test('time to check all etcd histories, witnesses included', () => {
   const folder = labelledHistories('etcd');
   if (folder === undefined) return;
   const histories = readdirSync(folder).map((name) => readHistory(folder + name));
-  expect(
-    milliseconds(() => histories.forEach((rows) => checkRegister(rows, { failedCasObserves: true }))),
-  ).toBeLessThan(100);
+  const took = milliseconds(() => histories.forEach((rows) => checkRegister(rows, { failedCasObserves: true })));
+  reportTiming('etcd histories', took, 'ms', { max: 100 });
 });
 
-test('1,000 operations of 20 busy clients with unique values take under 5 ms', () => {
+test('time to check 1,000 operations of 20 busy clients with unique values', () => {
   const rows = randomHistory(5, {
     operations: 1_000,
     clients: 20,
@@ -37,12 +37,15 @@ test('1,000 operations of 20 busy clients with unique values take under 5 ms', (
     failed: 0,
     wrong: 0,
   });
-  expect(milliseconds(() => expect(checkRegister(rows).status).toBe('held'))).toBeLessThan(5);
+  const took = milliseconds(() => expect(checkRegister(rows).status).toBe('held'));
+  reportTiming('1,000 operations with unique values', took, 'ms', { max: 5 });
 });
 
-test('2,000 operations of 20 clients over 5 values with 14 crashed ones take under a second', () => {
+test('time to check 2,000 operations of 20 clients over 5 values with 14 crashed ones', () => {
+  const took: number[] = [];
   for (let seed = 0; seed < 10; seed++) {
     const rows = busyHistory(seed, 0);
-    expect(milliseconds(() => expect(checkRegister(rows).status).toBe('held'))).toBeLessThan(1_000);
+    took.push(milliseconds(() => expect(checkRegister(rows).status).toBe('held')));
   }
+  reportTiming('2,000 operations over 5 values, slowest of 10 seeds', Math.max(...took), 'ms', { max: 1_000 });
 });

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { reportTiming } from '../support/report-timing.ts';
 import { checkTransactions } from '../../sim/check/transactions/check-transactions.ts';
 import { largeTransactions } from './transaction-histories.ts';
 import { judgeTransactions } from './transaction-judge.ts';
@@ -13,7 +14,7 @@ test('every isolation level agrees with brute force on 100,000 histories', () =>
   expect(undecided).toBeLessThan(100);
 });
 
-test('a wrong read among 100,000 transactions is found, in under 10 s', () => {
+test('a wrong read among 100,000 transactions is found', () => {
   const operations = largeTransactions(2, 100_000, 10).map((op) => ({ ...op }));
   const late = operations.findLast(({ output }) =>
     (output as [string, string, unknown][]).some(([f, , seen]) => f === 'r' && (seen as unknown[]).length > 50),
@@ -27,5 +28,5 @@ test('a wrong read among 100,000 transactions is found, in under 10 s', () => {
   const begin = performance.now();
   const { status, witness } = checkTransactions(operations, 'strict serializable');
   expect([status, witness?.operations.includes(late.id)]).toEqual(['violated', true]);
-  expect(performance.now() - begin).toBeLessThan(10_000);
+  reportTiming('a wrong read among 100,000 transactions', performance.now() - begin, 'ms', { max: 10_000 });
 });

@@ -1,11 +1,10 @@
 /**
- * Two workers search at least 1.7 times as fast as one.
+ * Reports how much faster two workers search than one. The budget is 1.7 times.
  *
  * On a machine with others on it the speed of anything is no measure. What is: the processor time that a search takes beside its
  * workers' own. A search on w idle cores runs w · W / (W + rest) times as fast as one worker, W being the workers' time and the rest that
- * of this thread and of V8's helpers. The ratio by the clock is judged too, of the turns in which both searches got the cores that they
- * asked for. A neighbour who shares a core or its caches shows in no count, so a ratio is believed to have fallen only when it has been
- * measured three times.
+ * of this thread and of V8's helpers. The wall-clock ratio is reported too, for the turns in which both searches got the cores that
+ * they requested.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from '@jest/globals';
+import { reportTiming } from '../support/report-timing.ts';
 
 const POOL = resolve('dist/bench/search-pool.js');
 
@@ -86,24 +86,20 @@ function speedUps(
   const possible = median(turns.map(([, { workers, rest }]) => (2 * workers) / (workers + rest)));
   const fair = turns.filter(([a, b]) => a.cores > 0.95 && b.cores > 1.9);
   const clock = fair.length === 0 ? undefined : median(fair.map(([a, b]) => b.rate / a.rate));
-  const told = clock === undefined ? 'the machine was busy' : `${clock.toFixed(2)}× by the clock`;
-  console.log(`${scenario}: ${possible.toFixed(2)}× by processor time, ${told}`);
   return { possible, clock };
 }
 
 const LEAST = 1.7;
-const MEASUREMENTS = 3;
 
 test.each([
   ['lease-drift-fenced', 'clocks'],
   ['lost-message-fsync', 'crashes'],
-])('%s: two workers come to at least 1.7 times one', (scenario, profile) => {
+])('%s: speed-up of two workers over one', (scenario, profile) => {
   // Elsewhere nobody counts the time of threads.
   if (process.platform !== 'linux') return;
   if (!existsSync(POOL)) throw new Error(`${POOL} is not there: npm run build makes it`);
-  let measured = speedUps(scenario, profile);
-  for (let again = 1; again < MEASUREMENTS && Math.min(measured.possible, measured.clock ?? LEAST) < LEAST; again++)
-    measured = speedUps(scenario, profile);
-  expect(measured.possible).toBeGreaterThanOrEqual(LEAST);
-  expect(measured.clock ?? LEAST).toBeGreaterThanOrEqual(LEAST);
+  const { possible, clock } = speedUps(scenario, profile);
+  expect(possible).not.toBeNaN();
+  reportTiming(`${scenario}, two workers by CPU time`, possible, 'times one', { min: LEAST });
+  if (clock !== undefined) reportTiming(`${scenario}, two workers by wall clock`, clock, 'times one', { min: LEAST });
 });

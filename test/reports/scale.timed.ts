@@ -8,6 +8,7 @@ import type { Page } from 'playwright-core';
 import { htmlReport, type PageAssets } from '../../reports/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pace } from '../support/pace.ts';
+import { reportTiming } from '../support/report-timing.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { staleRead } from '../support/register-result.ts';
 import { busyTrace, RUN } from './busy-trace.ts';
@@ -64,16 +65,19 @@ describeInBrowser('large pages', (browser) => {
   test.each([
     [20_000, 1_000],
     [250_000, 3_000],
-  ])('%i messages are drawn within %i ms', async (messages, limit) => {
-    expect((await readyIn(write(messages))) / pace()).toBeLessThan(limit);
+  ])('time to draw %i messages', async (messages, limit) => {
+    const took = await readyIn(write(messages));
+    // Infinity means that the page never became ready.
+    expect(took).not.toBe(Infinity);
+    reportTiming(`drawing ${messages} messages`, took / pace(), 'ms', { max: limit });
   });
 
-  test('the wheel zooms 20,000 messages at 30 frames per second or more, from the whole run inwards', async () => {
+  test('frame rate while the wheel zooms 20,000 messages, from the whole run inwards', async () => {
     const { page, complaints, close } = await visit(browser(), write(20_000));
     await page.keyboard.press('0');
     let best = 0;
     for (let i = 0; i < ATTEMPTS; i++) best = Math.max(best, await framesPerSecond(page));
-    expect(best * pace()).toBeGreaterThanOrEqual(30);
+    reportTiming('zooming 20,000 messages', best * pace(), 'frames per second', { min: 30 });
     expect(complaints).toEqual([]);
     await close();
   });

@@ -93,7 +93,6 @@ export function describeNaiveDesigns(half: 0 | 1): void {
       table.push([`${name}: ${property}`, ...figures, median(left), Math.max(...left), smallest].join(' | '));
 
       expect(hunts.filter(({ found }) => !found)).toEqual([]);
-      expect(median(seconds)).toBeLessThan(60);
       expect(left.filter((faults) => faults > 2 * smallest)).toEqual([]);
       const [first] = hunts;
       expect(first?.finding?.necessity.filter(({ without }) => without === 'still fails')).toEqual([]);

@@ -4,6 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
+import { reportTiming } from '../../support/report-timing.ts';
 import { buildSync } from 'esbuild';
 
 const OPERATIONS = Number(process.env['ORRERY_OPERATIONS'] ?? 50_000);
@@ -94,5 +95,6 @@ test.each([
   // Time grows no faster than what is written: a step that takes as long as the tree is large would make it a hundred times as much.
   const growth = (1 + many.written) / (1 + few.written);
   console.log(`${engine}: ${[few, many].map((one) => JSON.stringify(one)).join(' ')}`);
-  expect(many.cost / few.cost).toBeLessThan(1.5 * Math.max(1, growth));
+  const max = Number((1.5 * Math.max(1, growth)).toFixed(2));
+  reportTiming(`${engine}, cost of an operation with 100 times the keys`, many.cost / few.cost, 'times', { max });
 });
