@@ -8,6 +8,16 @@ let restarts = false;
 /** For the command's own process: whoever calls it from another program keeps that program. */
 export const restartWhenNeeded = (): void => void (restarts = true);
 
+const NOTICES = 'ORRERY_PRINTED_NOTICES';
+const notices: string[] = [];
+
+/** Records a notice that precedes the loading of a scenario. Returns false if the command printed it before it restarted itself. */
+export function isNewNotice(line: string): boolean {
+  if (!restarts) return true;
+  notices.push(line);
+  return !(process.env[NOTICES] ?? '').split('\n').includes(line);
+}
+
 /** Before a scenario with programs is loaded. Does not return when the command goes on elsewhere. */
 export async function wantNodeFlags(): Promise<void> {
   if (!restarts) return;
@@ -16,7 +26,10 @@ export async function wantNodeFlags(): Promise<void> {
   if (hasInternals()) return;
   const { spawn } = await import('node:child_process');
   const args = [...process.execArgv, ...NODE_FLAGS, ...process.argv.slice(1)];
-  const child = spawn(process.execPath, args, { stdio: 'inherit' });
+  const child = spawn(process.execPath, args, {
+    stdio: 'inherit',
+    env: { ...process.env, [NOTICES]: notices.join('\n') },
+  });
   // Ctrl-C reaches both, and the child says what it has done until then.
   process.on('SIGINT', () => undefined);
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));

@@ -4,15 +4,20 @@
  */
 import { existsSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
+import { printable } from '../reports/markup.ts';
 import { ConfigError, type ReproSource } from '../sim/index.ts';
 import {
   bundledInstead,
   loadFile,
   nameIn,
+  placeIn,
   resolveScenarios,
   withOwnScenarios,
   type LoadedScenario,
 } from './load-scenario.ts';
+import { isNewNotice } from './node-flags.ts';
+import { isDocument, readDesign } from './project/documents.ts';
+import type { Terminal } from './terminal.ts';
 
 const posix = (path: string): string => path.split(sep).join('/');
 
@@ -36,16 +41,28 @@ export interface Sought extends ReproSource {
   readonly scenario: string;
 }
 
-/** The scenario of a repro, or of a search file, at `path`. `instead`: a file or a bundled name in place of what it says. Throws ConfigError. */
-export async function scenarioFrom(sought: Sought, path: string, instead?: string): Promise<LoadedScenario> {
+/**
+ * The scenario of a repro, or of a search file, at `path`. `instead`: a file or a bundled name in place of what it says. Loading a file
+ * runs its code, so each file that the stored file selects is named on the terminal first. Throws ConfigError.
+ */
+export async function scenarioFrom(
+  sought: Sought,
+  path: string,
+  instead: string | undefined,
+  terminal: Terminal,
+): Promise<LoadedScenario> {
   if (instead !== undefined) return named(await resolveScenarios([instead]), sought.scenario, '--scenario', instead);
   if (sought.file === undefined) {
+    // resolveScenarios would load a path, and a stored file may only select code through `file`.
+    if (placeIn(sought.scenario) !== undefined)
+      throw new ConfigError(`${path}: scenario`, sought.scenario, 'the name of a scenario, not a path');
     const bundled = await withOwnScenarios(undefined, () => resolveScenarios([sought.scenario]));
     return named(bundled, sought.scenario, path, path);
   }
   const places = placesOf(sought, path);
   let others: string | undefined;
   for (const place of places.filter((candidate) => existsSync(candidate))) {
+    await announce(relative('.', place), path, terminal);
     const loaded = await loadFile(relative('.', place));
     const one = loaded.find(({ scenario }) => scenario.name === sought.scenario);
     if (one !== undefined) return one;
@@ -56,6 +73,18 @@ export async function scenarioFrom(sought: Sought, path: string, instead?: strin
   const shown = places.map((place) => posix(relative('.', place))).join(', ');
   const what = `a file that holds the scenario ${sought.scenario}: ${others ?? `there is none at ${shown}`}`;
   throw new ConfigError(`${path}: file`, sought.file, `${what}; name it with --scenario`);
+}
+
+/** Names the file that is about to run, and the custom components of a YAML design, which are its only code. */
+async function announce(file: string, storedFile: string, terminal: Terminal): Promise<void> {
+  const tell = (code: string, source: string): void => {
+    const line = printable(`running ${code} (named in ${source})`);
+    if (isNewNotice(line)) terminal.err(line);
+  };
+  tell(file, storedFile);
+  if (!isDocument(file)) return;
+  const { uses } = await readDesign(file);
+  for (const used of Object.values(uses)) tell(relative('.', resolve(dirname(file), used)), file);
 }
 
 function named(loaded: readonly LoadedScenario[], name: string, field: string, value: string): LoadedScenario {

@@ -31,7 +31,7 @@ const DOCUMENTS: Readonly<Record<ExportArguments['format'], (result: RunResult) 
 export async function exportRun(args: ExportArguments, terminal: Terminal): Promise<ExitCode> {
   const record = recordingOf(args);
   const result = /\.(json|html)$/.test(args.what)
-    ? await runOfRepro(args, readRepro(args.what), record)
+    ? await runOfRepro(args, readRepro(args.what), record, terminal)
     : await runOfScenario(args, record);
   if (result.trace !== undefined && result.trace.omitted > 0) {
     terminal.err(`warning: ${result.trace.omitted} events did not fit: choose a window with --from and --to`);
@@ -72,12 +72,13 @@ async function runOfRepro(
   { what, seed, param, faults }: ExportArguments,
   repro: Repro,
   record: TraceOptions | undefined,
+  terminal: Terminal,
 ): Promise<RunResult> {
   for (const [option, given] of Object.entries({ seed, param, faults })) {
     if (given !== undefined)
       throw new ConfigError(`--${option}`, given, 'a scenario to go with it: a repro has its own');
   }
-  const { scenario } = await scenarioFrom(repro, what, undefined);
+  const { scenario } = await scenarioFrom(repro, what, undefined, terminal);
   return inOwnTurn(() =>
     run(scenario, {
       ...variationOf(repro),

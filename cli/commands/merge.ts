@@ -85,7 +85,7 @@ async function sourceOf(
   terminal: Terminal,
 ): Promise<LoadedScenario | undefined> {
   try {
-    return await scenarioFrom(merged, path, instead);
+    return await scenarioFrom(merged, path, instead, terminal);
   } catch (error) {
     if (instead !== undefined || !(error instanceof ConfigError || error instanceof Exit)) throw error;
     terminal.err(`no pages: ${error.message}`);

@@ -3,6 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { replay, type Repro } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import type { ReportEntry } from '../../reports/index.ts';
+import { printable } from '../../reports/markup.ts';
 import { replayCommandFor } from '../command-text.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { awayFromTheHost } from '../host-guard.ts';
@@ -30,11 +31,11 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
   const path = args.file === 'last' ? join(args.out, 'last.repro.json') : args.file;
   const repro = readRepro(path);
-  const one = await scenarioFrom(repro, path, args.scenario);
+  const one = await scenarioFrom(repro, path, args.scenario, terminal);
   const { file } = one;
   if (args.scenario === undefined && repro.file !== undefined && file !== undefined)
     if (file !== resolve(dirname(path), repro.file))
-      terminal.err(`scenario ${relative('.', file)}: ${repro.file}, seen from the repro, is not there`);
+      terminal.err(printable(`scenario ${relative('.', file)}: ${repro.file}, seen from the repro, is not there`));
   terminal.err(
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );

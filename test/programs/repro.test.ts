@@ -48,6 +48,8 @@ test('a program that fails is told with its words, and a replay names the file t
   const same = orrery('replay', 'last');
   expect(same).toContain('replay: identical');
   expect(same).not.toContain('changed since');
+  // The command restarts itself with the flags that programs need, and names the file only once.
+  expect(same.match(/^running lone\.ts/gm)).toHaveLength(1);
   writeFileSync(join(folder, 'program.js'), PROGRAM.replace('500', '400'));
   expect(orrery('replay', 'last')).toContain('changed since the repro was written: program.js\n');
 });
