@@ -49,6 +49,11 @@ const headOf = (title: string, links: NonNullable<WorkbenchOptions['links']>): M
 const mainOf = (picker: Markup): Markup =>
   html`<main>
     <noscript><p>This page runs a simulator: it needs JavaScript.</p></noscript>
+    <div id="link-error" role="alert">
+      <h1 class="bad">The shared design cannot be opened</h1>
+      <p id="link-error-text"></p>
+      <button type="button" id="link-error-action"></button>
+    </div>
     <section id="now" aria-label="What happens">
       <p id="story">
         <output id="clock"></output> <span id="struck"></span> <strong id="fare">The simulator starts …</strong>

@@ -6,11 +6,12 @@ import { Editor } from './editor.ts';
 import { fill, say, the } from './elements.ts';
 import type { Lines } from './highlight.ts';
 import { HuntPane } from './hunt-pane.ts';
+import { hideLinkError, showLinkError } from './link-error.ts';
 import { lastingIn, MapStage, type Chosen } from './map-stage.ts';
 import type { NamedDocument, Outcome, Told } from './messages.ts';
 import { partOf } from './parts.ts';
 import { promisesMarkup, variantsMarkup, verdictText } from './promises.ts';
-import { addressOf, documentIn } from './share.ts';
+import { addressOf, documentIn, isShareLink } from './share.ts';
 import { Simulator } from './simulator.ts';
 import { storyAt } from './story.ts';
 import { TimePane } from './time-pane.ts';
@@ -246,9 +247,28 @@ async function start(): Promise<void> {
   });
   const named = documents.findIndex(({ name }) => location.hash === `#${name}`);
   if (pick !== null) pick.value = String(Math.max(0, named));
-  const shared = await documentIn(location.hash).catch(() => undefined);
-  const first = shared ?? documents[Math.max(0, named)];
-  if (first !== undefined) workbench.open(first);
+  const own = documents[Math.max(0, named)];
+  let isOpen = false;
+  const open = (design: NamedDocument | undefined): void => {
+    hideLinkError();
+    if (design !== undefined) workbench.open(design);
+    isOpen = true;
+  };
+  const openLink = (): Promise<void> =>
+    documentIn(location.hash).then(
+      (shared) => open(shared ?? own),
+      (error: Error) =>
+        showLinkError(error.message, isOpen ? 'Back to your design' : `Open ${own?.file} instead`, () => {
+          history.replaceState(undefined, '', location.pathname + location.search);
+          open(isOpen ? undefined : own);
+        }),
+    );
+  // A link that is pasted into the address bar of an open workbench changes only the fragment, and does not reload the page.
+  window.addEventListener('hashchange', () => {
+    if (isShareLink(location.hash) && documents.every(({ name }) => location.hash !== `#${name}`)) void openLink();
+  });
+  if (named >= 0) open(own);
+  else await openLink();
 }
 
 void start();

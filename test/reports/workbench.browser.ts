@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { readNamed, workbenchOf } from '../../cli/workbench.ts';
 import { readDocument, scenarioOf } from '../../models/documents/index.ts';
+import { addressOf } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { visit } from './recorded-page.ts';
@@ -156,6 +157,26 @@ describeInBrowser('the workbench', (browser) => {
     expect(await other.page.locator('img').count()).toBe(0);
     expect(other.complaints).toEqual([]);
     await Promise.all([close(), other.close()]);
+  });
+
+  test('a cut-off share link shows an error instead of a design', async () => {
+    const link = await addressOf(readNamed(join(EXAMPLES, 'cold-cache.yaml')));
+    const { page, complaints, close } = await visit(browser(), url + link.slice(0, -40), { bypassCSP: true });
+    expect(await page.getByRole('alert').isVisible()).toBe(true);
+    expect(await page.locator('#text').isVisible()).toBe(false);
+    expect(await seriousFaults(page)).toEqual([]);
+    await page.locator('#link-error-action').click();
+    await said(page, digestOf('retries.yaml'));
+    const navigate = (hash: string) => page.evaluate((to) => void (location.hash = to), hash);
+    for (const length of [4, 8, 9, 10, 11, 100, link.length >> 1, link.length - 2]) {
+      await navigate(link.slice(0, length));
+      await page.getByRole('alert').waitFor();
+      await page.locator('#link-error-action').click();
+    }
+    await navigate(link);
+    await said(page, digestOf('cold-cache.yaml'));
+    expect(complaints).toEqual([]);
+    await close();
   });
 
   test('has no serious fault, light and dark, wide and on a phone', async () => {
