@@ -8,6 +8,7 @@ import {
   type NodeOptions,
   type NodeRef,
   type OptionFields,
+  type World,
   type WorldBuilder,
 } from '../sim/index.ts';
 import type { Recording } from './history/recorder.ts';
@@ -58,7 +59,7 @@ export const machinesIn =
     const names = Object.keys(programs) as (keyof typeof programs)[];
     const nodes = Object.fromEntries(names.map((name) => [name, world.ref<ProgramProtocol>(name)]));
     const park: Park = {
-      world,
+      world: world as World,
       programs: Object.fromEntries(
         names.map((name) => [name, programFrom(programs[name], `machines.${name}`, folder)]),
       ),

@@ -2,7 +2,8 @@
  * A machine that runs a program, as an actor: segments are ordinary messages, the event loop is one named timer, lines of output are notes,
  * files are records on the node's disk. So every fault, check and search works on it.
  */
-import { defineActor, type Actor, type Context, type Invocation, type NodeRef } from '../../sim/index.ts';
+import { defineActor, type Actor, type Context, type Invocation, type Micros, type NodeRef } from '../../sim/index.ts';
+import { START_UP_FAILURE, type ReportsStartUp } from '../../sim/start-up.ts';
 import type { FileRecord, Storage } from '../devices/disk.ts';
 import { recorded, type OpenOperation, type Recorder } from '../history/recorder.ts';
 import { resetDescriptors } from '../devices/volume.ts';
@@ -12,6 +13,7 @@ import { shareGlobals } from '../realm/globals.ts';
 import { assertDrainable } from '../realm/turn.ts';
 import type { Addresses, Host, OutputStream } from './host.ts';
 import { isWithheld, Machine, type Program } from './machine.ts';
+import { StartUpLog } from './start-up-log.ts';
 
 export type ProgramProtocol = { readonly [K in SegmentKind]: (segment: Segment) => void };
 
@@ -35,8 +37,8 @@ export interface ProgramState {
 
 /** The programs of one world. */
 export interface Park {
-  /** Tells runs apart. */
-  readonly world: object;
+  /** Tells runs apart, and has the true time, which the clock of a machine may not show. */
+  readonly world: { readonly now: Micros };
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
   readonly nodes: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
@@ -59,6 +61,11 @@ class Hosted implements Host, Storage, Recorder {
   readonly name: string;
   readonly records: readonly FileRecord[];
   readonly machine: Machine;
+  /** Shared by all incarnations of the program on this node. */
+  readonly startUps: StartUpLog;
+  private isBooting = false;
+  /** Whether it has listened on a port or completed an operation. */
+  private hasWorked = false;
   private readonly park: Park;
   private readonly ctx: Ctx;
   private readonly byAddress: Readonly<Record<string, NodeRef<ProgramProtocol>>>;
@@ -73,6 +80,7 @@ class Hosted implements Host, Storage, Recorder {
     this.park = park;
     this.ctx = ctx;
     this.name = ctx.self.id;
+    this.startUps = park.running.get(this.name)?.startUps ?? new StartUpLog();
     this.records = ctx.disk.log<FileRecord>(LOG);
     // A torn record would hide all that this life writes behind it.
     if (ctx.disk.damage().length > 0) ctx.disk.truncate(LOG, this.records.length);
@@ -89,6 +97,13 @@ class Hosted implements Host, Storage, Recorder {
 
   // One event.
 
+  boot(state: ProgramState): void {
+    this.startUps.booted(this.park.world.now);
+    this.isBooting = true;
+    this.step(state, (machine) => machine.boot());
+    this.isBooting = false;
+  }
+
   /** The program runs until nothing more follows at once, and says when it wants to go on. */
   step(state: ProgramState, act: (machine: Machine) => void): void {
     const { machine, ctx } = this;
@@ -101,6 +116,8 @@ class Hosted implements Host, Storage, Recorder {
       this.state = before;
     }
     this.tell(state);
+    const { idleExitCode } = machine;
+    if (idleExitCode !== undefined && this.held === undefined) this.logExit(idleExitCode);
     const due = this.held === undefined ? machine.due : undefined;
     if (due === this.armed) return;
     this.armed = due;
@@ -120,6 +137,7 @@ class Hosted implements Host, Storage, Recorder {
     if (machine.tcp.hasChanged) {
       machine.tcp.hasChanged = false;
       state.ports = [...machine.tcp.ports];
+      this.hasWorked ||= state.ports.length > 0;
       state.connections = [...machine.tcp.connections].map(
         ({ port, peer, peerPort }) => `${port} → ${machine.nameOf(peer) ?? peer}:${peerPort}`,
       );
@@ -128,6 +146,12 @@ class Hosted implements Host, Storage, Recorder {
       machine.files.hasChanged = false;
       state.files = { ...machine.files.sizes };
     }
+  }
+
+  private logExit(code: number): void {
+    const { machine, isBooting } = this;
+    const isInitialising = machine.isEvaluating && !this.hasWorked;
+    this.startUps.exited({ at: this.park.world.now, code, error: machine.lastError, isBooting, isInitialising });
   }
 
   private publish(facts: Readonly<Record<string, unknown>>): void {
@@ -160,6 +184,7 @@ class Hosted implements Host, Storage, Recorder {
     this.ctx.uses(name, version);
   }
   exited(code: number): void {
+    this.logExit(code);
     this.ctx.note(`the program has ended with exit code ${code}`);
     if (this.park.supervised.has(this.name)) this.ctx.exit(`exit code ${code}`);
   }
@@ -181,6 +206,7 @@ class Hosted implements Host, Storage, Recorder {
       end: (ending, output) =>
         this.out(() => {
           this.sessions[session] = false;
+          this.hasWorked = true;
           this.ctx.completed(id, ending, output);
         }),
     };
@@ -246,11 +272,11 @@ const fresh = (): ProgramState => ({
   digest: 0,
 });
 
-export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> {
+export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> & ReportsStartUp {
   const hosted = (ctx: Ctx): Hosted => park.running.get(ctx.self.id) as Hosted;
   const take = (state: ProgramState, segment: Segment, ctx: Ctx): void =>
     hosted(ctx).step(state, (machine) => machine.receive(segment));
-  return defineActor<ProgramState, ProgramProtocol>({
+  const actor = defineActor<ProgramState, ProgramProtocol>({
     role: 'program',
     init: fresh,
     // What the program finds on its disk is its own affair.
@@ -259,7 +285,7 @@ export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> {
       if (!begun.has(park.world)) beginRun(park.world);
       const life = new Hosted(park, ctx);
       park.running.set(ctx.self.id, life);
-      life.step(state, (machine) => machine.boot());
+      life.boot(state);
     },
     on: Object.fromEntries(SEGMENT_KINDS.map((kind) => [kind, take])),
     timers: { [WAKE]: (state, ctx) => hosted(ctx).wake(state) },
@@ -270,6 +296,7 @@ export function programActor(park: Park): Actor<ProgramState, ProgramProtocol> {
     }),
     phase: ({ exitCode }) => (exitCode === null ? 'program' : 'ended'),
   });
+  return { ...actor, [START_UP_FAILURE]: (node, now) => park.running.get(node)?.startUps.failure(now) };
 }
 
 const begun = new WeakSet<object>();

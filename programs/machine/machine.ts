@@ -78,6 +78,10 @@ export class Machine implements Inhabitant, Network {
   readonly files: Files;
   /** Absent while the program runs. */
   exitCode: number | undefined;
+  /** The last unindented line on stderr: usually the message of an error, without its stack trace. */
+  lastError: string | undefined;
+  /** Whether the main module is an ES module that is still being evaluated, such as during a top-level `await`. */
+  isEvaluating = false;
   /** Of everything that it has sent, read and written. */
   digest = 0;
   private readonly host: Host;
@@ -149,6 +153,13 @@ export class Machine implements Inhabitant, Network {
 
   get due(): number | undefined {
     return this.loop.due;
+  }
+
+  /** The code that Node would exit with now: the program has set `process.exitCode`, and has no timer, port or connection left. */
+  get idleExitCode(): number | undefined {
+    const { exitCode } = this.process;
+    if (!exitCode || this.due !== undefined) return undefined;
+    return [...this.tcp.ports, ...this.tcp.connections].length === 0 ? exitCode : undefined;
   }
 
   turn(act: () => void): void {
@@ -313,7 +324,11 @@ export class Machine implements Inhabitant, Network {
       if (recording.fetch !== undefined) this.globals['fetch'] = this.recordedFetch(recording.fetch);
     }
     // A promise job, as in Node: what the program puts off by process.nextTick comes after its first promises.
-    if (isModule(main)) void Promise.resolve().then(() => modules.import(main, 'file:///'));
+    this.isEvaluating = isModule(main);
+    if (this.isEvaluating)
+      void Promise.resolve()
+        .then(() => modules.import(main, 'file:///'))
+        .then(() => (this.isEvaluating = false));
     else commonJs.load(main);
   }
 
@@ -343,6 +358,7 @@ export class Machine implements Inhabitant, Network {
     if (this.exitCode !== undefined || OWN_FRAME.test(line)) return;
     // The same wherever the program lies.
     const text = line.replaceAll(`file://${this.program.root}/`, './').replaceAll(`${this.program.root}/`, './');
+    if (stream === 'stderr' && /^[^\s}\]]/.test(text)) this.lastError = text;
     this.fold(text);
     this.host.print(text, stream);
   }
