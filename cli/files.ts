@@ -33,13 +33,25 @@ export function readJson(path: string, what: string): unknown {
   return parseJson(readText(path, what), path, what);
 }
 
+/** Code that validates, copies or prints a value is recursive. */
+const MAX_JSON_DEPTH = 200;
+
 export function parseJson(text: string, path: string, what: string): unknown {
+  let value: unknown;
   try {
-    return JSON.parse(text);
+    value = JSON.parse(text);
   } catch (error) {
     throw new ConfigError(what, path, `JSON (${(error as Error).message})`);
   }
+  if (isDeeperThan(value, MAX_JSON_DEPTH))
+    throw new ConfigError(what, path, `JSON with at most ${MAX_JSON_DEPTH} levels of nesting`);
+  return value;
 }
+
+const isDeeperThan = (value: unknown, levels: number): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  (levels === 0 || Object.values(value).some((item) => isDeeperThan(item, levels - 1)));
 
 /** Writes a file through a temporary one beside it: readers see the old file or the new one, never half of it. */
 export function writeWhole(path: string, text: string | readonly (string | Uint8Array)[]): void {

@@ -9,6 +9,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { inspect } from 'node:util';
 import { ConfigError, nearest, type Scenario } from '../sim/index.ts';
 import { bundler } from './bundler.ts';
 import { decodedText } from './decoded-text.ts';
@@ -236,7 +237,10 @@ async function importCode(code: string, path: string): Promise<unknown> {
     return loaded.default;
   } catch (error) {
     if (error instanceof ConfigError) throw error;
-    throw new Exit(ExitCode.usage, `${path}: ${(error as Error).message}`);
+    throw new Exit(
+      ExitCode.usage,
+      `${path}: ${(error as Error | null | undefined)?.message ?? `it threw ${inspect(error)}`}`,
+    );
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

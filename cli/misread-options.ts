@@ -1,6 +1,7 @@
 /** Options for which yargs has a value that nobody typed. */
 import { ConfigError } from '../sim/base/errors.ts';
 import { Exit, ExitCode } from './exit-codes.ts';
+import { checkOptionLimit } from './option-limits.ts';
 
 /** For yargs' `check`: it makes NaN of what is no number, and `false` of `--no-seed`. Throws ConfigError or Exit. */
 export function refuseMisread(
@@ -13,6 +14,7 @@ export function refuseMisread(
     const value = given[name];
     if (numbers.includes(name) && Number.isNaN(value))
       throw new ConfigError(`--${name}`, typedFor([name, ...(alias[name] ?? [])], argv), 'a number');
+    checkOptionLimit(name, value);
     if (value === false && !flags.includes(name)) throw new Exit(ExitCode.usage, `there is no option --no-${name}`);
   }
   return true;

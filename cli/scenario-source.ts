@@ -2,7 +2,7 @@
  * Where the scenario of a repro lies. A repro says it relative to itself, so that both can move together, and also as it was named
  * when the run was made, so that the repro alone can move.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
 import { printable } from '../reports/markup.ts';
 import { ConfigError, type ReproSource } from '../sim/index.ts';
@@ -61,7 +61,7 @@ export async function scenarioFrom(
   }
   const places = placesOf(sought, path);
   let others: string | undefined;
-  for (const place of places.filter((candidate) => existsSync(candidate))) {
+  for (const place of places.filter((candidate) => existsSync(candidate) && statSync(candidate).isFile())) {
     await announce(relative('.', place), path, terminal);
     const loaded = await loadFile(relative('.', place));
     const one = loaded.find(({ scenario }) => scenario.name === sought.scenario);

@@ -18,6 +18,6 @@ export async function explainDocument(
 }
 
 export function importCompose({ file }: { readonly file: string }, terminal: Terminal): ExitCode {
-  terminal.out(designFromCompose(readText(file, 'compose file')).trimEnd());
+  terminal.out(designFromCompose(readText(file, 'compose file'), file).trimEnd());
   return ExitCode.asExpected;
 }

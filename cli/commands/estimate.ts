@@ -1,7 +1,7 @@
 /** `orrery estimate`: assumptions in, numbers out, each with its formula. */
-import { parseDocument } from 'yaml';
 import { ConfigError } from '../../sim/index.ts';
 import { estimate, estimatedDesign, usualLatencies, type EstimateOptions } from '../../models/index.ts';
+import { dataOfYaml } from '../../models/parts/yaml-data.ts';
 import { estimateText } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { experimentJson } from '../experiment/output.ts';
@@ -21,7 +21,7 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
   if (Object.keys(item).length > 0 && writes === undefined)
     throw new ConfigError('--writes', writes, 'what is written, such as 2 or 500/min');
   const read = file === undefined ? {} : assumptionsIn(file);
-  const items = writes === undefined ? {} : { items: [...(read.items ?? []), { writes, ...item }] };
+  const items = writes === undefined ? {} : { items: [...[read.items ?? []].flat(), { writes, ...item }] };
   const assumptions = { ...read, ...given, ...items };
   const isBare = file === undefined && Object.keys(assumptions).length === 0;
   if (isBare && !args.latencies)
@@ -38,14 +38,7 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
 }
 
 function assumptionsIn(file: string): EstimateOptions {
-  const document = parseDocument(readText(file, 'estimate'));
-  const [flaw] = document.errors;
-  if (flaw !== undefined) {
-    const { line, col } = flaw.linePos?.[0] ?? { line: 1, col: 1 };
-    const what = flaw.message.split('\n')[0]?.replace(/ at line \d+, column \d+:?$/, '');
-    throw new Exit(ExitCode.usage, `${file}:${line}:${col}: ${what}`);
-  }
-  const value: unknown = document.toJS();
+  const value = dataOfYaml(readText(file, 'estimate'), file, { allowsUnknownTags: true });
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as EstimateOptions;
   throw new ConfigError('estimate', file, 'assumptions by name: users, items, keep, parts');
 }

@@ -7,6 +7,7 @@ import { PAGES } from '../commands/shared-options.ts';
 import { hostTime, wholeNumber } from '../commands/search-words.ts';
 import { readJson } from '../files.ts';
 import { importFile } from '../load-scenario.ts';
+import { checkOptionLimit } from '../option-limits.ts';
 import { CONFIGURATIONS } from './project.ts';
 
 const FIELDS: OptionFields<ProjectConfig> = {
@@ -31,7 +32,13 @@ export async function configurationIn(root: string): Promise<Configuration> {
   if (other !== undefined) throw new ConfigError('configuration', there, `one file in ${root}`);
   const file = relative('.', join(root, name));
   const given = name.endsWith('.json') ? readJson(file, 'configuration') : await importFile(file);
-  return { root, config: checked(given, file) };
+  try {
+    return { root, config: checked(given, file) };
+  } catch (error) {
+    if (error instanceof ConfigError) throw error;
+    // A getter in the user's file threw.
+    throw new ConfigError('configuration', file, `fields that can be read (${String(error)})`);
+  }
 }
 
 function checked(given: unknown, where: string): ProjectConfig {
@@ -51,6 +58,7 @@ function checked(given: unknown, where: string): ProjectConfig {
     for (const word of reporters) oneOf(word.replace(/=.*/s, ''), REPORTERS, `${where}.reporters`);
   }
   if (jobs !== undefined) wholeNumber(`${where}.jobs`, jobs);
+  checkOptionLimit('jobs', jobs, `${where}.jobs`);
   if (limit !== undefined && !isTexts([limit]))
     throw new ConfigError(`${where}.limit`, limit, 'a duration such as 30s');
   if (limit !== undefined) hostTime(`${where}.limit`, limit);

@@ -2,8 +2,9 @@
  * A first design out of a docker-compose file. Such a file says who needs whom and how many copies there are; how long work takes, how much is
  * asked and what is promised it does not say: those are guesses, and stand there to be changed.
  */
-import { isMap, parseDocument, Document } from 'yaml';
+import { Document } from 'yaml';
 import { ConfigError, byName } from '../../sim/index.ts';
+import { dataOfYaml } from '../parts/yaml-data.ts';
 
 type Kind = 'balancer' | 'cache' | 'courier' | 'event store' | 'payments' | 'queue' | 'server' | 'store' | 'workers';
 
@@ -31,19 +32,22 @@ interface Service {
 
 type Fields = Readonly<Record<string, unknown>>;
 const fieldsOf = (value: unknown): Fields => (typeof value === 'object' && value !== null ? (value as Fields) : {});
+/** The scalars in a value, joined by spaces. A map has none. */
+const textOf = (value: unknown): string =>
+  Array.isArray(value) ? value.map(textOf).join(' ') : typeof value === 'object' ? '' : String(value ?? '');
 const namesIn = (value: unknown): readonly string[] =>
-  Array.isArray(value) ? value.map((one) => String(one).split(':')[0] as string) : Object.keys(fieldsOf(value));
+  Array.isArray(value) ? value.map((one) => textOf(one).split(':')[0] as string) : Object.keys(fieldsOf(value));
 
 /** Addresses in the environment tell of connections that `depends_on` leaves out: `postgres://db:5432/shop`. */
 function hostsIn({ environment, command }: Fields, known: readonly string[]): readonly string[] {
   const values = Array.isArray(environment) ? environment : Object.values(fieldsOf(environment));
-  const text = [...values, command].map((value) => String(value ?? '')).join(' ');
+  const text = textOf([...values, command]);
   const words = new Set(text.split(/[^\w.-]+/).flatMap((word) => [word, word.split('.')[0] as string]));
   return known.filter((name) => words.has(name));
 }
 
 function kindOf(name: string, { image }: Fields): Kind {
-  const about = String(image ?? '').toLowerCase();
+  const about = textOf(image).toLowerCase();
   const byImage = IMAGES.find(([word]) => word.test(about));
   if (byImage !== undefined) return byImage[1];
   return /worker|consumer|celery|sidekiq|jobs?\b|cron/.test(name.toLowerCase()) ? 'workers' : 'server';
@@ -53,7 +57,7 @@ function serviceFrom(name: string, given: unknown, known: readonly string[]): Se
   const fields = fieldsOf(given);
   const { depends_on: dependsOn, links, deploy, scale } = fields;
   const needs = new Set([...namesIn(dependsOn), ...namesIn(links), ...hostsIn(fields, known)]);
-  const copies = Number(fieldsOf(deploy)['replicas'] ?? scale ?? 1);
+  const copies = Number(textOf(fieldsOf(deploy)['replicas'] ?? scale ?? 1));
   return {
     name,
     is: kindOf(name, fields),
@@ -62,14 +66,15 @@ function serviceFrom(name: string, given: unknown, known: readonly string[]): Se
   };
 }
 
-/** The design as the text of a document. Throws ConfigError. */
-export function designFromCompose(source: string): string {
-  const compose = parseDocument(source, { merge: true });
-  const [error] = compose.errors;
-  if (error !== undefined) throw new ConfigError('compose file', source.slice(0, 40), `YAML: ${error.message}`);
-  const given = isMap(compose.contents) ? fieldsOf((compose.toJS() as Fields)['services']) : {};
+/** Finding calls takes time that grows with the square of the number of services. */
+const MAX_SERVICES = 1_000;
+
+/** The design as the text of a document. `file` names the source in errors. Throws ConfigError. */
+export function designFromCompose(source: string, file = 'compose file'): string {
+  const given = fieldsOf(fieldsOf(dataOfYaml(source, file, { allowsUnknownTags: true }))['services']);
   const known = Object.keys(given);
-  if (known.length === 0) throw new ConfigError('compose file: services', undefined, 'at least one service');
+  if (known.length === 0) throw new ConfigError(`${file}: services`, undefined, 'at least one service');
+  if (known.length > MAX_SERVICES) throw new ConfigError(`${file}: services`, known.length, 'at most 1,000 services');
   const services = byName<Service>();
   for (const name of known) services[name] = serviceFrom(name, given[name], known);
   return documentText(withoutRings(services));

@@ -30,14 +30,26 @@ const partsWith = ({ parts, causes }: PartsAndCauses, shareOf: (cause: Cause, in
     return availableOf(part, copies);
   });
 
+/** Returns the availability of a part for a bit mask of the causes that are down. It depends only on how many instances are left. */
+function availabilityByCauses(part: Part, index: number, causes: readonly Cause[]): (down: number) => number {
+  const masks = Array.from({ length: part.count }, (_, copy) =>
+    causes.reduce((mask, { takes }, i) => (takes[index]?.[copy] === true ? mask | (1 << i) : mask), 0),
+  );
+  const byInstancesLeft: number[] = [];
+  return (down) => {
+    const left = masks.filter((mask) => (mask & down) === 0).length;
+    return (byInstancesLeft[left] ??= availableOf(part, new Array<number>(left).fill(part.share)));
+  };
+}
+
 /** Of all together: each combination of causes that are away, as often as it comes. */
-function availableTogether(system: PartsAndCauses): number {
-  const { causes } = system;
+function availableTogether({ parts, causes }: PartsAndCauses): number {
+  const availabilities = parts.map((part, i) => availabilityByCauses(part, i, causes));
   let sum = 0;
   for (let away = 0; away < 1 << causes.length; away++) {
     const isAway = (index: number): boolean => (away & (1 << index)) !== 0;
     const chance = causes.reduce((product, { share }, i) => product * (isAway(i) ? 1 - share : share), 1);
-    if (chance > 0) sum += chance * inSeries(partsWith(system, (_, index) => (isAway(index) ? 0 : 1)));
+    if (chance > 0) sum += chance * inSeries(availabilities.map((availability) => availability(away)));
   }
   return Math.min(1, sum);
 }

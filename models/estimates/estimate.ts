@@ -10,6 +10,7 @@ import {
   DAY,
   rateText,
   readCount,
+  readName,
   readRate,
   readShare,
   readSize,
@@ -160,6 +161,8 @@ type Note = (name: string, value: number, textOf: (value: number) => string, for
 function loadOf(options: EstimateOptions, items: readonly EstimatedItem[]): { steps: EstimateStep[]; sum: Sum } {
   const steps: EstimateStep[] = [];
   const note: Note = (name, value, textOf, formula) => {
+    if (!Number.isFinite(value))
+      throw new ConfigError(`estimate: ${name}`, value, `a finite result of ${formula}: lower the assumptions`);
     steps.push({ name, value, text: textOf(value), formula });
     return value;
   };
@@ -179,7 +182,8 @@ function addItem(
   { daily, field, note }: { readonly daily: number; readonly field: string; readonly note: Note },
 ): void {
   checkOptions(item, ITEM, field);
-  const { name = 'item', size = 0, share = 1 } = item;
+  const { size = 0, share = 1 } = item;
+  const name = readName(item.name, `${field}.name`, 'item');
   const perSecond = (what: 'writes' | 'reads'): number => {
     const given = item[what] ?? 0;
     if (typeof given === 'string' && given.includes('/'))

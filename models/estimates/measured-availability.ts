@@ -4,6 +4,7 @@
  */
 import {
   breakdowns,
+  ConfigError,
   defineActor,
   defineScenario,
   holds,
@@ -15,7 +16,7 @@ import {
   type NodeRef,
 } from '../../sim/index.ts';
 import type { Part, PartsAndCauses } from './parts.ts';
-import { YEAR } from './quantities.ts';
+import { countText, timeText, YEAR } from './quantities.ts';
 import { Uptime } from './uptime.ts';
 
 export interface MeasuredAvailability {
@@ -40,6 +41,7 @@ export function measuredAvailability(
   system: PartsAndCauses,
   { years, seed }: { readonly years: number; readonly seed: string },
 ): MeasuredAvailability {
+  checkFailureCount(system, years);
   const uptime = new Uptime(system.parts, system.causes.length, s(YEAR), years);
   const duration = years * s(YEAR);
   const scenario = defineScenario({
@@ -60,6 +62,21 @@ export function measuredAvailability(
   });
   run(scenario, { seed });
   return uptime.result();
+}
+
+/** Each failure and each repair is an event of the simulation. */
+const MAX_FAILURES = 10_000_000;
+
+function checkFailureCount({ parts, causes }: PartsAndCauses, years: number): void {
+  const failuresOf = ({ mtbf, mttr }: Pick<Part, 'mtbf' | 'mttr'>, instances: number): number =>
+    mttr === 0 ? 0 : (instances * years * YEAR) / (mtbf + mttr);
+  const failures = [
+    ...parts.map((part) => failuresOf(part, part.count)),
+    ...causes.map((cause) => failuresOf(cause, 1 + cause.takes.flat().filter(Boolean).length)),
+  ].reduce((sum, count) => sum + count, 0);
+  if (failures <= MAX_FAILURES) return;
+  const expected = `a period with at most 10 million failures, and this one has ${countText(failures)}: shorten it, or raise mtbf`;
+  throw new ConfigError('estimate.measure', timeText(years * YEAR), expected);
 }
 
 function faultsOf({ parts, causes }: PartsAndCauses, placed: Placed): readonly Fault[] {

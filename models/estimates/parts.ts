@@ -1,7 +1,7 @@
 /** The parts whose availability counts, and causes that take several of them: as people write them, and read. */
 import { checkOptions, ConfigError, nearest, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { repaired } from './availability.ts';
-import { readShare, readTime, timeText, type Quantity } from './quantities.ts';
+import { readName, readShare, readTime, timeText, type Quantity } from './quantities.ts';
 
 /** How often something fails, and for how long: a share such as `99.9 %`, or how long it runs. */
 interface Failing {
@@ -76,10 +76,13 @@ export interface PartsAndCauses {
 
 /** What goes wrong together is reckoned for each combination of causes. */
 const MOST_CAUSES = 12;
+const MAX_INSTANCES = 100_000;
 
 /** Throws ConfigError naming the field. */
 export function readParts(parts: readonly EstimatedPart[], causes: readonly EstimatedCause[]): PartsAndCauses {
   const read = parts.map((part, i) => partFrom(part, `estimate.parts[${i}]`));
+  const instances = read.reduce((sum, { count }) => sum + count, 0);
+  if (instances > MAX_INSTANCES) throw new ConfigError('estimate.parts', instances, 'at most 100,000 instances in all');
   if (causes.length > MOST_CAUSES)
     throw new ConfigError('estimate.causes', causes.length, `at most ${MOST_CAUSES} causes`);
   return { parts: read, causes: causes.map((cause, i) => causeFrom(cause, read, `estimate.causes[${i}]`)) };
@@ -96,7 +99,7 @@ function partFrom(part: EstimatedPart, field: string): Part {
 
 function failureOf({ name, availability, mtbf, mttr = '1 h' }: Failing, what: string, field: string): Failure {
   const repair = readTime(mttr, `${field}.mttr`);
-  const common = { name: name ?? what, mttr: repair };
+  const common = { name: readName(name, `${field}.name`, what), mttr: repair };
   if (mtbf === undefined) {
     if (availability === undefined)
       throw new ConfigError(`${field}.availability`, availability, 'a share such as 99.9 %, or mtbf, such as 1000 h');
@@ -120,17 +123,16 @@ function causeFrom(cause: EstimatedCause, parts: readonly Part[], field: string)
     name,
     ...(count === 1 ? [] : Array.from({ length: count }, (_, copy) => `${name}.${copy + 1}`)),
   ]);
-  for (const [i, taken] of cause.takes.entries()) {
+  const listed = cause.takes.map((taken, i) => readName(taken, `${field}.takes[${i}]`, ''));
+  for (const [i, taken] of listed.entries()) {
     if (known.includes(taken)) continue;
-    const near = nearest(String(taken), known);
+    const near = nearest(taken, known);
     const names = parts.map(({ name }) => name).join(', ');
     const meant = near === undefined ? '' : `; did you mean ${near}?`;
     throw new ConfigError(`${field}.takes[${i}]`, taken, `a part (${names}) or one of its copies${meant}`);
   }
   const takes = parts.map(({ name, count }) =>
-    Array.from({ length: count }, (_, copy) =>
-      [name, `${name}.${copy + 1}`].some((taken) => cause.takes.includes(taken)),
-    ),
+    Array.from({ length: count }, (_, copy) => [name, `${name}.${copy + 1}`].some((taken) => listed.includes(taken))),
   );
   return { ...failureOf(cause, 'cause', field), takes };
 }

@@ -58,10 +58,27 @@ const TIMES: Readonly<Record<string, number>> = {
 
 export type Quantity = number | string;
 
+/** The limit of any count, size in bytes or time in seconds. */
+const MAX_QUANTITY = 1e24;
+
+/** A YAML file can have a list or a map where a quantity belongs. Those have no text, and so match no pattern. */
+const textOf = (value: unknown): string => (typeof value === 'object' ? '' : String(value));
+
+/** The name of an item, a component or a cause. YAML reads a name such as 2024 as a number. */
+export function readName(value: unknown, field: string, fallback: string): string {
+  if (value === undefined || value === null) return fallback;
+  if (typeof value === 'object') throw new ConfigError(field, value, 'a name such as web');
+  return String(value);
+}
+
 function read(value: Quantity, field: string, units: Readonly<Record<string, number>>, expected: string): number {
-  if (typeof value === 'number') return numberWithin(value, field, { least: 0 });
+  const limited = (amount: number): number => {
+    if (amount <= MAX_QUANTITY) return amount;
+    throw new ConfigError(field, value, `${expected}, at most ${MAX_QUANTITY}`);
+  };
+  if (typeof value === 'number') return limited(numberWithin(value, field, { least: 0 }));
   const [, digits, unit] =
-    /^\s*(\d{1,3}(?:[, _]\d{3})+(?:\.\d+)?|\d*\.?\d+(?:e\d+)?)\s*(.*?)\s*$/i.exec(String(value)) ?? [];
+    /^\s*(\d{1,3}(?:[, _]\d{3})+(?:\.\d+)?|\d*\.?\d+(?:e\d+)?)\s*(.*?)\s*$/i.exec(textOf(value)) ?? [];
   const word = unit?.toLowerCase() ?? '';
   const factor = Object.hasOwn(units, word) ? units[word] : undefined;
   if (digits === undefined || factor === undefined) {
@@ -75,7 +92,7 @@ function read(value: Quantity, field: string, units: Readonly<Record<string, num
           );
     throw new ConfigError(field, value, near === undefined ? expected : `${expected}; did you mean ${near}?`);
   }
-  return Number(digits.replaceAll(/[, _]/g, '')) * factor;
+  return limited(Number(digits.replaceAll(/[, _]/g, '')) * factor);
 }
 
 export const readCount = (value: Quantity, field: string): number =>
@@ -83,7 +100,7 @@ export const readCount = (value: Quantity, field: string): number =>
 
 /** Bytes. */
 export function readSize(value: Quantity, field: string): number {
-  const [bits] = /[KMGTPE]b(?=\s*$)/.exec(String(value)) ?? [];
+  const [bits] = /[KMGTPE]b(?=\s*$)/.exec(textOf(value)) ?? [];
   if (bits !== undefined)
     throw new ConfigError(field, value, `a size in bytes, and ${bits} are bits; did you mean ${bits.toUpperCase()}?`);
   return read(value, field, SIZES, 'a size such as 140 B, 1.5 GB or 64 KiB');
@@ -96,15 +113,15 @@ export const readTime = (value: Quantity, field: string): number =>
 /** A share: `0.9` or `90 %`. */
 export function readShare(value: Quantity, field: string, most = 1): number {
   const isPercent = typeof value === 'string' && value.trim().endsWith('%');
-  const number = isPercent ? Number(value.trim().slice(0, -1)) / 100 : Number(value);
+  const number = isPercent ? Number(value.trim().slice(0, -1)) / 100 : Number(textOf(value));
   // 30 alone is as likely 30 % as 30 times.
-  if (String(value).trim() !== '' && number >= 0 && number <= (isPercent ? most : 1)) return number;
+  if (textOf(value).trim() !== '' && number >= 0 && number <= (isPercent ? most : 1)) return number;
   throw new ConfigError(field, value, `a share such as 0.9 or 90 %`);
 }
 
 /** A second: `500/min`, `3.5k/s`. */
 export function readRate(value: Quantity, field: string): number {
-  const [count = '', per = ''] = String(value).split('/');
+  const [count = '', per = ''] = textOf(value).split('/');
   const unit = per.trim().toLowerCase();
   if (Object.hasOwn(TIMES, unit)) return readCount(count, field) / (TIMES[unit] as number);
   throw new ConfigError(field, value, `a rate such as 500/min or 2k/s`);

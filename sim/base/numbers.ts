@@ -23,8 +23,9 @@ export function wholeNumber(value: number, field: string, range: NumberRange = {
 /** `value`, which must be a number in the range, finite unless `most` is Infinity. Throws ConfigError naming `field`. */
 export function numberWithin(value: number, field: string, range: NumberRange, what = 'a number'): number {
   const { least = -Number.MAX_VALUE, most = Number.MAX_VALUE, above = -Infinity, below = Infinity } = range;
-  const fits = value >= least && value <= most && value > above && (value < below || below === Infinity);
-  if (typeof value === 'number' && fits) return value;
+  const isNumber = typeof value === 'number';
+  if (isNumber && value >= least && value <= most && value > above && (value < below || below === Infinity))
+    return value;
   throw new ConfigError(field, value, `${what}${rangeText(range)}`);
 }
 

@@ -57,7 +57,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ['sim/random/'],
   immer: ['sim/world/', 'sim/scenario.ts', 'sim/run.ts'],
   '@stdlib': ['sim/base/'],
-  yaml: ['models/parts/yaml-data.ts', 'models/documents/', 'cli/commands/estimate.ts'],
+  yaml: ['models/parts/yaml-data.ts', 'models/documents/'],
   valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'cli/'],
   '@noble': ['reports/'],
   chalk: ['cli/'],
