@@ -4,6 +4,7 @@ import { durationText, s, type Micros } from './base/time.ts';
 import type { Check } from './check/check.ts';
 import { GOODPUT_RETURNS, goodputReturns, wantedIn } from './check/goodput.ts';
 import type { Verdict } from './check/verdict.ts';
+import { userRequests } from './history/client-groups.ts';
 import type { Operation } from './history/operation.ts';
 import type { Scenario } from './scenario.ts';
 
@@ -22,7 +23,8 @@ export class OwedRecovery {
   /** Throws ConfigError when two checks have one name. */
   constructor(scenario: Scenario, checks: readonly Check[], healed: Micros | undefined, end: Micros) {
     const names = checks.map((check) => check.name);
-    const twice = names.find((name, i) => names.indexOf(name) !== i);
+    const ids = checks.map(({ name, id = name }) => id);
+    const twice = [names, ids].flatMap((all) => all.filter((name, i) => all.indexOf(name) !== i))[0];
     if (twice !== undefined) throw new ConfigError(`scenario ${scenario.name}: checks`, twice, 'each name once');
     this.checks = checks;
     this.end = end;
@@ -30,7 +32,7 @@ export class OwedRecovery {
     if (recovery === false || healed === undefined || healed === 0) return;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0) this.unjudged = `the run would have to last ${durationText(missing)} longer`;
-    else if (!names.includes(GOODPUT_RETURNS)) {
+    else if (![...names, ...ids].includes(GOODPUT_RETURNS)) {
       this.checks = [...checks, goodputReturns({ within: recovery })];
       this.from = healed + recovery;
     }
@@ -38,7 +40,7 @@ export class OwedRecovery {
 
   /** The verdicts, without that on a recovery which nobody asked for: neither the scenario nor, after the faults, its clients. */
   judged(verdicts: readonly Verdict[], operations: readonly Operation[]): readonly Verdict[] {
-    if (this.from === undefined || wantedIn(operations, this.from, this.end) > 0) return verdicts;
+    if (this.from === undefined || wantedIn(userRequests(operations), this.from, this.end) > 0) return verdicts;
     if (operations.length > 0) this.unjudged = 'clients asked for nothing that long after the faults';
     return verdicts.filter(({ check }) => check !== GOODPUT_RETURNS);
   }

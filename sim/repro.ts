@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { recordOf } from './base/record-schema.ts';
 import { ConfigError } from './base/errors.ts';
 import { checkOptions, type OptionFields } from './base/options.ts';
+import { checkIdOf, isCheckNamed } from './check/check-id.ts';
 import { parseSchedule } from './faults/schedule.ts';
 import type { Alike } from './faults/schemas/alike.ts';
 import type { Streams } from './random/seed-key.ts';
@@ -44,7 +45,7 @@ export type Repro = {
   /** What a director decided, when there was one. */
   order?: ReproOrder | undefined;
   status: 'held' | 'violated' | 'undecided';
-  /** Names of the violated checks, sorted. */
+  /** Ids of the violated checks, sorted. A title is a valid id too. */
   violated: string[];
   /** How many operations clients began. */
   operations: number;
@@ -118,7 +119,7 @@ const schema = v.strictObject({
 const violatedIn = (result: RunResult): string[] =>
   result.verdicts
     .filter((verdict) => verdict.status === 'violated')
-    .map((verdict) => verdict.check)
+    .map(checkIdOf)
     .sort();
 
 /** Where a scenario came from that is not a bundled one: see the fields of a repro with these names. */
@@ -258,10 +259,17 @@ export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOption
     params,
     faults,
   });
-  const violated = violatedIn(result);
-  const same = violated.length === repro.violated.length && violated.every((name, i) => name === repro.violated[i]);
-  if (same && result.status === repro.status) {
+  if (hasSameVerdict(result, repro)) {
     return { outcome: result.digest === repro.digest ? 'identical' : 'same verdict, different trace', result };
   }
   return { outcome: result.status === 'held' ? 'passes now' : 'another failure', result };
+}
+
+function hasSameVerdict({ verdicts, status, notApplicable = [] }: RunResult, repro: Repro): boolean {
+  const recorded = repro.violated.filter((name) => !notApplicable.some((one) => isCheckNamed(one, name)));
+  const violated = verdicts.filter((one) => one.status === 'violated');
+  if (violated.length !== recorded.length) return false;
+  if (!recorded.every((name) => violated.some((one) => isCheckNamed(one, name)))) return false;
+  // The recorded status may be that of a check that does not apply to this run.
+  return status === repro.status || notApplicable.length > 0;
 }

@@ -2,6 +2,7 @@
 import type { Micros } from './base/time.ts';
 import type { Verdict, Status } from './check/verdict.ts';
 import type { Operation } from './history/operation.ts';
+import type { ClientRecovery } from './client-recovery.ts';
 import type { Sighting } from './faults/sightings.ts';
 import type { EngineStatistics } from './kernel/engine.ts';
 import type { NeverBegun } from './check/never-begun.ts';
@@ -64,6 +65,12 @@ export interface RunResult {
   readonly schedule: readonly unknown[];
   readonly faults: readonly FaultOutcome[];
   readonly healedAt?: Micros;
+  /** The recovery time of each client group. Absent in a run without faults or clients. */
+  readonly recovery?: readonly ClientRecovery[];
+  /** Set if the scenario's faults were switched off. Its `expect` is then ignored: every check that applies must hold. */
+  readonly baseline?: true;
+  /** Checks that have no verdict because they do not apply to a run without faults. Absent if there are none. */
+  readonly notApplicable?: readonly { readonly check: string; readonly id: string }[];
   /** violated if any check is; else undecided if any is; else held. */
   readonly status: Status;
   readonly verdicts: readonly Verdict[];

@@ -2,20 +2,22 @@
 import { checkOptions, type OptionFields } from './base/options.ts';
 import { ConfigError, SimulationError } from './base/errors.ts';
 import { guarded, isNoFaultOfTheRun } from './base/guarded.ts';
-import { hint } from './base/nearest.ts';
 import type { Micros } from './base/time.ts';
-import { CheckBoard } from './check/board.ts';
-import { GOODPUT_RETURNS } from './check/goodput.ts';
+import { CheckBoard, type RunSpan } from './check/board.ts';
+import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from './check/applicability.ts';
 import type { FaultlessRun } from './check/check.ts';
 import { withoutFaults } from './check/unjudged.ts';
 import type { Verdict } from './check/verdict.ts';
 import { checksFrom } from './check/well-formed.ts';
+import { clientRecoveries, type ClientRecovery } from './client-recovery.ts';
+import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from './faults/fault.ts';
 import { Injector } from './faults/injector.ts';
 import {
   faultText,
   wholeFaultText,
   healedAt,
+  recoveryFrom,
   schedule,
   scheduleJson,
   targetsOf,
@@ -28,7 +30,7 @@ import { neverBegun } from './check/never-begun.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import { seedFor, type Streams } from './random/seed-key.ts';
-import type { Expectation, Scenario } from './scenario.ts';
+import { holds, type Scenario } from './scenario.ts';
 import { StateDigest } from './trace/state-digest.ts';
 import { Trace, type TraceOptions } from './trace/trace.ts';
 import { VERSION } from './version.ts';
@@ -49,6 +51,11 @@ export interface RunOptions {
   readonly params?: Readonly<Record<string, unknown>>;
   /** Replaces the scenario's own faults. */
   readonly faults?: readonly Fault[];
+  /**
+   * Treats a run with `faults: []` as the baseline: the scenario's `expect` is ignored, and so are `sometimes` checks that were not met.
+   * @defaultValue true if the scenario has faults of its own
+   */
+  readonly baseline?: boolean;
   /** Record a trace with every node's state changes: true, or what to keep of it. Default false, the fast path. */
   readonly record?: boolean | TraceOptions;
   /** Count calls and messages by link and time, into `traffic` of the result. It changes no digest. Default: as `record`, so false on the fast path. */
@@ -72,6 +79,7 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
   seed: 'a text, from which everything drawn derives',
   params: true,
   faults: true,
+  baseline: true,
   record: true,
   traffic: true,
   limits: true,
@@ -98,39 +106,38 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
   const world = worldOf(options, trace, limits);
   const built = guarded('build', () => scenario.build({ world, params, duration: end }));
   const context = { ...(built as object), params, duration: end };
-  const planned = schedule(options.faults ?? guarded('faults', () => scenario.faults(context)));
+  const ownFaults = (): readonly Fault[] => guarded('faults', () => scenario.faults(context));
+  const planned = schedule(options.faults ?? ownFaults());
+  const isBaseline = options.faults?.length === 0 && (options.baseline ?? ownFaults().length > 0);
   const injector = new Injector(world, planned);
   const healed = healedAt(planned, end);
-  const recovery = new OwedRecovery(
-    scenario,
-    checksFrom(
-      guarded('checks', () => scenario.checks(context)),
-      `scenario ${scenario.name}: checks`,
-    ),
-    healed,
-    end,
+  const declared = checksFrom(
+    guarded('checks', () => scenario.checks(context)),
+    `scenario ${scenario.name}: checks`,
   );
-  const inForce = planned.map((fault) => ({ at: fault.at, until: fault.at + (fault.for ?? end) }));
-  const span = {
-    end,
-    healedAt: healed === undefined ? undefined : (options.owedFrom ?? healed),
-    firstFaultAt: planned[0]?.at,
-    faults: inForce,
-  };
-  const board = new CheckBoard(world, span, recovery.checks);
+  const recovery = new OwedRecovery(scenario, declared, healed, end);
+  const board = new CheckBoard(
+    world,
+    spanOf(planned, end, options.owedFrom),
+    applicableChecks(recovery.checks, planned.length > 0),
+  );
   if (redraw !== undefined) world.at(redraw.at, { fire: () => world.redraw(redraw.salt) });
   guarded('the nodes, booting', () => world.start());
   injector.arm();
   const { engine, order } = played(world, options, end, limits);
   const faults = planned.map((fault) => faultOutcome(fault, injector, world));
   const late = planned.filter(({ at }) => at >= end).map(({ id }) => id);
-  const verdicts = withoutFaults(
-    recovery.judged(
-      board.finish(faults, () => faultless(scenario, options)),
-      world.history.operations,
-    ),
-    late,
+  const finished = recovery.judged(
+    board.finish(faults, () => faultless(scenario, options)),
+    world.history.operations,
   );
+  const verdicts = withoutVacuousPasses(
+    withoutFaults(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
+    world,
+  );
+  const notApplicable = declared
+    .map(({ name, id = name }) => ({ check: name, id }))
+    .filter(({ id }) => !verdicts.some((verdict) => verdict.id === id));
   return conclude(scenario, world, options, {
     params,
     planned,
@@ -138,11 +145,25 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
     injector,
     healed,
     recovery,
+    recoveries: clientRecoveries(board.view),
+    isBaseline,
+    notApplicable,
     verdicts,
     engine,
     order,
     trace,
   });
+}
+
+function spanOf(planned: FaultSchedule, end: Micros, owedFrom: Micros | undefined): RunSpan {
+  const healed = healedAt(planned, end);
+  return {
+    end,
+    healedAt: healed === undefined ? undefined : (owedFrom ?? healed),
+    recoveryFrom: recoveryFrom(planned, end),
+    firstFaultAt: planned[0]?.at,
+    faults: planned.map((fault) => ({ at: fault.at, until: fault.at + (fault.for ?? end) })),
+  };
 }
 
 function worldOf(options: RunOptions, trace: Trace | undefined, { maxPending }: Limits): World {
@@ -177,7 +198,7 @@ function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefi
   const { director: _, ...options } = given;
   const unjudged: Scenario = { ...scenario, checks: () => [], expect: () => ({ kind: 'holds' }), recovery: false };
   try {
-    return run(unjudged, { ...options, record: false, traffic: false, faults: [] });
+    return run(unjudged, { ...options, record: false, traffic: false, faults: [], baseline: true });
   } catch (error) {
     if (error instanceof SimulationError) return undefined;
     throw error;
@@ -211,6 +232,9 @@ interface Finished {
   readonly injector: Injector;
   readonly healed: Micros | undefined;
   readonly recovery: OwedRecovery;
+  readonly recoveries: readonly ClientRecovery[];
+  readonly isBaseline: boolean;
+  readonly notApplicable: NonNullable<RunResult['notApplicable']>;
   readonly verdicts: readonly Verdict[];
   readonly engine: EngineStatistics;
   readonly order: ChosenOrder | undefined;
@@ -252,12 +276,7 @@ function conclude(
     schedule: scheduleJson(planned),
     faults,
     ...(healed === undefined ? {} : { healedAt: healed }),
-    status: statusOf(verdicts),
-    verdicts,
-    expectation: judge(
-      guarded('expect', () => scenario.expect(params)),
-      verdicts,
-    ),
+    ...answerOf(scenario, run),
     nodes: world.nodes.map(nodeOutcome),
     phases: injector.sightings.all,
     operations: world.history.operations,
@@ -284,6 +303,22 @@ function conclude(
           ),
         }),
     digest: digestOf(world),
+  };
+}
+
+/** The fields of a result that say what the checks found and whether the scenario expected it. */
+function answerOf(
+  scenario: Scenario,
+  { params, verdicts, recoveries, isBaseline, notApplicable }: Finished,
+): Pick<RunResult, 'recovery' | 'baseline' | 'notApplicable' | 'status' | 'verdicts' | 'expectation'> {
+  const expected = isBaseline ? holds() : guarded('expect', () => scenario.expect(params));
+  return {
+    ...(recoveries.length === 0 ? {} : { recovery: recoveries }),
+    ...(isBaseline ? { baseline: true } : {}),
+    ...(notApplicable.length === 0 ? {} : { notApplicable }),
+    status: statusOf(verdicts),
+    verdicts,
+    expectation: compareExpectation(expected, verdicts, notApplicable),
   };
 }
 
@@ -341,37 +376,4 @@ function digestOf(world: World): string {
     if (disk !== undefined) states.fold(disk.snapshot());
   }
   return world.digest.hex();
-}
-
-/** What the scenario expects, and whether the verdicts are so. */
-function judge(expected: Expectation, verdicts: readonly Verdict[]): RunResult['expectation'] {
-  const checks = expected.kind === 'holds' ? [] : expected.checks;
-  return { text: expectedText(expected), checks, ...judgement(expected, verdicts) };
-}
-
-function expectedText(expected: Expectation): string {
-  if (expected.kind === 'holds') return 'holds';
-  const { checks, also } = expected;
-  return checks.length === 0 ? `may violate ${also.join(', ')}` : `violates ${checks.join(', ')}`;
-}
-
-function judgement(expected: Expectation, verdicts: readonly Verdict[]): Pick<RunResult['expectation'], 'met' | 'why'> {
-  const violated = verdicts.filter((v) => v.status === 'violated').map((v) => v.check);
-  const undecided = verdicts.filter((v) => v.status === 'undecided').map((v) => v.check);
-  if (undecided.length > 0) return { met: false, why: `undecided: ${undecided.join(', ')}` };
-  if (expected.kind === 'holds') {
-    const met = violated.length === 0;
-    return { met, why: met ? 'every check holds' : `violated: ${violated.join(', ')}` };
-  }
-  // The default check is there only when there are faults that heal: without them it is not caught, but no mistake.
-  const names = verdicts.map((v) => v.check);
-  const unknown = expected.checks.filter((name) => name !== GOODPUT_RETURNS && !names.includes(name));
-  if (unknown.length > 0)
-    throw new ConfigError('expect', unknown[0], `the name of a check: ${names.join(', ')}${hint(unknown[0], names)}`);
-  const missing = expected.checks.filter((name) => !violated.includes(name));
-  const surplus = violated.filter((name) => !expected.checks.includes(name) && !expected.also.includes(name));
-  if (missing.length > 0) return { met: false, why: `not caught: ${missing.join(', ')}` };
-  if (surplus.length > 0) return { met: false, why: `also violated: ${surplus.join(', ')}` };
-  if (expected.checks.length > 0) return { met: true, why: `caught by ${expected.checks.join(', ')}` };
-  return { met: true, why: violated.length === 0 ? 'every check holds' : `violated: ${violated.join(', ')}` };
 }

@@ -7,6 +7,7 @@ import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
+import { userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';
 import type { Check, RunView } from './check.ts';
 import { nothingJudged } from './unjudged.ts';
@@ -42,27 +43,31 @@ export function answeredInTime(options: AnsweredInTimeOptions): Check {
   numberWithin(share, 'answeredInTime.share', { above: 0, most: 1 }, 'a share');
   const percent = (x: number): string => `${Number((100 * x).toFixed(3))} %`;
   const verdict = (view: RunView): Verdict => {
-    const { operations, end, faults } = view;
+    const { end, faults } = view;
+    const operations = userRequests(view.operations);
     const base = { check: name, kind: 'slo' } as const;
     const isDue = (from: Micros): boolean =>
       from + within <= end &&
       (excuse === undefined || !faults.some(({ at, until }) => from <= until && at <= from + within));
     const due = operations.filter((one) => isDue(awaitedFrom(one)));
     let missing = 0;
-    for (const { first, every, count } of view.neverBegun(within))
+    for (const { first, every, count } of view.neverBegun(within, operations))
       for (let i = 0; i < count; i++) if (isDue(first + i * every)) missing++;
     const requests = due.length + missing;
     if (requests === 0) return nothingJudged({ name, kind: 'slo' }, 'no request was due before the end');
     const late = due.filter((one) => one.outcome !== 'ok' || one.completedAt - awaitedFrom(one) > within);
-    const reached = 1 - (late.length + missing) / requests;
+    const reached = (requests - late.length - missing) / requests;
     const unbegun = missing === 0 ? '' : ` (${missing} of them were due and never begun)`;
     const sentence = `${percent(reached)} of ${requests} requests were answered within ${durationText(within)}${unbegun}`;
-    if (reached >= share) return { ...base, status: 'held', message: sentence };
+    const metric = `requests within ${durationText(within)}`;
+    const measured = { metric, value: reached, comparison: '>=', threshold: share, unit: 'ratio' } as const;
+    if (reached >= share) return { ...base, status: 'held', message: sentence, measured };
     const [first] = late;
     return {
       ...base,
       status: 'violated',
       message: `${sentence}, ${percent(share)} were promised`,
+      measured,
       witness: {
         sentence: `${sentence}, ${percent(share)} were promised`,
         at: first?.invokedAt ?? end,

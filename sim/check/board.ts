@@ -13,11 +13,12 @@ import type { Verdict } from './verdict.ts';
 import { beginning, verdictFrom } from './well-formed.ts';
 
 /** What is known of a run before it begins. */
-export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'firstFaultAt' | 'faults'>;
+export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults'>;
 
 class WorldView implements RunView {
   readonly end: Micros;
   readonly healedAt: Micros | undefined;
+  readonly recoveryFrom: Micros | undefined;
   readonly firstFaultAt: Micros | undefined;
   readonly faults: RunSpan['faults'];
   private readonly world: World;
@@ -26,6 +27,7 @@ class WorldView implements RunView {
     this.world = world;
     this.end = span.end;
     this.healedAt = span.healedAt;
+    this.recoveryFrom = span.recoveryFrom;
     this.firstFaultAt = span.firstFaultAt;
     this.faults = span.faults;
   }
@@ -46,10 +48,10 @@ class WorldView implements RunView {
     return this.world.metrics;
   }
 
-  neverBegun(longest: Micros): readonly NeverBegun[] {
+  neverBegun(longest: Micros, among = this.operations): readonly NeverBegun[] {
     const { now, nodes } = this.world;
     return neverBegun({
-      operations: this.operations,
+      operations: among,
       waiting: waitingAt(nodes, now),
       end: now,
       longest: () => longest,
@@ -67,9 +69,10 @@ class WorldView implements RunView {
 }
 
 export class CheckBoard implements Observer {
+  readonly view: RunView;
   private readonly world: World;
   private readonly setbacks: Setbacks | undefined;
-  private readonly names: readonly string[];
+  private readonly checks: readonly Check[];
   private readonly runs: CheckRun[];
   /** By node index: the checks that watch it. */
   private readonly watchers: CheckRun[][] = [];
@@ -78,7 +81,8 @@ export class CheckBoard implements Observer {
     this.world = world;
     this.setbacks = checks.some(({ findsLosses }) => findsLosses === true) ? new Setbacks(world) : undefined;
     const view = new WorldView(world, span);
-    this.names = checks.map(({ name }) => name);
+    this.view = view;
+    this.checks = checks;
     this.runs = checks.map((check) => {
       const run = beginning(check, view);
       if (run.handled !== undefined) {
@@ -106,7 +110,7 @@ export class CheckBoard implements Observer {
   finish(faults: readonly Disturbance[], faultless: () => FaultlessRun | undefined): readonly Verdict[] {
     let other: FaultlessRun | undefined;
     const verdicts = this.runs.map((run, i) => {
-      const name = this.names[i] ?? '';
+      const { name, id = name } = this.checks[i] as Check;
       const asked = <T>(act: () => T): T =>
         guarded(
           () => `the check “${name}”`,
@@ -117,9 +121,9 @@ export class CheckBoard implements Observer {
         asked(() => run.finish()),
         name,
       );
-      if (verdict.status !== 'violated' || run.withoutFaults === undefined) return verdict;
+      if (verdict.status !== 'violated' || run.withoutFaults === undefined) return { ...verdict, id };
       const without = (other ??= faultless());
-      return (without && asked(() => run.withoutFaults?.(without))) ?? verdict;
+      return { ...((without && asked(() => run.withoutFaults?.(without))) ?? verdict), id };
     });
     if (this.setbacks === undefined) return verdicts;
     return withCauses(verdicts, this.world.history.operations, this.setbacks.all, faults);

@@ -30,6 +30,8 @@ export interface RunView {
   readonly end: Micros;
   /** When the last fault has healed: 0 without faults, undefined when one never heals. */
   readonly healedAt: Micros | undefined;
+  /** When the last fault ends, where a fault that never heals counts from its start. Undefined if a fault ends after the run does. */
+  readonly recoveryFrom?: Micros | undefined;
   /** When the first fault begins; undefined without faults. */
   readonly firstFaultAt: Micros | undefined;
   readonly nodes: readonly NodeView[];
@@ -37,8 +39,8 @@ export interface RunView {
   readonly metrics: Metrics;
   /** While each fault is in force, in the order of their beginnings; what never ends is so to the end of the run. */
   readonly faults: readonly { readonly at: Micros; readonly until: Micros }[];
-  /** Requests that were due and never begun, because an answer took longer than `longest`. */
-  neverBegun(longest: Micros): readonly NeverBegun[];
+  /** Requests that were due and never begun, because an answer took longer than `longest`. Pass `among` to look at only these operations. */
+  neverBegun(longest: Micros, among?: readonly Operation[]): readonly NeverBegun[];
   /** The node called so. Throws SimulationError when there is none. */
   node(ref: NodeRef | string): NodeView;
   /** Its state, typed by the caller; undefined while it is down. */
@@ -67,7 +69,18 @@ export interface FaultlessRun {
 }
 
 export interface Check {
+  /** The title that reports show. */
   readonly name: string;
+  /**
+   * The stable name by which repros, search files and expectations refer to the check. Set it with `withId`.
+   * @defaultValue the title
+   */
+  readonly id?: string;
+  /**
+   * The check is about faults, so it does not apply to a run that has none.
+   * @defaultValue false
+   */
+  readonly needsFaults?: boolean;
   readonly kind: Verdict['kind'];
   /** One line for people: what is promised. */
   readonly promise: string;

@@ -6,6 +6,7 @@
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Check, RunView } from './check.ts';
+import { withPending } from './pending.ts';
 import { nothingJudged } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -19,6 +20,11 @@ export interface EachHasOneOptions {
   readonly causes: (view: RunView) => Iterable<string> | undefined;
   /** For each of the second the name that it belongs to, as often as there are any. undefined: nobody can tell. */
   readonly effects: (view: RunView) => Iterable<string> | undefined;
+  /**
+   * Returns the causes that still wait in a queue or log at the end of the run. They are reported as pending, not as lost. Return undefined if that cannot be read.
+   * @defaultValue nothing is pending
+   */
+  readonly pending?: (view: RunView) => Iterable<string> | undefined;
 }
 
 const OPTIONS: OptionFields<EachHasOneOptions> = {
@@ -27,6 +33,7 @@ const OPTIONS: OptionFields<EachHasOneOptions> = {
   effect: 'what the second are called, such as bill',
   causes: 'a function from the view of a run to names',
   effects: 'a function from the view of a run to names',
+  pending: true,
 };
 
 export function eachHasOne(options: EachHasOneOptions): Check {
@@ -45,7 +52,10 @@ export function eachHasOne(options: EachHasOneOptions): Check {
       if (count === undefined) strays.push(id);
       else counts.set(id, count + 1);
     }
-    const without = [...counts].flatMap(([id, count]) => (count === 0 ? [id] : []));
+    const waiting = options.pending === undefined ? [] : options.pending(view);
+    const backlog = waiting && new Set(waiting);
+    const open = [...counts].flatMap(([id, count]) => (count === 0 ? [id] : []));
+    const without = open.filter((id) => backlog?.has(id) === false);
     const several = [...counts].filter(([, count]) => count > 1);
     if (counts.size === 0 && strays.length === 0)
       return nothingJudged({ name, kind: 'history' }, `there was no ${cause}`);
@@ -55,12 +65,12 @@ export function eachHasOne(options: EachHasOneOptions): Check {
     if (twice !== undefined) wrong.push(`${cause} ${twice[0]} has ${twice[1]} ${effect}s${others(several.length)}`);
     if (strays.length > 0)
       wrong.push(`there is a ${effect} for ${strays[0]}, and no such ${cause}${others(strays.length)}`);
-    if (wrong.length === 0)
-      return {
-        ...common,
-        status: 'held',
-        message: `each of ${counts.size} ${cause}s has one ${effect}, and there is no other`,
-      };
+    if (wrong.length === 0) {
+      const done = counts.size - open.length;
+      const held = `each of ${done} ${cause}s has one ${effect}, and there is no other`;
+      const work = { pending: open.length, done, isKnown: backlog !== undefined };
+      return withPending({ ...common, status: 'held', message: held }, work);
+    }
     const message = wrong.join('; ');
     // Those of the first ones: their ways through the system say what went wrong.
     const first = [without[0], twice?.[0], strays[0]];

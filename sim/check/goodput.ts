@@ -1,14 +1,16 @@
 /**
- * Goodput returns: once the faults are over, the system does useful work again.
+ * The recovery check: after the last fault, goodput returns in time and stays.
  *
  * A system can stay down after its trigger has gone (metastable failure: Bronson et al., HotOS 2021): retries, cold caches and
- * full queues keep it busy with work that nobody waits for any more. Safety checks do not see that; this one does.
+ * full queues keep it busy with requests that have already timed out. Safety checks do not detect that; this one does.
  */
 import { numberWithin } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { durationText, instantText, parseDuration, s, type Duration, type Micros } from '../base/time.ts';
+import { durationText, ms, parseDuration, type Duration, type Micros } from '../base/time.ts';
+import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, FaultlessRun, RunView } from './check.ts';
+import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
 import { nothingJudged } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -16,9 +18,12 @@ import type { Verdict } from './verdict.ts';
 export const GOODPUT_RETURNS = 'goodput returns';
 
 export interface GoodputOptions {
-  /** How long after the last fault has healed. */
+  /** The longest acceptable recovery time. It is counted from the end of the last fault, or from the start of a fault that never heals. */
   readonly within: Duration;
-  /** Share of the goodput before the first fault that must be back, above 0 and at most 1. Default 0.5. */
+  /**
+   * The share of the goodput before the first fault that must be back, above 0 and at most 1.
+   * @defaultValue 0.5
+   */
   readonly share?: number;
   /** Default `goodput returns`. */
   readonly name?: string;
@@ -30,87 +35,107 @@ const GOODPUT_OPTIONS: OptionFields<GoodputOptions> = {
   name: true,
 };
 
-const succeededIn = (operations: readonly Operation[], from: Micros, to: Micros): number =>
-  operations.filter((op) => op.outcome === 'ok' && op.completedAt >= from && op.completedAt < to).length;
-
 /** Operations that clients wanted done in the window: begun in it, or still open at its start. */
 export const wantedIn = (operations: readonly Operation[], from: Micros, to: Micros): number =>
   operations.filter((op) => op.invokedAt < to && (op.invokedAt >= from || op.completedAt >= from)).length;
 
-/** Without what clients have open that are paused when the run ends: no answer can reach them. */
-function answerable({ nodes, operations }: FaultlessRun): readonly Operation[] {
-  const paused = nodes.filter(({ status }) => status === 'paused').map(({ id }) => id);
-  if (paused.length === 0) return operations;
-  const isPaused = (client: string): boolean => paused.some((id) => client === id || client.startsWith(`${id}/`));
-  return operations.filter(({ outcome, client }) => outcome !== 'pending' || !isPaused(client));
+/** Returns the user requests, except those left open by a client that is paused at the end of the run: no response can reach it. */
+export function answerableRequests({ nodes, operations }: FaultlessRun): readonly Operation[] {
+  const paused = new Set(nodes.filter(({ status }) => status === 'paused').map(({ id }) => id));
+  const requests = userRequests(operations);
+  if (paused.size === 0) return requests;
+  return requests.filter((one) => one.outcome !== 'pending' || !paused.has(clientNodeOf(one)));
 }
 
-const rate = (perMicro: number): string => `${(perMicro * s(1)).toFixed(1)}/s`;
+const roundedText = (time: Micros): string => durationText(Math.round(time / ms(1)) * ms(1));
+
+interface Target {
+  readonly name: string;
+  readonly within: Micros;
+  readonly share: number;
+}
 
 /**
- * From `within` after the last heal to the end of the run, goodput is at least `share` of what it was before the first fault
- * (or of what clients still ask for, when that is less). Undecided when a fault never heals, when nothing succeeded before the first
- * one, and when the same run does as badly without faults: then they are not what keeps it down.
+ * Checks that goodput is back at `share` of its baseline within `within` after the last fault, and stays there. The check does not apply
+ * to a run without faults. It is undecided if no request succeeded before the first fault, if the run or its load ends before the outcome
+ * is known, or if goodput falls as far in the same run without faults.
  */
 export function goodputReturns(options: GoodputOptions): Check {
   checkOptions(options, GOODPUT_OPTIONS, 'goodputReturns');
   const within = parseDuration(options.within, 'goodputReturns.within');
-  const { share = 0.5, name = GOODPUT_RETURNS } = options;
+  const { share = RECOVERY_SHARE.scenarioDefault, name = GOODPUT_RETURNS } = options;
   numberWithin(share, 'goodputReturns.share', { above: 0, most: 1 }, 'a share');
-  const base = { check: name, kind: 'slo' } as const;
-  const verdict = (view: RunView): Verdict => {
-    const { healedAt, firstFaultAt, end } = view;
-    if (healedAt === undefined)
-      return { ...base, status: 'undecided', message: 'a fault never heals: nothing is owed' };
-    if (firstFaultAt === undefined) return nothingJudged({ name, kind: 'slo' }, 'there was no fault to return from');
-    const from = healedAt + within;
-    const length = end - from;
-    if (length <= 0)
-      return {
-        ...base,
-        status: 'undecided',
-        message: `the run ends before ${durationText(within)} after the last fault`,
-      };
-    const operations = answerable(view);
-    const before = succeededIn(operations, 0, firstFaultAt) / Math.max(1, firstFaultAt);
-    if (before === 0)
-      return nothingJudged(
-        { name, kind: 'slo' },
-        `nothing had succeeded before the first fault, at ${instantText(firstFaultAt)}`,
-      );
-    const wanted = wantedIn(operations, from, end) / length;
-    if (wanted === 0) return nothingJudged({ name, kind: 'slo' }, 'nobody asked for anything after the faults');
-    const after = succeededIn(operations, from, end) / length;
-    const numbers = `${rate(after)} after the faults, ${rate(before)} before them, ${rate(wanted)} asked for`;
-    if (after >= share * Math.min(before, wanted)) return { ...base, status: 'held', message: `goodput ${numbers}` };
-    const sentence = `goodput did not return within ${durationText(within)} after the last fault healed: ${numbers}`;
-    return {
-      ...base,
-      status: 'violated',
-      message: sentence,
-      witness: {
-        sentence,
-        at: from,
-        operations: [],
-        facts: { before: before * s(1), after: after * s(1), wanted: wanted * s(1) },
-      },
-    };
-  };
+  const target = { name, within, share };
   return {
     name,
     kind: 'slo',
-    promise: `goodput is back to ${share} of what it was within ${durationText(within)} after the last fault`,
+    needsFaults: true,
+    promise: `goodput is back at ${percentText(share)} of its baseline within ${durationText(within)} after the last fault`,
     begin: (view) => ({
-      finish: () => verdict(view),
-      withoutFaults(faultless): Verdict | undefined {
-        const from = (view.healedAt ?? 0) + within;
-        const after = succeededIn(answerable(view), from, view.end);
-        const anyway = succeededIn(answerable(faultless), from, view.end);
-        if (after < share * anyway) return undefined;
-        const length = view.end - from;
-        const why = `goodput falls without the faults too, to ${rate(anyway / length)} (with them ${rate(after / length)})`;
-        return nothingJudged({ name, kind: 'slo' }, why);
-      },
+      finish: () => evaluate(view, target),
+      withoutFaults: (faultless) => unlessCausedByFaults(view, faultless, target),
     }),
   };
+}
+
+const percentText = (share: number): string => `${Number((100 * share).toFixed(3))} %`;
+
+const startOf = (view: RunView): Micros | undefined => view.healedAt ?? view.recoveryFrom;
+
+function evaluate(view: RunView, target: Target): Verdict {
+  const { firstFaultAt, end } = view;
+  const { name, within, share } = target;
+  const from = startOf(view);
+  const base = { check: name, kind: 'slo' } as const;
+  if (firstFaultAt === undefined) return nothingJudged({ name, kind: 'slo' }, 'the run has no fault');
+  if (from === undefined) return { ...base, status: 'undecided', message: 'the run ends before the last fault does' };
+  const requests = answerableRequests(view);
+  const unsent = (longest: Micros) => view.neverBegun(longest, requests);
+  const recovery = measureRecovery({ requests, unsent, firstFaultAt, from, end, share });
+  if (recovery.status === 'not measured') return nothingJudged({ name, kind: 'slo' }, recovery.reason);
+  const { status, time, observedUntil, baselineGoodput } = recovery;
+  const goal = `${percentText(share)} of its baseline of ${baselineGoodput.toFixed(1)}/s`;
+  const value = status === 'recovered' ? time : null;
+  const measured = { metric: 'recovery time', value, comparison: '<=', threshold: within, unit: 'us' } as const;
+  if (status === 'recovered' && time <= within) {
+    const message = `goodput was back at ${goal} ${roundedText(time)} after the last fault`;
+    return { ...base, status: 'held', message, measured };
+  }
+  const isStuck = requests.some(({ outcome, invokedAt }) => outcome === 'pending' && invokedAt <= from + time);
+  if (time <= within && !(isStuck && observedUntil > from + within)) {
+    const why = `the load ends less than ${durationText(within)} after the last fault, before goodput is back; make the run longer`;
+    return nothingJudged({ name, kind: 'slo' }, why);
+  }
+  return { ...violation(recovery, goal, from, target), measured };
+}
+
+function violation(
+  { status, time, observedUntil, baselineGoodput }: Exclude<Recovery, { status: 'not measured' }>,
+  goal: string,
+  from: Micros,
+  { name, within }: Target,
+): Verdict {
+  const outcome =
+    status === 'recovered'
+      ? `it was back at ${goal} after ${roundedText(time)}`
+      : `it was still below ${goal} when the load ended, after ${roundedText(observedUntil - from)}`;
+  const sentence = `goodput did not return within ${durationText(within)} after the last fault: ${outcome}`;
+  const witness = { sentence, at: from + within, operations: [], facts: { before: baselineGoodput } };
+  return { check: name, kind: 'slo', status: 'violated', message: sentence, witness };
+}
+
+/** Returns an undecided verdict if goodput is as low in the run without faults, and undefined if the faults caused the violation. */
+function unlessCausedByFaults(view: RunView, faultless: FaultlessRun, target: Target): Verdict | undefined {
+  const { name, within, share } = target;
+  const from = startOf(view) ?? 0;
+  const { firstFaultAt = 0, end } = view;
+  const requests = answerableRequests(faultless);
+  const anyway = measureRecovery({ requests, unsent: () => [], firstFaultAt, from, end, share });
+  if (anyway.status === 'not measured' || (anyway.status === 'recovered' && anyway.time <= within)) return undefined;
+  const successes = (all: readonly Operation[]): number =>
+    all.filter(({ outcome, completedAt }) => outcome === 'ok' && completedAt >= from + within).length;
+  const [withFaults, without] = [successes(answerableRequests(view)), successes(requests)];
+  if (withFaults < share * without) return undefined;
+  const why = `goodput falls without the faults too: ${without} requests succeed after the deadline, and ${withFaults} with the faults`;
+  return nothingJudged({ name, kind: 'slo' }, why);
 }

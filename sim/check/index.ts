@@ -152,3 +152,7 @@ export type { TransactionOptions } from './transactions/observations.ts';
 export type { MicroOperation } from './transactions/transaction.ts';
 export type { Edge, Measurement, Status, Verdict, Witness } from './verdict.ts';
 export { viewIsFold, type ViewIsFoldOptions } from './view-is-fold.ts';
+export { checkIdOf, isCheckNamed, withId } from './check-id.ts';
+export { filterClients, forClients, forEachClient, forEachScope, withOperations } from './client-scope.ts';
+export { RECOVERY_SHARE } from './recovery-time.ts';
+export { withPending, type PendingWork } from './pending.ts';

@@ -10,6 +10,7 @@ import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './check.ts';
+import { withPending } from './pending.ts';
 import { noneAnswered, nothingJudged } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -18,6 +19,8 @@ export interface QueueContents {
   readonly queued: Iterable<string>;
   /** Ids of messages set aside for good. */
   readonly dead: Iterable<string>;
+  /** Ids of messages that a consumer has acknowledged. They count as processed even if the consumer records no operations. */
+  readonly finished?: Iterable<string>;
 }
 
 export interface QueueDeliveryOptions {
@@ -86,9 +89,17 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
     const { acknowledged, processed, dead, late, duplicates } = books.facts;
     const numbers = `${acknowledged} acknowledged, ${processed} processed, ${dead} dead, ${duplicates} processed again`;
     if (late > 0 && lateness === 'open')
-      return { ...base, status: 'undecided', message: `${numbers}; ${late} still queued when the run ended` };
+      return {
+        ...base,
+        status: 'undecided',
+        message: `${numbers}; ${late} still queued when the run ended`,
+        pending: late,
+      };
     if (acknowledged === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([published], view.operations));
-    return { ...base, status: 'held', message: numbers };
+    return withPending(
+      { ...base, status: 'held', message: numbers },
+      { pending: late, done: acknowledged, isKnown: true },
+    );
   };
   return {
     name,
@@ -129,6 +140,7 @@ function balance(operations: readonly Operation[], f: string, held: QueueContent
     if (processed.has(id)) again.push(op);
     processed.add(id);
   }
+  for (const id of held.finished ?? []) processed.add(id);
   const queued = new Set(held.queued);
   const dead = new Set(held.dead);
   const open = acknowledged.filter((op) => !processed.has(idOf(op)) && !dead.has(idOf(op)));

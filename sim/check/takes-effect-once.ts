@@ -8,6 +8,7 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './check.ts';
+import { withPending } from './pending.ts';
 import { noneAnswered, nothingJudged } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -16,6 +17,12 @@ export interface EffectsOptions {
   readonly effects: (view: RunView) => Iterable<string> | undefined;
   /** What the operation calls itself in the effects. Default: its input, which then is text. */
   readonly idOf?: (op: Operation) => string;
+  /**
+   * Returns the operations, as `idOf` names them, that still wait in a queue or log at the end of the run. They are reported as pending, not as lost.
+   * Return undefined if that cannot be read, for example because a queue is down.
+   * @defaultValue nothing is pending
+   */
+  readonly pending?: (view: RunView) => Iterable<string> | undefined;
   /** The operations that have effects. */
   readonly f: string;
   /** Default `no operation takes effect twice`. */
@@ -25,6 +32,7 @@ export interface EffectsOptions {
 const EFFECTS_OPTIONS: OptionFields<EffectsOptions> = {
   effects: 'a function from the view of a run to its effects',
   idOf: true,
+  pending: true,
   f: 'the name of an operation',
   name: true,
 };
@@ -44,17 +52,16 @@ export function takesEffectOnce(options: EffectsOptions): Check {
     const effects = options.effects(view);
     if (effects === undefined)
       return { ...base, status: 'undecided', message: 'nobody is up at the end to say what has been done' };
-    const books = balance(view, options, effects);
-    const { asked, ok, done } = books;
+    const backlog = options.pending === undefined ? [] : options.pending(view);
+    const books = balance(view, options, effects, backlog && new Set(backlog));
+    const { asked, ok, done, pending } = books;
     // Nobody asked by that name: what took effect cannot be held against them.
     if (asked === 0 && (view.operations.length > 0 || done === 0))
       return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
     if (books.fault === undefined) {
-      return {
-        ...base,
-        status: 'held',
-        message: `${asked} asked for, ${ok} ended ok, ${done} took effect, none twice`,
-      };
+      if (ok === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+      const message = `${asked} asked for, ${ok} ended ok, ${done} took effect, none twice`;
+      return withPending({ ...base, status: 'held', message }, { pending, done, isKnown: backlog !== undefined });
     }
     const { kind, sentence, at, operations } = books.fault;
     const facts = { kind, asked: books.asked, ok: books.ok, done: books.done, twice: books.twice };
@@ -74,6 +81,7 @@ interface Books {
   readonly ok: number;
   readonly done: number;
   readonly twice: number;
+  readonly pending: number;
   readonly fault: Fault | undefined;
 }
 
@@ -81,6 +89,7 @@ function balance(
   view: RunView,
   { f, idOf = (op) => String(op.input) }: EffectsOptions,
   effects: Iterable<string>,
+  backlog: ReadonlySet<string> | undefined,
 ): Books {
   const counts = new Map<string, number>();
   let done = 0;
@@ -90,7 +99,8 @@ function balance(
   }
   const operations = view.operations.filter((op) => op.f === f);
   const twice = operations.filter((op) => (counts.get(idOf(op)) ?? 0) > 1);
-  const missing = operations.filter((op) => op.outcome === 'ok' && !counts.has(idOf(op)));
+  const open = operations.filter((op) => op.outcome === 'ok' && !counts.has(idOf(op)));
+  const missing = open.filter((op) => backlog?.has(idOf(op)) === false);
   const undead = operations.filter((op) => op.outcome === 'fail' && counts.has(idOf(op)));
   const known = new Set(operations.map(idOf));
   const stray = [...counts.keys()].find((id) => !known.has(id));
@@ -120,5 +130,5 @@ function balance(
           operations: [],
         });
   const ok = operations.filter((op) => op.outcome === 'ok').length;
-  return { asked: operations.length, ok, done, twice: twice.length, fault };
+  return { asked: operations.length, ok, done, twice: twice.length, pending: open.length - missing.length, fault };
 }

@@ -17,10 +17,15 @@ export function withoutFaults(verdicts: readonly Verdict[], late: readonly strin
   if (late.length === 0) return verdicts;
   const why = `${listed(late, 'and')} would have begun after the end of the run`;
   return verdicts.map((verdict) =>
-    verdict.status !== 'held' || verdict.kind === 'sometimes'
-      ? verdict
-      : { ...verdict, status: 'undecided', unjudged: true, message: `${why}; without, ${verdict.message}` },
+    verdict.kind === 'sometimes' ? verdict : undecidedIfHeld(verdict, `${why}; without, ${verdict.message}`),
   );
+}
+
+/** Changes `held` to `undecided`, with this message. Other verdicts are unchanged. */
+export function undecidedIfHeld(verdict: Verdict, message: string): Verdict {
+  if (verdict.status !== 'held') return verdict;
+  const { scopes: _scopes, measured: _measured, ...rest } = verdict;
+  return { ...rest, status: 'undecided', unjudged: true, message };
 }
 
 const listed = (names: readonly string[], last: string): string =>

@@ -55,8 +55,10 @@ export interface Measurement {
 
 /** One property's answer for one run. */
 export interface Verdict {
-  /** The property's name. */
+  /** The title of the check. */
   readonly check: string;
+  /** The stable id of the check. Every result since 0.3.0 has it; a check need not set it. */
+  readonly id?: string;
   readonly kind: 'always' | 'sometimes' | 'eventually' | 'history' | 'slo';
   readonly status: Status;
   readonly message: string;
@@ -67,6 +69,8 @@ export interface Verdict {
   readonly measured?: Measurement;
   /** The number of accepted requests or messages that were still waiting to be processed when the run ended. They are not lost. */
   readonly pending?: number;
+  /** The separate result for each client group or component, if the check covers several. */
+  readonly scopes?: readonly (Verdict & { readonly scope: string })[];
   /** Steps the search took, where there was one. */
   readonly steps?: number;
 }

@@ -73,6 +73,16 @@ export function healedAt(planned: FaultSchedule, end: Micros): Micros | undefine
   return healed;
 }
 
+/** As `healedAt`, but a fault that never heals counts from its start. Undefined if a fault heals only after `end`. */
+export function recoveryFrom(planned: FaultSchedule, end: Micros): Micros | undefined {
+  const permanent = planned.filter((fault) => fault.at < end && overAt(fault) === undefined);
+  const healed = healedAt(
+    planned.filter((fault) => overAt(fault) !== undefined),
+    end,
+  );
+  return healed === undefined ? undefined : Math.max(healed, permanent.at(-1)?.at ?? 0);
+}
+
 function overAt(fault: Fault): Micros | undefined {
   if (fault.kind === 'restart' || fault.kind === 'bit-rot' || fault.kind === 'connection-reset') return fault.at;
   if (fault.kind === 'destroy' || fault.for === undefined) return undefined;

@@ -1,0 +1,28 @@
+/** Decides which checks apply to a run, and keeps checks from passing in a run in which the system did nothing. */
+import { userRequests } from '../history/client-groups.ts';
+import type { World } from '../world/world.ts';
+import type { Check } from './check.ts';
+import { undecidedIfHeld } from './unjudged.ts';
+import type { Verdict } from './verdict.ts';
+
+/** Leaves out the checks that are about faults, such as recovery, if the run has none. */
+export const applicableChecks = (checks: readonly Check[], hasFaults: boolean): readonly Check[] =>
+  hasFaults ? checks : checks.filter(({ needsFaults }) => needsFaults !== true);
+
+/** Leaves out unmet `sometimes` checks. They confirm that a scenario's faults caused what it is about, so they do not apply to its baseline run. */
+export const withoutUnmetCoverage = (verdicts: readonly Verdict[]): readonly Verdict[] =>
+  verdicts.filter(({ kind, status }) => kind !== 'sometimes' || status !== 'violated');
+
+/** Changes `held` to `undecided` if the system did no work: every invariant holds in a system that is down. */
+export function withoutVacuousPasses(verdicts: readonly Verdict[], world: World): readonly Verdict[] {
+  const why = whyIdle(world);
+  return why === undefined ? verdicts : verdicts.map((verdict) => undecidedIfHeld(verdict, `nothing to judge: ${why}`));
+}
+
+function whyIdle({ history, network, nodes }: World): string | undefined {
+  const requests = userRequests(history.operations);
+  if (requests.some(({ outcome }) => outcome === 'ok')) return undefined;
+  if (requests.length > 0) return `none of ${requests.length} requests succeeded`;
+  const isDown = nodes.some(({ status }) => status !== 'up');
+  return isDown && network.delivered === 0 ? 'nodes are down and no message was delivered' : undefined;
+}

@@ -1,0 +1,186 @@
+/**
+ * Measures recovery time: from the end of the last fault until goodput is back and stays back.
+ *
+ * The baseline is the steady load before the first fault. After the last fault, each request adds the target success rate to a running
+ * deficit and each success subtracts 1, so the deficit grows exactly while goodput is below the target. Recovery is the instant at which
+ * the last significant rise of the deficit peaks (CUSUM change-point detection: Page, Biometrika 1954).
+ *
+ * Counting requests instead of time windows cancels the noise of random arrivals. Healthy traffic after the peak cannot move it, so the
+ * result does not depend on the length of the run. O(n log n) in the number of requests.
+ */
+import { instantText, s, type Micros } from '../base/time.ts';
+import type { Operation } from '../history/operation.ts';
+import { awaitedFrom } from '../metrics/awaited-from.ts';
+import type { NeverBegun } from './never-begun.ts';
+
+/** The share of baseline goodput that counts as recovered. The manual documents these values in docs/checks.md. */
+export const RECOVERY_SHARE = {
+  /** The `recovery` check of a YAML design, the run summary and `weak-points`. */
+  measured: 0.9,
+  /** `goodputReturns` without a `share`, including the check that a TypeScript scenario gets by default. */
+  scenarioDefault: 0.5,
+} as const;
+
+export interface RecoveryInput {
+  readonly requests: readonly Operation[];
+  /** Returns the requests that were due but never sent, because their client waited longer than `longest` for a response. */
+  readonly unsent: (longest: Micros) => readonly NeverBegun[];
+  readonly firstFaultAt: Micros;
+  /** The instant from which recovery time is counted. */
+  readonly from: Micros;
+  readonly end: Micros;
+  readonly share: number;
+}
+
+export type Recovery =
+  | { readonly status: 'not measured'; readonly reason: string }
+  | {
+      readonly status: 'recovered' | 'not recovered';
+      /** The recovery time. If the system has not recovered, the time until goodput was last seen below the target. */
+      readonly time: Micros;
+      /** The last instant at which a client wanted a response. */
+      readonly observedUntil: Micros;
+      /** Successful requests per second before the first fault. */
+      readonly baselineGoodput: number;
+    };
+
+interface Baseline {
+  readonly requests: number;
+  readonly successRate: number;
+  /** Requests per microsecond. */
+  readonly rate: number;
+  readonly medianLatency: Micros;
+  /** A success counts when its request was due if it takes at most this long, and that much later if it takes longer. */
+  readonly latencyAllowance: Micros;
+}
+
+/** The baseline leaves out the first half of the time before the fault, as warm-up, if the second half has this many requests. */
+const STEADY_REQUESTS = 20;
+/** A later dip must lose at least this many requests to count as a relapse. */
+const RELAPSE_REQUESTS = 5;
+/** The request rate around a request is estimated from this many requests on each side. */
+const RATE_NEIGHBOURS = 100;
+/** This many successes after the peak always confirm a recovery. */
+const CONFIRMING_SUCCESSES = 30;
+
+export function measureRecovery(input: RecoveryInput): Recovery {
+  const { requests, firstFaultAt, from, end, share } = input;
+  const baseline = baselineOf(requests, firstFaultAt);
+  if (baseline === undefined)
+    return notMeasured(`no request succeeded before the first fault, at ${instantText(firstFaultAt)}`);
+  const observedUntil = requests.reduce((last, { completedAt }) => Math.max(last, Math.min(completedAt, end)), 0);
+  const steps = deficitSteps(input, baseline);
+  if (steps.length === 0) return notMeasured('the clients sent no request after the last fault');
+  // Random failures that the baseline has too move the deficit by up to this much.
+  const noise = (4 * (1 - baseline.successRate)) / Math.max(0.05, 1 - share);
+  const tolerated = Math.max(RELAPSE_REQUESTS, (1 - share) * baseline.rate * s(1));
+  const relapse = Math.max(2 * noise, share * baseline.successRate * tolerated);
+  const outage = lastOutage(steps, noise, relapse);
+  const common = { observedUntil, baselineGoodput: baseline.successRate * baseline.rate * s(1) };
+  const later = steps.slice(outage.last + 1).filter(({ success }) => success !== undefined);
+  const lastFailure = steps[outage.last]?.at ?? from;
+  if (!isConfirmed(steps.slice(outage.first, outage.last + 1), later.length))
+    return { status: 'not recovered', time: lastFailure - from, ...common };
+  // Goodput is back when responses arrive again, which is later than `lastFailure` if the next ones were held up.
+  const firstResponse = later.reduce((first, { success }) => Math.min(first, success?.completedAt ?? first), Infinity);
+  const heldUp = Math.max(0, firstResponse - (later[0] as Step).at - baseline.medianLatency);
+  return { status: 'recovered', time: lastFailure + heldUp - from, ...common };
+}
+
+const notMeasured = (reason: string): Recovery => ({ status: 'not measured', reason });
+
+const latencyOf = (request: Operation): Micros => request.completedAt - awaitedFrom(request);
+
+function baselineOf(requests: readonly Operation[], firstFaultAt: Micros): Baseline | undefined {
+  const before = requests.filter((one) => awaitedFrom(one) < firstFaultAt);
+  const start = before.reduce((first, one) => Math.min(first, awaitedFrom(one)), firstFaultAt);
+  const middle = (start + firstFaultAt) / 2;
+  const secondHalf = before.filter((one) => awaitedFrom(one) >= middle);
+  const isComplete = ({ completedAt }: Operation): boolean => completedAt < firstFaultAt;
+  const isWarm = secondHalf.filter((one) => isComplete(one) && one.outcome === 'ok').length >= STEADY_REQUESTS;
+  const steady = isWarm ? secondHalf : before;
+  const complete = steady.filter(isComplete);
+  const latencies = complete.flatMap((one) => (one.outcome === 'ok' ? [latencyOf(one)] : [])).sort((a, b) => a - b);
+  if (latencies.length === 0) return undefined;
+  return {
+    requests: steady.length,
+    successRate: latencies.length / complete.length,
+    rate: steady.length / (firstFaultAt - (isWarm ? middle : start)),
+    medianLatency: latencies[latencies.length >> 1] as Micros,
+    latencyAllowance: Math.max(s(1), 2 * (latencies.at(-1) as Micros)),
+  };
+}
+
+/** A change of the deficit. */
+interface Step {
+  readonly at: Micros;
+  readonly change: number;
+  /** The request that succeeded, if this step is a success. */
+  readonly success?: Operation;
+}
+
+function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, baseline: Baseline): readonly Step[] {
+  const { latencyAllowance, successRate } = baseline;
+  const demand: { readonly at: Micros; readonly success?: Operation }[] = [];
+  const lateSuccesses: Step[] = [];
+  // Whether later requests succeed in time is unknown when the run ends.
+  const isObservable = (at: Micros): boolean => at + latencyAllowance <= end;
+  for (const request of requests) {
+    const at = awaitedFrom(request);
+    const isOk = request.outcome === 'ok';
+    if (request.outcome === 'pending') {
+      // The client still waits at the end of the run.
+      if (isObservable(at)) demand.push({ at: Math.max(at, from) });
+    } else if (isOk && latencyOf(request) <= latencyAllowance) {
+      if (at >= from) demand.push({ at, success: request });
+    } else {
+      if (at >= from) demand.push({ at });
+      const credited = request.completedAt - latencyAllowance;
+      if (isOk && credited >= from) lateSuccesses.push({ at: credited, change: -1, success: request });
+    }
+  }
+  for (const { first, every, count } of unsent(latencyAllowance))
+    for (let i = 0, at = first; i < count; i++, at += every) if (at >= from && isObservable(at)) demand.push({ at });
+  demand.sort((a, b) => a.at - b.at);
+  const steps = demand.map(({ at, success }, i): Step => {
+    const change = share * successRate * baselineFraction(demand, i, baseline);
+    return success === undefined ? { at, change } : { at, change: change - 1, success };
+  });
+  return lateSuccesses.length === 0 ? steps : [...steps, ...lateSuccesses].sort((a, b) => a.at - b.at);
+}
+
+/** Returns 1, or the baseline's fraction of the load around request `i` if that load is significantly higher: only baseline goodput is required. */
+function baselineFraction(demand: readonly { readonly at: Micros }[], i: number, baseline: Baseline): number {
+  const [low, high] = [Math.max(0, i - RATE_NEIGHBOURS), Math.min(demand.length - 1, i + RATE_NEIGHBOURS)];
+  const span = (demand[high]?.at ?? 0) - (demand[low]?.at ?? 0);
+  if (span === 0) return 1;
+  const growth = (high - low) / span / baseline.rate;
+  return growth > 1 + 4 * Math.sqrt(1 / baseline.requests + 1 / (high - low)) ? 1 / growth : 1;
+}
+
+/** Returns the indices of the first and last step of the last significant rise of the deficit. `last` is -1 if there is none. */
+function lastOutage(steps: readonly Step[], noise: number, relapse: number): { first: number; last: number } {
+  const deficits: number[] = [];
+  let [deficit, peak, trough, troughIndex, first] = [0, 0, 0, -1, 0];
+  for (const [i, { change }] of steps.entries()) {
+    deficits.push((deficit += change));
+    if (deficit < trough) [trough, troughIndex] = [deficit, i];
+    if (deficit <= peak && deficit - trough < relapse - ROUNDING) continue;
+    if (deficit <= peak) first = troughIndex + 1;
+    [peak, trough, troughIndex] = [deficit, deficit, i];
+  }
+  if (first === 0 && peak <= noise) return { first, last: -1 };
+  return { first, last: deficits.findIndex((value, i) => i >= first && value >= peak - noise) };
+}
+
+const ROUNDING = 1e-9;
+
+/** Whether the successes after an outage are too many to be a lucky streak within it. */
+function isConfirmed(outage: readonly Step[], successes: number): boolean {
+  if (successes === 0) return false;
+  if (outage.length === 0 || successes >= CONFIRMING_SUCCESSES) return true;
+  const successRate = outage.filter(({ success }) => success !== undefined).length / outage.length;
+  let chance = 1;
+  for (let i = 0; i < successes; i++) chance *= successRate;
+  return chance < 0.001;
+}
