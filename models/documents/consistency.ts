@@ -2,8 +2,9 @@
  * What is wrong with a document beyond its single fields: names that nobody has, and parts that do not go together. Where something could not be
  * read, nothing is missed that may stand there.
  */
+import { checkProblems } from './check-problems.ts';
 import { meant } from './meant.ts';
-import { nodesOf, withImplied, type Design, type FaultDesign, type PartDesign } from './design.ts';
+import { nodesOf, withImplied, type Design, type FaultDesign } from './design.ts';
 import { FAULTS } from './fault-form.ts';
 import { namesOf, noPart, partNamed, type Inconsistency, type Known, type Unread } from './known.ts';
 import { callProblems, partProblems, valuesOf } from './partners.ts';
@@ -21,7 +22,7 @@ export function inconsistencies(read: Design, unread: Unread): readonly Inconsis
     ...(found.length > 0 ? [] : ringProblems(design)),
     ...found,
     ...faultProblems(design),
-    ...promiseProblems(design),
+    ...checkProblems(design),
   ];
 }
 
@@ -133,45 +134,5 @@ function placesOf({ parts }: Design, target: 'zone' | 'region'): readonly string
             : [String(values['region'])],
       ),
     ),
-  ];
-}
-
-/** What a promise needs somebody to keep it. */
-const KEEPERS: Readonly<Record<string, readonly string[]>> = {
-  latency: ['clients'],
-  recovery: ['clients'],
-  writes: ['store', 'database'],
-  reads: ['store', 'database', 'projection'],
-  messages: ['queue'],
-  payments: ['payments'],
-  effects: ['endpoint', 'courier', 'workers with an inbox', 'processor'],
-  windows: ['windows'],
-  pages: ['page reader'],
-  locks: ['lock service'],
-};
-
-const kindOf = ({ is, values }: PartDesign): string =>
-  is === 'workers' && values['inbox'] !== undefined ? 'workers with an inbox' : is;
-
-function promiseProblems({ promises, parts, broken, unread }: Known): Inconsistency[] {
-  const names = promises.map(({ name }) => name);
-  return [
-    ...names.flatMap((name) => {
-      const keepers = KEEPERS[name] as readonly string[];
-      return unread.parts.length > 0 || parts.some((part) => keepers.includes(kindOf(part)))
-        ? []
-        : [
-            {
-              path: `promises.${name}`,
-              message: `nobody can keep it: expected a part that is ${keepers.join(' or ')}`,
-            },
-          ];
-    }),
-    ...broken
-      .filter((name) => !names.includes(name) && !unread.has('promises', name) && !unread.has('', 'promises'))
-      .map((name) => ({
-        path: 'expect',
-        message: `${name} is not promised${meant(name, names) || `; promised are ${names.join(', ') || 'none'}`}`,
-      })),
   ];
 }

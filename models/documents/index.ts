@@ -15,6 +15,10 @@ export type {
 } from './design.ts';
 export { definePart, type OwnPart, type OwnPartSite } from './own-part.ts';
 export { restingOn, withoutClients, withWritesAsDo } from './composed-checks.ts';
+export type { BacklogSource } from './backlog.ts';
+export { effectsOnce, messagesKept, type EffectsOnceOptions, type MessagesKeptOptions } from './delivery-checks.ts';
+export { queueDelay, type QueueDelayOptions } from './queue-delay-check.ts';
+export { withinScope, type RequestScope } from './request-scope.ts';
 export { explained } from './explain.ts';
 export { designFromCompose } from './from-compose.ts';
 export { machinesOf, type PartMachines } from './machines.ts';

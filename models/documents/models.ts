@@ -2,14 +2,15 @@
 import {
   answeredInTime,
   fixedBackoff,
+  forClients,
+  forEachClient,
+  forEachScope,
   fullJitter,
   goodputReturns,
   lastWritesKept,
   linearizable,
-  messageQueueDelivery,
   noAcknowledgedWriteLost,
   register,
-  takesEffectOnce,
 } from '../../sim/index.ts';
 import { cardMerchant } from '../applications/card-merchant.ts';
 import { cardProvider } from '../applications/card-provider.ts';
@@ -75,34 +76,37 @@ import { sessionWindows, slidingWindows, tumblingWindows } from '../streaming/wi
 import { windowsAddUp } from '../streaming/windows-add-up.ts';
 import { webhookReceiver } from '../webhooks/webhook-receiver.ts';
 import { webhookSender } from '../webhooks/webhook-sender.ts';
-import { restingOn, withoutClients, withWritesAsDo } from './composed-checks.ts';
+import { restingOn } from './composed-checks.ts';
+import { effectsOnce, messagesKept } from './delivery-checks.ts';
 import { noLateWriter } from './no-late-writer.ts';
+import { queueDelay } from './queue-delay-check.ts';
 import {
   charges,
   engineValues,
   heardEvents,
   inboxEffects,
   loggedAnswers,
-  queuedMessages,
   replicatedWrites,
   storedRows,
   storedValues,
   streamedEvents,
   thingsSent,
 } from './readings.ts';
+import { withinScope } from './request-scope.ts';
 
 /** Those that the door `orrery` offers; the others are behind `orrery/models`. */
 export const ENGINE = {
   answeredInTime,
   fixedBackoff,
+  forClients,
+  forEachClient,
+  forEachScope,
   fullJitter,
   goodputReturns,
   lastWritesKept,
   linearizable,
-  messageQueueDelivery,
   noAcknowledgedWriteLost,
   register,
-  takesEffectOnce,
 };
 
 export const MODELS = {
@@ -121,6 +125,7 @@ export const MODELS = {
   consecutiveFailures,
   consistentHash,
   courier,
+  effectsOnce,
   engineStore,
   engineValues,
   eventSource,
@@ -144,6 +149,7 @@ export const MODELS = {
   logPublisher,
   lru,
   lsm,
+  messagesKept,
   monitor,
   nextAddress,
   noLateWriter,
@@ -154,7 +160,7 @@ export const MODELS = {
   payments,
   postgres,
   primaryReplica,
-  queuedMessages,
+  queueDelay,
   queueWorker,
   randomBackend,
   reactor,
@@ -185,8 +191,7 @@ export const MODELS = {
   webhookSender,
   windowsAddUp,
   windowWorker,
-  withoutClients,
-  withWritesAsDo,
+  withinScope,
   workQueue,
 };
 

@@ -1,155 +1,110 @@
-/** The promises of a document as checks, each under its own name. */
-import type { Check, NodeRef } from '../../sim/index.ts';
+/** Turns the `promises` of a YAML design into checks. A check without a named scope is evaluated for each client group or component separately. */
+import { RECOVERY_SHARE, type Check, type NodeRef } from '../../sim/index.ts';
+import { CHECKED_TYPES, checkedTypeOf, isNamed } from './check-form.ts';
+import { checkTitlesOf, titleFor } from './check-problems.ts';
+import { COMPONENT_CHECKS, type Subject } from './component-checks.ts';
 import type { Design, PartDesign, PromiseDesign, Values } from './design.ts';
 import type { Models } from './models.ts';
-import { askersOf, effectAt, isAskedBothWays } from './requests.ts';
-import { engineOf } from './site.ts';
-import { followed, topicOf, windowingOf } from './stream-parts.ts';
+import { componentName, Routes } from './routes.ts';
 import type { Objective } from './words.ts';
 
-/** What is promised can be read from these. */
+/** The components of a design, and their nodes. */
 export interface Kept {
   readonly parts: readonly PartDesign[];
   readonly nodes: ReadonlyMap<string, readonly NodeRef[]>;
 }
 
-/** One part that keeps a promise. */
-interface Keeper {
-  /** Of the check: the promise, and the part if several keep it. */
-  readonly name: string;
-  readonly part: PartDesign;
-  /** Of each shard, where it has several. */
-  readonly groups: readonly (readonly NodeRef[])[];
-  readonly node: NodeRef;
+interface Context extends Kept {
+  readonly routes: Routes;
+  readonly use: Models;
 }
 
-/** Kinds of part of which each keeps the promise for itself. */
-const KEPT_BY: Readonly<Record<string, readonly string[]>> = {
-  writes: ['store', 'database'],
-  messages: ['queue'],
-  payments: ['payments'],
-  effects: ['endpoint', 'courier', 'workers', 'processor'],
-  windows: ['windows'],
-  pages: ['page reader'],
-  locks: ['store'],
+/** The checks that look only at the requests of clients. */
+const CLIENT_CHECKS: Readonly<Record<string, (name: string, target: unknown, use: Models) => Check>> = {
+  latency: (name, target, use) => use.answeredInTime({ ...(target as Objective), name }),
+  recovery: (name, target, use) =>
+    use.goodputReturns({ within: target as number, share: RECOVERY_SHARE.measured, name }),
 };
 
-function keepersOf(promise: string, { parts, nodes }: Kept): readonly Keeper[] {
-  const kinds = KEPT_BY[promise] ?? [];
-  const keepers = parts.filter(
-    ({ is, values }) => kinds.includes(is) && (is !== 'workers' || values['inbox'] !== undefined),
+/** The components that a check is about, with one entry for a sharded store. */
+function componentsFor(promise: string, { parts }: Kept): readonly PartDesign[] {
+  const matching = parts.filter((part) => CHECKED_TYPES[promise]?.includes(checkedTypeOf(part)));
+  return [...new Map(matching.toReversed().map((part) => [componentName(part), part])).values()].toReversed();
+}
+
+/** Keeps the components that receive the requests in question. If there are none, all are kept, so that the check is undecided instead of absent. */
+function applicable(promise: string, subjects: readonly Subject[]): readonly Subject[] {
+  const reached = subjects.filter((subject) => COMPONENT_CHECKS[promise]?.applies(subject));
+  return reached.length > 0 ? reached : subjects;
+}
+
+const build = (promise: string, subject: Subject, use: Models): Check =>
+  COMPONENT_CHECKS[promise]?.build(subject, use) as Check;
+
+/** One check that evaluates each of `subjects` separately. */
+function combined(promise: string, subjects: readonly Subject[], use: Models): Check {
+  const checks = subjects.map((subject) => [componentName(subject.part), build(promise, subject, use)] as const);
+  return checks.length === 1 ? (checks[0]?.[1] as Check) : use.forEachScope(Object.fromEntries(checks));
+}
+
+function unscopedChecks({ name, value: target }: PromiseDesign, context: Context): readonly Check[] {
+  const { nodes, use } = context;
+  const components = componentsFor(name, context);
+  const clientCheck = CLIENT_CHECKS[name]?.(name, target, use);
+  if (clientCheck !== undefined)
+    return [
+      use.forEachClient(
+        components.flatMap((part) => nodes.get(part.name) ?? []),
+        clientCheck,
+      ),
+    ];
+  // The released titles are stored in repros: `reads` is one check, and the others name their component if there are several.
+  const isSingle = name === 'reads' || components.length === 1;
+  const titleOf = (part: PartDesign): string => (isSingle ? name : `${name} (${componentName(part)})`);
+  const subjects = applicable(
+    name,
+    components.map((part) => ({ ...context, name: titleOf(part), part, target })),
   );
-  const names = [...new Set(keepers.map((part) => part.of ?? part.name))];
-  return names.map((keeper) => {
-    const own = keepers.filter((part) => (part.of ?? part.name) === keeper);
-    const groups = own.map((part) => nodes.get(part.name) ?? []);
-    const name = names.length === 1 ? promise : `${promise} (${keeper})`;
-    return { name, part: own[0] as PartDesign, groups, node: groups[0]?.[0] as NodeRef };
-  });
+  return isSingle ? [combined(name, subjects, use)] : subjects.map((subject) => build(name, subject, use));
 }
 
-const namedParts = ({ parts }: Kept): ReadonlyMap<string, PartDesign> =>
-  new Map(parts.map((part) => [part.name, part]));
-
-/** Where the effects of a part can be read. */
-function effectsOf({ part, node }: Keeper, { parts, nodes }: Kept, use: Models) {
-  if (part.is === 'endpoint') return use.heardEvents(node);
-  if (part.is === 'courier') return use.thingsSent(node);
-  if (part.is === 'processor') return use.loggedAnswers(nodes.get(`${followed(part)}.brokers`) ?? [], topicOf(part));
-  const database = part.calls.find(({ to }) => parts.some(({ name, is }) => name === to && is === 'database'));
-  return use.inboxEffects(nodes.get(database?.to ?? '')?.[0] as NodeRef, part.name);
+function scopedCheck(promise: string, scope: string, target: unknown, context: Context): Check {
+  const { parts, nodes, use } = context;
+  const name = `${promise} (${scope})`;
+  const clientCheck = CLIENT_CHECKS[promise]?.(name, target, use);
+  if (clientCheck !== undefined) return use.forClients(nodes.get(scope) ?? [], clientCheck);
+  const named = parts.find((part) => componentName(part) === scope) as PartDesign;
+  if (named.is !== 'clients') return build(promise, { ...context, name, part: named, target }, use);
+  const subjects = componentsFor(promise, context).map((part) => ({ ...context, name, part, target, clients: named }));
+  return combined(promise, applicable(promise, subjects), use);
 }
 
-/** Where the values of a store without replicas can be read. */
-function valuesOf({ part, groups, node }: Keeper, use: Models) {
-  if (part.is === 'database') return use.storedRows(node);
-  const shards = groups.map(([first]) => first as NodeRef);
-  const engine = engineOf(part, use);
-  return engine === undefined ? use.storedValues(...shards) : use.engineValues(engine, ...shards);
-}
-
-type Maker = (value: unknown, kept: Kept, use: Models) => readonly Check[];
-
-function without(parts: readonly PartDesign[], check: Check, { nodes }: Kept, use: Models): Check {
-  const clients = parts.flatMap(({ name }) => nodes.get(name) ?? []);
-  return clients.length === 0 ? check : use.withoutClients(clients, check);
-}
-
-/** Clients whose requests go elsewhere are owed nothing by this part. */
-function owedBy(part: PartDesign, check: Check, kept: Kept, use: Models): Check {
-  const askers = askersOf(part, namedParts(kept));
-  const others = kept.parts.filter((one) => one.is === 'clients' && !askers.includes(one));
-  const named = isAskedBothWays(part, namedParts(kept)) ? use.withWritesAsDo(check) : check;
-  // Where no way leads from any client, the design lacks a call: that is to be seen.
-  return without(askers.length === 0 ? [] : others, named, kept, use);
-}
-
-/** That each request has one effect at a keeper. */
-const onceAt = ({ name, part }: Keeper, effects: ReturnType<Models['charges']>, kept: Kept, use: Models): Check =>
-  owedBy(part, use.takesEffectOnce({ name, f: effectAt(part, namedParts(kept)), effects }), kept, use);
-
-const MAKERS: Readonly<Record<string, Maker>> = {
-  latency(value, kept, use) {
-    // A whole list takes as long as somebody looks at its pages.
-    const readers = kept.parts.filter(({ is }) => is === 'page reader');
-    return [without(readers, use.answeredInTime({ ...(value as Objective), name: 'latency' }), kept, use)];
-  },
-  recovery: (value, _kept, use) => [use.goodputReturns({ within: value as number, share: 0.9, name: 'recovery' })],
-  reads: (_value, _kept, use) => [use.linearizable(use.register(), { name: 'reads' })],
-  writes: (_value, kept, use) =>
-    keepersOf('writes', kept).map((keeper) =>
-      keeper.part.values['replicas'] === undefined
-        ? use.lastWritesKept({ name: keeper.name, values: valuesOf(keeper, use) })
-        : use.noAcknowledgedWriteLost({ name: keeper.name, survivors: use.replicatedWrites(...keeper.groups) }),
-    ),
-  messages: (_value, kept, use) =>
-    keepersOf('messages', kept).map(({ name, part, node }) => {
-      const published = effectAt(part, namedParts(kept));
-      return owedBy(part, use.messageQueueDelivery({ name, published, contents: use.queuedMessages(node) }), kept, use);
-    }),
-  payments: (_value, kept, use) =>
-    keepersOf('payments', kept).map((keeper) => onceAt(keeper, use.charges(keeper.node), kept, use)),
-  effects: (_value, kept, use) =>
-    keepersOf('effects', kept).map((keeper) => onceAt(keeper, effectsOf(keeper, kept, use), kept, use)),
-  windows: (_value, kept, use) =>
-    keepersOf('windows', kept).map((keeper) => {
-      const { name, part } = keeper;
-      const sources = kept.nodes.get(followed(part)) ?? [];
-      const sink = kept.nodes.get(`${part.name}.results`)?.[0] as NodeRef;
-      return use.restingOn(
-        onceAt(keeper, use.streamedEvents(sources[0] as NodeRef), kept, use),
-        use.windowsAddUp({ name, sources, sink, windowing: windowingOf(part, use), late: 'missing' }),
-      );
-    }),
-  pages: (_value, kept, use) =>
-    keepersOf('pages', kept).map(({ name, node }) => use.rowsShownOnce({ name, reader: node })),
-  locks: (_value, kept, use) =>
-    keepersOf('locks', kept).map(({ name, node }) => use.noLateWriter({ name, store: node })),
-};
-
-/** Checks by promise: several when several parts keep it. */
-export const checksOf = (
+/** Returns the checks of each entry under `promises`. */
+export function checksOf(
   promises: readonly PromiseDesign[],
-  kept: Kept,
+  { parts, nodes }: Kept,
   use: Models,
-): ReadonlyMap<string, readonly Check[]> =>
-  new Map(promises.map(({ name, value }) => [name, (MAKERS[name] as Maker)(value, kept, use)]));
-
-/** Names of the checks of the promises that are expected to break. */
-const brokenChecks = (broken: readonly string[], { parts }: Pick<Kept, 'parts'>): readonly string[] =>
-  broken.flatMap((promise) =>
-    KEPT_BY[promise] === undefined
-      ? [promise]
-      : keepersOf(promise, { parts, nodes: new Map() }).map(({ name }) => name),
+): ReadonlyMap<string, readonly Check[]> {
+  const context = { parts, nodes, use, routes: new Routes(parts) };
+  return new Map(
+    promises.map((promise) => {
+      const { name, value } = promise;
+      const checks = isNamed(value)
+        ? Object.entries(value.scopes).map(([scope, target]) => scopedCheck(name, scope, target, context))
+        : unscopedChecks(promise, context);
+      return [name, checks];
+    }),
   );
+}
 
-/** Checks that have to break, and those that may. What a document expects is said of its first variants: others may mend it. */
+/** Returns the checks that must be violated and those that may be. `expect` describes the first variants; other variants may fix the design. */
 export function expectedOf(
-  { broken, variants }: Pick<Design, 'broken' | 'variants'>,
-  parts: readonly PartDesign[],
+  design: Pick<Design, 'broken' | 'variants' | 'promises' | 'parts'>,
+  _parts: readonly PartDesign[],
   params: Values,
 ): { readonly checks: readonly string[]; readonly also: readonly string[] } {
-  const names = brokenChecks(broken, { parts });
-  const isAsWritten = variants.every(({ param, texts }) => String(params[param]) === texts[0]);
-  return isAsWritten ? { checks: names, also: [] } : { checks: [], also: names };
+  const titles = checkTitlesOf(design);
+  const broken = design.broken.map((name) => titleFor(name, titles) ?? name);
+  const isAsWritten = design.variants.every(({ param, texts }) => String(params[param]) === texts[0]);
+  return isAsWritten ? { checks: broken, also: [] } : { checks: [], also: broken };
 }

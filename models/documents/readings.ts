@@ -11,6 +11,7 @@ import type { ReplicaState } from '../replication/replica-state.ts';
 import type { KvStoreState } from '../storage/kv-store.ts';
 import type { EventSourceState } from '../streaming/event-source.ts';
 import type { WebhookReceiverState } from '../webhooks/webhook-receiver.ts';
+import { requestIdOf } from './request-scope.ts';
 
 /** What clients have written of what the primary of the last term has in its log; undefined without one. Of several groups, each for keys of its own: of all. */
 export const replicatedWrites =
@@ -68,9 +69,6 @@ export const storedRows =
     return rows && new Map([...rows].map(([key, versions]) => [key, versions.at(-1)?.value ?? null]));
   };
 
-/** What was asked for, by what was done about it: services that react to events, and second calls, name theirs after it. */
-const askedFor = (name: string): string => name.split('/')[0] as string;
-
 /** The event of each effect that an `inboxWorker` with this `effect` has had in its database. */
 export const inboxEffects =
   (node: NodeRef, effect: string) =>
@@ -80,7 +78,7 @@ export const inboxEffects =
     return (
       rows &&
       [...rows].flatMap(([key, times]) =>
-        key.startsWith(begins) ? Array<string>(Number(times)).fill(askedFor(key.slice(begins.length))) : [],
+        key.startsWith(begins) ? Array<string>(Number(times)).fill(requestIdOf(key.slice(begins.length))) : [],
       )
     );
   };
@@ -89,20 +87,20 @@ export const inboxEffects =
 export const heardEvents =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined =>
-    view.state<WebhookReceiverState>(node)?.effects.map(askedFor);
+    view.state<WebhookReceiverState>(node)?.effects.map(requestIdOf);
 
 /** The message that each answer of a `logProcessor` is about. */
 export const loggedAnswers =
   (brokers: readonly NodeRef[], partitions: readonly string[]) =>
   (view: RunView): readonly string[] | undefined =>
-    messagesIn(view, brokers, partitions)?.map(({ body }) => askedFor(String(body)));
+    messagesIn(view, brokers, partitions)?.map(({ body }) => requestIdOf(String(body)));
 
 /** What an `eventSource` has an event about, each once. */
 export const streamedEvents =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const known = view.state<EventSourceState>(node)?.known;
-    return known && [...new Set([...known].map(askedFor))];
+    return known && [...new Set([...known].map(requestIdOf))];
   };
 
 /** What a `courier` has sent something about, each once: there may be a parcel and a letter. */
@@ -110,7 +108,7 @@ export const thingsSent =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const sent = view.state<CourierState>(node)?.sent;
-    return sent && [...new Set([...sent.keys()].map(askedFor))];
+    return sent && [...new Set([...sent.keys()].map(requestIdOf))];
   };
 
 /** The order of each charge of `payments`. */
@@ -118,5 +116,5 @@ export const charges =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const charged = view.state<PaymentsState>(node)?.charged;
-    return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(askedFor(order)));
+    return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(requestIdOf(order)));
   };

@@ -17,6 +17,8 @@ import type { StoredEvent } from './stored-event.ts';
 
 export interface ReactorState extends Guarded {
   followed: Followed;
+  /** With `remembers: 'first'`: ids of the events that are checkpointed but still being processed. Absent while there are none. */
+  unfinished?: string[];
 }
 
 export type ReactorContext = Context<ReactorState>;

@@ -116,10 +116,14 @@ class ReactionDesk {
     const found = yield* nextEvents({ store, followedOf, most, gapTimeout: GAP_TIMEOUT, deadline }, ctx);
     const events = found.filter(({ position }) => !hasFollowed(ctx.state.followed, position));
     if (events.length === 0) return;
-    if (this.isFirst) yield* this.remember(events, ctx);
+    if (this.isFirst) {
+      ctx.update((state) => void (state.unfinished = events.map(({ id }) => id)));
+      yield* this.remember(events, ctx);
+    }
     if (this.inOrder) yield* ctx.all(byStream(events).map((those) => this.reactInTurn(those, ctx)));
     else yield* ctx.all(events.map((event) => this.react(event, ctx)));
-    if (!this.isFirst) yield* this.remember(events, ctx);
+    if (this.isFirst) ctx.update((state) => void delete state.unfinished);
+    else yield* this.remember(events, ctx);
   }
 
   private *remember(events: readonly StoredEvent[], ctx: ReactorContext): Flow {

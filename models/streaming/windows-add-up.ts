@@ -1,11 +1,12 @@
-/** That the table of results says, when the run ends, what somebody says who has seen all events. A window that is still open then is missing. */
-import { checkOptions, oneOf, s, viewIsFold } from '../../sim/index.ts';
-import type { Check, NodeRef, OptionFields, RunView } from '../../sim/index.ts';
+/** That the table of results says, when the run ends, what somebody says who has seen all events. */
+import { checkOptions, oneOf, parseDuration, s, viewIsFold, withPending } from '../../sim/index.ts';
+import type { Check, Duration, Micros, NodeRef, OptionFields, RunView } from '../../sim/index.ts';
 import type { EventSourceState } from './event-source.ts';
 import type { Aggregate } from './keyed-windows.ts';
+import { publishedWatermark } from './published-watermark.ts';
 import type { ResultSinkState } from './result-sink.ts';
 import { windowResults, type WindowResult } from './window-results.ts';
-import type { Windowing } from './windowing.ts';
+import { windowsAt, type TimeWindow, type Windowing } from './windowing.ts';
 
 export interface WindowsAddUpOptions {
   readonly name: string;
@@ -13,7 +14,17 @@ export interface WindowsAddUpOptions {
   readonly sink: NodeRef;
   /** As the workers have it. */
   readonly windowing: Windowing;
-  /** Likewise. Default `sum`. */
+  /**
+   * The nodes of the window workers. With them, the events of windows that are still open or not yet published at the end are pending.
+   * @defaultValue such windows count as missing
+   */
+  readonly workers?: readonly NodeRef[];
+  /**
+   * The `lateness` of the workers.
+   * @defaultValue 0
+   */
+  readonly lateness?: Duration;
+  /** As the workers have it. Default `sum`. */
   readonly aggregate?: Aggregate;
   /** What an event is that came too late for its window, as the workers have reported. Default `excused`. */
   readonly late?: 'excused' | 'missing';
@@ -24,6 +35,8 @@ const OPTIONS: OptionFields<WindowsAddUpOptions> = {
   sources: 'a list of event sources',
   sink: 'the node of a result sink',
   windowing: 'what tumblingWindows, slidingWindows or sessionWindows return',
+  workers: true,
+  lateness: true,
   aggregate: true,
   late: true,
 };
@@ -32,6 +45,32 @@ const OPTIONS: OptionFields<WindowsAddUpOptions> = {
 export function windowsAddUp(options: WindowsAddUpOptions): Check {
   checkOptions(options, OPTIONS, 'windowsAddUp');
   oneOf(options.late ?? 'excused', ['excused', 'missing'], 'windowsAddUp.late');
+  const lateness = parseDuration(options.lateness ?? 0, 'windowsAddUp.lateness');
+  const { workers, sources, sink, windowing } = options;
+  const whole = compareWindows(options, Infinity);
+  if (workers === undefined) return whole;
+  return {
+    ...whole,
+    begin: (view) => ({
+      finish() {
+        const complete = whole.begin(view).finish();
+        if (complete.status !== 'violated') return complete;
+        const finalUntil = publishedWatermark(view, { sources, sink, workers }) - lateness;
+        const verdict = compareWindows(options, finalUntil).begin(view).finish();
+        if (verdict.status === 'violated') return verdict;
+        const events = eventsOf(view, options);
+        const pending = events.filter(({ time }) =>
+          windowsAt(windowing, time).some(({ end }) => end > finalUntil),
+        ).length;
+        return withPending(verdict, { pending, done: events.length, isKnown: true });
+      },
+    }),
+  };
+}
+
+/** Compares the windows that end by `finalUntil`, and later ones that the table has counted more than once. */
+function compareWindows(options: WindowsAddUpOptions, finalUntil: Micros): Check {
+  const isFinal = ({ end }: TimeWindow): boolean => end <= finalUntil;
   return viewIsFold({
     name: options.name,
     view: 'table of windows',
@@ -40,11 +79,12 @@ export function windowsAddUp(options: WindowsAddUpOptions): Check {
       const rows = view.state<ResultSinkState>(options.sink)?.rows;
       if (rows === undefined) return undefined;
       const table = new Map<string, number>();
-      for (const row of rows.values()) enter(table, row);
+      for (const row of rows.values()) if (isFinal(row) || row.answers > 1) enter(table, row);
       return table;
     },
-    logged: (view) => expected(view, options),
-    count: (view) => eventsOf(view, options).length,
+    logged: (view) => expected(view, options)?.filter(isFinal),
+    count: (view) =>
+      eventsOf(view, options).filter(({ time }) => windowsAt(options.windowing, time).every(isFinal)).length,
     initial: () => new Map<string, number>(),
     apply: enter,
   });

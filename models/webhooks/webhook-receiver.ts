@@ -32,6 +32,8 @@ export interface WebhookReceiverState {
   /** Ids of the events that have had an effect, in their order; an id twice is an effect twice. */
   effects: string[];
   known: Set<string>;
+  /** Ids of the events that were acknowledged but not stored yet. Absent while there are none. */
+  unstored?: string[];
   broken: boolean;
 }
 
@@ -81,8 +83,20 @@ class Receiver {
 
   *take({ id, signedAt }: Pick<WebhookCall, 'id' | 'signedAt'>, ctx: ReceiverContext): Flow {
     if (ctx.clock.wall - signedAt > this.tolerance) throw reject('too-old', id);
-    if (this.answersFirst) ctx.spawn(this.apply(id, ctx));
+    if (this.answersFirst) ctx.spawn(this.applyLater(id, ctx));
     else yield* this.apply(id, ctx);
+  }
+
+  private *applyLater(id: string, ctx: ReceiverContext): Flow {
+    ctx.update((state) => void (state.unstored ??= []).push(id));
+    try {
+      yield* this.apply(id, ctx);
+    } finally {
+      ctx.update((state) => {
+        state.unstored?.splice(state.unstored.indexOf(id), 1);
+        if (state.unstored?.length === 0) delete state.unstored;
+      });
+    }
   }
 
   private *apply(id: string, ctx: ReceiverContext): Flow {

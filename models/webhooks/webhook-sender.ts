@@ -16,7 +16,6 @@ import {
   equalJitter,
   ms,
   parsePeriod,
-  reject,
   s,
   wholeNumber,
 } from '../../sim/index.ts';
@@ -154,7 +153,7 @@ class Sender {
   *accept(asked: Ask, ctx: SenderContext): Flow<Answer> {
     const { op, operation = ownName(ctx), value } = asked;
     const { key = operation } = asked;
-    if (op === 'read') throw reject('no-reads', 'a sender of webhooks has nothing to read');
+    if (op === 'read') return { by: ctx.self.id };
     yield* JOURNAL.perform(ctx, ({ accepted }) =>
       accepted.has(operation) ? undefined : { kind: 'accepted', id: operation, key, body: value ?? operation },
     );

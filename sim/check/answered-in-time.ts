@@ -54,7 +54,8 @@ export function answeredInTime(options: AnsweredInTimeOptions): Check {
     for (const { first, every, count } of view.neverBegun(within, operations))
       for (let i = 0; i < count; i++) if (isDue(first + i * every)) missing++;
     const requests = due.length + missing;
-    if (requests === 0) return nothingJudged({ name, kind: 'slo' }, 'no request was due before the end');
+    if (requests === 0)
+      return { ...nothingJudged({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
     const late = due.filter((one) => one.outcome !== 'ok' || one.completedAt - awaitedFrom(one) > within);
     const reached = (requests - late.length - missing) / requests;
     const unbegun = missing === 0 ? '' : ` (${missing} of them were due and never begun)`;

@@ -122,8 +122,11 @@ function marginOf({ measured }: Verdict): number {
 }
 
 function combine(scopes: readonly ScopeVerdict[]): Verdict {
-  const status = (['violated', 'undecided'] as const).find((one) => scopes.some((scope) => scope.status === one));
-  const deciding = scopes.filter((scope) => scope.status === (status ?? 'held'));
+  const relevant = scopes.some(({ irrelevant }) => irrelevant !== true)
+    ? scopes.filter(({ irrelevant }) => irrelevant !== true)
+    : scopes;
+  const status = (['violated', 'undecided'] as const).find((one) => relevant.some((scope) => scope.status === one));
+  const deciding = relevant.filter((scope) => scope.status === (status ?? 'held'));
   const { scope, ...worst } = deciding.toSorted((a, b) => marginOf(a) - marginOf(b))[0] as ScopeVerdict;
   const { witness } = worst;
   return {

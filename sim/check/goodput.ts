@@ -92,7 +92,10 @@ function evaluate(view: RunView, target: Target): Verdict {
   const requests = answerableRequests(view);
   const unsent = (longest: Micros) => view.neverBegun(longest, requests);
   const recovery = measureRecovery({ requests, unsent, firstFaultAt, from, end, share });
-  if (recovery.status === 'not measured') return nothingJudged({ name, kind: 'slo' }, recovery.reason);
+  if (recovery.status === 'not measured') {
+    const isUnaffected = requests.length > 0 && requests.every(({ outcome }) => outcome === 'ok');
+    return { ...nothingJudged({ name, kind: 'slo' }, recovery.reason), ...(isUnaffected ? { irrelevant: true } : {}) };
+  }
   const { status, time, observedUntil, baselineGoodput } = recovery;
   const goal = `${percentText(share)} of its baseline of ${baselineGoodput.toFixed(1)}/s`;
   const value = status === 'recovered' ? time : null;

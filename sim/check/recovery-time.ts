@@ -49,7 +49,7 @@ interface Baseline {
   readonly successRate: number;
   /** Requests per microsecond. */
   readonly rate: number;
-  readonly medianLatency: Micros;
+  readonly longestLatency: Micros;
   /** A success counts when its request was due if it takes at most this long, and that much later if it takes longer. */
   readonly latencyAllowance: Micros;
 }
@@ -83,7 +83,7 @@ export function measureRecovery(input: RecoveryInput): Recovery {
     return { status: 'not recovered', time: lastFailure - from, ...common };
   // Goodput is back when responses arrive again, which is later than `lastFailure` if the next ones were held up.
   const firstResponse = later.reduce((first, { success }) => Math.min(first, success?.completedAt ?? first), Infinity);
-  const heldUp = Math.max(0, firstResponse - (later[0] as Step).at - baseline.medianLatency);
+  const heldUp = Math.max(0, firstResponse - (later[0] as Step).at - baseline.longestLatency);
   return { status: 'recovered', time: lastFailure + heldUp - from, ...common };
 }
 
@@ -100,14 +100,15 @@ function baselineOf(requests: readonly Operation[], firstFaultAt: Micros): Basel
   const isWarm = secondHalf.filter((one) => isComplete(one) && one.outcome === 'ok').length >= STEADY_REQUESTS;
   const steady = isWarm ? secondHalf : before;
   const complete = steady.filter(isComplete);
-  const latencies = complete.flatMap((one) => (one.outcome === 'ok' ? [latencyOf(one)] : [])).sort((a, b) => a - b);
+  const latencies = complete.flatMap((one) => (one.outcome === 'ok' ? [latencyOf(one)] : []));
   if (latencies.length === 0) return undefined;
+  const longestLatency = latencies.reduce((longest, latency) => Math.max(longest, latency));
   return {
     requests: steady.length,
     successRate: latencies.length / complete.length,
     rate: steady.length / (firstFaultAt - (isWarm ? middle : start)),
-    medianLatency: latencies[latencies.length >> 1] as Micros,
-    latencyAllowance: Math.max(s(1), 2 * (latencies.at(-1) as Micros)),
+    longestLatency,
+    latencyAllowance: Math.max(s(1), 2 * longestLatency),
   };
 }
 

@@ -60,7 +60,7 @@ export function takesEffectOnce(options: EffectsOptions): Check {
       return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
     if (books.fault === undefined) {
       if (ok === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
-      const message = `${asked} asked for, ${ok} ended ok, ${done} took effect, none twice`;
+      const message = `${asked} requested, ${ok} succeeded, ${done} took effect, none twice`;
       return withPending({ ...base, status: 'held', message }, { pending, done, isKnown: backlog !== undefined });
     }
     const { kind, sentence, at, operations } = books.fault;

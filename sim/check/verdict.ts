@@ -64,6 +64,8 @@ export interface Verdict {
   readonly message: string;
   /** Undecided because what it was to judge did not happen in the run. */
   readonly unjudged?: true;
+  /** Undecided only because these clients sent nothing that the check is about. Such a scope does not keep other scopes from deciding the check. */
+  readonly irrelevant?: true;
   readonly witness?: Witness;
   /** The measured value and its threshold, for checks that have one. */
   readonly measured?: Measurement;

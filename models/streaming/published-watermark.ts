@@ -1,0 +1,38 @@
+/** How far the table of results is complete when a run ends. */
+import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
+import type { EventSourceState } from './event-source.ts';
+import type { ResultSinkState } from './result-sink.ts';
+import type { WindowWorkerState } from './window-worker.ts';
+
+interface Pipeline {
+  readonly sources: readonly NodeRef[];
+  readonly workers: readonly NodeRef[];
+  readonly sink: NodeRef;
+}
+
+/** Returns the event time up to which every window has been published to the sink. */
+export function publishedWatermark(view: RunView, { sources, workers, sink }: Pipeline): Micros {
+  const table = view.state<ResultSinkState>(sink);
+  if (table === undefined) return 0;
+  // Workers that publish with their checkpoints deliver under their own name alone; the others add their incarnation.
+  const publishesAtOnce = [...table.had.keys()].some((sender) => !sender.endsWith(' '));
+  const watermarks = publishesAtOnce
+    ? workers.map((worker) => deliveredBy(view.state<WindowWorkerState>(worker)))
+    : sources.map((source) => watermarkAt(table.checkpoint, view.state<EventSourceState>(source)));
+  return Math.min(...watermarks);
+}
+
+function deliveredBy(worker: WindowWorkerState | undefined): Micros {
+  if (worker === undefined) return 0;
+  return worker.answers.reduce((until, { end }) => Math.min(until, end - 1), worker.windows.watermark);
+}
+
+/** The last watermark that a source logged before the barrier of a checkpoint. */
+function watermarkAt(checkpoint: number, source: EventSourceState | undefined): Micros {
+  let watermark = 0;
+  for (const entry of checkpoint === 0 ? [] : (source?.log ?? [])) {
+    if (entry.kind === 'barrier' && entry.checkpoint >= checkpoint) break;
+    if (entry.kind === 'watermark') watermark = entry.time;
+  }
+  return watermark;
+}
