@@ -54,6 +54,8 @@ export const inboxWorkers = (part: PartDesign, site: Site): AnyOptions => {
       store: databaseOf(part, site),
       inbox: valueOf<boolean>(part, 'inbox') as boolean,
       effect: part.name,
+      group: part.name,
+      record: true,
       service: valueOf<Distribution>(part, 'work') ?? ms(1),
       atOnce: valueOf<number>(part, 'at once') ?? 1,
       ...optional('deadline', valueOf<Micros>(call as CallDesign, 'timeout')),

@@ -5,6 +5,8 @@
  * transaction as the effect, and whoever finds the row has no further effect. Workers that share the database share the inbox. Ids that are thrown
  * away after `keepFor` no longer protect: what comes again later than that counts again.
  *
+ * Any producer may publish to the queue. A message that is not an outbox event is identified by its message id.
+ *
  * Effects outside of the database, such as a letter or a charge to a card, are not in its transaction: for them the other side has to know a repeat.
  */
 import {
@@ -45,6 +47,10 @@ export interface InboxWorkerOptions {
   readonly keepFor?: Duration;
   /** Rows of the effects: `bill/<id>` counts how often the event has had one. Default `bill`. */
   readonly effect?: string;
+  /** Name of its consumer group. Groups that share a database each have their own inbox. Default: one inbox for the whole database. */
+  readonly group?: string;
+  /** Records each message as a background operation `process` with the message id as input. Default false. */
+  readonly record?: boolean;
   /** What an event takes of the CPU. Default exponential with mean 2 ms. */
   readonly service?: Distribution;
   /** Events that are worked on at the same time, at least 1. Default 1. */
@@ -61,6 +67,8 @@ const OPTIONS: OptionFields<InboxWorkerOptions> = {
   inbox: true,
   keepFor: true,
   effect: true,
+  group: true,
+  record: true,
   service: true,
   atOnce: true,
   wait: true,
@@ -77,7 +85,8 @@ export interface InboxWorkerState {
 
 type WorkerContext = Context<InboxWorkerState>;
 
-const INBOX = 'inbox/';
+/** An outbox event keeps its own id, even if it is published again under another message id. */
+const idOf = ({ id, body }: Delivered): string => (body as Partial<OutboxEvent> | null | undefined)?.id ?? id;
 
 /** Counters: done, skipped, failures. Throws ConfigError. */
 export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
@@ -101,15 +110,18 @@ class Inbox {
   readonly forgets: boolean;
   private readonly options: InboxWorkerOptions;
   private readonly effect: string;
+  /** Prefix of the inbox rows. */
+  private readonly prefix: string;
   private readonly service: Sampler;
   private readonly deadline: Micros;
   private readonly wait: Micros;
   private readonly keepFor: Micros;
 
   constructor(options: InboxWorkerOptions) {
-    const { keepFor, deadline, effect = 'bill' } = options;
+    const { keepFor, deadline, effect = 'bill', group } = options;
     this.options = options;
     this.effect = effect;
+    this.prefix = group === undefined ? 'inbox/' : `inbox:${group}/`;
     this.service = compile(options.service ?? exponential({ mean: ms(2) }), 'inboxWorker.service');
     this.deadline = parsePeriod(deadline ?? ms(200), 'inboxWorker.deadline');
     this.wait = parsePeriod(options.wait ?? ms(500), 'inboxWorker.wait');
@@ -127,7 +139,7 @@ class Inbox {
           asks: { session: `${ctx.state.session}/${lane}`, seq },
         };
         const message = yield* ctx.call(queue, 'receive', request, { deadline: this.wait + ms(200) });
-        if (message !== undefined) yield* this.handle(message, ctx);
+        if (message !== undefined) yield* this.handle(message, lane, ctx);
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         ctx.count('failures');
@@ -136,19 +148,34 @@ class Inbox {
     }
   }
 
-  private *handle({ id, receipt, body }: Delivered, ctx: WorkerContext): Flow {
-    const event = body as OutboxEvent;
-    yield* ctx.work(this.service.sample(ctx.random));
-    const now = ctx.clock.wall;
-    const isNew = yield* this.transaction((transaction) => this.apply(transaction, event, now), ctx);
-    ctx.update((state) => void (isNew ? state.done++ : state.skipped++));
-    ctx.count(isNew ? 'done' : 'skipped');
-    yield* ctx.call(this.options.queue, 'acknowledge', { id, receipt }, { deadline: this.deadline });
+  private *handle(message: Delivered, lane: number, ctx: WorkerContext): Flow {
+    const { id, receipt } = message;
+    const { queue, record = false } = this.options;
+    const operation = record
+      ? ctx.invoked({ f: 'process', key: queue.id, input: id, background: true }, String(lane))
+      : undefined;
+    try {
+      yield* this.process(idOf(message), ctx);
+    } catch (error) {
+      if (operation !== undefined && error instanceof CallError)
+        ctx.completed(operation, error.definite ? 'fail' : 'info', error.code);
+      throw error;
+    }
+    if (operation !== undefined) ctx.completed(operation, 'ok');
+    yield* ctx.call(queue, 'acknowledge', { id, receipt }, { deadline: this.deadline });
   }
 
-  private *apply(transaction: OpenTransaction, { id }: OutboxEvent, now: Micros): Flow<boolean> {
+  private *process(id: string, ctx: WorkerContext): Flow {
+    yield* ctx.work(this.service.sample(ctx.random));
+    const now = ctx.clock.wall;
+    const isNew = yield* this.transaction((transaction) => this.apply(transaction, id, now), ctx);
+    ctx.update((state) => void (isNew ? state.done++ : state.skipped++));
+    ctx.count(isNew ? 'done' : 'skipped');
+  }
+
+  private *apply(transaction: OpenTransaction, id: string, now: Micros): Flow<boolean> {
     if (this.options.inbox ?? true) {
-      const key = `${INBOX}${id}`;
+      const key = `${this.prefix}${id}`;
       const added = yield* transaction.execute({ op: 'insert', key, value: now });
       if (added.length === 0) {
         if (now - Number(yield* transaction.read(key)) < this.keepFor) return false;
@@ -161,12 +188,13 @@ class Inbox {
 
   /** Throws away ids that are old enough, several times in their lives. */
   *cleansUp(ctx: WorkerContext): Flow {
+    const { prefix } = this;
     for (;;) {
       yield* ctx.sleep(Math.ceil(this.keepFor / 4));
       const before = ctx.clock.wall - this.keepFor;
       try {
         yield* this.transaction(function* (transaction) {
-          for (const [key, at] of yield* transaction.find({ startsWith: INBOX }))
+          for (const [key, at] of yield* transaction.find({ startsWith: prefix }))
             if (Number(at) <= before) yield* transaction.execute({ op: 'delete', key });
         }, ctx);
       } catch (error) {

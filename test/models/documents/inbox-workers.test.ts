@@ -1,0 +1,73 @@
+/** Workers with an inbox process the messages of any producer. */
+import { expect, test } from '@jest/globals';
+import { counterOf, requestsBetween, runDesign, statusesOf } from './run-design.ts';
+
+const USERS = 'users: { is: clients, rate: 10/s, reads: 0%, until: 2s, calls: entry }';
+const consumers = (queue: string, inbox = 'yes'): readonly string[] => [
+  `${queue}: { is: queue, redeliver: after 300ms }`,
+  `billing: { is: workers, takes from: ${queue}, inbox: ${inbox}, calls: bills }`,
+  'bills: { is: database }',
+];
+const promises = ['effects: once each'];
+
+test.each([
+  ['clients', consumers('entry')],
+  ['a server', ['entry: { is: server, calls: jobs }', ...consumers('jobs')]],
+  [
+    'a server that also writes to a store',
+    ['entry: { is: server, calls: [jobs, data] }', 'data: { is: store }', ...consumers('jobs')],
+  ],
+  [
+    'other workers',
+    ['entry: { is: queue }', 'first: { is: workers, takes from: entry, calls: jobs }', ...consumers('jobs')],
+  ],
+  [
+    'a reactor',
+    ['entry: { is: event store }', 'first: { is: reactor, follows: entry, calls: jobs }', ...consumers('jobs')],
+  ],
+  ['webhooks', ['entry: { is: webhooks, calls: jobs }', ...consumers('jobs')]],
+  [
+    'a relay',
+    [
+      'entry: { is: outbox service, calls: orders }',
+      'orders: { is: database }',
+      'relay: { is: relay, calls: [orders, jobs] }',
+      ...consumers('jobs'),
+    ],
+  ],
+])('each message from %s is processed once and recorded as a background job', (_producer, parts) => {
+  const result = runDesign({ parts: [USERS, ...parts], promises });
+  const requests = requestsBetween(result).length;
+  expect(requests).toBeGreaterThan(3);
+  expect(statusesOf(result)).toEqual(['held']);
+  expect(counterOf(result, 'billing', 'done')).toBe(requests);
+  const jobs = result.operations.filter(({ client }) => client.startsWith('billing'));
+  expect(jobs.map(({ f, background, outcome }) => [f, background, outcome])).toEqual(
+    Array.from({ length: requests }, () => ['process', true, 'ok']),
+  );
+});
+
+test('worker groups that share a database have separate inboxes', () => {
+  const parts = [
+    USERS,
+    'entry: { is: server, calls: [jobs, parcels] }',
+    ...consumers('jobs'),
+    'parcels: { is: queue }',
+    'shipping: { is: workers, takes from: parcels, inbox: yes, calls: bills }',
+  ];
+  const result = runDesign({ parts, promises });
+  expect(statusesOf(result)).toEqual(['held']);
+  expect(counterOf(result, 'shipping', 'done')).toBe(counterOf(result, 'billing', 'done'));
+});
+
+test.each([
+  ['yes', 'held'],
+  ['no', 'violated'],
+])('with inbox: %s, exactly-once processing of redelivered messages is %s', (inbox, status) => {
+  const parts = [
+    USERS,
+    ...consumers('entry', inbox).map((part) => part.replace('inbox:', 'work: 20ms, at once: 4, cores: 4, inbox:')),
+  ];
+  const faults = ['slow: billing, by: 20x, at: 1s, for: 500ms'];
+  expect(statusesOf(runDesign({ parts, faults, promises }))).toEqual([status]);
+});
