@@ -36,7 +36,7 @@ import type {
   RetryPolicy,
 } from '../../sim/index.ts';
 import type { ClientState, Intended } from './client-state.ts';
-import { ROUTINGS, chooseTarget, learnTarget, type Routing } from './routing.ts';
+import { ROUTINGS, chooseTarget, learnTarget, PREFERRED, preferringCall, type Routing } from './routing.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import type { CallScope, Policy } from '../resilience/policy.ts';
 import { targetedCall } from '../resilience/targeted-call.ts';
@@ -231,7 +231,8 @@ class OperationRunner<P> {
     this.warmUp = parseDuration(options.warmUp ?? 0, 'client.warmUp');
     this.budget = options.budget && retryBudget(options.budget);
     const { policies, propagates, cancels } = options;
-    const isGuarded = policies !== undefined || propagates === true || cancels === true;
+    const isGuarded =
+      options.routing === 'failover' || policies !== undefined || propagates === true || cancels === true;
     this.chain = isGuarded ? new PolicyChain(policies ?? [], 'client.policies') : undefined;
   }
 
@@ -380,7 +381,7 @@ class OperationRunner<P> {
   ): Flow<unknown> {
     const { targets, overall } = this;
     const own = targets.indexOf(target);
-    const { propagates = false, cancels = false } = this.options;
+    const { propagates = false, cancels = false, routing } = this.options;
     const call = {
       targets: (own < 0 ? [target] : targets) as readonly NodeRef[],
       first: Math.max(0, own),
@@ -393,7 +394,10 @@ class OperationRunner<P> {
     const { priority = 0 } = (request.payload ?? {}) as { readonly priority?: number };
     const scope: CallScope = { expires: at + overall, attempt: 0, priority, key: request.key ?? '' };
     return chain.run(
-      (now) => targetedCall(ctx, call, now),
+      (now) =>
+        routing === 'failover' && own >= 0
+          ? preferringCall(ctx, call, now, routing, PREFERRED)
+          : targetedCall(ctx, call, now),
       scope,
       ctx,
       (state) => state.policies as PolicyStates,

@@ -42,6 +42,17 @@ const PLACE: Fields = {
   costs: field(countOrNone, 'units that each machine costs; default: one a core'),
 };
 
+/** The fields of a component that can have replicas. */
+const REPLICATION: Fields = {
+  replicas: field(replicas, 'beside the primary; default: none'),
+  failover: field(after, 'a replica is promoted when nobody has served for so long; default after 500ms'),
+  strict: field(
+    yes,
+    'without enough synchronous replicas the primary rejects writes, instead of continuing alone; default no',
+  ),
+  lag: field(duration, 'how far asynchronous replicas are behind, besides the way there; default 1ms'),
+};
+
 /** By what a part is. */
 export const PARTS: Readonly<Record<string, Fields>> = {
   clients: {
@@ -101,9 +112,7 @@ export const PARTS: Readonly<Record<string, Fields>> = {
   },
   store: {
     shards: field(count, 'keys are spread over so many, each with replicas of its own; default 1'),
-    replicas: field(replicas, 'beside the primary; default: none'),
-    failover: field(after, 'a replica is promoted when nobody has served for so long; default after 500ms'),
-    lag: field(duration, 'how far asynchronous replicas are behind, besides the way there; default 1ms'),
+    ...REPLICATION,
     work: field(distribution, 'processor time of a read or a write; default: none'),
     cores: field(count, 'default 1'),
     engine: field(

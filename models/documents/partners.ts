@@ -3,6 +3,7 @@ import type { PartDesign } from './design.ts';
 import { CALLERS, CALLS_ONLY, PARTS, SAID_OF_CALLS } from './form.ts';
 import { noPart, partNamed, told, type Inconsistency, type Known } from './known.ts';
 import { WARM } from './site.ts';
+import type { Replicas } from './words.ts';
 
 const isOwn = ({ is }: PartDesign): boolean => !Object.hasOwn(PARTS, is);
 
@@ -96,6 +97,7 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
   const found: Inconsistency[] = [
     ...namedProblems(part, design),
     ...needProblems(part, design),
+    ...strictProblems(part, design),
     ...(part.is === 'server' ? releaseProblems(part, design) : []),
     ...(part.is === 'page reader' ? snapshotProblems(part, design) : []),
   ];
@@ -118,6 +120,18 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
   if (valuesOf(part, 'slides', design).some((every) => sizes.some((size) => Number(every) > Number(size))))
     found.push({ path: `${path}.slides`, message: 'events would fall between windows: expected at most their `size`' });
   return found;
+}
+
+/** The replication modes that a component has in any of its variants. */
+const modesOf = (part: PartDesign, design: Known): readonly string[] =>
+  valuesOf(part, 'replicas', design).flatMap((value) => (value as Replicas | undefined)?.mode ?? []);
+
+function strictProblems(part: PartDesign, design: Known): Inconsistency[] {
+  const path = `parts.${part.name}`;
+  if (!valuesOf(part, 'strict', design).includes(true) || design.unread.has(path, 'replicas')) return [];
+  if (modesOf(part, design).some((mode) => mode !== 'async')) return [];
+  const message = '`strict` applies only to synchronous replicas: expected `replicas: 1, sync`, or remove `strict`';
+  return [{ path: `${path}.strict`, message }];
 }
 
 /** Under read committed each page has a snapshot of its own. */

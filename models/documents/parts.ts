@@ -13,12 +13,10 @@ import { type LockProtocol, type LockServerProtocol } from '../lease/lock-server
 import type { LimiterPolicy } from '../limiter/policy.ts';
 import type { AskProtocol } from '../parts/ask.ts';
 import { type QueueProtocol } from '../queue/work-queue.ts';
-import type { ReplicaProtocol } from '../replication/replica-protocol.ts';
 import type { Policy } from '../resilience/policy.ts';
 import { nodesOf, type CallDesign, type PartDesign } from './design.ts';
 import { EVENT_PARTS, inboxWorkers } from './event-parts.ts';
 import { FRONT_PARTS } from './front-parts.ts';
-import type { Models } from './models.ts';
 import { release, releaseOf, versioned } from './release-parts.ts';
 import { doesThings } from './requests.ts';
 import {
@@ -26,11 +24,12 @@ import {
   callsOf,
   cpuOf,
   engineOf,
-  isGroup,
   MANY,
   node,
   nodesNamed,
   policiesOf,
+  replicationOf,
+  routingTo,
   valueOf,
   WARM,
   type AnyOptions,
@@ -57,7 +56,7 @@ function clients(part: PartDesign, site: Site): AnyOptions {
       }),
       target: nodesNamed(site, call.to) as readonly NodeRef<AskProtocol>[],
       deadline: valueOf<Micros>(call, 'timeout') ?? s(1),
-      ...(isGroup(callee) ? { routing: 'sticky' as const } : {}),
+      ...routingTo(callee),
       ...(backoff === undefined ? {} : { retry: backoff }),
       ...(policies.length === 0 ? {} : { policies }),
       workload: use.openLoop({
@@ -80,28 +79,19 @@ function store(part: PartDesign, site: Site): AnyOptions {
     if (engine !== undefined) return node({ ...cpuOf(part), actor: use.engineStore({ engine, ...options }) });
     return node({ ...cpuOf(part), actor: use.kvStore(options) });
   }
-  const { mode } = replicas;
-  const lag = mode === 'async' ? { lag: valueOf<Micros>(part, 'lag') ?? ms(1) } : {};
-  const nodes = nodesNamed(site, part.name) as readonly NodeRef<ReplicaProtocol>[];
-  return node({
-    ...cpuOf(part),
-    actor: use.primaryReplica({ nodes, failover: 'operator', replication: mode, ...work, ...lag }),
-  });
+  return node({ ...cpuOf(part), actor: use.primaryReplica({ ...replicationOf(part, site), ...work }) });
 }
 
-/** Fences as many as it takes to find every acknowledged write; of an asynchronous group whoever answers. */
-function operatorOf(part: PartDesign, nodes: readonly NodeRef[], use: Models) {
-  const { mode } = valueOf<Replicas>(part, 'replicas') as Replicas;
-  const disks =
-    mode === 'sync'
-      ? Math.floor(nodes.length / 2) + 1
-      : mode === 'semi-sync'
-        ? Math.min(2, nodes.length)
-        : nodes.length;
-  return use.failoverOperator({
-    nodes: nodes as readonly NodeRef<ReplicaProtocol>[],
-    answers: Math.max(1, nodes.length - disks + 1),
-    silence: valueOf<Micros>(part, 'failover') ?? ms(500),
+/** The failover operator. If the replicas name their zones it gets a zone of its own, like a witness, so that no zone outage takes both. */
+function placeOperator(part: PartDesign, site: Site): void {
+  const name = `${part.name}.operator`;
+  const { nodes, replication } = replicationOf(part, site);
+  const region = valueOf<string>(part, 'region');
+  const silence = valueOf<Micros>(part, 'failover') ?? ms(500);
+  site.world.node(name, {
+    actor: site.use.failoverOperator({ nodes, replication, silence }) as unknown as Actor<never, never>,
+    ...(part.values['zones'] === undefined ? {} : { zone: name }),
+    ...(region === undefined ? {} : { region }),
   });
 }
 
@@ -216,10 +206,7 @@ export function placePart(part: PartDesign, site: Site): void {
           : node(own({ self: ref, nodes, calls: callsOf(part, site), options: part.values['with'] }));
       site.world.node(ref as NodeRef<never>, { ...options, ...placeOf(i) });
     }
-    if (part.values['replicas'] !== undefined) {
-      const actor = operatorOf(part, nodes, site.use) as unknown as Actor<never, never>;
-      site.world.node(`${part.name}.operator`, { actor, ...placeOf(0) });
-    }
+    if (part.values['replicas'] !== undefined) placeOperator(part, site);
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const path = `parts.${part.name}`;

@@ -2,11 +2,12 @@
 import { ms, s, type Micros, type NodeOptions, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import { type CacheServerProtocol } from '../cache/cache-server.ts';
 import type { EngineState, StorageEngine } from '../engines/engine.ts';
+import type { ReplicaProtocol } from '../replication/replica-protocol.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { CallDesign, PartDesign, Place } from './design.ts';
 import type { OwnPart } from './own-part.ts';
-import type { Breaker } from './words.ts';
+import type { Breaker, Replicas } from './words.ts';
 import type { Models } from './models.ts';
 
 /** What a builder may use. */
@@ -38,10 +39,28 @@ export const nodesNamed = ({ nodes }: Site, name: string): readonly NodeRef[] =>
 export const isGroup = (part: PartDesign | undefined): boolean =>
   part?.is === 'lock service' || (part !== undefined && part.values['replicas'] !== undefined);
 
+/** Callers of a replicated component leave a silent primary, as they would follow a DNS name or a virtual IP address. */
+export function routingTo(callee: PartDesign | undefined): Pick<DownstreamCall, 'routing'> {
+  if (!isGroup(callee)) return {};
+  return { routing: callee?.is === 'lock service' ? 'sticky' : 'failover' };
+}
+
 /** Of a store that names one. */
 export function engineOf(part: PartDesign, use: Models): StorageEngine<EngineState> | undefined {
   const name = valueOf<'lsm' | 'btree'>(part, 'engine');
   return name && (use[name]() as unknown as StorageEngine<EngineState>);
+}
+
+/** The replication options of a component with `replicas`. */
+export function replicationOf(part: PartDesign, site: Site) {
+  const { mode } = valueOf<Replicas>(part, 'replicas') as Replicas;
+  return {
+    nodes: nodesNamed(site, part.name) as readonly NodeRef<ReplicaProtocol>[],
+    failover: 'operator',
+    replication: mode,
+    onReplicaLoss: mode !== 'async' && valueOf<boolean>(part, 'strict') === true ? 'read-only' : 'continue',
+    ...(mode === 'async' ? { lag: valueOf<Micros>(part, 'lag') ?? ms(1) } : {}),
+  } as const;
 }
 
 export function backoffOf(call: CallDesign, site: Site) {
@@ -102,7 +121,7 @@ export function callsOf(part: PartDesign, site: Site): readonly DownstreamCall[]
         optional: valueOf<boolean>(call, 'optional') ?? false,
         ...onlyOf(call),
         ...(policies.length === 0 ? {} : { policies }),
-        ...(isGroup(site.parts.get(call.to)) ? { routing: 'sticky' as const } : {}),
+        ...routingTo(site.parts.get(call.to)),
         ...(node === undefined ? {} : { cached: { tier: site.use.singleCache(node as NodeRef<CacheServerProtocol>) } }),
       };
     });

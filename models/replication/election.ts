@@ -133,7 +133,12 @@ export function onVoted(state: ReplicaState, vote: Vote, settings: ReplicaSettin
 }
 
 /** Primary of a term that is this node's alone to have. Only once, and known to its disk first: two lives of one term would mix their logs. */
-export function* beginAsPrimary(term: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
+export function* beginAsPrimary(
+  term: number,
+  settings: ReplicaSettings,
+  ctx: ReplicaContext,
+  members: readonly string[] = settings.nodes.map(({ id }) => id),
+): Flow {
   const { id } = ctx.self;
   ctx.update((state) => {
     if (state.term > term || (state.term === term && state.votedFor === id))
@@ -143,7 +148,12 @@ export function* beginAsPrimary(term: number, settings: ReplicaSettings, ctx: Re
   });
   yield* onDisk(settings, ctx);
   ctx.update((state) => {
-    if (state.term === term && state.role !== 'primary' && !state.broken) becomePrimary(state, settings, ctx);
+    if (state.term !== term || state.role === 'primary' || state.broken) return;
+    if (settings.tracksMembers) {
+      const since = ctx.clock.monotonic;
+      state.inSync = { members: [...members], change: undefined, versions: 0, since, reviewed: state.log.length + 1 };
+    }
+    becomePrimary(state, settings, ctx);
   });
 }
 

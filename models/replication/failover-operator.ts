@@ -12,11 +12,15 @@
  * that crashes again and again is back, and freshest, whenever the operator asks, and gone before it has served.
  *
  * A primary that nobody else is there for cannot serve, and no promotion would change that: the operator waits for the others.
+ *
+ * With `replication` it manages a group with `onReplicaLoss`, whose primary can serve alone. It then begins a failover only if enough nodes
+ * respond to finish it. For a synchronous group it keeps the in-sync members on its disk and promotes only one of them (in-sync-members.ts).
  */
 import {
   CallError,
   ConfigError,
   checkOptions,
+  copyOf,
   defineActor,
   ms,
   oneOf,
@@ -25,6 +29,7 @@ import {
   wholeNumber,
   type Actor,
   type Context,
+  type DiskView,
   type Duration,
   type Flow,
   type Micros,
@@ -34,11 +39,12 @@ import {
 } from '../../sim/index.ts';
 import { isCalledBy, type AlertProtocol } from '../monitoring/monitor.ts';
 import { eachOnce } from './each-once.ts';
-import type { ReplicaProtocol, ReplicaStatus } from './replica-protocol.ts';
+import { sameMembers, writeQuorum } from './in-sync-members.ts';
+import type { ReplicationMode, ReplicationProtocol, ReplicaStatus } from './replica-protocol.ts';
 
 export interface FailoverOperatorOptions {
   /** The group's nodes, each once, in order of their rank. */
-  readonly nodes: readonly NodeRef<ReplicaProtocol>[];
+  readonly nodes: readonly NodeRef<ReplicationProtocol>[];
   /** Which of the nodes that answer it promotes. Default `freshest`. */
   readonly choose?: 'freshest' | 'rank';
   /** How many nodes it must have fenced before it promotes one, 1…N. Default: all but one, which suits `semi-sync`. */
@@ -51,6 +57,8 @@ export interface FailoverOperatorOptions {
   readonly every?: Duration;
   /** Alerts on which it promotes. Default: any that it is told of. */
   readonly alerts?: readonly string[];
+  /** The replication mode of a group whose nodes have `onReplicaLoss`. `answers` then follows from it. Default: the group has no such option. */
+  readonly replication?: ReplicationMode;
 }
 
 const FAILOVER_OPERATOR_OPTIONS: OptionFields<FailoverOperatorOptions> = {
@@ -61,6 +69,7 @@ const FAILOVER_OPERATOR_OPTIONS: OptionFields<FailoverOperatorOptions> = {
   at: true,
   every: true,
   alerts: true,
+  replication: true,
 };
 
 export interface FailoverOperatorState {
@@ -78,33 +87,48 @@ export interface FailoverOperatorState {
   scheduled: number;
   /** An alert has called for a promotion that is not begun. */
   isCalled?: boolean;
+  /** The in-sync members, once they have changed. Until then all nodes are members. */
+  members?: string[];
 }
+
+/** What the operator of a synchronous group must remember across a crash. Appended, so that a torn write keeps the previous record. */
+type GroupRecord = Pick<FailoverOperatorState, 'term' | 'members'>;
+const RECORDS = 'group';
 
 type OperatorContext = Context<FailoverOperatorState>;
 
 interface Settings {
-  readonly nodes: readonly NodeRef<ReplicaProtocol>[];
+  readonly nodes: readonly NodeRef<ReplicationProtocol>[];
   readonly choose: 'freshest' | 'rank';
   readonly answers: number;
   readonly silence: Micros;
   readonly at: readonly Micros[];
   readonly every: Micros;
+  readonly replication: ReplicationMode | undefined;
+  readonly tracksMembers: boolean;
 }
 
 /** Throws ConfigError naming the option. */
 export function failoverOperator(options: FailoverOperatorOptions): Actor<FailoverOperatorState, AlertProtocol> {
   checkOptions(options, FAILOVER_OPERATOR_OPTIONS, 'failoverOperator');
   const settings = settingsOf(options);
+  const init = (ctx: Pick<OperatorContext, 'clock'>): FailoverOperatorState => ({
+    term: 0,
+    primary: '',
+    lastPrimary: '',
+    servedAt: ctx.clock.monotonic,
+    promoted: 0,
+    scheduled: 0,
+  });
+  const recover = (disk: DiskView, ctx: OperatorContext): FailoverOperatorState => {
+    const records = disk.log<GroupRecord>(RECORDS);
+    ctx.disk.truncate(RECORDS, records.length);
+    return { ...init(ctx), ...copyOf(records.at(-1)) };
+  };
   return defineActor<FailoverOperatorState, AlertProtocol>({
     role: 'operator',
-    init: (ctx) => ({
-      term: 0,
-      primary: '',
-      lastPrimary: '',
-      servedAt: ctx.clock.monotonic,
-      promoted: 0,
-      scheduled: 0,
-    }),
+    init,
+    ...(settings.tracksMembers ? { recover } : {}),
     start: (_state, ctx) => ctx.spawn(watch(settings, ctx)),
     on: {
       alert(state, told) {
@@ -119,8 +143,15 @@ function settingsOf(options: FailoverOperatorOptions): Settings {
   if (nodes.length === 0) throw new ConfigError('failoverOperator.nodes', nodes, 'at least one node');
   eachOnce(nodes, 'failoverOperator.nodes');
   wholeNumber(answers, 'failoverOperator.answers', { most: nodes.length });
-  const { silence = ms(500) } = options;
+  const { silence = ms(500), replication } = options;
+  if (replication !== undefined) {
+    oneOf(replication, ['sync', 'semi-sync', 'async'], 'failoverOperator.replication');
+    if (options.answers !== undefined)
+      throw new ConfigError('failoverOperator.answers', answers, 'no value, because it follows from `replication`');
+  }
   return {
+    replication,
+    tracksMembers: replication !== undefined && replication !== 'async',
     nodes,
     choose: oneOf(choose, ['freshest', 'rank'], 'failoverOperator.choose'),
     answers,
@@ -144,15 +175,58 @@ function* watch(settings: Settings, ctx: OperatorContext): Flow {
       if (serving !== undefined) {
         state.lastPrimary = serving.id;
         state.servedAt = now;
-      } else if (standsAlone(heard, state)) state.servedAt = now;
+      } else if (standsAlone(heard, state) || isCutOff(heard, settings)) state.servedAt = now;
       const scheduled = now >= (settings.at[state.scheduled] ?? Infinity);
       if (scheduled) state.scheduled++;
       const isCalled = state.isCalled === true;
       if (isCalled) state.isCalled = false;
       return scheduled || isCalled || now - state.servedAt >= settings.silence;
     });
-    if (due) yield* failOver(settings, ctx);
+    const primary = heard.find(({ id }) => id === ctx.state.primary);
+    if (primary !== undefined) yield* recordMembers(primary, settings, ctx);
+    if (due && canFailOver(heard, settings, ctx.state)) yield* failOver(settings, ctx);
   }
+}
+
+/** An operator that reaches no node knows nothing about the primary, so that time does not count as an outage. */
+const isCutOff = (heard: readonly ReplicaStatus[], { replication }: Settings): boolean =>
+  replication !== undefined && heard.length === 0;
+
+/** The statuses of nodes that may be promoted. */
+const eligibleAmong = (
+  statuses: readonly ReplicaStatus[],
+  { members }: FailoverOperatorState,
+): readonly ReplicaStatus[] => statuses.filter(({ id }) => members?.includes(id) ?? true);
+
+/** How many eligible nodes must be fenced: enough to overlap every write quorum, or any one of an asynchronous group. */
+function answersNeeded({ answers, replication, nodes }: Settings, { members }: FailoverOperatorState): number {
+  if (replication === undefined) return answers;
+  const size = members?.length ?? nodes.length;
+  return replication === 'async' ? 1 : size - writeQuorum(replication, size) + 1;
+}
+
+/** Fencing deposes a primary that the operator cannot see, so it is not begun without a chance to promote a successor. */
+const canFailOver = (heard: readonly ReplicaStatus[], settings: Settings, state: FailoverOperatorState): boolean =>
+  settings.replication === undefined || eligibleAmong(heard, state).length >= answersNeeded(settings, state);
+
+/** Records the in-sync members that the primary reports, and confirms a change once it is on disk. */
+function* recordMembers(primary: ReplicaStatus, settings: Settings, ctx: OperatorContext): Flow {
+  const { id, term, change, members: present } = primary;
+  if (present === undefined) return;
+  const { nodes, every } = settings;
+  if (change === undefined && sameMembers(present, ctx.state.members ?? nodes.map((node) => node.id))) return;
+  ctx.update((state) => void (state.members = [...(change?.members ?? present)]));
+  const isSaved = yield* orNothing(saveRecord(ctx));
+  if (isSaved === undefined || change === undefined) return;
+  const node = nodes.find((one) => one.id === id) as NodeRef<ReplicationProtocol>;
+  yield* orNothing(ctx.call(node, 'confirmMembers', { term, version: change.version }, { deadline: every }));
+}
+
+function* saveRecord(ctx: OperatorContext): Flow<true> {
+  const { term, members } = ctx.state;
+  ctx.disk.append(RECORDS, { term, ...(members === undefined ? {} : { members: [...members] }) } satisfies GroupRecord);
+  yield* ctx.disk.fsync();
+  return true;
 }
 
 /** Whether the only node that answers is the primary already. */
@@ -163,7 +237,7 @@ const standsAlone = ([one, ...others]: readonly ReplicaStatus[], { term }: Failo
 function* answersOf<T>(
   { nodes }: Settings,
   ctx: OperatorContext,
-  ask: (node: NodeRef<ReplicaProtocol>) => Waitable<T>,
+  ask: (node: NodeRef<ReplicationProtocol>) => Waitable<T>,
 ): Flow<T[]> {
   const answers: (T | undefined)[] = yield* ctx.all(nodes.map((node) => orNothing(ask(node))));
   return answers.flatMap((answer) => (answer === undefined ? [] : [answer]));
@@ -180,16 +254,23 @@ function* orNothing<T>(asked: Waitable<T>): Flow<T | undefined> {
 
 function* failOver(settings: Settings, ctx: OperatorContext): Flow {
   const { every, nodes } = settings;
-  const term = ctx.update((state) => ++state.term);
+  // The first node may begin term 1 by itself, unseen by the operator.
+  const least = settings.replication === undefined ? 1 : 2;
+  const term = ctx.update((state) => (state.term = Math.max(least, state.term + 1)));
+  if (settings.tracksMembers && (yield* orNothing(saveRecord(ctx))) === undefined) return;
   ctx.note(`fences the group for term ${term}`);
-  const fenced: ReplicaStatus[] = yield* answersOf(settings, ctx, (node) =>
+  const answered: ReplicaStatus[] = yield* answersOf(settings, ctx, (node) =>
     ctx.call(node, 'fence', { term }, { deadline: every }),
   );
-  if (fenced.length < settings.answers) {
+  const fenced = eligibleAmong(answered, ctx.state);
+  const needed = answersNeeded(settings, ctx.state);
+  if (fenced.length < needed) {
     ctx.note(`only ${fenced.length} of ${nodes.length} nodes have answered: promotes nobody`);
     return;
   }
-  const candidates = candidatesOf(fenced, settings, ctx.state);
+  const leaseLeft = Math.max(...fenced.map((status) => status.leaseLeft ?? 0));
+  if (leaseLeft > 0) yield* ctx.sleep(leaseLeft);
+  const candidates = candidatesOf(fenced, needed, ctx.state);
   const chosen = settings.choose === 'rank' ? candidates[0] : freshestOf(candidates);
   const node = nodes.find(({ id }) => id === chosen?.id);
   if (node === undefined) return;
@@ -205,15 +286,21 @@ function* failOver(settings: Settings, ctx: OperatorContext): Flow {
   });
 }
 
-function* promotion(node: NodeRef<ReplicaProtocol>, term: number, deadline: Micros, ctx: OperatorContext): Flow<true> {
-  yield* ctx.call(node, 'promote', { term }, { deadline });
+function* promotion(
+  node: NodeRef<ReplicationProtocol>,
+  term: number,
+  deadline: Micros,
+  ctx: OperatorContext,
+): Flow<true> {
+  const { members } = ctx.state;
+  yield* ctx.call(node, 'promote', { term, ...(members === undefined ? {} : { members: [...members] }) }, { deadline });
   return true;
 }
 
 /** All but the last primary; if those are too few, it comes last, so that among equals another one is chosen. */
 function candidatesOf(
   fenced: readonly ReplicaStatus[],
-  { answers }: Settings,
+  answers: number,
   { lastPrimary }: FailoverOperatorState,
 ): readonly ReplicaStatus[] {
   const others = fenced.filter(({ id }) => id !== lastPrimary);

@@ -29,9 +29,11 @@ export {
 export { quorumStore, type QuorumStoreOptions } from './quorum-store.ts';
 export type {
   FailoverPolicy,
+  MemberChange,
   PrimaryReplicaOptions,
   ReplicaProtocol,
   ReplicaStatus,
   ReplicationMode,
+  ReplicationProtocol,
 } from './replica-protocol.ts';
-export type { LogEntry, Progress, ReplicaState } from './replica-state.ts';
+export type { InSync, LogEntry, Progress, ReplicaState } from './replica-state.ts';

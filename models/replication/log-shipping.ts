@@ -1,5 +1,6 @@
 /** Shipping the log: the primary's appends, the replicas' answers, and when an entry counts as committed. */
 import { copyOf, type Flow } from '../../sim/index.ts';
+import { replicatedIndex } from './in-sync-members.ts';
 import { handBack, lostBy } from './lost-tail.ts';
 import { commitTo, retreat, takeOver, termAt } from './replicated-log.ts';
 import { peerNamed, type Append, type Appended, type ReplicaSettings } from './replica-protocol.ts';
@@ -172,6 +173,7 @@ export function advanceCommit(state: ReplicaState, settings: ReplicaSettings, ct
 
 function committable(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): number {
   if (settings.replication === 'async') return state.durable;
+  if (settings.tracksMembers) return replicatedIndex(state, settings);
   const peers = Object.values(state.peers);
   const reached = [state.durable];
   if (settings.failover === 'naive' && settings.replication === 'sync') {

@@ -15,6 +15,7 @@
  *   primary after it was asked (read-index). Right whatever clocks and messages do; time matters only for progress.
  * - `operator`: no node promotes itself; somebody outside does, on a schedule or when nobody serves (failover-operator.ts). Terms fence
  *   as above, but a primary does not step down by itself, and answers reads unasked: those may be stale while it is cut off.
+ *   With `onReplicaLoss` the group keeps serving without a majority, and synchronous groups never serve stale reads (in-sync-members.ts).
  *
  * `fenced` is Raft without snapshots and membership change (Ongaro and Ousterhout, "In Search of an Understandable Consensus
  * Algorithm", USENIX ATC 2014): terms, one durable vote a term, votes for logs at least as recent only, matching by index and
@@ -35,8 +36,8 @@ import {
 import type { Answer, Ask } from '../parts/ask.ts';
 import { answered, type OwnOperations } from './ask-group.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
-import { onAskVote, onHeartbeat, onSilence, onVoted, ownEntriesDurable } from './election.ts';
-import { appendToAll, onAppend, onAppended, shipHeld, shipNew } from './log-shipping.ts';
+import { ownEntriesDurable } from './election.ts';
+import { appendToAll, shipNew } from './log-shipping.ts';
 import { servedByLeader } from './passing-on.ts';
 import {
   PRIMARY_REPLICA_OPTIONS,
@@ -45,68 +46,44 @@ import {
   type ReplicaProtocol,
   type ReplicaSettings,
 } from './replica-protocol.ts';
-import { fence, promote, statusOf } from './promotion.ts';
-import { awaitPrimary, holdsLease, PROGRESS } from './replica-role.ts';
+import { mustBePrimary, mustBeWritable, otherPrimary, until, untilReadable, untilReplicated } from './primary-waits.ts';
+import { replicaHandlers } from './replica-handlers.ts';
 import { freshState, recoveredState, type ReplicaContext, type ReplicaState } from './replica-state.ts';
 import { appendCommand } from './replicated-log.ts';
 import { takeBack } from './taken-back.ts';
-import { untilSignalled } from './until-signal.ts';
 
 /** One node of the group. All nodes are given the same actor. Throws ConfigError naming the option. */
 export function primaryReplica(options: PrimaryReplicaOptions): Actor<ReplicaState, ReplicaProtocol> {
   checkOptions(options, PRIMARY_REPLICA_OPTIONS, 'primaryReplica');
   const settings = replicaSettings(options);
   const byPrimary = servedByLeader(settings.nodes, settings.patience, otherPrimary);
+  const handlers = replicaHandlers(settings);
   return defineActor<ReplicaState, ReplicaProtocol>({
+    ...handlers,
     role: 'replica',
     init: freshState,
     recover: recoveredState,
-    start(state, ctx) {
-      // It may have promised its vote before it crashed: it waits that out.
-      state.heardAt = ctx.clock.monotonic;
-      awaitPrimary(state, settings, ctx);
-    },
-    on: {
-      append: (state, message, ctx) => onAppend(state, message, settings, ctx),
-      appended: (state, message, ctx) => onAppended(state, message, settings, ctx),
-      askVote: (state, message, ctx) => onAskVote(state, message, settings, ctx),
-      voted: (state, message, ctx) => onVoted(state, message, settings, ctx),
-      status: (state, _request, ctx) => statusOf(state, settings, ctx),
-    },
     flows: {
       read: (request, ctx) => byPrimary('read', request, ctx, (own) => read(own, settings, ctx)),
       update: (request, ctx) => byPrimary('update', request, ctx, (own) => update(own, settings, ctx)),
-      fence: ({ term }, ctx) => fence(term, settings, ctx),
-      promote: ({ term }, ctx) => promote(term, settings, ctx),
+      ...handlers.flows,
     },
     // Any node can be asked: it knows who the primary is, and whoever asks need not.
     doors: {
       ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => ask(own, settings, ctx)),
       takeBack: (tail, ctx) => takeBack(tail, settings, ctx),
+      ...handlers.doors,
     },
-    timers: {
-      election: (state, ctx) => onSilence(state, settings, ctx),
-      heartbeat: (state, ctx) => onHeartbeat(state, settings, ctx),
-      ship: (state, ctx) => shipHeld(state, settings, ctx),
-    },
-    phase: (state) => (state.broken ? 'broken' : state.role),
   });
-}
-
-const otherPrimary = ({ role, primary }: ReplicaState): string => (role === 'primary' ? '' : primary);
-
-/** Refuses unless this node is the primary, by its own lights. */
-function mustBePrimary(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
-  const inOffice = state.role === 'primary' && (settings.failover !== 'quorum' || holdsLease(state, settings, ctx));
-  if (inOffice) return;
-  const primary = state.role === 'primary' ? '' : state.primary;
-  throw reject('not-primary', `${ctx.self.id} is not primary`, { primary });
 }
 
 function* read({ key }: ReadRequest, settings: ReplicaSettings, ctx: ReplicaContext): Flow<ReadReply> {
   if (settings.service !== undefined) yield* serve(settings.service, settings, ctx);
   if (settings.failover === 'fenced') yield* confirmed(settings, ctx);
-  else trusted(ctx.state, settings, ctx);
+  else if (settings.tracksMembers) {
+    mustBePrimary(ctx.state, settings, ctx);
+    yield* untilReadable(ctx.state.termStart, settings, ctx);
+  } else trusted(ctx.state, settings, ctx);
   return { value: copyOf(ctx.state.store.values[key] ?? null) };
 }
 
@@ -135,6 +112,7 @@ function* update(command: Command, settings: ReplicaSettings, ctx: ReplicaContex
   if (settings.service !== undefined) yield* serve(settings.service, settings, ctx);
   const entry = ctx.update((state) => {
     mustBePrimary(state, settings, ctx);
+    mustBeWritable(state, settings, ctx);
     if (isApplied(state, command)) return undefined;
     const index = appendCommand(state, command, ctx);
     shipNew(state, index, settings, ctx);
@@ -142,7 +120,10 @@ function* update(command: Command, settings: ReplicaSettings, ctx: ReplicaContex
   });
   if (entry !== undefined) {
     yield* ownEntriesDurable(entry.term, entry.index, settings, ctx);
-    yield* until(ctx, settings, entry.term, true, (state) => state.commit >= entry.index);
+    yield* untilReplicated(entry.term, entry.index, settings, ctx);
+  } else if (settings.onReplicaLoss === 'read-only') {
+    // The first attempt may have been committed on fewer disks than an acknowledgement requires.
+    yield* untilReplicated(ctx.state.term, ctx.state.commit, settings, ctx);
   }
   return ctx.update((state) => {
     state.acknowledged++;
@@ -177,22 +158,4 @@ function ask(asked: Ask, settings: ReplicaSettings, ctx: ReplicaContext): Flow<A
     update: (command) => update(command, settings, ctx),
   };
   return answered(asked, own, ctx);
-}
-
-/** Waits until `reached`. Refuses when the office ends or patience runs out; with `begun` the effect is then unknown. */
-function* until(
-  ctx: ReplicaContext,
-  settings: ReplicaSettings,
-  term: number,
-  begun: boolean,
-  reached: (state: ReplicaState) => boolean,
-): Flow {
-  const refusal = { code: 'not-replicated', what: 'gave up waiting for its replicas' };
-  yield* untilSignalled({ signal: PROGRESS, patience: settings.patience, effect: begun, refusal }, ctx, (state) => {
-    if (state.role !== 'primary' || state.term !== term) {
-      const what = `${ctx.self.id} is primary of term ${term} no more`;
-      throw reject('not-primary', what, { primary: state.primary }, !begun);
-    }
-    return reached(state);
-  });
 }

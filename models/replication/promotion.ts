@@ -1,17 +1,42 @@
 /** A node's part in being promoted by an operator: it says where it stands, lets itself be fenced, and becomes primary. */
 import { reject, type Flow } from '../../sim/index.ts';
 import { beginAsPrimary } from './election.ts';
+import { adoptMembers, reviewMembers } from './in-sync-members.ts';
+import { advanceCommit } from './log-shipping.ts';
 import type { ReplicaSettings, ReplicaStatus } from './replica-protocol.ts';
-import { followTerm, holdsLease, onDisk } from './replica-role.ts';
+import { followTerm, holdsLease, onDisk, PROGRESS } from './replica-role.ts';
 import type { ReplicaContext, ReplicaState } from './replica-state.ts';
 import { termAt } from './replicated-log.ts';
 
-export function statusOf(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): ReplicaStatus {
+function statusOf(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): ReplicaStatus {
   const { term, log } = state;
   mustWork(state);
   const leads = state.role === 'primary';
-  const serving = leads && holdsLease(state, settings, ctx);
+  const serving = leads && (settings.onReplicaLoss !== 'wait' || holdsLease(state, settings, ctx));
   return { id: ctx.self.id, term, last: { index: log.length, term: termAt(log, log.length) }, serving, leads };
+}
+
+/** The response to the operator's poll, in which a primary also reports its in-sync members. */
+export function polledStatus(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): ReplicaStatus {
+  const status = statusOf(state, settings, ctx);
+  if (!status.leads || state.inSync === undefined) return status;
+  const change = reviewMembers(state, settings, ctx);
+  return { ...status, members: [...state.inSync.members], ...(change === undefined ? {} : { change }) };
+}
+
+/** The operator has recorded a change of the in-sync members: requests that waited for a dropped replica can finish. */
+export function* confirmMembers(
+  { term, version }: { readonly term: number; readonly version: number },
+  settings: ReplicaSettings,
+  ctx: ReplicaContext,
+): Flow {
+  ctx.update((state) => {
+    if (state.role !== 'primary' || state.term !== term || state.inSync === undefined) return;
+    adoptMembers(state, version, ctx);
+    advanceCommit(state, settings, ctx);
+    ctx.signal(PROGRESS);
+  });
+  yield* onDisk(settings, ctx);
 }
 
 /** What it answers stays so: it takes nothing more from primaries of earlier terms, and what its log has is on disk. */
@@ -25,13 +50,19 @@ export function* fence(term: number, settings: ReplicaSettings, ctx: ReplicaCont
   yield* onDisk(settings, ctx);
   const { state } = ctx;
   if (state.term !== term) throw reject('superseded', `term ${state.term} has begun`, { term: state.term });
-  return statusOf(state, settings, ctx);
+  const status = statusOf(state, settings, ctx);
+  if (!settings.tracksMembers) return status;
+  return { ...status, leaseLeft: Math.max(0, state.heardAt + settings.electionTimeout - ctx.clock.monotonic) };
 }
 
-export function* promote(term: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
+export function* promote(
+  { term, members }: { readonly term: number; readonly members?: readonly string[] },
+  settings: ReplicaSettings,
+  ctx: ReplicaContext,
+): Flow {
   mustWork(ctx.state);
   if (ctx.state.term !== term) throw reject('superseded', `not fenced for term ${term}`, { term: ctx.state.term });
-  yield* beginAsPrimary(term, settings, ctx);
+  yield* beginAsPrimary(term, settings, ctx, members);
 }
 
 function mustWork({ broken }: ReplicaState): void {

@@ -18,7 +18,8 @@ import type { Command, ReplicatedKvProtocol } from './command.ts';
 import { eachOnce } from './each-once.ts';
 import type { LogEntry } from './replica-state.ts';
 
-export interface ReplicaProtocol extends ReplicatedKvProtocol, AskProtocol {
+/** The messages between the nodes of a group, and from its operator. */
+export interface ReplicationProtocol {
   append(message: Append): void;
   appended(message: Appended): void;
   askVote(message: VoteRequest): void;
@@ -28,7 +29,12 @@ export interface ReplicaProtocol extends ReplicatedKvProtocol, AskProtocol {
   /** From an operator: follow nobody of an earlier term than this any more, and say what your log has. Refused with `superseded`. */
   fence(request: { readonly term: number }): ReplicaStatus;
   /** From an operator, to a node that it has fenced for this term: be its primary. Refused with `superseded`. */
-  promote(request: { readonly term: number }): void;
+  promote(request: { readonly term: number; readonly members?: readonly string[] }): void;
+  /** From an operator: it has recorded this change of the in-sync members (in-sync-members.ts). */
+  confirmMembers(request: { readonly term: number; readonly version: number }): void;
+}
+
+export interface ReplicaProtocol extends ReplicationProtocol, ReplicatedKvProtocol, AskProtocol {
   /** From a former primary: updates that it had from this index on, and the present one lacks (lost-tail.ts). */
   takeBack(request: { readonly since: number; readonly commands: readonly Command[] }): void;
 }
@@ -38,10 +44,22 @@ export interface ReplicaStatus {
   readonly term: number;
   /** Its log's last entry. */
   readonly last: { readonly index: number; readonly term: number };
-  /** It is primary, and a majority has answered it within its lease. */
+  /** It is primary, and a majority has answered it within its lease. With `onReplicaLoss` it needs no majority. */
   readonly serving: boolean;
   /** It is primary, perhaps one that waits for the others. */
   readonly leads: boolean;
+  /** The in-sync members, reported by a primary that tracks them. */
+  readonly members?: readonly string[];
+  /** The change of those members that the primary asks the operator to record. */
+  readonly change?: MemberChange;
+  /** How long a primary may still serve reads on the strength of this replica's last response, in µs. */
+  readonly leaseLeft?: Micros;
+}
+
+export interface MemberChange {
+  readonly members: readonly string[];
+  /** Numbers the changes of one term. */
+  readonly version: number;
 }
 
 /** Replication and heartbeat in one. */
@@ -123,6 +141,12 @@ export interface PrimaryReplicaOptions {
   readonly lag?: Duration;
   /** What becomes of updates that a former primary has and its successor lacks: cut off, or fetched first. Default `cut`. */
   readonly lostTail?: 'cut' | 'fetch';
+  /**
+   * What the primary does when too few replicas respond for `electionTimeout`. `wait`: it blocks until they are back. `continue`: it
+   * acknowledges updates without them, like Patroni's `synchronous_mode`. `read-only`: it serves reads and rejects updates, like
+   * `synchronous_mode_strict`. The last two need `failover: 'operator'` and a `failoverOperator` with `replication`. Default `wait`.
+   */
+  readonly onReplicaLoss?: 'wait' | 'continue' | 'read-only';
 }
 
 export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
@@ -137,6 +161,7 @@ export const PRIMARY_REPLICA_OPTIONS: OptionFields<PrimaryReplicaOptions> = {
   service: true,
   lag: true,
   lostTail: true,
+  onReplicaLoss: true,
 };
 
 /** Options filled in and checked. */
@@ -152,6 +177,9 @@ export interface ReplicaSettings {
   readonly service: Sampler | undefined;
   readonly lag: Micros;
   readonly fetchesTail: boolean;
+  readonly onReplicaLoss: 'wait' | 'continue' | 'read-only';
+  /** The write quorum is among the in-sync members (in-sync-members.ts). */
+  readonly tracksMembers: boolean;
   /** Nodes that make a majority. */
   readonly majority: number;
 }
@@ -181,7 +209,13 @@ export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings
   const lag = parseDuration(options.lag ?? 0, 'primaryReplica.lag');
   if (lag > 0 && replication !== 'async')
     throw new ConfigError('primaryReplica.lag', lag, "0: with replication 'async' alone nobody waits for the replicas");
+  const { onReplicaLoss = 'wait' } = options;
+  oneOf(onReplicaLoss, ['wait', 'continue', 'read-only'], 'primaryReplica.onReplicaLoss');
+  if (onReplicaLoss !== 'wait' && failover !== 'operator')
+    throw new ConfigError('primaryReplica.onReplicaLoss', onReplicaLoss, "'wait', or failover: 'operator'");
   return {
+    onReplicaLoss,
+    tracksMembers: onReplicaLoss !== 'wait' && replication !== 'async',
     nodes,
     failover,
     replication,

@@ -37,6 +37,20 @@ export interface Store {
   operations?: NamedOperations;
 }
 
+/** A primary's view of the in-sync members (in-sync-members.ts). */
+export interface InSync {
+  /** The members that the operator has confirmed, in order of rank, the primary included. */
+  members: string[];
+  /** A change in progress. A quorum of its members must have the log up to `upTo` before it is announced. */
+  change: { members: string[]; version: number; upTo: number; isAnnounced: boolean } | undefined;
+  /** Changes begun in this term. */
+  versions: number;
+  /** When the term began, on the primary's monotonic clock. */
+  since: number;
+  /** The commit index at the last review. A replica that has reached it has caught up. */
+  reviewed: number;
+}
+
 export interface ReplicaState {
   role: 'primary' | 'replica' | 'candidate';
   /** Durable before anything of this term is answered. */
@@ -69,6 +83,8 @@ export interface ReplicaState {
   termStart: number;
   /** As primary, with a lag: entries that it does not ship yet, and when it made them. */
   held?: { index: number; at: number }[];
+  /** As primary of a synchronous group with `onReplicaLoss`. */
+  inSync?: InSync;
   /** As a former primary: its successor has taken over what it lacked, up to this entry. */
   returned?: { readonly index: number; readonly term: number };
   /** Updates that it has acknowledged as primary since it booted. */

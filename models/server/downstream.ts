@@ -2,7 +2,7 @@
 import { CallError, ConfigError, checkOptions, oneOf, parseDuration, shareOf } from '../../sim/index.ts';
 import type { CallOptions, Context, Flow, Micros, NodeRef, Op, Waitable } from '../../sim/index.ts';
 import { ASIDE_OPTIONS, Aside, type AsideState } from '../cache/aside.ts';
-import { ROUTINGS } from '../client/routing.ts';
+import { preferringCall, ROUTINGS, type Preference } from '../client/routing.ts';
 import type { Answer, Ask } from '../parts/ask.ts';
 import { innerContext } from '../parts/inner-context.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
@@ -68,7 +68,7 @@ export class Downstream<S extends Guarded> {
       ...(chain?.init() ?? []),
       ...(aside === undefined ? [] : [aside.init()]),
     ]);
-    const sticks = this.calls.some(({ routing }) => routing === 'sticky');
+    const sticks = this.calls.some(({ routing }) => isSticky(routing));
     return { states, ...(sticks ? { preferred: this.calls.map(() => 0) } : {}) };
   }
 
@@ -171,7 +171,9 @@ export class Downstream<S extends Guarded> {
     const label = targets.length === 1 ? (targets[0] as NodeRef).id : `${(targets[0] as NodeRef).id}…`;
     const placeOf = (state: S): PolicyStates => guardOf(state).states[place] as PolicyStates;
     const attempt = (now: CallScope): Flow<unknown> =>
-      routing === 'sticky' ? sticking(target, call, now, ctx) : targetedCall(ctx, target, now);
+      isSticky(routing)
+        ? preferringCall(ctx, target, now, routing, preferenceAt<S>(place))
+        : targetedCall(ctx, target, now);
     return yield* chain.run(attempt, scope, ctx, placeOf, label);
   }
 
@@ -210,7 +212,7 @@ function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object)
 function firstOf<S extends Guarded>({ routing, targets, place }: Call, n: number, ctx: Context<S>): number {
   if (routing === 'random') return ctx.random.int(targets.length);
   if (routing === 'in-order') return 0;
-  if (routing === 'sticky') return ctx.state.guard?.preferred?.[placeAmongCalls(ctx.state, place)] ?? 0;
+  if (isSticky(routing)) return ctx.state.guard?.preferred?.[placeAmongCalls(ctx.state, place)] ?? 0;
   return n % targets.length;
 }
 
@@ -220,24 +222,17 @@ const placeAmongCalls = (state: Guarded, place: number): number => {
   return place - (states.length - preferred.length);
 };
 
-/** Remembers who answered. */
-function* sticking<S extends Guarded>(
-  target: TargetedCall,
-  { place, targets }: Call,
-  now: CallScope,
-  ctx: Context<S>,
-): Flow<unknown> {
-  const answer = yield* targetedCall(ctx, target, now);
-  const by = (target.first + now.attempt) % targets.length;
-  const { preferred = [] } = guardOf(ctx.state);
-  const at = placeAmongCalls(ctx.state, place);
-  if (preferred[at] !== by)
-    ctx.update((state) => {
-      const places = guardOf(state).preferred;
-      if (places !== undefined) places[at] = by;
-    });
-  return answer;
-}
+const isSticky = (routing: Call['routing']): routing is 'sticky' | 'failover' =>
+  routing === 'sticky' || routing === 'failover';
+
+/** The preferred target of the call at this place. */
+const preferenceAt = <S extends Guarded>(place: number): Preference<S> => ({
+  get: (state) => guardOf(state).preferred?.[placeAmongCalls(state, place)] ?? 0,
+  set(state, index) {
+    const { preferred } = guardOf(state);
+    if (preferred !== undefined) preferred[placeAmongCalls(state, place)] = index;
+  },
+});
 
 function* lastOf(made: Op<unknown[]>): Flow<unknown> {
   const answers = yield* made;

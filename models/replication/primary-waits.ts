@@ -1,0 +1,61 @@
+/** The conditions that a primary checks, or waits for, before it responds to a client. */
+import { reject, type Flow } from '../../sim/index.ts';
+import { heldLeaseAt, writeQuorum } from './in-sync-members.ts';
+import { reachedBy } from './reached-by.ts';
+import type { ReplicaSettings } from './replica-protocol.ts';
+import { holdsLease, PROGRESS } from './replica-role.ts';
+import type { ReplicaContext, ReplicaState } from './replica-state.ts';
+import { untilSignalled } from './until-signal.ts';
+
+export const otherPrimary = ({ role, primary }: ReplicaState): string => (role === 'primary' ? '' : primary);
+
+/** Rejects the request unless this node believes that it is the primary. */
+export function mustBePrimary(state: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
+  const inOffice = state.role === 'primary' && (settings.failover !== 'quorum' || holdsLease(state, settings, ctx));
+  if (inOffice) return;
+  throw reject('not-primary', `${ctx.self.id} is not primary`, { primary: otherPrimary(state) });
+}
+
+/** The write quorum of the whole group, which `read-only` never goes below. */
+const fullQuorum = ({ replication, nodes }: ReplicaSettings): number => writeQuorum(replication, nodes.length);
+
+/** Rejects an update while a `read-only` group has too few in-sync members. */
+export function mustBeWritable({ inSync }: ReplicaState, settings: ReplicaSettings, ctx: ReplicaContext): void {
+  if (settings.onReplicaLoss === 'read-only' && inSync !== undefined && inSync.members.length < fullQuorum(settings))
+    throw reject('read-only', `${ctx.self.id} has too few synchronous replicas to accept writes`);
+}
+
+/** Waits until the update that ends at `index` may be acknowledged. */
+export function untilReplicated(term: number, index: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
+  return until(ctx, settings, term, true, ({ commit, durable, peers }) => {
+    if (commit < index) return false;
+    if (settings.onReplicaLoss !== 'read-only') return true;
+    return reachedBy(fullQuorum(settings), [durable, ...Object.values(peers).map(({ matched }) => matched)]) >= index;
+  });
+}
+
+/** Waits until the log is committed up to `index` and, in a group with in-sync members, until a read that arrives now cannot be stale. */
+export function untilReadable(index: number, settings: ReplicaSettings, ctx: ReplicaContext): Flow {
+  const arrival = ctx.clock.monotonic;
+  const isReadable = (state: ReplicaState): boolean =>
+    state.commit >= index && (state.inSync === undefined || heldLeaseAt(state, arrival, settings));
+  return until(ctx, settings, ctx.state.term, false, isReadable);
+}
+
+/** Waits until `reached`. Rejects the request when the term ends or the wait times out; with `begun` its effect is then unknown. */
+export function* until(
+  ctx: ReplicaContext,
+  settings: ReplicaSettings,
+  term: number,
+  begun: boolean,
+  reached: (state: ReplicaState) => boolean,
+): Flow {
+  const refusal = { code: 'not-replicated', what: 'gave up waiting for its replicas' };
+  yield* untilSignalled({ signal: PROGRESS, patience: settings.patience, effect: begun, refusal }, ctx, (state) => {
+    if (state.role !== 'primary' || state.term !== term) {
+      const what = `${ctx.self.id} is primary of term ${term} no more`;
+      throw reject('not-primary', what, { primary: state.primary }, !begun);
+    }
+    return reached(state);
+  });
+}

@@ -1,0 +1,43 @@
+/** The handlers that replicate the log and change the primary. They are the same whatever the log's entries mean. */
+import type { Flow } from '../../sim/index.ts';
+import { onAskVote, onHeartbeat, onSilence, onVoted } from './election.ts';
+import { onAppend, onAppended, shipHeld } from './log-shipping.ts';
+import { confirmMembers, fence, polledStatus, promote } from './promotion.ts';
+import type { Append, Appended, ReplicaProtocol, ReplicaSettings, Vote, VoteRequest } from './replica-protocol.ts';
+import { awaitPrimary } from './replica-role.ts';
+import type { ReplicaContext, ReplicaState } from './replica-state.ts';
+
+type Payload<M extends keyof ReplicaProtocol> = Parameters<ReplicaProtocol[M]>[0];
+
+/** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */
+export function replicaHandlers(settings: ReplicaSettings) {
+  type State = ReplicaState;
+  type Ctx = ReplicaContext;
+  return {
+    start(state: State, ctx: Ctx): void {
+      // It may have promised its vote before it crashed: it waits that out.
+      state.heardAt = ctx.clock.monotonic;
+      awaitPrimary(state, settings, ctx);
+    },
+    on: {
+      append: (state: State, message: Append, ctx: Ctx) => onAppend(state, message, settings, ctx),
+      appended: (state: State, message: Appended, ctx: Ctx) => onAppended(state, message, settings, ctx),
+      askVote: (state: State, message: VoteRequest, ctx: Ctx) => onAskVote(state, message, settings, ctx),
+      voted: (state: State, message: Vote, ctx: Ctx) => onVoted(state, message, settings, ctx),
+      status: (state: State, _request: Payload<'status'>, ctx: Ctx) => polledStatus(state, settings, ctx),
+    },
+    flows: {
+      fence: ({ term }: Payload<'fence'>, ctx: Ctx) => fence(term, settings, ctx),
+      promote: (request: Payload<'promote'>, ctx: Ctx): Flow => promote(request, settings, ctx),
+    },
+    doors: {
+      confirmMembers: (request: Payload<'confirmMembers'>, ctx: Ctx): Flow => confirmMembers(request, settings, ctx),
+    },
+    timers: {
+      election: (state: State, ctx: Ctx) => onSilence(state, settings, ctx),
+      heartbeat: (state: State, ctx: Ctx) => onHeartbeat(state, settings, ctx),
+      ship: (state: State, ctx: Ctx) => shipHeld(state, settings, ctx),
+    },
+    phase: (state: State): string => (state.broken ? 'broken' : state.role),
+  };
+}
