@@ -7,10 +7,11 @@ import { chosen, nodesAt, type Design, type PartDesign, type Values } from './de
 import { faultsOf } from './faults.ts';
 import { FAULTS } from './fault-form.ts';
 import { ENGINE, MODELS, type Models } from './models.ts';
+import { networkOf } from './network.ts';
 import type { OwnPart } from './own-part.ts';
 import { placePart, refsOf } from './parts.ts';
 import { checksOf, expectedOf } from './promises.ts';
-import { networkOf, paramsOf } from './scenario.ts';
+import { paramsOf } from './scenario.ts';
 
 /** Marks a call that has been written down. It is the only key of such an object, unless that was spread into another. */
 const CALL = '\0call ';

@@ -31,6 +31,10 @@ export const CALL: Fields = {
   optional: field(yes, 'the request succeeds without it; default no'),
   for: field(oneOf('reads', 'writes'), 'the requests of a server that make it; default: all'),
   'cached in': field(text, 'the cache that is asked first (cache-aside); default none'),
+  connections: field(
+    oneOf('pooled', 'multiplexed'),
+    'a connection for each call in progress, or one for all calls, on which a lost packet delays them all; default pooled',
+  ),
 };
 
 /** Every part may say where its machines are, and what `orrery journey` reckons with. */
@@ -297,7 +301,7 @@ export const CALLS_ONLY: Readonly<Record<string, readonly string[]>> = {
   'card ledger': ['card provider'],
 };
 
-/** What can be said of the calls of a kind of part, where that is not everything. */
+/** What can be said of the calls of a kind of part, where that is not everything. Every call may have `connections`. */
 export const SAID_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
   cdn: ['timeout'],
   monitor: [],

@@ -69,7 +69,9 @@ export function callProblems(part: PartDesign, design: Known): Inconsistency[] {
     if (callees !== undefined && !callees.includes(callee.is))
       return [{ path: at, message: `expected a ${callees.join(' or a ')}, and ${to} is ${callee.is}` }];
     if (is === 'card ledger' && calls[0]?.to !== to) return [{ path: at, message: 'a card ledger calls one provider' }];
-    const unsaid = Object.keys(values).filter((field) => SAID_OF_CALLS[is]?.includes(field) === false);
+    const unsaid = Object.keys(values).filter(
+      (field) => field !== 'connections' && SAID_OF_CALLS[is]?.includes(field) === false,
+    );
     if (unsaid.length > 0)
       return unsaid.map((field) => ({ path: `${at}.${field}`, message: `calls of ${is} have no ${field}` }));
     if (Number(callee.values['shards'] ?? 1) > 1 && is !== 'server' && is !== 'workers')

@@ -17,6 +17,7 @@ import type { Policy } from '../resilience/policy.ts';
 import { nodesOf, type CallDesign, type PartDesign } from './design.ts';
 import { EVENT_PARTS, inboxWorkers } from './event-parts.ts';
 import { FRONT_PARTS } from './front-parts.ts';
+import { multiplexedOf } from './network.ts';
 import { release, releaseOf, versioned } from './release-parts.ts';
 import { doesThings } from './requests.ts';
 import {
@@ -204,7 +205,7 @@ export function placePart(part: PartDesign, site: Site): void {
         own === undefined
           ? (BUILDERS[part.is] as Builder)(part, site, i)
           : node(own({ self: ref, nodes, calls: callsOf(part, site), options: part.values['with'] }));
-      site.world.node(ref as NodeRef<never>, { ...options, ...placeOf(i) });
+      site.world.node(ref as NodeRef<never>, { ...options, ...placeOf(i), ...multiplexedOf(part, site) });
     }
     if (part.values['replicas'] !== undefined) placeOperator(part, site);
   } catch (error) {

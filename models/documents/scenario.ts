@@ -1,8 +1,9 @@
 /** The scenario that a document describes. */
 import { choice, defineScenario, holds, violates, type Param, type Scenario } from '../../sim/index.ts';
-import { chosen, nodesAt, type Design, type Values } from './design.ts';
+import { chosen, nodesAt, type Design } from './design.ts';
 import { faultsOf } from './faults.ts';
 import { MODELS } from './models.ts';
+import { networkOf } from './network.ts';
 import type { OwnPart } from './own-part.ts';
 import { placePart, refsOf } from './parts.ts';
 import { checksOf, expectedOf } from './promises.ts';
@@ -42,11 +43,3 @@ export const paramsOf = ({ variants }: Design): Readonly<Record<string, Param<st
   Object.fromEntries(
     variants.map(({ param, texts }) => [param, choice(texts[0] as string, texts, 'as the document names them')]),
   );
-
-/** Who calls a process that is down hears of it: connections are streams. */
-export const networkOf = ({ latency, 'between zones': zones, 'between regions': regions }: Values): object => ({
-  transport: 'stream',
-  ...(latency === undefined ? {} : { latency }),
-  ...(zones === undefined ? {} : { betweenZones: { latency: zones } }),
-  ...(regions === undefined ? {} : { betweenRegions: { latency: regions } }),
-});

@@ -12,6 +12,7 @@ import { CallOp, Response } from './call.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { EventKind } from './event-kind.ts';
 import type { Link } from './link.ts';
+import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
@@ -24,17 +25,22 @@ const isStream = (world: World, from: Node, to: Node): boolean =>
 
 /** What the stream still had to send is lost. */
 export function giveUpStream(world: World, link: Link): void {
-  const { network } = world;
-  for (const envelope of network.takeBacklog(link)) {
-    network.drop(link, envelope, 'reset');
-    if (envelope.kind === EventKind.request)
-      tellOwnMachine(world, envelope.payload as CallOp, `connection to ${link.to.id} timed out`);
-  }
+  for (const envelope of world.network.takeBacklog(link)) giveUpSegment(world, link, envelope);
+}
+
+/** The message is not retransmitted again. If it is a request, its caller fails with `reset`. */
+export function giveUpSegment(world: World, link: Link, envelope: Envelope): void {
+  world.network.drop(link, envelope, 'reset');
+  if (envelope.kind === EventKind.request)
+    tellOwnMachine(world, envelope.payload as CallOp, `connection to ${link.to.id} timed out`);
 }
 
 /** The node has crashed, and the streams that it sends go with it. */
 export function giveUpStreamsOf(world: World, node: Node): void {
-  for (const link of node.links.values()) giveUpStream(world, link);
+  for (const link of node.links.values()) {
+    giveUpStream(world, link);
+    for (const envelope of link.takeRetransmitting()) giveUpSegment(world, link, envelope);
+  }
 }
 
 /** A request has come to a node that is down. */
@@ -80,7 +86,7 @@ export function breakConnections(world: World, applies: (from: Node, to: Node) =
   for (const handle of travelling) loseInFlight(world, handle);
   for (const link of [...network.links]) {
     if (!isBroken(link.from, link.to)) continue;
-    for (const envelope of [...network.takeHeld(link), ...network.takeBacklog(link)])
+    for (const envelope of [...network.takeHeld(link), ...network.takeBacklog(link), ...link.takeRetransmitting()])
       network.drop(link, envelope, 'reset');
     // The next message opens a new connection, which waits for nothing of the old one.
     link.lastDelivery = world.now;

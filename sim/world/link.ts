@@ -72,6 +72,8 @@ export interface LinkLaw {
   /** Infinity: no limit. */
   readonly bytesPerSecond: number;
   readonly transport: 'datagram' | 'stream';
+  /** A stream link on which each call has a connection of its own. */
+  readonly pooled: boolean;
   /** True when a send needs nothing but a latency draw. */
   readonly plain: boolean;
 }
@@ -114,6 +116,8 @@ export class Link {
   /** Counts what was scheduled to retransmit: only the last counts. */
   retransmissions = 0;
   stalledSince: Micros = 0;
+  /** Lost requests and responses on pooled connections, each of which waits for its own retransmission. */
+  retransmitting: Set<Envelope> | undefined = undefined;
 
   constructor(seed: string, from: Node, to: Node, law: LinkLaw) {
     this.seed = seed;
@@ -136,6 +140,13 @@ export class Link {
   /** Adds to `backlog`, in order of sending. */
   stall(segments: readonly Envelope[]): void {
     this.backlog = [...this.backlog, ...segments].sort((a, b) => a.index - b.index);
+  }
+
+  /** Removes and returns what pooled connections were going to retransmit. */
+  takeRetransmitting(): readonly Envelope[] {
+    const taken = [...(this.retransmitting ?? NOTHING)];
+    this.retransmitting?.clear();
+    return taken;
   }
 
   /** Works out which conditions apply here. Called when the network's version has moved on. */

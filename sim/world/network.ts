@@ -8,9 +8,10 @@
  * A *datagram* may be lost, doubled or overtaken. A *stream* (TCP-like) delivers in order without gap or duplicate: a lost
  * segment is retransmitted after 200 ms, 400 ms, ... and everything behind it waits (head-of-line blocking); after
  * 15 s without success the connection is reset, what waited is lost and the calls that waited for it fail with `reset`.
+ * Calls may have connections of their own instead (pooled-connections.ts).
  * Simplified: no handshake, no window, acknowledgements are free.
  */
-import { ms, NEVER, s, type Micros } from '../base/time.ts';
+import { NEVER, type Micros } from '../base/time.ts';
 import { KeyedDraws } from '../random/keyed-draws.ts';
 import { PairKeys } from '../random/pair-keys.ts';
 import { mix } from '../random/mix.ts';
@@ -21,6 +22,7 @@ import { Link, type Condition, type LinkLaw, type Wire } from './link.ts';
 import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
 import type { Node } from './node.ts';
+import { isPooled, RESET_AFTER, retransmissionDelay, retransmitAlone } from './pooled-connections.ts';
 import { keepsBack } from './unsent.ts';
 import type { World } from './world.ts';
 
@@ -38,9 +40,6 @@ export interface Envelope {
   readonly arrived?: boolean;
 }
 
-const FIRST_RETRANSMISSION = ms(200);
-const LONGEST_RETRANSMISSION = s(3);
-const RESET_AFTER = s(15);
 /** Messages to oneself take this long: they pass through the kernel, and nothing may loop within one instant. */
 const LOOPBACK: Micros = 1;
 /** Draws of retransmission k of message i are keyed by i + k · 2^32. */
@@ -186,14 +185,19 @@ export class Network {
     queue.currentCause = before;
   }
 
-  private sendOver(link: Link, envelope: Envelope): void {
+  /** Brings a link up to date with the conditions in force. */
+  refresh(link: Link): void {
     if (link.version !== this.version) link.refresh(this.version, this.conditions);
+  }
+
+  private sendOver(link: Link, envelope: Envelope): void {
+    this.refresh(link);
     if (link.stops.length === 0 || !keepsBack(this.world, link, envelope)) this.letGo(link, envelope);
   }
 
   /** The sender has sent the message: it is the network's now. */
   letGo(link: Link, envelope: Envelope): void {
-    if (link.version !== this.version) link.refresh(this.version, this.conditions);
+    this.refresh(link);
     if (link.plain) this.transmit(link, envelope, envelope.index);
     else this.route(link, envelope);
   }
@@ -201,9 +205,11 @@ export class Network {
   private route(link: Link, envelope: Envelope): void {
     if (link.holds.length > 0 || link.held.length > 0) {
       this.hold(link, envelope);
+    } else if (isPooled(link, envelope.kind)) {
+      if (!this.sendSegment(link, envelope, 0)) retransmitAlone(this.world, link, envelope);
     } else if (link.law.transport === 'stream') {
       if (link.backlog.length > 0) link.backlog.push(envelope);
-      else if (!this.sendSegment(link, envelope)) this.stall(link, [envelope]);
+      else if (!this.sendSegment(link, envelope, link.attempts)) this.stall(link, [envelope]);
     } else if (link.drops.length > 0) {
       credit(link.drops);
       this.drop(link, envelope, 'partition');
@@ -305,7 +311,7 @@ export class Network {
   private transmit(link: Link, envelope: Envelope, drawIndex: number): void {
     // A heavy tail, or a link that is far behind, can be later than any run.
     let at = Math.min(NEVER - 1, this.world.now + this.delay(link, envelope.sizeBytes, drawIndex));
-    if (link.law.transport === 'stream') {
+    if (link.law.transport === 'stream' && !isPooled(link, envelope.kind)) {
       at = Math.max(at, link.lastDelivery);
       link.lastDelivery = at;
     }
@@ -317,13 +323,13 @@ export class Network {
   }
 
   /** Tries to send a segment of a stream. False: it is lost, and must be sent again. */
-  private sendSegment(link: Link, envelope: Envelope): boolean {
+  sendSegment(link: Link, envelope: Envelope, attempts: number): boolean {
     if (link.drops.length > 0) {
       credit(link.drops);
       return false;
     }
     // Each retransmission has draws of its own: index, then attempt.
-    if (this.isLost(link, envelope.index + link.attempts * ATTEMPT_STRIDE)) return false;
+    if (this.isLost(link, envelope.index + attempts * ATTEMPT_STRIDE)) return false;
     this.transmit(link, envelope, envelope.index);
     return true;
   }
@@ -339,8 +345,7 @@ export class Network {
   }
 
   private scheduleRetransmission(link: Link): void {
-    const wait = Math.min(LONGEST_RETRANSMISSION, FIRST_RETRANSMISSION * (1 << Math.min(link.attempts, 10)));
-    link.attempts++;
+    const wait = retransmissionDelay(link.attempts++);
     // After a reset another stall may begin before this is due: then it is not the latest any more.
     const number = ++link.retransmissions;
     this.world.after(wait, { fire: () => number === link.retransmissions && this.retransmit(link) });
@@ -348,7 +353,7 @@ export class Network {
 
   private retransmit(link: Link): void {
     if (link.backlog.length === 0) return;
-    if (link.version !== this.version) link.refresh(this.version, this.conditions);
+    this.refresh(link);
     if (this.world.now - link.stalledSince >= RESET_AFTER) {
       giveUpStream(this.world, link);
       // No handler runs now that would do it: what the callers left for after this.
@@ -361,7 +366,7 @@ export class Network {
       return;
     }
     while (link.backlog.length > 0) {
-      if (!this.sendSegment(link, link.backlog[0] as Envelope)) {
+      if (!this.sendSegment(link, link.backlog[0] as Envelope, link.attempts)) {
         this.scheduleRetransmission(link);
         return;
       }
@@ -411,8 +416,9 @@ export class Network {
   ): boolean {
     if (from === to) return false;
     const link = this.link(from, to);
-    if (link.version !== this.version) link.refresh(this.version, this.conditions);
-    const overtaking = link.backlog.length > 0 && (link.backlog[0] as Envelope).index < index;
+    this.refresh(link);
+    const pooled = isPooled(link, kind);
+    const overtaking = !pooled && link.backlog.length > 0 && (link.backlog[0] as Envelope).index < index;
     if (link.drops.length === 0 && link.holds.length === 0 && !overtaking) return false;
     const envelope: Envelope = { kind, message, payload, sizeBytes: 0, index, cause };
     if (link.holds.length > 0) {
@@ -420,7 +426,8 @@ export class Network {
     } else if (link.law.transport === 'stream') {
       // Also what would overtake a segment that is waiting to be sent again.
       credit(link.drops);
-      this.stall(link, [envelope]);
+      if (pooled) retransmitAlone(this.world, link, envelope);
+      else this.stall(link, [envelope]);
     } else {
       credit(link.drops);
       this.drop(link, envelope, 'partition');

@@ -1,6 +1,7 @@
 /** What can be said of a node, and no more than that. */
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
+import type { NodeRef } from './actor.ts';
 import type { CpuOptions } from './cpu.ts';
 import type { DiskOptions } from './disk.ts';
 import type { ClockOptions } from './node-clock.ts';
@@ -19,6 +20,7 @@ const NODE: OptionFields<NodeOptions<never, never>> = {
   supervisor: true,
   bootTime: true,
   perMessage: true,
+  multiplexed: true,
 };
 const CPU: OptionFields<CpuOptions> = { servers: true, queue: true };
 const DISK: OptionFields<DiskOptions> = { fsync: true, crashKeeps: true };
@@ -29,7 +31,12 @@ const NTP: OptionFields<NtpOptions> = { every: true, uncertainty: true, slewPpm:
 export function checkNodeOptions(options: NodeOptions<never, never>, id: string): void {
   const where = `node ${id}`;
   checkOptions(options, NODE, where);
-  const { cpu, disk, clock, ntp, pools = {} } = options;
+  const { cpu, disk, clock, ntp, pools = {}, multiplexed = [] } = options;
+  if (
+    !Array.isArray(multiplexed) ||
+    multiplexed.some((callee: NodeRef | undefined) => typeof callee?.index !== 'number')
+  )
+    throw new ConfigError(`${where}.multiplexed`, multiplexed, 'a list of nodes');
   if (cpu !== undefined) checkOptions(cpu, CPU, `${where}.cpu`);
   if (disk !== undefined) checkOptions(disk, DISK, `${where}.disk`);
   if (clock !== undefined) checkOptions(clock, CLOCK, `${where}.clock`);

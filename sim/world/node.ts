@@ -57,6 +57,8 @@ export interface NodeOptions<S, P> {
   readonly bootTime?: Duration;
   /** CPU work charged before each message or request is handled. Default none. */
   readonly perMessage?: Distribution;
+  /** Callees to which this node has one multiplexed connection, even on links with `connections: 'pooled'`. Default none. */
+  readonly multiplexed?: readonly NodeRef[];
 }
 
 /** An event that came due while the node was paused. */
@@ -110,6 +112,8 @@ export class Node {
   /** Its process has exited, and the machine runs. */
   hasExited = false;
   readonly perMessage: Sampler | undefined;
+  /** The indices of the callees in the option `multiplexed`. */
+  readonly multiplexed: ReadonlySet<number> | undefined;
   private readonly options: NodeOptions<never, never>;
   // Made when first used: a run with 100,000 nodes pays only for what they have.
   private clockUnit: NodeClock | undefined = undefined;
@@ -148,6 +152,7 @@ export class Node {
     this.bootTime = parseDuration(options.bootTime ?? ms(100), 'bootTime');
     this.supervisor = options.supervisor && new Supervisor(options.supervisor, `node ${ref.id}.supervisor`);
     this.perMessage = options.perMessage === undefined ? undefined : compile(options.perMessage);
+    this.multiplexed = options.multiplexed && new Set(options.multiplexed.map((callee) => callee.index));
     this.options = options;
     if (options.clock !== undefined) this.timerRate = this.clock.rate;
     this.ntp = options.ntp && new NtpClient(this.clock, new RandomStream(world.seed, `ntp/${ref.id}`), options.ntp);

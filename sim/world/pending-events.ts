@@ -5,6 +5,7 @@ import { CallOp, type Response } from './call.ts';
 import type { OrderRules } from './director.ts';
 import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
+import { isPooled } from './pooled-connections.ts';
 import type { World } from './world.ts';
 
 export interface PendingEvent {
@@ -89,8 +90,8 @@ export class PendingEvents {
     const travels = kind <= EventKind.response && from !== node && index >= 0 && due > world.now;
     const timers = this.timersOf(node, by);
     const place = travels ? `${world.nodes[from]?.id}→${world.nodes[node]?.id}` : timers;
-    const isStream =
-      travels && world.network.link(world.nodes[from] as Node, world.nodes[node] as Node).law.transport === 'stream';
+    const link = travels ? world.network.link(world.nodes[from] as Node, world.nodes[node] as Node) : undefined;
+    const isStream = link?.law.transport === 'stream' && !isPooled(link, kind);
     const line = isStream ? place : travels || this.isFree(event) ? '' : timers;
     const serial = (this.serials.get(place) ?? 0) + 1;
     this.serials.set(place, serial);

@@ -6,6 +6,7 @@
  * 800 µs between zones, 40 ms between regions, each log-normal with a light tail.
  */
 import { numberWithin } from '../base/numbers.ts';
+import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ms, us, type Micros } from '../base/time.ts';
 import { logNormal } from '../random/distribution.ts';
@@ -30,6 +31,11 @@ export interface LinkOptions {
   readonly bytesPerSecond?: number;
   /** Default `datagram`. */
   readonly transport?: 'datagram' | 'stream';
+  /**
+   * How calls share a stream link. `multiplexed`: all messages use one ordered connection, so a lost packet delays everything behind it.
+   * `pooled`: each call has a connection of its own, and only one-way messages keep their order. Default `multiplexed`.
+   */
+  readonly connections?: 'multiplexed' | 'pooled';
 }
 
 export interface NetworkOptions extends LinkOptions {
@@ -49,6 +55,7 @@ const LINK_OPTIONS: OptionFields<LinkOptions> = {
   reorderWindow: true,
   bytesPerSecond: true,
   transport: true,
+  connections: true,
 };
 const NETWORK_OPTIONS: OptionFields<NetworkOptions> = {
   ...LINK_OPTIONS,
@@ -81,6 +88,7 @@ const probability = (value = 0, field: string): number =>
 const lawOf = (options: LinkOptions): LinkLaw => {
   const bytesPerSecond = options.bytesPerSecond ?? Infinity;
   numberWithin(bytesPerSecond, 'links.bytesPerSecond', { above: 0, most: Infinity });
+  const connections = oneOf(options.connections ?? 'multiplexed', ['multiplexed', 'pooled'], 'links.connections');
   const law = {
     latency: compile(options.latency ?? DEFAULT_LATENCY.zone),
     loss: probability(options.loss, 'links.loss'),
@@ -89,6 +97,7 @@ const lawOf = (options: LinkOptions): LinkLaw => {
     reorderWindow: options.reorderWindow ?? ms(10),
     bytesPerSecond,
     transport: options.transport ?? 'datagram',
+    pooled: options.transport === 'stream' && connections === 'pooled',
   } as const;
   return { ...law, plain: isPlain(law) };
 };

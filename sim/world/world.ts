@@ -391,7 +391,8 @@ export class World {
     });
     for (const { held, unsent = [] } of this.nodes)
       found += held.filter((event) => event.kind <= EventKind.response).length + unsent.length;
-    for (const link of this.network.links) found += link.held.length + link.backlog.length;
+    for (const { held, backlog, retransmitting } of this.network.links)
+      found += held.length + backlog.length + (retransmitting?.size ?? 0);
     return found;
   }
 

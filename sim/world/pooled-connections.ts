@@ -1,0 +1,63 @@
+/**
+ * Connection pools: on a stream link with `connections: 'pooled'`, each call has a connection to itself, as with HTTP/1.1 or a database
+ * driver. A lost request or response is retransmitted on its own schedule and delays no other message. One-way messages stay on the
+ * link's ordered stream.
+ *
+ * A caller that stops waiting closes its connection, which ends the retransmissions. Simplified: the pool has no size limit, and opening
+ * a connection takes no time.
+ */
+import { ms, s, type Micros } from '../base/time.ts';
+import { giveUpSegment } from './broken-connection.ts';
+import type { CallOp, Response } from './call.ts';
+import { credit } from './effect.ts';
+import { EventKind } from './event-kind.ts';
+import type { Link } from './link.ts';
+import type { Envelope } from './network.ts';
+import type { Node } from './node.ts';
+import type { World } from './world.ts';
+
+const FIRST_RETRANSMISSION = ms(200);
+const LONGEST_RETRANSMISSION = s(3);
+/** A connection is reset after this long without progress. */
+export const RESET_AFTER = s(15);
+
+/** The wait before the next retransmission, after this many earlier ones. */
+export const retransmissionDelay = (attempts: number): Micros =>
+  Math.min(LONGEST_RETRANSMISSION, FIRST_RETRANSMISSION * (1 << Math.min(attempts, 10)));
+
+/** Whether a message of this event kind travels on a connection of its own. */
+export function isPooled({ law, from, to }: Link, kind: number): boolean {
+  if (!law.pooled) return false;
+  if (kind === EventKind.request) return from.multiplexed?.has(to.index) !== true;
+  return kind === EventKind.response && to.multiplexed?.has(from.index) !== true;
+}
+
+function isAwaited({ kind, payload }: Envelope): boolean {
+  const call = kind === EventKind.request ? (payload as CallOp) : (payload as Response).call;
+  return call.waiting && call.life === (call.callerNode as Node).life;
+}
+
+/** Retransmits a lost request or response until it gets through, its call ends, or the connection is reset. */
+export function retransmitAlone(world: World, link: Link, envelope: Envelope): void {
+  const { network } = world;
+  const since = world.now;
+  const pending = (link.retransmitting ??= new Set());
+  let attempts = 0;
+  const schedule = (): void => void world.after(retransmissionDelay(attempts++), { fire });
+  function fire(): void {
+    // A crash of the sender or a reset has dropped it already.
+    if (!pending.has(envelope)) return;
+    if (!isAwaited(envelope) || world.now - since >= RESET_AFTER) {
+      pending.delete(envelope);
+      giveUpSegment(world, link, envelope);
+      world.drain();
+      return;
+    }
+    network.refresh(link);
+    credit(link.holds);
+    if (link.holds.length === 0 && network.sendSegment(link, envelope, attempts)) pending.delete(envelope);
+    else schedule();
+  }
+  pending.add(envelope);
+  schedule();
+}
