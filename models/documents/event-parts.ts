@@ -2,6 +2,7 @@
 import { ms, type Distribution, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { CardProtocol, SettlementProtocol } from '../applications/card-provider.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
+import type { DatabaseNodes } from '../isolation/database-client.ts';
 import type { PostgresLevel } from '../isolation/levels.ts';
 import type { Paging } from '../isolation/page-reader.ts';
 import type { TransactionalStoreProtocol } from '../isolation/store-protocol.ts';
@@ -11,8 +12,10 @@ import type { CallDesign, PartDesign } from './design.ts';
 import {
   callsOf,
   cpuOf,
+  DATABASE,
   node,
   nodesNamed,
+  replicationOf,
   retriesOf,
   valueOf,
   type AnyOptions,
@@ -27,8 +30,13 @@ const calledOf = <P>(part: PartDesign, is: string, site: Site): NodeRef<P> | und
     | NodeRef<P>
     | undefined;
 
-const databaseOf = (part: PartDesign, site: Site): NodeRef<TransactionalStoreProtocol> =>
-  calledOf(part, 'database', site) as NodeRef<TransactionalStoreProtocol>;
+function nodesOfDatabase(name: string, site: Site): DatabaseNodes {
+  const nodes = nodesNamed(site, name) as readonly NodeRef<TransactionalStoreProtocol>[];
+  return nodes.length === 1 ? (nodes[0] as NodeRef<TransactionalStoreProtocol>) : nodes;
+}
+
+const databaseOf = ({ calls }: PartDesign, site: Site): DatabaseNodes =>
+  nodesOfDatabase((calls.find(({ to }) => site.parts.get(to)?.is === 'database') as CallDesign).to, site);
 
 const optional = <K extends string, T>(name: K, value: T | undefined): { readonly [name in K]?: T } =>
   (value === undefined ? {} : { [name]: value }) as { readonly [name in K]?: T };
@@ -63,14 +71,21 @@ export const inboxWorkers = (part: PartDesign, site: Site): AnyOptions => {
   });
 };
 
+function database(part: PartDesign, site: Site): AnyOptions {
+  const { use } = site;
+  const options = {
+    level: use.postgres(valueOf<PostgresLevel>(part, 'isolation') ?? 'read committed'),
+    service: valueOf<Distribution>(part, 'work') ?? DATABASE.work,
+    maxConnections:
+      valueOf<number>(part, 'connections') ?? valueOf<number>(part, 'max connections') ?? DATABASE.connections,
+    ...(isFollowed(part.name, site) ? { changeFeed: true } : {}),
+  };
+  if (part.values['replicas'] === undefined) return node({ ...cpuOf(part), actor: use.transactionalStore(options) });
+  return node({ ...cpuOf(part), actor: use.replicatedDatabase({ ...replicationOf(part, site), ...options }) });
+}
+
 export const EVENT_PARTS: Readonly<Record<string, Builder>> = {
-  database: (part, site) =>
-    node({
-      actor: site.use.transactionalStore({
-        level: site.use.postgres(valueOf<PostgresLevel>(part, 'isolation') ?? 'read committed'),
-        ...(isFollowed(part.name, site) ? { changeFeed: true } : {}),
-      }),
-    }),
+  database,
   'outbox service'(part, site) {
     const announce = ANNOUNCES[valueOf<keyof typeof ANNOUNCES>(part, 'tells') ?? 'by outbox'];
     const queue = announce === 'outbox' ? undefined : calledOf<QueueProtocol>(part, 'queue', site);
@@ -173,7 +188,7 @@ export const EVENT_PARTS: Readonly<Record<string, Builder>> = {
   'page reader': (part, site) =>
     node({
       actor: site.use.pageReader({
-        store: nodesNamed(site, valueOf<string>(part, 'lists') as string)[0] as NodeRef<TransactionalStoreProtocol>,
+        store: nodesOfDatabase(valueOf<string>(part, 'lists') as string, site),
         // What clients write is called k1, k2, …
         list: 'k',
         by: valueOf<Paging>(part, 'by') ?? 'cursor',

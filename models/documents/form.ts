@@ -1,4 +1,5 @@
 /** The fields of each component type and of calls. The reader, its errors and the JSON Schema are derived from these tables. */
+import { connectionLimit } from './connection-limit.ts';
 import { field, needed, type Fields } from './field.ts';
 import {
   after,
@@ -166,6 +167,11 @@ export const PARTS: Readonly<Record<string, Fields>> = {
       oneOf('read committed', 'repeatable read', 'serializable'),
       'of transactions, as in PostgreSQL; default read committed',
     ),
+    cores: field(count, 'queries that each node runs at the same time; default 4'),
+    work: field(distribution, 'CPU time of a query: a plain call, or one statement of a transaction; default 1ms'),
+    connections: field(connectionLimit, 'queries and transactions in progress; further ones are rejected; default 100'),
+    'max connections': field(connectionLimit, 'another name for `connections`; default 100'),
+    ...REPLICATION,
     ...PLACE,
   },
   'outbox service': {

@@ -41,6 +41,7 @@ import { latestValues } from '../event-sourcing/latest-values.ts';
 import { reactor } from '../event-sourcing/reactor.ts';
 import { postgres } from '../isolation/levels.ts';
 import { pageReader } from '../isolation/page-reader.ts';
+import { replicatedDatabase } from '../isolation/replicated-database.ts';
 import { rowsShownOnce } from '../isolation/rows-shown-once.ts';
 import { transactionalStore } from '../isolation/transactional-store.ts';
 import { lockServer } from '../lease/lock-server.ts';
@@ -158,6 +159,7 @@ export const MODELS = {
   queueWorker,
   randomBackend,
   reactor,
+  replicatedDatabase,
   replicatedWrites,
   requestKey,
   restingOn,

@@ -100,6 +100,7 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
     ...namedProblems(part, design),
     ...needProblems(part, design),
     ...strictProblems(part, design),
+    ...(part.is === 'relay' ? changeFeedProblems(part, design) : []),
     ...(part.is === 'server' ? releaseProblems(part, design) : []),
     ...(part.is === 'page reader' ? snapshotProblems(part, design) : []),
   ];
@@ -110,6 +111,11 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
     found.push({
       path: `${path}.engine`,
       message: 'replicas keep a log of their own: expected `engine` or `replicas`',
+    });
+  if (values['connections'] !== undefined && values['max connections'] !== undefined)
+    found.push({
+      path: `${path}.max connections`,
+      message: '`max connections` is another name for `connections`: expected only one of them',
     });
   if (values['slides'] !== undefined && valuesOf(part, 'sessions', design).includes(true))
     found.push({ path: `${path}.slides`, message: 'sessions do not slide: expected `slides` or `sessions`' });
@@ -134,6 +140,17 @@ function strictProblems(part: PartDesign, design: Known): Inconsistency[] {
   if (modesOf(part, design).some((mode) => mode !== 'async')) return [];
   const message = '`strict` applies only to synchronous replicas: expected `replicas: 1, sync`, or remove `strict`';
   return [{ path: `${path}.strict`, message }];
+}
+
+/** An asynchronous failover can cut the log before the relay's position, and the relay would then skip events. */
+function changeFeedProblems(relay: PartDesign, design: Known): Inconsistency[] {
+  if (!valuesOf(relay, 'reads', design).includes('log')) return [];
+  return relay.calls.flatMap(({ to }) => {
+    const database = partNamed(design, to);
+    if (database?.is !== 'database' || !modesOf(database, design).includes('async')) return [];
+    const message = `a position in the log of ${to} does not survive an asynchronous failover: expected \`reads: table\`, or \`sync\` or \`semi-sync\` replicas`;
+    return [{ path: `parts.${relay.name}.reads`, message }];
+  });
 }
 
 /** Under read committed each page has a snapshot of its own. */

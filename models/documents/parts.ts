@@ -80,7 +80,10 @@ function store(part: PartDesign, site: Site): AnyOptions {
     if (engine !== undefined) return node({ ...cpuOf(part), actor: use.engineStore({ engine, ...options }) });
     return node({ ...cpuOf(part), actor: use.kvStore(options) });
   }
-  return node({ ...cpuOf(part), actor: use.primaryReplica({ ...replicationOf(part, site), ...work }) });
+  return node({
+    ...cpuOf(part),
+    actor: use.primaryReplica({ ...replicationOf(part, site), failover: 'operator', ...work }),
+  });
 }
 
 /** The failover operator. If the replicas name their zones it gets a zone of its own, like a witness, so that no zone outage takes both. */

@@ -56,7 +56,6 @@ export function replicationOf(part: PartDesign, site: Site) {
   const { mode } = valueOf<Replicas>(part, 'replicas') as Replicas;
   return {
     nodes: nodesNamed(site, part.name) as readonly NodeRef<ReplicaProtocol>[],
-    failover: 'operator',
     replication: mode,
     onReplicaLoss: mode !== 'async' && valueOf<boolean>(part, 'strict') === true ? 'read-only' : 'continue',
     ...(mode === 'async' ? { lag: valueOf<Micros>(part, 'lag') ?? ms(1) } : {}),
@@ -130,4 +129,9 @@ export function callsOf(part: PartDesign, site: Site): readonly DownstreamCall[]
 /** `nth`: of its copies, from 0 on. */
 export type Builder = (part: PartDesign, site: Site, nth: number) => AnyOptions;
 export const node = <S, P>(options: NodeOptions<S, P>): AnyOptions => options as unknown as AnyOptions;
-export const cpuOf = (part: PartDesign) => ({ cpu: { servers: valueOf<number>(part, 'cores') ?? 1 } });
+/** A small managed database: four vCPUs and PostgreSQL's `max_connections`. */
+export const DATABASE = { cores: 4, work: ms(1), connections: 100 } as const;
+
+export const coresOf = (part: PartDesign): number =>
+  valueOf<number>(part, 'cores') ?? (part.is === 'database' ? DATABASE.cores : 1);
+export const cpuOf = (part: PartDesign) => ({ cpu: { servers: coresOf(part) } });

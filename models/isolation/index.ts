@@ -43,6 +43,15 @@ export {
   type TransactionalStoreOptions,
   type TransactionalStoreState,
 } from './transactional-store.ts';
+export type { DatabaseClientState, DatabaseNodes } from './database-client.ts';
+export {
+  replicatedDatabase,
+  rowsAfter,
+  type ReplicatedDatabaseOptions,
+  type ReplicatedDatabaseProtocol,
+  type ReplicatedDatabaseState,
+} from './replicated-database.ts';
+export type { TransactionOptions } from './transaction-desk.ts';
 export {
   committed,
   transact,

@@ -118,12 +118,20 @@ export function* committed<T>(
   options: CommittedOptions,
 ): Flow<T> {
   checkOptions(options, COMMITTED_OPTIONS, 'committed');
-  const { deadline, attempts = 1 } = options;
+  return yield* retryAborted(store.id, (attempt) => transact(ctx, store, work, attempt), options);
+}
+
+/** Repeats an attempt that the store aborts. `store` names it in the failure. */
+export function* retryAborted<T>(
+  store: string,
+  once: (options: TransactOptions) => Flow<TransactionEnd<T> & { readonly age?: number }>,
+  { deadline, attempts = 1 }: CommittedOptions,
+): Flow<T> {
   for (let attempt = 1, age: number | undefined; ; attempt++) {
-    const end = yield* transact(ctx, store, work, age === undefined ? { deadline } : { deadline, age });
+    const end = yield* once(age === undefined ? { deadline } : { deadline, age });
     if (end.outcome === 'ok') return end.result;
     if (!end.isAborted || attempt >= attempts)
-      throw reject('not-committed', `${store.id}: ${end.why}`, undefined, end.outcome === 'fail');
+      throw reject('not-committed', `${store}: ${end.why}`, undefined, end.outcome === 'fail');
     age = end.age;
   }
 }

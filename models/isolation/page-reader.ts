@@ -27,14 +27,14 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { transact, type OpenTransaction } from './open-transaction.ts';
+import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from './database-client.ts';
+import type { OpenTransaction } from './open-transaction.ts';
 import type { RowPage } from './statement.ts';
-import type { TransactionalStoreProtocol } from './store-protocol.ts';
 
 export type Paging = 'offset' | 'cursor' | 'snapshot';
 
 export interface PageReaderOptions {
-  readonly store: NodeRef<TransactionalStoreProtocol>;
+  readonly store: DatabaseNodes;
   /** What the keys of the list begin with. */
   readonly list: string;
   /** How it finds the next page. Default `cursor`. */
@@ -59,7 +59,7 @@ const OPTIONS: OptionFields<PageReaderOptions> = {
   until: true,
 };
 
-export interface PageReaderState {
+export interface PageReaderState extends DatabaseClientState {
   /** Lists begun in this life. */
   begun: number;
 }
@@ -79,7 +79,7 @@ export function pageReader(options: PageReaderOptions): Actor<PageReaderState, R
 
 /** Holds options only. */
 class PageTurner {
-  private readonly store: NodeRef<TransactionalStoreProtocol>;
+  private readonly store: DatabaseClient;
   private readonly list: string;
   private readonly by: Paging;
   private readonly size: number;
@@ -88,7 +88,7 @@ class PageTurner {
   private readonly until: Micros;
 
   constructor({ store, list, by = 'cursor', size = 10, look, deadline, until }: PageReaderOptions) {
-    this.store = store;
+    this.store = new DatabaseClient(store, 'pageReader.store');
     this.list = list;
     this.by = oneOf(by, ['offset', 'cursor', 'snapshot'], 'pageReader.by');
     this.size = wholeNumber(size, 'pageReader.size');
@@ -104,7 +104,7 @@ class PageTurner {
       const shown = yield* this.browse(ctx);
       // Nothing is changed by reading: an attempt without an end has no effect.
       if (shown === undefined) ctx.completed(operation, 'fail', 'the store did not answer');
-      else ctx.completed(operation, 'ok', shown, this.store as NodeRef);
+      else ctx.completed(operation, 'ok', shown, this.store.primary(ctx) as NodeRef);
       yield* ctx.sleep(this.look.sample(ctx.random));
     }
   }
@@ -142,7 +142,7 @@ class PageTurner {
   }
 
   private *inTransaction<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: ReaderContext): Flow<T | undefined> {
-    const end = yield* transact(ctx, this.store, work, { deadline: this.deadline });
+    const end = yield* this.store.transact(ctx, work, { deadline: this.deadline });
     return end.outcome === 'ok' ? end.result : undefined;
   }
 }

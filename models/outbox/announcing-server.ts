@@ -30,8 +30,8 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { committed, type OpenTransaction } from '../isolation/open-transaction.ts';
-import type { TransactionalStoreProtocol } from '../isolation/store-protocol.ts';
+import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
+import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
 import { ownName } from '../replication/ask-group.ts';
@@ -41,7 +41,7 @@ export type Announcing = 'outbox' | 'after-commit' | 'before-commit';
 
 export interface AnnouncingServerOptions {
   /** Its database. */
-  readonly store: NodeRef<TransactionalStoreProtocol>;
+  readonly store: DatabaseNodes;
   /** When events are sent, and by whom. Default `outbox`. */
   readonly announce?: Announcing;
   /** Where they go; a relay takes them there from an outbox. */
@@ -69,7 +69,7 @@ const OPTIONS: OptionFields<AnnouncingServerOptions> = {
   role: true,
 };
 
-export interface AnnouncingServerState {
+export interface AnnouncingServerState extends DatabaseClientState {
   /** Requests under way. */
   busy: number;
 }
@@ -102,6 +102,7 @@ export function announcingServer(options: AnnouncingServerOptions): Actor<Announ
 class Announcer {
   private readonly options: AnnouncingServerOptions;
   private readonly announce: Announcing;
+  private readonly store: DatabaseClient;
   private readonly service: Sampler;
   private readonly maxInFlight: number;
   private readonly deadline: Micros;
@@ -109,6 +110,7 @@ class Announcer {
 
   constructor(options: AnnouncingServerOptions, announce: Announcing) {
     this.options = options;
+    this.store = new DatabaseClient(options.store, 'announcingServer.store');
     this.announce = announce;
     this.service = compile(options.service ?? '1ms', 'announcingServer.service');
     const { maxInFlight } = options;
@@ -166,7 +168,7 @@ class Announcer {
 
   private *committed<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: ServerContext): Flow<T> {
     try {
-      return yield* committed(ctx, this.options.store, work, { deadline: this.deadline, attempts: ATTEMPTS });
+      return yield* this.store.committed(ctx, work, { deadline: this.deadline, attempts: ATTEMPTS });
     } catch (error) {
       if (this.announce !== 'before-commit' || !(error instanceof CallError)) throw error;
       // The event is out, whatever has become of the row.

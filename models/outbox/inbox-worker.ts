@@ -30,8 +30,8 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { committed, type OpenTransaction } from '../isolation/open-transaction.ts';
-import type { TransactionalStoreProtocol } from '../isolation/store-protocol.ts';
+import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
+import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { Delivered } from '../queue/queue-state.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
 import { nextLife } from '../storage/next-life.ts';
@@ -40,7 +40,7 @@ import type { OutboxEvent } from './outbox-event.ts';
 export interface InboxWorkerOptions {
   readonly queue: NodeRef<QueueProtocol>;
   /** The database that has the effects. */
-  readonly store: NodeRef<TransactionalStoreProtocol>;
+  readonly store: DatabaseNodes;
   /** Knows events that it has had. Default true. */
   readonly inbox?: boolean;
   /** How long an id is kept, above 0. It must outlast the latest repeat. Default: for ever. */
@@ -75,7 +75,7 @@ const OPTIONS: OptionFields<InboxWorkerOptions> = {
   deadline: true,
 };
 
-export interface InboxWorkerState {
+export interface InboxWorkerState extends DatabaseClientState {
   /** Names it until it crashes. */
   session: string;
   /** Events that have had an effect, and those that it knew. */
@@ -112,6 +112,7 @@ class Inbox {
   private readonly effect: string;
   /** Prefix of the inbox rows. */
   private readonly prefix: string;
+  private readonly store: DatabaseClient;
   private readonly service: Sampler;
   private readonly deadline: Micros;
   private readonly wait: Micros;
@@ -120,6 +121,7 @@ class Inbox {
   constructor(options: InboxWorkerOptions) {
     const { keepFor, deadline, effect = 'bill', group } = options;
     this.options = options;
+    this.store = new DatabaseClient(options.store, 'inboxWorker.store');
     this.effect = effect;
     this.prefix = group === undefined ? 'inbox/' : `inbox:${group}/`;
     this.service = compile(options.service ?? exponential({ mean: ms(2) }), 'inboxWorker.service');
@@ -205,6 +207,6 @@ class Inbox {
   }
 
   private transaction<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: WorkerContext): Flow<T> {
-    return committed(ctx, this.options.store, work, { deadline: this.deadline });
+    return this.store.committed(ctx, work, { deadline: this.deadline });
   }
 }

@@ -9,14 +9,15 @@
  */
 import { CallError, checkOptions, defineActor, ms, oneOf, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import { committed, type OpenTransaction } from '../isolation/open-transaction.ts';
-import type { TransactionalStoreProtocol } from '../isolation/store-protocol.ts';
+import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '../isolation/database-client.ts';
+import type { OpenTransaction } from '../isolation/open-transaction.ts';
+import type { CommitRecord } from '../isolation/store-protocol.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
 import { eventsIn, OUTBOX, type OutboxEvent } from './outbox-event.ts';
 
 export interface OutboxRelayOptions {
   /** The database with the outbox. */
-  readonly store: NodeRef<TransactionalStoreProtocol>;
+  readonly store: DatabaseNodes;
   readonly queue: NodeRef<QueueProtocol>;
   /** How it finds events. `log` needs a store with `changeFeed`. Default `table`. */
   readonly reads?: 'table' | 'log';
@@ -37,7 +38,7 @@ const OPTIONS: OptionFields<OutboxRelayOptions> = {
   deadline: true,
 };
 
-export interface OutboxRelayState {
+export interface OutboxRelayState extends DatabaseClientState {
   /** Commits that it has dealt with; 0 when it reads the table. */
   position: number;
   /** Events sent in this life. */
@@ -62,7 +63,7 @@ export function outboxRelay(options: OutboxRelayOptions): Actor<OutboxRelayState
 
 /** Holds options only. */
 class Relay {
-  private readonly store: NodeRef<TransactionalStoreProtocol>;
+  private readonly store: DatabaseClient;
   private readonly queue: NodeRef<QueueProtocol>;
   private readonly readsLog: boolean;
   private readonly interval: Micros;
@@ -70,7 +71,7 @@ class Relay {
   private readonly deadline: Micros;
 
   constructor({ store, queue, reads = 'table', interval, batch = 100, deadline }: OutboxRelayOptions) {
-    this.store = store;
+    this.store = new DatabaseClient(store, 'outboxRelay.store');
     this.queue = queue;
     this.readsLog = oneOf(reads, ['table', 'log'], 'outboxRelay.reads') === 'log';
     this.interval = parsePeriod(interval ?? ms(50), 'outboxRelay.interval');
@@ -105,12 +106,7 @@ class Relay {
 
   private *followLog(ctx: RelayContext): Flow {
     const from = ctx.state.position;
-    const { commits } = yield* ctx.call(
-      this.store,
-      'changes',
-      { from, most: this.batch, wait: this.interval },
-      { deadline: this.interval + this.deadline },
-    );
+    const commits = yield* this.commitsFrom(from, ctx);
     if (commits.length === 0) return;
     yield* this.send(
       commits.flatMap(({ rows }) => eventsIn(rows)),
@@ -121,6 +117,17 @@ class Relay {
       ctx.disk.write(POSITION, state.position);
     });
     yield* ctx.disk.fsync();
+  }
+
+  private *commitsFrom(from: number, ctx: RelayContext): Flow<readonly CommitRecord[]> {
+    const { batch: most, interval: wait } = this;
+    const node = this.store.primary(ctx);
+    try {
+      return (yield* ctx.call(node, 'changes', { from, most, wait }, { deadline: wait + this.deadline })).commits;
+    } catch (error) {
+      if (error instanceof CallError) this.store.avoid(node, ctx);
+      throw error;
+    }
   }
 
   private *send(events: readonly OutboxEvent[], ctx: RelayContext): Flow {
@@ -153,7 +160,7 @@ class Relay {
   }
 
   private transaction<T>(work: (transaction: OpenTransaction) => Flow<T>, ctx: RelayContext): Flow<T> {
-    return committed(ctx, this.store, work, { deadline: this.deadline });
+    return this.store.committed(ctx, work, { deadline: this.deadline });
   }
 }
 

@@ -14,6 +14,8 @@ export interface LogEntry {
   readonly before: number;
   /** undefined: a new primary's first entry, which carries nothing. */
   readonly command: Command | undefined;
+  /** In the log of a database, in place of a command: the rows that one transaction has changed. */
+  readonly rows?: readonly (readonly [key: string, value: unknown])[];
 }
 
 /** What a primary knows of one replica. */

@@ -19,9 +19,15 @@ export function atLeastAsRecent(
 }
 
 /** Appends as primary. Throws CallError when the disk is full. */
-export function appendCommand(state: ReplicaState, command: Command | undefined, ctx: ReplicaContext): number {
+export function appendCommand(
+  state: ReplicaState,
+  command: Command | undefined,
+  ctx: ReplicaContext,
+  rows?: LogEntry['rows'],
+): number {
   const index = state.log.length + 1;
-  appendEntry(state, { index, term: state.term, before: termAt(state.log, index - 1), command }, ctx);
+  const entry = { index, term: state.term, before: termAt(state.log, index - 1), command };
+  appendEntry(state, rows === undefined ? entry : { ...entry, rows }, ctx);
   return index;
 }
 

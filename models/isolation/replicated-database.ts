@@ -1,0 +1,166 @@
+/**
+ * A transactional store with a primary and replicas, like PostgreSQL with streaming replication. Each commit is one entry of the replicated
+ * log (replication/primary-replica.ts), so it survives a failover as a whole or not at all. Only the primary runs transactions. A new primary
+ * rebuilds its rows from its log, and the transactions that were open on the old one are lost.
+ *
+ * A replica forwards `ask` to the primary and rejects transactions with `not-primary`.
+ *
+ * Left out: reads from replicas, and the CPU time that a replica spends on applying the log.
+ */
+import { checkOptions, ConfigError, copyOf, defineActor, reject } from '../../sim/index.ts';
+import type { Actor, Context, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
+import { ownEntriesDurable } from '../replication/election.ts';
+import { shipNew } from '../replication/log-shipping.ts';
+import { servedByLeader } from '../replication/passing-on.ts';
+import {
+  mustBePrimary,
+  mustBeWritable,
+  otherPrimary,
+  untilReadable,
+  untilReplicated,
+} from '../replication/primary-waits.ts';
+import { replicaHandlers } from '../replication/replica-handlers.ts';
+import {
+  replicaSettings,
+  type PrimaryReplicaOptions,
+  type ReplicaSettings,
+  type ReplicationProtocol,
+} from '../replication/replica-protocol.ts';
+import { PROGRESS } from '../replication/replica-role.ts';
+import {
+  freshState,
+  recoveredState,
+  type LogEntry,
+  type ReplicaContext,
+  type ReplicaState,
+} from '../replication/replica-state.ts';
+import { appendCommand } from '../replication/replicated-log.ts';
+import { signalWithin } from '../replication/until-signal.ts';
+import type { CommitRecord, FollowedFrom, TransactionalStoreProtocol } from './store-protocol.ts';
+import type { StoreContext, TransactionalStoreState } from './store-state.ts';
+import { isolationState } from './table-state.ts';
+import {
+  TRANSACTION_OPTIONS,
+  TransactionDesk,
+  transactionHandlers,
+  type CommitLog,
+  type TransactionOptions,
+} from './transaction-desk.ts';
+import type { Rows } from './transaction-table.ts';
+
+export interface ReplicatedDatabaseProtocol extends TransactionalStoreProtocol, ReplicationProtocol {}
+
+export interface ReplicatedDatabaseOptions
+  extends TransactionOptions, Pick<PrimaryReplicaOptions, 'replication' | 'lag' | 'onReplicaLoss'> {
+  /** All nodes of the group, each once. The first one is the first primary, and a `failoverOperator` promotes its successors. */
+  readonly nodes: readonly NodeRef<ReplicationProtocol>[];
+  /** Others can follow what is committed (`changes`). Not with `async`, whose failover can undo commits that they have seen. Default false. */
+  readonly changeFeed?: boolean;
+}
+
+const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
+  ...TRANSACTION_OPTIONS,
+  nodes: 'a list of nodes',
+  replication: true,
+  lag: true,
+  onReplicaLoss: true,
+  changeFeed: true,
+};
+
+export interface ReplicatedDatabaseState extends ReplicaState, TransactionalStoreState {}
+
+/** Both halves of the actor work on the one state, each through its own type. */
+const replicaOf = (ctx: StoreContext): ReplicaContext => ctx as unknown as ReplicaContext;
+
+const rowsOf = ({ rows }: LogEntry): Rows => rows ?? [];
+
+/** The rows that the commits of a log leave, without deleted ones. */
+export const rowsAfter = (log: readonly LogEntry[]): ReadonlyMap<string, unknown> =>
+  new Map([...new Map(log.flatMap(rowsOf))].filter(([, value]) => value !== null));
+
+/** One node of the group; all nodes get the same actor. Counters: those of `transactionalStore`, and elections. Throws ConfigError. */
+export function replicatedDatabase(
+  options: ReplicatedDatabaseOptions,
+): Actor<ReplicatedDatabaseState, ReplicatedDatabaseProtocol> {
+  checkOptions(options, OPTIONS, 'replicatedDatabase');
+  const { nodes, replication = 'sync', lag = 0, onReplicaLoss = 'continue', changeFeed = false } = options;
+  if (changeFeed && replication === 'async')
+    throw new ConfigError('replicatedDatabase.changeFeed', changeFeed, "false, or replication: 'sync' or 'semi-sync'");
+  const group = nodes as PrimaryReplicaOptions['nodes'];
+  const settings = replicaSettings({ nodes: group, failover: 'operator', replication, lag, onReplicaLoss });
+  const desk = new TransactionDesk(options, replicatedLog(settings), 'replicatedDatabase');
+  const [replica, store] = [replicaHandlers(settings), transactionHandlers(desk)];
+  const byPrimary = servedByLeader<ReplicatedDatabaseState>(nodes, settings.patience, otherPrimary);
+  const booted = (state: ReplicaState): ReplicatedDatabaseState => ({
+    ...state,
+    life: '',
+    table: isolationState(),
+    sessions: new Map(),
+    logged: 0,
+  });
+  return defineActor<ReplicatedDatabaseState, ReplicatedDatabaseProtocol>({
+    role: 'replica',
+    init: () => booted(freshState()),
+    recover: (disk, ctx) => booted(recoveredState(disk, ctx)),
+    start: replica.start,
+    on: { ...replica.on, ...store.on },
+    flows: { ...replica.flows, ...store.flows },
+    doors: {
+      ...replica.doors,
+      ask: (asked, ctx) => byPrimary('ask', { ...asked, passOn: true }, ctx, (own) => desk.ask(own, ctx)),
+      *changes(asked, ctx) {
+        if (!changeFeed) throw reject('no-change-feed', 'replicatedDatabase.changeFeed is off');
+        return yield* changes(asked, settings, ctx);
+      },
+    },
+    timers: { ...replica.timers, ...store.timers },
+    phase: replica.phase,
+  });
+}
+
+function replicatedLog(settings: ReplicaSettings): CommitLog {
+  return {
+    admit(own, writes, ctx) {
+      const state = own as ReplicatedDatabaseState;
+      mustBePrimary(state, settings, replicaOf(ctx));
+      if (writes) mustBeWritable(state, settings, replicaOf(ctx));
+      const life = `${ctx.self.id}@${state.term}`;
+      if (state.life !== life) openTable(state, life, ctx);
+    },
+    append(own, rows, ctx) {
+      const state = own as ReplicatedDatabaseState;
+      shipNew(state, appendCommand(state, undefined, replicaOf(ctx), copyOf(rows)), settings, replicaOf(ctx));
+    },
+    *durable(writes, own) {
+      const ctx = replicaOf(own);
+      const { term, log } = ctx.state;
+      const index = log.length;
+      // A reader may have seen commits that are still being replicated.
+      if (!writes) return yield* untilReadable(index, settings, ctx);
+      yield* ownEntriesDurable(term, index, settings, ctx);
+      yield* untilReplicated(term, index, settings, ctx);
+    },
+  };
+}
+
+/** Builds the table when a term's first transaction arrives. Transaction numbers continue, so those of an earlier term find no session. */
+function openTable(state: ReplicatedDatabaseState, life: string, ctx: Pick<Context, 'signal'>): void {
+  for (const id of state.sessions.keys()) ctx.signal(`settled ${id}`);
+  const rows = [...rowsAfter(state.log)].map(([key, value]) => [key, copyOf(value)] as const);
+  state.table = { ...isolationState(rows), begun: state.table.begun };
+  state.sessions = new Map();
+  state.connections?.clear();
+  state.life = life;
+}
+
+/** Positions are log indices, so they stay valid on the next primary. An entry without rows is an empty commit. */
+function* changes(
+  { from, most, wait }: FollowedFrom,
+  settings: ReplicaSettings,
+  ctx: ReplicaContext,
+): Flow<{ readonly commits: readonly CommitRecord[] }> {
+  mustBePrimary(ctx.state, settings, ctx);
+  if (from >= ctx.state.commit && wait > 0) yield* signalWithin(PROGRESS, wait, ctx);
+  const entries = ctx.state.log.slice(from, Math.min(from + most, ctx.state.commit));
+  return { commits: entries.map((entry) => ({ n: entry.index - 1, rows: copyOf(rowsOf(entry)) })) };
+}

@@ -1,0 +1,293 @@
+/** Runs the transactions of a store's clients: sessions, connections, CPU time and lock waits. A `CommitLog` makes the commits durable. */
+import { CallError, compile, copyOf, parsePeriod, reject, wholeNumber } from '../../sim/index.ts';
+import type { Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
+import type { Answer, Ask } from '../parts/ask.ts';
+import { signalWithin } from '../replication/until-signal.ts';
+import { postgres, type IsolationRules } from './levels.ts';
+import type { RowStatement } from './statement.ts';
+import type { InTransaction, RowsAnswer } from './store-protocol.ts';
+import type { Session, StoreContext, TransactionalStoreState } from './store-state.ts';
+import { TransactionTable, type Rows, type Settled, type TableStep } from './transaction-table.ts';
+
+/** The options that all transactional stores share. */
+export interface TransactionOptions {
+  /** How transactions are isolated: `mysql('repeatable read')`, `twoPhaseLocking()`, … Default `postgres()`. */
+  readonly level?: IsolationRules;
+  /** Aborts a transaction that was asked nothing for so long, above 0. Default 5 s. */
+  readonly idleTimeout?: Duration;
+  /** CPU time of one query: a statement of a transaction, or a whole `ask`. Begin and commit take none. Default none. */
+  readonly service?: Distribution;
+  /**
+   * A transaction holds a connection from its first statement to its end. When all are in use, the next one is rejected with
+   * `too-many-connections`, as in PostgreSQL. At least 1. Default: no limit.
+   */
+  readonly maxConnections?: number;
+}
+
+export const TRANSACTION_OPTIONS: OptionFields<TransactionOptions> = {
+  level: true,
+  idleTimeout: true,
+  service: true,
+  maxConnections: true,
+};
+
+/** Where commits are kept: on the node's own disk, or on those of a replica group. */
+export interface CommitLog {
+  /** Throws CallError if this node cannot run a statement now. */
+  admit(state: TransactionalStoreState, writes: boolean, ctx: StoreContext): void;
+  /** Appends what a transaction has changed. Throws CallError when the disk is full. */
+  append(state: TransactionalStoreState, rows: Rows, ctx: StoreContext): void;
+  /** Waits until everything appended so far is durable, so that the commit may be acknowledged. */
+  durable(writes: boolean, ctx: StoreContext): Flow;
+}
+
+/** Attempts of what is asked without a transaction. */
+const MOST_ATTEMPTS = 20;
+
+/** What the store does for its clients. Holds options only. */
+export class TransactionDesk {
+  private readonly table: TransactionTable;
+  private readonly idleTimeout: Micros;
+  private readonly service: Sampler | undefined;
+  private readonly maxConnections: number | undefined;
+  private readonly log: CommitLog;
+
+  /** `where` names the model in errors. Throws ConfigError. */
+  constructor(options: TransactionOptions, log: CommitLog, where: string) {
+    const { level = postgres(), idleTimeout = '5s', service, maxConnections } = options;
+    this.log = log;
+    this.table = new TransactionTable(level, `${where}.level`);
+    this.idleTimeout = parsePeriod(idleTimeout, `${where}.idleTimeout`);
+    this.service = service === undefined ? undefined : compile(service, `${where}.service`);
+    this.maxConnections =
+      maxConnections === undefined ? undefined : wholeNumber(maxConnections, `${where}.maxConnections`);
+  }
+
+  begin(
+    state: TransactionalStoreState,
+    age: number | undefined,
+    ctx: StoreContext,
+  ): { readonly transaction: string; readonly age: number } {
+    this.log.admit(state, false, ctx);
+    const id = this.table.begin(state.table, age);
+    state.sessions.set(id, { seq: 0, outcome: { kind: 'done', rows: [] }, at: ctx.clock.monotonic });
+    if (!ctx.timerArmed('idle')) ctx.setTimer('idle', this.idleTimeout);
+    return { transaction: `${state.life}/${id}`, age: age ?? id };
+  }
+
+  /** Also of one that waits, or is over: then nothing happens. */
+  abort(state: TransactionalStoreState, transaction: string, ctx: StoreContext): Record<never, never> {
+    const id = numberOf(state, transaction);
+    // A query that is running keeps its connection until it ends.
+    if (id !== undefined && state.connections?.get(id) === false) state.connections.delete(id);
+    if (id === undefined || !state.sessions.has(id) || !state.table.transactions.has(id)) return {};
+    const { outcome, settled } = this.table.abort(state.table, id);
+    const others = settled.filter(({ transaction: other }) => other !== id);
+    this.settle(state, [{ transaction: id, outcome }, ...others], ctx);
+    return {};
+  }
+
+  /** Ends transactions whose clients are gone, and forgets those that are over. */
+  endIdle(state: TransactionalStoreState, ctx: StoreContext): void {
+    const since = ctx.clock.monotonic - this.idleTimeout;
+    for (const [id, { at, outcome }] of [...state.sessions]) {
+      if (outcome === undefined || at > since) continue;
+      if (state.table.transactions.has(id)) this.abort(state, `${state.life}/${id}`, ctx);
+      state.sessions.delete(id);
+      if (state.connections?.get(id) === false) state.connections.delete(id);
+    }
+    if (state.sessions.size > 0) ctx.setTimer('idle', this.idleTimeout);
+  }
+
+  /** `isCharged`: the statement takes the service time. */
+  *execute(asked: InTransaction, statement: RowStatement, ctx: StoreContext, isCharged = true): Flow<RowsAnswer> {
+    const id = numberOf(ctx.state, asked.transaction);
+    try {
+      this.admit(asked, statement.op !== 'read', ctx);
+      if (isCharged && id !== undefined && ctx.state.sessions.has(id)) yield* this.run(asked, id, ctx);
+      return yield* this.step(asked, (state, own) => this.table.execute(state.table, own, statement), ctx);
+    } catch (error) {
+      if (error instanceof CallError && error.code !== 'out-of-turn') disconnect(id, ctx);
+      throw error;
+    }
+  }
+
+  /** A write that a read-only primary rejects ends its transaction, which may hold locks. */
+  private admit({ transaction }: InTransaction, writes: boolean, ctx: StoreContext): void {
+    try {
+      ctx.update((state) => this.log.admit(state, writes, ctx));
+    } catch (error) {
+      if (error instanceof CallError && error.code === 'read-only')
+        ctx.update((state) => this.abort(state, transaction, ctx));
+      throw error;
+    }
+  }
+
+  /** Takes a connection if the transaction has none yet, and spends the service time. */
+  private *run({ transaction }: InTransaction, id: number, ctx: StoreContext): Flow {
+    const { maxConnections, service } = this;
+    const { connections } = ctx.state;
+    if (maxConnections !== undefined && connections?.has(id) !== true && (connections?.size ?? 0) >= maxConnections) {
+      ctx.update((state) => this.abort(state, transaction, ctx));
+      ctx.count('too-many-connections');
+      throw reject('too-many-connections', `all ${maxConnections} connections of ${ctx.self.id} are in use`);
+    }
+    const mark = (isRunning: boolean): void => {
+      if (maxConnections !== undefined)
+        ctx.update((state) => void (state.connections ??= new Map()).set(id, isRunning));
+    };
+    mark(true);
+    try {
+      if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
+    } finally {
+      mark(false);
+    }
+  }
+
+  /** `isUpdate`: the transaction counts as a write even if it changed no row, because it repeats an earlier one. */
+  *commit(asked: InTransaction, ctx: StoreContext, isUpdate = false): Flow<RowsAnswer> {
+    const own = numberOf(ctx.state, asked.transaction);
+    let writes = isUpdate;
+    const append = (state: TransactionalStoreState) => (rows: Rows) => {
+      this.log.append(state, rows, ctx);
+      writes = true;
+    };
+    try {
+      const answer = yield* this.step(asked, (state, id) => this.table.commit(state.table, id, append(state)), ctx);
+      yield* this.log.durable(writes, ctx);
+      ctx.count('committed');
+      return answer;
+    } finally {
+      disconnect(own, ctx);
+    }
+  }
+
+  /** Does what is asked once, and waits until it is done. */
+  private *step(
+    { transaction, seq }: InTransaction,
+    act: (state: TransactionalStoreState, id: number) => TableStep,
+    ctx: StoreContext,
+  ): Flow<RowsAnswer> {
+    ctx.update((state) => this.log.admit(state, false, ctx));
+    const id = numberOf(ctx.state, transaction);
+    // It may have been committed before a crash, or so long ago that it is forgotten.
+    if (id === undefined || !ctx.state.sessions.has(id))
+      throw reject('no-such-transaction', transaction, undefined, false);
+    ctx.update((state) => {
+      const session = state.sessions.get(id) as Session;
+      if (seq === session.seq) return;
+      if (seq !== session.seq + 1 || session.outcome === undefined)
+        throw reject('out-of-turn', `statement ${seq} of ${transaction} came after ${session.seq}`);
+      const { outcome, settled } = act(state, id);
+      session.seq = seq;
+      session.at = ctx.clock.monotonic;
+      session.outcome = undefined;
+      this.settle(state, settled, ctx);
+      if (outcome.kind === 'waits') ctx.count('waits');
+      else this.settle(state, [{ transaction: id, outcome }], ctx);
+    });
+    if (ctx.state.sessions.get(id)?.outcome === undefined) yield* this.wait(id, ctx);
+    const outcome = ctx.state.sessions.get(id)?.outcome;
+    if (outcome?.kind === 'done') return { rows: copyOf(outcome.rows) };
+    const why = outcome?.kind === 'aborted' ? outcome.why : 'given up';
+    throw reject('aborted', `${transaction}: ${why}`, { why });
+  }
+
+  private *wait(id: number, ctx: StoreContext): Flow {
+    const { deadlocks, looksAfter, lockTimeout } = this.table.rules;
+    const isOpen = (): boolean => {
+      const session = ctx.state.sessions.get(id);
+      return session !== undefined && session.outcome === undefined;
+    };
+    const begun = ctx.clock.monotonic;
+    const look = (): void => ctx.update((state) => this.settle(state, this.table.breakDeadlock(state.table, id), ctx));
+    // A statement may have got further, and wait for somebody else. The table itself looks only where it is to be done at once.
+    const looksAgain = deadlocks === 'graph' && looksAfter > 0;
+    if (deadlocks === 'graph' && !looksAgain && isOpen()) look();
+    while (isOpen()) {
+      const left = begun + lockTimeout - ctx.clock.monotonic;
+      if (left <= 0) {
+        ctx.update((state) => this.settle(state, this.table.abort(state.table, id, 'waited too long').settled, ctx));
+        continue;
+      }
+      yield* signalWithin(`settled ${id}`, Math.min(left, looksAgain ? looksAfter : LONGEST_WAIT), ctx);
+      if (looksAgain && isOpen()) look();
+    }
+  }
+
+  private settle(state: TransactionalStoreState, settled: readonly Settled[], ctx: StoreContext): void {
+    for (const { transaction, outcome } of settled) {
+      const session = state.sessions.get(transaction);
+      if (session === undefined) continue;
+      session.outcome = copyOf(outcome);
+      session.at = ctx.clock.monotonic;
+      if (outcome.kind === 'aborted') ctx.count('aborted');
+      if (outcome.kind === 'aborted' && outcome.why === 'deadlock') ctx.count('deadlocks');
+      ctx.signal(`settled ${transaction}`);
+    }
+  }
+
+  /** A transaction of its own, tried again when it is aborted. An operation's name is a row beside what it writes. */
+  *ask({ op, operation = '', key = operation, value = operation }: Ask, ctx: StoreContext): Flow<Answer> {
+    const by = ctx.self.id;
+    const name = `operation ${operation}`;
+    for (let attempt = 1, age: number | undefined; ; attempt++) {
+      const begun = ctx.update((state) => this.begin(state, age, ctx));
+      age = begun.age;
+      let seq = 0;
+      const next = (): InTransaction => ({ transaction: begun.transaction, seq: ++seq });
+      try {
+        if (op === 'read') {
+          const { rows } = yield* this.execute(next(), { op: 'read', key }, ctx);
+          yield* this.commit(next(), ctx);
+          return { by, value: rows[0]?.[1] ?? null };
+        }
+        const isNew =
+          operation === '' ||
+          (yield* this.execute(next(), { op: 'insert', key: name, value: true }, ctx)).rows.length > 0;
+        if (isNew) yield* this.execute(next(), { op: 'write', key, value }, ctx, operation === '');
+        yield* this.commit(next(), ctx, true);
+        return { by };
+      } catch (error) {
+        if (!(error instanceof CallError) || error.code !== 'aborted' || attempt === MOST_ATTEMPTS) throw error;
+      }
+    }
+  }
+}
+
+const LONGEST_WAIT: Micros = 30_000_000;
+
+/** Of a transaction that this life of the store has begun. */
+function numberOf({ life }: TransactionalStoreState, transaction: string): number | undefined {
+  const at = transaction.lastIndexOf('/');
+  return transaction.slice(0, at) === life ? Number(transaction.slice(at + 1)) : undefined;
+}
+
+function disconnect(id: number | undefined, ctx: StoreContext): void {
+  if (id !== undefined && ctx.state.connections?.has(id) === true)
+    ctx.update((state) => void state.connections?.delete(id));
+}
+
+/** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */
+export function transactionHandlers(desk: TransactionDesk) {
+  type State = TransactionalStoreState;
+  const statement =
+    <O extends RowStatement['op']>(op: O) =>
+    ({ transaction, seq, ...asked }: InTransaction & object, ctx: StoreContext): Flow<RowsAnswer> =>
+      desk.execute({ transaction, seq }, { op, ...asked } as unknown as RowStatement, ctx);
+  return {
+    on: {
+      begin: (state: State, { age }: { readonly age?: number }, ctx: StoreContext) => desk.begin(state, age, ctx),
+      abort: (state: State, { transaction }: { readonly transaction: string }, ctx: StoreContext) =>
+        desk.abort(state, transaction, ctx),
+    },
+    flows: {
+      read: statement('read'),
+      write: statement('write'),
+      insert: statement('insert'),
+      delete: statement('delete'),
+      commit: (asked: InTransaction, ctx: StoreContext) => desk.commit(asked, ctx),
+    },
+    timers: { idle: (state: State, ctx: StoreContext) => desk.endIdle(state, ctx) },
+  };
+}
