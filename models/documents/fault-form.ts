@@ -96,4 +96,7 @@ export const FAULTS: Readonly<Record<string, FaultForm>> = {
 };
 
 export const WHEN: Fields = { at: needed(duration, 'when it begins') };
-export const HOW_LONG: Fields = { for: field(period, 'how long it lasts; default: to the end') };
+export const HOW_LONG: Fields = {
+  for: field(period, 'how long it lasts; default: to the end'),
+  stays: field(yes, 'it lasts to the end, and the system must recover despite it; default no'),
+};

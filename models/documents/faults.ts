@@ -15,18 +15,19 @@ const DEFAULTS: Readonly<Record<string, Fields>> = {
 /** What the engine calls the fields that a document writes in its own way. */
 function fieldsOf(
   kind: string,
-  { by, 'bytes per second': bytesPerSecond, 'dies after': diesAfter, ...values }: Fields,
+  { by, 'bytes per second': bytesPerSecond, 'dies after': diesAfter, stays, ...values }: Fields,
 ): Fields {
-  const rate = {
+  const renamed = {
     ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }),
     ...(diesAfter === undefined ? {} : { diesAfter }),
+    ...(stays === true ? { stays } : {}),
   };
-  if (by === undefined) return { ...values, ...rate };
-  if (kind.startsWith('clock')) return { ...values, by };
-  if (typeof by === 'number') return { ...values, factor: by };
+  if (by === undefined) return { ...values, ...renamed };
+  if (kind.startsWith('clock')) return { ...values, ...renamed, by };
+  if (typeof by === 'number') return { ...values, ...renamed, factor: by };
   const { factor, delay } = by as { readonly factor?: number; readonly delay?: number };
-  if (factor !== undefined) return { ...values, factor };
-  return { ...values, ...(kind === 'link-delay' ? { extra: delay } : { delay }) };
+  if (factor !== undefined) return { ...values, ...renamed, factor };
+  return { ...values, ...renamed, ...(kind === 'link-delay' ? { extra: delay } : { delay }) };
 }
 
 /** `nodesNamed`: the nodes that a name stands for; `*` is everybody. Throws ConfigError naming the fault by its place in the document. */
