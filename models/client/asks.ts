@@ -23,6 +23,9 @@ export interface AsksOptions {
 
 const ASKS_OPTIONS: OptionFields<AsksOptions> = { keys: true, skew: true, reads: true, does: true, people: true };
 
+/** With more keys, a name is made when its key is sampled. */
+const MAX_LISTED_KEYS = 10_000;
+
 /** The part of a client's options that says what it does: `client({ ...asks({ keys: 5 }), target, workload })`. */
 export type Asks = Required<Pick<ClientOptions<AskProtocol>, 'operation' | 'outcome'>>;
 
@@ -32,13 +35,15 @@ export function asks(options: AsksOptions = {}): Asks {
   const { skew = 0, reads = 0.5, does = false, people } = options;
   shareOf(reads, 'asks.reads');
   if (people !== undefined) wholeNumber(people, 'asks.people');
-  const keys = namesOfKeys(options.keys ?? 1, 'asks.keys');
-  const popularity = zipf(keys.length, skew);
+  const { keys = 1 } = options;
+  const names = typeof keys === 'number' && keys > MAX_LISTED_KEYS ? undefined : namesOfKeys(keys, 'asks.keys');
+  const popularity = zipf(names?.length ?? wholeNumber(keys as number, 'asks.keys'), skew);
   const opOf = (u: number): Ask['op'] => (does ? 'do' : u < reads ? 'read' : 'write');
   return {
     operation(ctx, n, draws): RequestOf<AskProtocol> {
       const op = opOf(draws.next());
-      const key = ctx.load.key(keys.length === 1 ? (keys[0] as string) : (keys[popularity.sample(draws)] as string));
+      const rank = popularity.count === 1 ? 0 : popularity.sample(draws);
+      const key = ctx.load.key(names?.[rank] ?? `k${rank + 1}`);
       const who = people === undefined ? '' : `.${Math.floor(draws.next() * people) + 1}`;
       const operation = `${ctx.self.id}${who}-${n}`;
       const payload: Ask = { op, key, operation, ...(op === 'write' ? { value: operation } : {}) };

@@ -1,7 +1,8 @@
 /**
  * Zipf popularity: the key of rank i (1 is the most popular) is asked for with probability i^−α / Σ j^−α.
  * Web objects have α around 0.6…0.9 (L. Breslau et al., INFOCOM 1999). Drawn by inverting the exact distribution function: a
- * table of n sums and a binary search, with deterministic maths; no approximation at any α.
+ * table of n sums and a binary search, with deterministic maths; no approximation at any α. Above ten million keys the table holds
+ * only the most popular ones, and the weight of each further key is the integral of x^−α from i − ½ to i + ½ (relative error below 10^−8).
  */
 import { maths, numberWithin, wholeNumber, type RandomSource } from '../../sim/index.ts';
 
@@ -13,24 +14,33 @@ export interface Zipf {
   sample(source: RandomSource): number;
 }
 
-/** `count` keys (1…10,000,000) with exponent `alpha` (0…10; 0 is uniform). Throws ConfigError. */
+const MAX_COUNT = 1e12;
+const MAX_EXACT = 1e7;
+/** The keys in the table when there are more than `MAX_EXACT`. */
+const HEAD = 65_536;
+
+/** `count` keys (1…10^12) with exponent `alpha` (0…10; 0 is uniform). Throws ConfigError. */
 export function zipf(count: number, alpha: number): Zipf {
-  wholeNumber(count, 'zipf.count', { most: 1e7 });
+  wholeNumber(count, 'zipf.count', { most: MAX_COUNT });
   numberWithin(alpha, 'zipf.alpha', { least: 0, most: 10 }, 'an exponent');
-  const upTo = new Float64Array(count);
-  let sum = 0;
-  for (let i = 0; i < count; i++) {
-    sum += maths.pow(i + 1, -alpha);
-    upTo[i] = sum;
+  const tabled = count > MAX_EXACT ? HEAD : count;
+  const upTo = new Float64Array(tabled);
+  let head = 0;
+  for (let i = 0; i < tabled; i++) {
+    head += maths.pow(i + 1, -alpha);
+    upTo[i] = head;
   }
+  const tail = tailOf(tabled + 0.5, alpha);
+  const sum = tabled === count ? head : head + tail.weightUpTo(count + 0.5);
   const at = (i: number): number => upTo[i] as number;
   return {
     count,
-    probability: (i) => (i === 0 ? at(0) : at(i) - at(i - 1)) / sum,
+    probability: (i) => (i >= tabled ? maths.pow(i + 1, -alpha) : i === 0 ? at(0) : at(i) - at(i - 1)) / sum,
     sample(source) {
       const u = source.next() * sum;
+      if (u >= head && tabled < count) return Math.min(count, Math.round(tail.rankAt(u - head))) - 1;
       let low = 0;
-      let high = count - 1;
+      let high = tabled - 1;
       while (low < high) {
         const middle = (low + high) >> 1;
         if (u < at(middle)) high = middle;
@@ -38,5 +48,18 @@ export function zipf(count: number, alpha: number): Zipf {
       }
       return low;
     },
+  };
+}
+
+/** The integral of x^−α from `from` on, and its inverse. */
+function tailOf(from: number, alpha: number): { weightUpTo(rank: number): number; rankAt(weight: number): number } {
+  const rise = 1 - alpha;
+  // Near α = 1 the general form cancels to nothing.
+  if (Math.abs(rise) < 1e-8)
+    return { weightUpTo: (rank) => maths.ln(rank / from), rankAt: (weight) => from * maths.exp(weight) };
+  const base = maths.pow(from, rise);
+  return {
+    weightUpTo: (rank) => (maths.pow(rank, rise) - base) / rise,
+    rankAt: (weight) => maths.pow(Math.max(0, base + weight * rise), 1 / rise),
   };
 }

@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals';
+import { zipf } from '../../../models/client/zipf.ts';
+
+/** The sum of i^−α for i = 1…n by the Euler–Maclaurin formula, with 1,000 exact terms. */
+function harmonic(n: number, alpha: number): number {
+  const exact = Math.min(n, 1_000);
+  let sum = 0;
+  for (let i = 1; i <= exact; i++) sum += i ** -alpha;
+  const integral = alpha === 1 ? Math.log(n / exact) : (n ** (1 - alpha) - exact ** (1 - alpha)) / (1 - alpha);
+  return sum + integral + (n ** -alpha - exact ** -alpha) / 2;
+}
+
+test.each([0, 0.9, 1, 1.2])('a billion keys with exponent %d follow the distribution function', (alpha) => {
+  const law = zipf(1e9, alpha);
+  const total = harmonic(1e9, alpha);
+  const sampleAt = (u: number): number => law.sample({ next: () => u });
+  expect(law.probability(0) * total).toBeCloseTo(1, 6);
+  for (const u of [0.1, 0.5, 0.9, 0.99]) {
+    const rank = sampleAt(u) + 1;
+    expect(harmonic(rank, alpha) / total).toBeGreaterThan(u - 1e-6);
+    expect((harmonic(rank, alpha) - rank ** -alpha) / total).toBeLessThan(u + 1e-6);
+  }
+  expect([sampleAt(0), sampleAt(1 - 2 ** -53)]).toEqual([0, 1e9 - 1]);
+});
