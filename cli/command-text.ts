@@ -33,8 +33,8 @@ export function changedParams(
   params: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, string>> {
   const words = byName<string>();
-  for (const [name, { kind, default: usual }] of Object.entries(specs)) {
-    const value = params[name];
+  for (const [name, value] of Object.entries(params)) {
+    const { kind, default: usual } = specs[name] ?? {};
     if (value !== usual) words[name] = kind === 'duration' ? durationText(value as number) : String(value);
   }
   return words;

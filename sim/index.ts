@@ -106,12 +106,17 @@ export { withFunctions } from './base/with-functions.ts';
 export {
   choice,
   count,
+  findParam,
   flag,
   number,
   readParams,
   span,
+  withOpenParams,
   type Bounds,
+  type NamedParam,
+  type OpenParams,
   type Param,
+  type ParamScale,
   type ParamSpecs,
   type ParamsOf,
 } from './params.ts';

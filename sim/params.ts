@@ -1,5 +1,6 @@
 /** Parameters of a scenario: typed, with defaults and bounds, readable from the command line. */
 import { ConfigError } from './base/errors.ts';
+import { hint } from './base/nearest.ts';
 import { checkOptions, type OptionFields } from './base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from './base/time.ts';
 
@@ -12,8 +13,24 @@ export interface Param<T> {
   readonly bounds?: { readonly min?: number; readonly max?: number };
   /** The words of a choice. */
   readonly choices?: readonly T[];
+  /** Present when the values are text that stands for a quantity, such as `70/s`. */
+  readonly scale?: ParamScale;
   /** Reads a value, also from text. Throws ConfigError naming `field`. */
   parse(value: unknown, field: string): T;
+}
+
+/** Converts between amounts and the values of a parameter, so that `capacity` can search it. */
+export interface ParamScale {
+  /** The unit of amounts: `/s`, `us`, `%`, `x`, or empty for a count. */
+  readonly unit: string;
+  /** Whether amounts are integers. */
+  readonly isWhole: boolean;
+  /** The amount at which a search starts. */
+  readonly start: number;
+  /** The parameter's value for an amount. */
+  valueAt(amount: number): string;
+  /** The amount that a text such as `70/s` stands for; undefined if it is not one. */
+  amountOf(text: string): number | undefined;
 }
 
 export type ParamSpecs = Readonly<Record<string, Param<unknown>>>;
@@ -102,21 +119,59 @@ export const choice = <const T extends string>(fallback: T, values: readonly T[]
   },
 });
 
+/** Parameters that a scenario accepts without declaring them, such as every field of a YAML design. They have no defaults. */
+export interface OpenParams {
+  /** The parameter with its canonical name, which may be a declared one. Throws ConfigError naming `field` if there is none. */
+  find(name: string, value: unknown, field: string): NamedParam;
+  /** Checks the values of all parameters together. Throws ConfigError. */
+  check(values: Readonly<Record<string, unknown>>): void;
+}
+
+export interface NamedParam {
+  readonly name: string;
+  readonly param: Param<unknown>;
+}
+
+/** A registered symbol: scenarios and the engine that runs them may come from different bundles. */
+const OPEN = Symbol.for('orrery.openParams');
+
+const openParamsOf = (specs: ParamSpecs): OpenParams | undefined => (specs as { readonly [OPEN]?: OpenParams })[OPEN];
+
+/** The declared parameters plus open ones. Only the declared ones are enumerable, so lists and forms show only those. */
+export const withOpenParams = <D extends ParamSpecs>(declared: D, open: OpenParams): D =>
+  Object.defineProperty({ ...declared }, OPEN, { value: open });
+
+/** Whether a scenario accepts parameters that it does not declare. */
+export const hasOpenParams = (specs: ParamSpecs): boolean => openParamsOf(specs) !== undefined;
+
+/** The declared or open parameter with this name. Throws ConfigError naming `field` and `value` if there is none. */
+export function findParam(specs: ParamSpecs, name: string, value: unknown, field = `params.${name}`): NamedParam {
+  if (Object.hasOwn(specs, name)) return { name, param: specs[name] as Param<unknown> };
+  const open = openParamsOf(specs);
+  if (open !== undefined) return open.find(name, value, field);
+  const known = Object.keys(specs);
+  throw new ConfigError(
+    field,
+    value,
+    known.length === 0 ? 'no parameters at all' : `one of the parameters ${known.join(', ')}${hint(name, known)}`,
+  );
+}
+
 /** Fills in defaults and checks what is given. Throws ConfigError naming an unknown or wrong parameter. */
 export function readParams<D extends ParamSpecs>(specs: D, given: Readonly<Record<string, unknown>> = {}): ParamsOf<D> {
-  for (const name of Object.keys(given)) {
-    if (!Object.hasOwn(specs, name)) {
-      const known = Object.keys(specs);
-      throw new ConfigError(
-        `params.${name}`,
-        given[name],
-        known.length === 0 ? 'no parameters at all' : `one of the parameters ${known.join(', ')}`,
-      );
-    }
+  const parsed = new Map<string, unknown>();
+  for (const [typed, value] of Object.entries(given)) {
+    const { name, param } = findParam(specs, typed, value);
+    if (parsed.has(name)) throw new ConfigError(`params.${typed}`, value, `only one value for ${name}`);
+    parsed.set(name, param.parse(value, `params.${typed}`));
   }
-  const values = Object.entries(specs).map(([name, spec]) => [
-    name,
-    Object.hasOwn(given, name) ? spec.parse(given[name], `params.${name}`) : spec.default,
-  ]);
-  return Object.fromEntries(values) as ParamsOf<D>;
+  const undeclared = [...parsed.keys()].filter((name) => !Object.hasOwn(specs, name)).toSorted();
+  const values = Object.fromEntries(
+    [...Object.keys(specs), ...undeclared].map((name) => [
+      name,
+      parsed.has(name) ? parsed.get(name) : specs[name]?.default,
+    ]),
+  );
+  openParamsOf(specs)?.check(values);
+  return values as ParamsOf<D>;
 }

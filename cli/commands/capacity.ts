@@ -11,6 +11,9 @@ import type { Terminal } from '../terminal.ts';
 import type { CapacityArguments } from './experiment-options.ts';
 import { oneScenario } from './search-words.ts';
 
+/** Without `--replications`: the most runs of a load whose result is close to a limit. */
+const MAX_REPLICATIONS = 80;
+
 export async function findCapacity(
   args: CapacityArguments,
   argv: readonly string[],
@@ -19,24 +22,27 @@ export async function findCapacity(
   const { scenario } = await oneScenario(args.scenario);
   const outlets = outletsOf(args, `${scenario.name}-capacity`);
   const { load, from, to, precision } = args;
+  const isAdaptive = args.replications === undefined;
   const options = {
     ...replicationOptions(args),
     load,
     precision,
+    ...(isAdaptive ? { maxReplications: MAX_REPLICATIONS } : {}),
     objectives: args.slo.map((word) => parseObjective(word, '--slo')),
     params: readParamWords(args.param ?? []),
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
   };
   const { seed, replications = 0 } = options;
-  terminal.err(`seed ${seed} · ${scenario.name} · ${replications} runs a probe`);
+  const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} close to a limit` : '';
+  terminal.err(`seed ${seed} · ${scenario.name} · ${replications} runs a probe${more}`);
   const probes: Probe[] = [];
   const search = capacity(scenario, options);
   const answer: Capacity = await inOwnTurn(() => {
     let step = search.next();
     for (; step.done !== true; step = search.next()) {
       probes.push(step.value);
-      terminal.live?.(`  ${load} ${step.value.load}: ${step.value.met ? 'met' : 'missed'}`);
+      terminal.live?.(`  ${load} ${step.value.value ?? step.value.load}: ${step.value.met ? 'met' : 'missed'}`);
     }
     return step.value;
   });

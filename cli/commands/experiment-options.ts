@@ -15,7 +15,7 @@ export interface ExperimentArguments extends OutletArguments {
   readonly seed?: string | undefined;
   readonly param?: readonly string[] | undefined;
   readonly faults?: string | undefined;
-  readonly replications: number;
+  readonly replications?: number | undefined;
   readonly warmUp: string;
 }
 
@@ -36,8 +36,8 @@ export interface CapacityArguments extends ExperimentArguments {
   readonly scenario: string;
   readonly load: string;
   readonly slo: readonly string[];
-  readonly from?: number | undefined;
-  readonly to?: number | undefined;
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
   readonly precision: number;
 }
 
@@ -76,8 +76,7 @@ const shared = <T>(command: Argv<T>) =>
         alias: 'n',
         type: 'number',
         requiresArg: true,
-        default: 5,
-        describe: 'independent runs of each place',
+        describe: 'independent runs of each place. Default: 5; capacity uses up to 80 close to a limit',
       })
       .option('warm-up', {
         type: 'string',
@@ -92,7 +91,7 @@ export const sweepOptions = <T>(command: Argv<T>) =>
     .positional('scenario', SCENARIO)
     .option('grid', {
       alias: 'g',
-      ...words('name=v1,v2,… or name=from..to:step, repeatable: every combination is run'),
+      ...words('name=v1,v2,… or name=from..to:step (1..5:1, 50/s..90/s:10/s), repeatable: every combination is run'),
     })
     .option('figure', { alias: 'f', ...words(FIGURE) });
 
@@ -114,14 +113,23 @@ export const capacityOptions = <T>(command: Argv<T>) =>
       type: 'string',
       demandOption: true,
       requiresArg: true,
-      describe: 'the parameter that is the load: a number',
+      describe:
+        'the parameter that is the load: a number, or a rate, count or duration in a design, such as users.rate',
     })
     .option('slo', {
       ...words('what has to hold, repeatable: "latency.p99 <= 50ms", "ok >= 0.999"'),
       demandOption: true,
     })
-    .option('from', { type: 'number', requiresArg: true, describe: 'least load tried. Default: the parameter’s least' })
-    .option('to', { type: 'number', requiresArg: true, describe: 'most load tried. Default: the parameter’s most' })
+    .option('from', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'lowest load to try, such as 20/s. Default: the parameter’s minimum, or found by halving',
+    })
+    .option('to', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'highest load to try. Default: the parameter’s maximum, or found by doubling',
+    })
     .option('precision', {
       type: 'number',
       requiresArg: true,

@@ -4,8 +4,9 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
+import { paramsOf } from '../../models/documents/parameters.ts';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
-import { ConfigError } from '../../sim/index.ts';
+import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
@@ -61,19 +62,44 @@ async function tasksOf({ designs = [], seed, crowd, param = [] }: JourneyArgumen
       : readdirSync(folder)
           .toSorted()
           .map((file) => join(folder, file));
-  const given = readParamWords(param);
+  const given = Object.entries(readParamWords(param));
   const tasks: StepTask[] = [];
+  const unknown = new Map<string, ConfigError>();
   for (const path of paths) {
     if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML document: its name ends in .yaml or .yml');
     const design = await readDesign(path);
-    const known = new Set(design.variants.map((variant) => variant.param));
-    const params = Object.fromEntries(Object.entries(given).filter(([name]) => known.has(name)));
+    const specs = paramsOf(design);
+    // A parameter applies to the steps that have its field.
+    const own = given.filter(([name, value]) => {
+      const error = unknownParam(specs, name, value);
+      if (error !== undefined) unknown.set(name, error);
+      return error === undefined;
+    });
+    const params = Object.fromEntries(own);
+    checkParams(specs, params, path);
     tasks.push({ design, path, text: readText(path, 'document'), params, seed, crowd });
   }
-  const unknown = Object.keys(given).find((name) => !tasks.some(({ params }) => Object.hasOwn(params, name)));
-  if (unknown === undefined) return tasks;
-  const names = [...new Set(tasks.flatMap(({ design }) => design.variants.map((variant) => variant.param)))];
-  throw new ConfigError('--param', unknown, `a parameter of a step: ${names.join(', ') || 'there are none'}`);
+  for (const [name, error] of unknown) if (!tasks.some(({ params }) => Object.hasOwn(params, name))) throw error;
+  return tasks;
+}
+
+function unknownParam(specs: ParamSpecs, name: string, value: unknown): ConfigError | undefined {
+  try {
+    findParam(specs, name, value, `--param ${name}`);
+    return undefined;
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+    throw error;
+  }
+}
+
+/** Fails before any step runs. */
+function checkParams(specs: ParamSpecs, params: StepTask['params'], path: string): void {
+  try {
+    readParams(specs, params);
+  } catch (error) {
+    throw error instanceof ConfigError ? new Exit(ExitCode.usage, `${path}: ${error.message}`) : error;
+  }
 }
 
 async function measured(

@@ -21,7 +21,7 @@ export async function sweepScenario(
   const outlets = outletsOf(args, `${scenario.name}-sweep`);
   const options = {
     ...replicationOptions(args),
-    grid: readGridWords(args.grid ?? []),
+    grid: readGridWords(args.grid ?? [], scenario.params),
     params: readParamWords(args.param ?? []),
     ...(args.figure === undefined ? {} : { figures: args.figure }),
   };

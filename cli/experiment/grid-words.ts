@@ -1,33 +1,63 @@
 /** Reads `--grid name=v1,v2` and `--grid name=from..to:step`. Throws ConfigError. */
-import { byName, ConfigError } from '../../sim/index.ts';
+import { byName, ConfigError, findParam, type Param, type ParamSpecs } from '../../sim/index.ts';
+import { expandRange } from './grid-range.ts';
 
-const RANGE = /^(-?\d+(?:\.\d+)?)\.\.(-?\d+(?:\.\d+)?):(\d+(?:\.\d+)?)$/;
-const MOST_VALUES = 10_000;
-
-export function readGridWords(words: readonly string[]): Readonly<Record<string, readonly unknown[]>> {
+/** `specs`: the scenario's parameters, which decide whether a comma is part of a value. */
+export function readGridWords(
+  words: readonly string[],
+  specs?: ParamSpecs,
+): Readonly<Record<string, readonly unknown[]>> {
   const grid = byName<readonly unknown[]>();
   for (const word of words) {
     const at = word.indexOf('=');
     if (at < 1) throw new ConfigError('--grid', word, 'name=v1,v2,… or name=from..to:step');
-    const name = word.slice(0, at);
+    const [name, text] = [word.slice(0, at), word.slice(at + 1)];
     if (Object.hasOwn(grid, name)) throw new ConfigError('--grid', word, `${name} once`);
-    grid[name] = valuesOf(word.slice(at + 1), word);
+    const param = specs && findParam(specs, name, text, `grid.${name}`).param;
+    const items = text.includes('|') ? text.split('|') : rejoined(splitAtCommas(text), param);
+    const values = items.map((item) => item.trim());
+    if (values.includes('')) throw new ConfigError('--grid', word, 'values between the commas');
+    grid[name] = values.flatMap((value) => expandRange(value, word) ?? [value]);
   }
   return grid;
 }
 
-function valuesOf(text: string, word: string): readonly unknown[] {
-  const range = RANGE.exec(text);
-  if (range === null) {
-    const values = text.split(',');
-    if (values.includes('')) throw new ConfigError('--grid', word, 'values between the commas');
-    return values;
+/** Commas inside brackets, braces and quotes do not separate values. */
+function splitAtCommas(text: string): readonly string[] {
+  const items = [''];
+  let depth = 0;
+  for (const [token] of text.matchAll(/"[^"]*"|[^]/g)) {
+    if (token === '[' || token === '{') depth++;
+    if (token === ']' || token === '}') depth--;
+    if (token === ',' && depth <= 0) items.push('');
+    else items[items.length - 1] += token;
   }
-  const [from, to, step] = range.slice(1).map(Number) as [number, number, number];
-  if (step === 0 || to < from)
-    throw new ConfigError('--grid', word, 'from..to:step with from at most to, and a step above 0');
-  const count = Math.floor((to - from) / step + 1e-9) + 1;
-  if (count > MOST_VALUES) throw new ConfigError('--grid', word, `at most ${MOST_VALUES} values`);
-  // Decimal steps such as 0.1 are no doubles: what is left of the sum is rounded away.
-  return Array.from({ length: count }, (_, i) => Number((from + i * step).toPrecision(12)));
+  return items;
+}
+
+/** Joins neighbours that are valid only together, as in `1, async`. A digit always starts a new value: `1,5ms` is not 1.5 ms. */
+function rejoined(items: readonly string[], param: Param<unknown> | undefined): readonly string[] {
+  const values: string[] = [];
+  for (const item of items) {
+    const joined = `${values.at(-1)},${item}`;
+    const continues =
+      param !== undefined &&
+      values.length > 0 &&
+      /^\s*\p{L}/u.test(item) &&
+      !isValid(param, item) &&
+      isValid(param, joined);
+    if (continues) values[values.length - 1] = joined;
+    else values.push(item);
+  }
+  return values;
+}
+
+function isValid(param: Param<unknown>, text: string): boolean {
+  try {
+    param.parse(text.trim(), '');
+    return true;
+  } catch (error) {
+    if (error instanceof ConfigError) return false;
+    throw error;
+  }
 }

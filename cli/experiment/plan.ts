@@ -9,7 +9,7 @@ import { readFaults } from '../read-faults.ts';
 export function replicationOptions(args: ExperimentArguments): ReplicationOptions {
   return {
     seed: seedFrom(args.seed),
-    replications: args.replications,
+    replications: args.replications ?? 5,
     warmUp: args.warmUp,
     ...(args.faults === undefined ? {} : { faults: readFaults(args.faults) }),
   };

@@ -2,9 +2,10 @@
  * Designs in YAML documents as modules: whoever bundles a scenario file, for this process, for other threads or for a page, gets a document in
  * the same way, also where a scenario file imports one.
  */
-import { basename, dirname, extname } from 'node:path';
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
-import type { Design } from '../../models/documents/index.ts';
+import type { Design, Problem } from '../../models/documents/index.ts';
 import { readText } from '../files.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 
@@ -24,13 +25,26 @@ export const documentName = (path: string): string =>
 export async function readDesign(path: string, given = path): Promise<Design> {
   // Documents can name any model, and most commands have none to read.
   const { readDocument } = await import('../../models/documents/index.ts');
-  const { design, problems } = readDocument(readText(path, 'document'), documentName(path));
+  const { design, problems: invalid } = readDocument(readText(path, 'document'), documentName(path));
+  const problems = invalid.length > 0 ? invalid : missingModules(design, dirname(path));
   if (problems.length === 0) return design;
   const lines = problems.map(
     ({ line, column, path: field, message }) =>
       `${given}:${line}:${column}  ${field === '' ? '' : `${field}: `}${message}`,
   );
   throw new Exit(ExitCode.usage, lines.join('\n'));
+}
+
+const EXTENSIONS = ['', '.ts', '.tsx', '.js', '.jsx'];
+
+/** Entries of `uses` whose file does not exist. As in an import, the extension may be left out, and `.js` may stand for `.ts`. */
+function missingModules({ uses, places }: Design, folder: string): readonly Problem[] {
+  return Object.entries(uses).flatMap(([name, file]) => {
+    const files = [...EXTENSIONS.map((extension) => `${file}${extension}`), file.replace(/js(x?)$/, 'ts$1')];
+    if (files.some((one) => existsSync(resolve(folder, one)))) return [];
+    const path = `uses.${name}`;
+    return [{ ...(places[path] as Design['places'][string]), path, message: `the file ${file} does not exist` }];
+  });
 }
 
 /** The document as a module whose default export is its scenario. */

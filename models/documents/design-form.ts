@@ -1,4 +1,5 @@
 /** The top-level fields of a YAML design. */
+import { s } from '../../sim/index.ts';
 import { field, needed, type Fields } from './field.ts';
 import { distribution, period, text } from './words.ts';
 
@@ -18,3 +19,6 @@ export const NETWORK: Fields = {
 
 /** Parts of a document that are no single values. */
 export const SECTIONS = ['parts', 'faults', 'promises', 'expect', 'network', 'uses'] as const;
+
+/** The duration of a design without `run`. */
+export const DEFAULT_RUN = s(30);

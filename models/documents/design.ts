@@ -1,4 +1,5 @@
 /** A document that has been read: plain data, which a page or a search carries instead of the text. */
+import { withParams } from './overrides.ts';
 
 export interface Design {
   /** Short, kebab-case: after the file. */
@@ -41,7 +42,7 @@ export interface CallDesign {
 export interface FaultDesign {
   /** As in a fault, with dashes. */
   readonly kind: string;
-  /** Parts, copies, zones or regions: lists for sides and pairs. */
+  /** Parts, copies, zones or regions: lists for sides and pairs. Empty for `none`. */
   readonly on: readonly (string | readonly string[])[];
   readonly values: Values;
 }
@@ -51,15 +52,25 @@ export interface PromiseDesign {
   readonly value: unknown;
 }
 
-export interface Variant {
-  /** The scenario's parameter: `api.copies`, `app.checkout.retries`. */
-  readonly param: string;
+/** Where a field is in a design. */
+export interface FieldAddress {
+  /** Absent for a field of a component or a call; `document` for a top-level field. */
+  readonly section?: 'faults' | 'promises' | 'network' | 'document';
+  /** The component; empty in other sections. */
   readonly part: string;
   /** Present for a field of a call. */
   readonly to?: string;
+  /** Present for a field of a fault: its position in the list, from 0. */
+  readonly index?: number;
   readonly field: string;
+}
+
+export interface Variant extends FieldAddress {
+  /** The scenario's parameter: `api.copies`, `app.checkout.retries`, `faults.0.by`. */
+  readonly param: string;
   /** As written; the first is the default. */
   readonly texts: readonly string[];
+  /** `null` where the text means that the field is absent, as `none` often does. */
   readonly values: readonly unknown[];
 }
 
@@ -130,25 +141,8 @@ function divided(parts: readonly PartDesign[]): readonly PartDesign[] {
 }
 
 /** The parts as the parameters have them. */
-export function chosen({ parts, variants, uses }: Design, params: Values): readonly PartDesign[] {
-  const given = variants.map((variant) => ({
-    ...variant,
-    value: variant.values[variant.texts.indexOf(String(params[variant.param]))],
-  }));
-  const varied = parts.map((part) => {
-    const own = given.filter((variant) => variant.part === part.name);
-    const valuesFor = (to: string | undefined, values: Values): Values => ({
-      ...values,
-      ...Object.fromEntries(own.filter((variant) => variant.to === to).map(({ field, value }) => [field, value])),
-    });
-    return {
-      ...part,
-      values: valuesFor(undefined, part.values),
-      calls: part.calls.map(({ to, values }) => ({ to, values: valuesFor(to, values) })),
-    };
-  });
-  return divided(varied).flatMap((part) => withImplied(part, { uses }));
-}
+export const chosen = (design: Design, params: Values): readonly PartDesign[] =>
+  divided(withParams(design, params).parts).flatMap((part) => withImplied(part, design));
 
 /** The nodes of a part, or one of its copies. Where a variant has a single one it is the first; a copy that it does not have is not struck. */
 export const nodesAt = (target: string, parts: readonly PartDesign[]): readonly string[] =>

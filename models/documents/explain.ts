@@ -9,8 +9,10 @@ import { FAULTS } from './fault-form.ts';
 import { ENGINE, MODELS, type Models } from './models.ts';
 import type { OwnPart } from './own-part.ts';
 import { placePart, refsOf } from './parts.ts';
-import { checksOf, expectedOf } from './promises.ts';
-import { networkOf, paramsOf } from './scenario.ts';
+import { withParams } from './overrides.ts';
+import { paramsOf } from './parameters.ts';
+import { checksOf } from './promises.ts';
+import { expectedWith, networkOf } from './scenario.ts';
 
 /** Marks a call that has been written down. It is the only key of such an object, unless that was spread into another. */
 const CALL = '\0call ';
@@ -61,14 +63,14 @@ const quoted = (text: string): string =>
   `'${JSON.stringify(text).slice(1, -1).replaceAll('\\"', '"').replaceAll("'", "\\'")}'`;
 const keyText = (key: string): string => (/^[A-Za-z_$][\w$]*$/.test(key) ? key : quoted(key));
 
-/** `params`: the variants to write down; default: the first of each. */
+/** `params`: values for fields of the design; default: as written, with the first of each variant. */
 export function explained(design: Design, params: Values = {}): string {
   return new Writer(design, readParams(paramsOf(design), params)).text();
 }
 
 class Writer {
   private readonly design: Design;
-  private readonly params: Values;
+  private readonly expected: ReturnType<typeof expectedWith>;
   private readonly parts: readonly PartDesign[];
   private readonly names: ReadonlyMap<string, string>;
   /** Of the user's own parts. */
@@ -78,8 +80,8 @@ class Writer {
   private calls = 0;
 
   constructor(design: Design, params: Values) {
-    this.design = design;
-    this.params = params;
+    this.design = withParams(design, params);
+    this.expected = expectedWith(design, params);
     this.parts = chosen(design, params);
     const taken = new Set([...WORDS.split(' '), ...Object.keys(MODELS), ...Object.keys(FAULTS).map(camelCase)]);
     this.ownNames = identifiers(Object.keys(design.uses), taken);
@@ -92,10 +94,12 @@ class Writer {
   text(): string {
     const { name, question, run, seed, uses } = this.design;
     const build = this.build();
-    const faults = faultsOf(this.design.faults, (target) => nodesAt(target, this.parts)).map((fault) => {
-      // They are named when a schedule has them.
-      return this.callText(camelCase(fault.kind), [{ ...fault, kind: undefined, id: undefined }], 3);
-    });
+    const faults = faultsOf(this.design.faults, (target) => nodesAt(target, this.parts), this.design.places).map(
+      (fault) => {
+        // They are named when a schedule has them.
+        return this.callText(camelCase(fault.kind), [{ ...fault, kind: undefined, id: undefined }], 3);
+      },
+    );
     const kept = { parts: this.parts, nodes: this.nodes };
     const checks = [...checksOf(this.design.promises, kept, this.writers()).values()]
       .flat()
@@ -130,7 +134,7 @@ class Writer {
   }
 
   private expectation(): string {
-    const { checks, also } = expectedOf(this.design, this.parts, this.params);
+    const { checks, also } = this.expected;
     if (checks.length + also.length === 0) return this.callText('holds', [], 1);
     return this.callText('violates', also.length === 0 ? [checks] : [checks, { also }], 1);
   }

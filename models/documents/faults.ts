@@ -1,7 +1,8 @@
 /** The faults of a document as the engine has them. A part stands for all its copies. */
 import { ConfigError, ms, parseFault, type Fault } from '../../sim/index.ts';
-import type { FaultDesign } from './design.ts';
+import type { Design, FaultDesign } from './design.ts';
 import { FAULTS, type FaultForm } from './fault-form.ts';
+import { isDisabled } from './special-values.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -34,8 +35,10 @@ function fieldsOf(
 export function faultsOf(
   designs: readonly FaultDesign[],
   nodesNamed: (name: string) => readonly string[],
+  places: Design['places'] = {},
 ): readonly Fault[] {
   return designs.flatMap((design, i) => {
+    if (isDisabled(design)) return [];
     const { kind, values } = design;
     const own = fieldsOf(kind, { ...DEFAULTS[kind], ...values });
     return strikes(design, nodesNamed).flatMap((on): Fault[] => {
@@ -43,7 +46,9 @@ export function faultsOf(
         return [parseFault({ kind, ...on, ...own }, '')];
       } catch (error) {
         if (!(error instanceof ConfigError)) throw error;
-        throw new ConfigError(`faults.${i}: ${error.field.replace(/^\./, '')}`, error.value, error.expected);
+        const line = places[`faults.${i}`]?.line;
+        const place = `${line === undefined ? '' : `line ${line}, `}faults.${i}`;
+        throw new ConfigError(`${place}: ${error.field.replace(/^\./, '')}`, error.value, error.expected);
       }
     });
   });

@@ -13,3 +13,11 @@ export type Fields = Readonly<Record<string, Field>>;
 
 export const field = (word: Word, doc: string): Field => ({ word, doc });
 export const needed = (word: Word, doc: string): Field => ({ word, doc, isRequired: true });
+
+/** A field together with the table that it is in. */
+export interface FieldKey {
+  /** A component type, or `call`, `faults`, `promises`, `network` or `document`. */
+  readonly kind: string;
+  readonly name: string;
+  readonly field: Field;
+}

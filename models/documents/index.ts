@@ -7,6 +7,7 @@ export type {
   CallDesign,
   Design,
   FaultDesign,
+  FieldAddress,
   PartDesign,
   Place as DocumentPlace,
   Problem,

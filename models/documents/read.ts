@@ -2,17 +2,34 @@
  * Reads a document: everything that is wrong is told at once, each with its place, what was expected there and the name that was probably
  * meant.
  */
-import { isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, type Document, type Node, type Pair } from 'yaml';
-import { nearest, s } from '../../sim/index.ts';
-import type { CallDesign, Design, FaultDesign, PartDesign, Place, Problem, Values, Variant } from './design.ts';
+import { isMap, isNode, isScalar, isSeq, LineCounter, type Node, type Pair } from 'yaml';
+import { nearest } from '../../sim/index.ts';
+import type {
+  CallDesign,
+  Design,
+  FaultDesign,
+  FieldAddress,
+  PartDesign,
+  Place,
+  Problem,
+  Values,
+  Variant,
+} from './design.ts';
 import { PROMISES } from './check-form.ts';
-import { DOCUMENT, NETWORK, SECTIONS } from './design-form.ts';
-import { FAULTS, HOW_LONG, WHEN, type FaultForm } from './fault-form.ts';
-import type { Fields } from './field.ts';
+import { DEFAULT_RUN, DOCUMENT, NETWORK, SECTIONS } from './design-form.ts';
+import { FAULTS } from './fault-form.ts';
+import { faultFields, targetField } from './fault-target.ts';
+import type { Field, Fields } from './field.ts';
+import { paramName, partFields, plainName } from './field-address.ts';
+import { readFieldText, readFieldValue, VARIANTS, type FieldSite } from './field-value.ts';
 import { CALL, PARTS } from './form.ts';
-import { inconsistencies } from './consistency.ts';
 import type { Unread } from './known.ts';
+import { formatLimit, LIMITS } from './limits.ts';
 import { meant } from './meant.ts';
+import { modulePath } from './module-path.ts';
+import { isNone } from './special-values.ts';
+import { problemsAsWritten, problemsOfVariants } from './validate.ts';
+import { keyOf, parseTree, plainValue } from './yaml-tree.ts';
 
 export interface Reading {
   /** What could be read. Not fit to run while there are problems. */
@@ -22,21 +39,15 @@ export interface Reading {
 
 type Path = readonly (string | number)[];
 
-/** A text of variants, such as `3 | 2`. */
-const VARIANTS = / \| /;
+/** The map that is being read: its address, and the `kind` of its fields. */
+type Owner = Omit<FieldAddress, 'field'> & Pick<FieldSite, 'kind'>;
+
+const ownerOf = (section: NonNullable<FieldAddress['section']>): Owner => ({ section, part: '', kind: section });
 
 /** `name`: what the scenario is called, short and kebab-case. */
 export function readDocument(source: string, name: string): Reading {
   return new Reader(source).read(name);
 }
-
-/** Fields are known by their letters: `Cached-In` is `cached in`. */
-const plainName = (name: string): string =>
-  name
-    .normalize('NFKC')
-    .trim()
-    .toLowerCase()
-    .replaceAll(/[\s_-]+/g, ' ');
 
 /** What editors and chats make of a document, character for character: each stays in its place. */
 const asTyped = (source: string): string =>
@@ -47,7 +58,7 @@ const asTyped = (source: string): string =>
 
 class Reader {
   private readonly counter = new LineCounter();
-  private readonly document: Document;
+  private readonly source: string;
   private readonly problems: Problem[] = [];
   private readonly places: Record<string, Place> = {};
   private readonly variants: Variant[] = [];
@@ -55,21 +66,25 @@ class Reader {
   private readonly strangers: string[] = [];
   /** Paths of the fields that unknown ones were probably meant to be; `*` where nothing is near. */
   private readonly guesses = new Set<string>();
+  private partNames: readonly string[] = [];
 
   constructor(source: string) {
-    this.document = parseDocument(asTyped(source), { lineCounter: this.counter, prettyErrors: false });
+    this.source = asTyped(source);
   }
 
   read(name: string): Reading {
-    for (const { pos, message } of this.document.errors) this.put(pos, '', message.replaceAll(/\s+/g, ' '));
-    const root = this.document.contents;
+    const { root, errors } = parseTree(this.source, this.counter);
+    for (const { pos, message } of errors) this.put(pos, '', message);
     if (this.problems.length === 0 && !isMap(root)) {
       this.put([0, 1], '', 'expected `question:`, `parts:` and what else there is to say');
     }
     const isReadable = isMap(root) && this.problems.length === 0;
     const design = this.design(name, isReadable ? root : undefined);
     if (isReadable) {
-      for (const { path, message } of inconsistencies(design, this.unread())) this.report(path, message);
+      for (const { path, message } of problemsAsWritten(design, this.unread())) this.report(path, message);
+    }
+    if (this.problems.length === 0) {
+      for (const { path, message } of problemsOfVariants(design)) this.report(path, message);
     }
     this.problems.sort((a, b) => a.line - b.line || a.column - b.column);
     return { design, problems: this.problems };
@@ -93,14 +108,15 @@ class Reader {
 
   private design(name: string, root: Node | undefined): Design {
     const sections = new Map<string, Node | null>();
-    const values = root === undefined ? {} : this.fields(root, DOCUMENT, [], { others: SECTIONS, sections });
-    const section = (key: (typeof SECTIONS)[number]): Node | undefined => sections.get(key) ?? undefined;
+    const values =
+      root === undefined ? {} : this.fields(root, DOCUMENT, [], ownerOf('document'), { others: SECTIONS, sections });
+    const section = (key: (typeof SECTIONS)[number]): Node | undefined => this.unlessNone(sections.get(key));
     const uses = this.uses(section('uses'));
     const parts = root === undefined ? [] : this.parts(section('parts'), Object.keys(uses));
     const network = section('network');
     const promises = section('promises');
-    const kept = promises === undefined ? {} : this.fields(promises, PROMISES, ['promises']);
-    const { question = '', run = s(30), seed } = values as { question?: string; run?: number; seed?: string };
+    const kept = promises === undefined ? {} : this.fields(promises, PROMISES, ['promises'], ownerOf('promises'));
+    const { question = '', run = DEFAULT_RUN, seed } = values as { question?: string; run?: number; seed?: string };
     return {
       name,
       question: question.replaceAll(/\s+/g, ' '),
@@ -110,11 +126,17 @@ class Reader {
       faults: this.faults(section('faults')),
       promises: Object.entries(kept).map(([promise, value]) => ({ name: promise, value })),
       broken: this.broken(section('expect')),
-      network: network === undefined ? {} : this.fields(network, NETWORK, ['network']),
+      network: network === undefined ? {} : this.fields(network, NETWORK, ['network'], ownerOf('network')),
       variants: this.variants,
       uses,
       places: this.places,
     };
+  }
+
+  /** Undefined for a section that is missing or `none`. */
+  private unlessNone(node: Node | null | undefined): Node | undefined {
+    const given: unknown = isScalar(node) ? node.value : undefined;
+    return isNone(given) && !this.partNames.includes(String(given)) ? undefined : (node ?? undefined);
   }
 
   /** Reads a map by a table. What is in `others` is not read here but handed over in `sections`. */
@@ -122,17 +144,13 @@ class Reader {
     node: Node,
     table: Fields,
     path: Path,
+    owner: Owner,
     {
       others = [],
       sections,
-      variant,
-    }: {
-      readonly others?: readonly string[];
-      readonly sections?: Map<string, Node | null>;
-      /** Makes a variant of a field, where there can be several values. */
-      readonly variant?: (field: string, texts: readonly string[], values: readonly unknown[]) => Variant;
-    } = {},
+    }: { readonly others?: readonly string[]; readonly sections?: Map<string, Node | null> } = {},
   ): Values {
+    const seen = new Set<string>();
     const values: Record<string, unknown> = {};
     if (!isMap(node)) {
       this.wrong(node, path, `expected the fields ${Object.keys(table).join(', ')}`);
@@ -140,6 +158,8 @@ class Reader {
     }
     for (const pair of node.items) {
       const key = plainName(keyOf(pair));
+      // As in Compose files, top-level keys that begin with `x-` only hold anchors.
+      if (path.length === 0 && keyOf(pair).startsWith('x-')) continue;
       const at = [...path, key];
       this.place(at, pair);
       const known = [...Object.keys(table), ...others];
@@ -151,42 +171,48 @@ class Reader {
         this.guesses.add([...path, nearest(key, known) ?? '*'].join('.'));
         const names = known.length > 12 ? '' : `; there are ${known.join(', ')}`;
         this.wrong(pair.key as Node, at, `there is no field ${keyOf(pair)}${meant(key, known) || names}`);
-      } else if (Object.hasOwn(values, key)) this.wrong(pair.key as Node, at, 'it stands here twice');
-      else values[key] = this.value(value, table, key, at, variant);
+      } else if (seen.has(key)) this.wrong(pair.key as Node, at, 'it stands here twice');
+      else {
+        seen.add(key);
+        const read = this.value(value, table[key] as Field, key, at, owner);
+        if (read !== null) values[key] = read;
+      }
     }
     for (const [key, { word, isRequired }] of Object.entries(table)) {
-      if (isRequired === true && !Object.hasOwn(values, key))
-        this.wrong(node, path, `${key} is missing: expected ${word.says}`);
+      if (isRequired === true && !seen.has(key)) this.wrong(node, path, `${key} is missing: expected ${word.says}`);
     }
     return values;
   }
 
-  private value(
-    node: Node | null,
-    table: Fields,
-    key: string,
-    path: Path,
-    variant: ((field: string, texts: readonly string[], values: readonly unknown[]) => Variant) | undefined,
-  ): unknown {
-    const { word } = table[key] as Fields[string];
-    const given: unknown = node?.toJS(this.document);
-    if (variant !== undefined && typeof given === 'string' && VARIANTS.test(given)) {
-      const texts = given.split(VARIANTS).map((text) => text.trim());
-      const read = texts.map((text) => word.read(text));
-      const wrong = read.indexOf(undefined);
-      if (wrong >= 0) this.wrong(node, path, `expected ${word.says}, got ${texts[wrong]}`);
-      else if (new Set(texts).size < texts.length) this.wrong(node, path, 'expected different values');
-      else this.variants.push(variant(key, texts, read));
-      return read[0];
+  /** The value, or that of the first variant; `null` if it means that the field is absent; undefined if it is invalid. */
+  private value(node: Node | null, field: Field, name: string, path: Path, { kind, ...owner }: Owner): unknown {
+    const site: FieldSite = { kind, name, field, partNames: this.partNames };
+    const given = plainValue(node);
+    const isFixed = owner.section === 'document' && name !== 'run';
+    if (isFixed || typeof given !== 'string' || !VARIANTS.test(given)) {
+      const { value, expected } = readFieldValue(site, given);
+      if (expected !== undefined) this.wrong(node, path, `expected ${expected}`);
+      return value;
     }
-    const value = word.read(given);
-    if (value === undefined) this.wrong(node, path, `expected ${word.says}`);
-    return value;
+    const texts = given.split(VARIANTS).map((text) => text.trim());
+    const read = texts.map((text) => readFieldText(site, text));
+    const values = read.map(({ value }) => value);
+    const wrong = values.indexOf(undefined);
+    const address = { ...owner, field: name };
+    if (wrong >= 0) this.wrong(node, path, `expected ${read[wrong]?.expected}, got ${texts[wrong]}`);
+    else if (new Set(texts).size < texts.length) this.wrong(node, path, 'expected different values');
+    else this.variants.push({ param: paramName(address), ...address, texts, values });
+    return values[0];
   }
 
   private parts(node: Node | undefined, own: readonly string[]): readonly PartDesign[] {
     if (!isMap(node) || node.items.length === 0) {
       this.wrong(node, ['parts'], 'expected at least one part, such as `api: { is: server }`');
+      return [];
+    }
+    this.partNames = node.items.map((pair) => keyOf(pair));
+    if (this.isTooLong(node.items, LIMITS.components, ['parts'], 'components')) {
+      this.strangers.push(...this.partNames);
       return [];
     }
     return node.items.flatMap((pair) => {
@@ -200,6 +226,12 @@ class Reader {
       if (read.length === 0) this.strangers.push(name);
       return read;
     });
+  }
+
+  private isTooLong({ length }: readonly unknown[], limit: number, path: Path, things: string): boolean {
+    if (length > limit)
+      this.report(path.join('.'), `expected at most ${formatLimit(limit)} ${things}, got ${formatLimit(length)}`);
+    return length > limit;
   }
 
   private part(name: string, node: Node | null, path: Path, own: readonly string[]): PartDesign[] {
@@ -216,18 +248,10 @@ class Reader {
       return [];
     }
     const sections = new Map<string, Node | null>();
-    const variant = (field: string, texts: readonly string[], values: readonly unknown[]): Variant => ({
-      param: paramName(name, field),
-      part: name,
-      field,
-      texts,
-      values,
-    });
     const others = own.includes(kind) ? ['is', 'calls', 'with'] : ['is', 'calls'];
-    const table = PARTS[kind] ?? (PARTS['server'] as Fields);
-    const values = this.fields(node, table, path, { others, sections, variant });
-    const given: unknown = sections.get('with')?.toJS(this.document);
-    const calls = this.calls(name, sections.get('calls') ?? undefined, [...path, 'calls']);
+    const values = this.fields(node, partFields(kind), path, { part: name, kind }, { others, sections });
+    const given = sections.has('with') ? plainValue(sections.get('with')) : undefined;
+    const calls = this.calls(name, this.unlessNone(sections.get('calls')), [...path, 'calls']);
     return [{ name, is: kind, values: given === undefined ? values : { ...values, with: given }, calls }];
   }
 
@@ -239,16 +263,8 @@ class Reader {
         const to = keyOf(pair);
         this.place([...path, to], pair);
         const { value } = pair as { value: Node | null };
-        const variant = (field: string, texts: readonly string[], values: readonly unknown[]): Variant => ({
-          param: paramName(part, to, field),
-          part,
-          to,
-          field,
-          texts,
-          values,
-        });
         const bare = value === null || (isScalar(value) && value.value === null);
-        return { to, values: bare ? {} : this.fields(value, CALL, [...path, to], { variant }) };
+        return { to, values: bare ? {} : this.fields(value, CALL, [...path, to], { part, to, kind: 'call' }) };
       });
     }
     return (isSeq(node) ? (node.items as Node[]) : [node]).flatMap((item) => {
@@ -267,10 +283,12 @@ class Reader {
       this.wrong(node, ['faults'], 'expected a list, such as `- { crash: api.1, at: 5s, for: 3s }`');
       return [];
     }
-    return node.items.flatMap((item, i) => this.fault(item as Node, ['faults', i]));
+    if (this.isTooLong(node.items, LIMITS.faults, ['faults'], 'faults')) return [];
+    return node.items.flatMap((item, i) => this.fault(item as Node, i));
   }
 
-  private fault(node: Node, path: Path): FaultDesign[] {
+  private fault(node: Node, index: number): FaultDesign[] {
+    const path = ['faults', index];
     this.place(path, node);
     const keys = isMap(node) ? node.items.map((pair) => keyOf(pair)) : [];
     const kindOf = (key: string): string => plainName(key).replaceAll(' ', '-');
@@ -282,35 +300,26 @@ class Reader {
       return [];
     }
     const kind = kindOf(key);
-    const form = FAULTS[kind] as FaultForm;
-    const sections = new Map<string, Node | null>();
-    const table = { ...WHEN, ...(form.isInstant === true ? {} : HOW_LONG), ...form.fields };
-    const values = this.fields(node, table, path, { others: [plainName(key)], sections });
-    const given: unknown = sections.get(plainName(key))?.toJS(this.document);
-    const on = targetsIn(given, form);
-    if (on === undefined) {
-      this.report([...path, plainName(key)].join('.'), `expected ${EXPECTED[form.target]}`);
-      return [];
-    }
-    return [{ kind, on, values }];
+    const owner = { ...ownerOf('faults'), index };
+    const { [targetField(kind)]: on = [], ...values } = this.fields(node, faultFields(kind), path, owner);
+    return [{ kind, on: on as FaultDesign['on'], values }];
   }
 
   private broken(node: Node | undefined): readonly string[] {
     if (node === undefined) return [];
     const field = isMap(node) && node.items.length === 1 ? node.items[0] : undefined;
-    const given: unknown = field?.value === undefined ? undefined : (field.value as Node | null)?.toJS(this.document);
+    const given = plainValue(field?.value);
     const names = typeof given === 'string' ? [given] : given;
-    if (field === undefined || plainName(keyOf(field)) !== 'broken' || !Array.isArray(names)) {
+    if (field === undefined || plainName(keyOf(field)) !== 'broken' || !isTextList(names)) {
       this.wrong(node, ['expect'], 'expected `broken:` and the promises that are, such as [latency]');
       return [];
     }
-    return names.map((name) => plainName(String(name)));
+    return names.map((name) => plainName(name));
   }
 
   private uses(node: Node | undefined): Readonly<Record<string, string>> {
     if (node === undefined) return {};
-    const given: unknown = node.toJS(this.document);
-    const entries = typeof given === 'object' && given !== null ? Object.entries(given) : [];
+    const entries = isMap(node) ? Object.entries(plainValue(node) as object) : [];
     if (entries.length === 0 || !entries.every(([, file]) => typeof file === 'string')) {
       this.wrong(node, ['uses'], 'expected names and files of parts, such as `inventory: ./inventory.ts`');
       return {};
@@ -318,13 +327,20 @@ class Reader {
     for (const [name] of entries)
       if (Object.hasOwn(PARTS, plainName(name)))
         this.wrong(node, ['uses'], `${name} is a part already: choose another name`);
-    return Object.fromEntries(entries as [string, string][]);
+    for (const pair of isMap(node) ? node.items : []) this.place(['uses', keyOf(pair)], pair);
+    const paths = (entries as [string, string][]).map(([name, file]) => {
+      const path = modulePath(file);
+      if (path === undefined)
+        this.report(`uses.${name}`, 'expected a file path such as ./inventory.ts, not a URL or a package name');
+      return [name, path ?? ''];
+    });
+    return Object.fromEntries(paths) as Record<string, string>;
   }
 
   private place(path: Path, at: Pair | Node): void {
     const [from, to] = isNode(at)
       ? ((at.range ?? [0, 1]) as readonly number[])
-      : [(at.key as Node).range?.[0] ?? 0, ((at.value ?? at.key) as Node).range?.[1] ?? 1];
+      : [(at.key as Node | null)?.range?.[0] ?? 0, ((at.value ?? at.key) as Node | null)?.range?.[1] ?? 1];
     this.places[path.join('.')] = this.placeOf(from as number, to as number);
   }
 
@@ -353,37 +369,5 @@ class Reader {
   }
 }
 
-const keyOf = (pair: Pair): string => String(isScalar(pair.key) ? pair.key.value : pair.key);
-
-/** Parameters are typed in a shell. */
-const paramName = (...words: readonly string[]): string => words.map((word) => word.replaceAll(' ', '-')).join('.');
-
-const EXPECTED: Readonly<Record<FaultForm['target'], string>> = {
-  nodes: 'a part, one of its copies (`api.1`), or a list of them',
-  together: 'a list of parts or copies',
-  clients: 'clients, or a list of them',
-  link: 'two parts, such as `api -> database`; `*` stands for everybody',
-  sides: 'two or more sides, such as `[[database.1], [database.2, api]]`; `*` stands for the rest',
-  pairs: 'pairs, such as `[[api.1, database.1]]`',
-  zone: 'a zone',
-  region: 'a region',
-};
-
-const isText = (value: unknown): value is string => typeof value === 'string' && value.trim() !== '';
-const listOf = (given: unknown): readonly string[] | undefined => {
-  const all = Array.isArray(given) ? given : [given];
-  return all.length > 0 && all.every(isText) ? all.map((name) => name.trim()) : undefined;
-};
-
-/** What a fault strikes, as written; undefined when it cannot be read. */
-function targetsIn(given: unknown, { target }: FaultForm): FaultDesign['on'] | undefined {
-  if (target === 'link') {
-    const ends = isText(given) ? given.split(/\s*(?:->|→|\bto\b)\s*/) : Array.isArray(given) ? given : [];
-    return ends.length === 2 && ends.every(isText) ? ends : undefined;
-  }
-  if (target !== 'sides' && target !== 'pairs') return listOf(given);
-  const groups = Array.isArray(given) ? given.map(listOf) : [];
-  const read = groups.flatMap((group) => (group === undefined ? [] : [group]));
-  const fits = target === 'pairs' ? read.length > 0 && read.every(({ length }) => length === 2) : read.length > 1;
-  return fits && read.length === groups.length ? read : undefined;
-}
+const isTextList = (given: unknown): given is readonly string[] =>
+  Array.isArray(given) && given.every((one) => typeof one === 'string');

@@ -1,47 +1,55 @@
 /** The scenario that a document describes. */
-import { choice, defineScenario, holds, violates, type Param, type Scenario } from '../../sim/index.ts';
+import { ConfigError, defineScenario, holds, violates, type Scenario } from '../../sim/index.ts';
 import { chosen, nodesAt, type Design, type Values } from './design.ts';
 import { faultsOf } from './faults.ts';
 import { MODELS } from './models.ts';
+import { isAsWritten, withParams } from './overrides.ts';
 import type { OwnPart } from './own-part.ts';
+import { paramsOf } from './parameters.ts';
 import { placePart, refsOf } from './parts.ts';
 import { checksOf, expectedOf } from './promises.ts';
 import type { Site } from './site.ts';
 
 /** `own`: the user's own parts, by the word that stands after `is`. */
 export function scenarioOf(design: Design, own: Readonly<Record<string, OwnPart>> = {}): Scenario {
-  const { name, question, run, seed, network, promises, places } = design;
+  const { name, question, seed, places } = design;
+  for (const [type, make] of Object.entries(own)) {
+    if (typeof make !== 'function')
+      throw new ConfigError(`uses.${type}`, make, 'a module whose default export is made with definePart');
+  }
   return defineScenario({
     name,
     question,
     params: paramsOf(design),
-    duration: run,
+    duration: (given) => withParams(design, given).run,
     recovery: false,
     ...(seed === undefined ? {} : { seed }),
     build({ world, params: given, duration }) {
-      world.links(networkOf(network));
-      const parts = chosen(design, given);
+      const effective = withParams(design, given);
+      world.links(networkOf(effective.network));
+      const parts = chosen(effective, {});
       const nodes = refsOf(parts, world);
       const named = new Map(parts.map((part) => [part.name, part]));
       const site: Site = { world, duration, parts: named, nodes, own, use: MODELS, places };
       for (const part of parts) placePart(part, site);
-      return { parts, nodes };
+      return { parts, nodes, effective };
     },
-    faults: ({ parts }) => faultsOf(design.faults, (target) => nodesAt(target, parts)),
-    checks: (kept) => [...checksOf(promises, kept, MODELS).values()].flat(),
+    faults: ({ parts, effective }) => faultsOf(effective.faults, (target) => nodesAt(target, parts), places),
+    checks: (kept) => [...checksOf(kept.effective.promises, kept, MODELS).values()].flat(),
     expect(given) {
-      if (design.broken.length === 0) return holds();
-      const { checks, also } = expectedOf(design, chosen(design, given), given);
-      return violates(checks, { also });
+      const { checks, also } = expectedWith(design, given);
+      return checks.length + also.length === 0 ? holds() : violates(checks, { also });
     },
   });
 }
 
-/** A parameter for each field with variants. */
-export const paramsOf = ({ variants }: Design): Readonly<Record<string, Param<string>>> =>
-  Object.fromEntries(
-    variants.map(({ param, texts }) => [param, choice(texts[0] as string, texts, 'as the document names them')]),
-  );
+/** The checks that must be violated, and those that may be. `expect` describes the design as written: other values may fix it. */
+export function expectedWith(design: Design, params: Values): ReturnType<typeof expectedOf> {
+  if (design.broken.length === 0) return { checks: [], also: [] };
+  const effective = withParams(design, params);
+  const { checks, also } = expectedOf(effective, chosen(effective, {}), {});
+  return isAsWritten(design, params) ? { checks, also } : { checks: [], also: [...checks, ...also] };
+}
 
 /** Who calls a process that is down hears of it: connections are streams. */
 export const networkOf = ({ latency, 'between zones': zones, 'between regions': regions }: Values): object => ({

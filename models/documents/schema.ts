@@ -1,38 +1,47 @@
 /** The JSON Schema of documents, from the table that reads them: editors complete fields, show what they mean, and check what is typed. */
 import { PROMISES } from './check-form.ts';
 import { DOCUMENT, NETWORK } from './design-form.ts';
-import { FAULTS, HOW_LONG, WHEN } from './fault-form.ts';
+import { FAULTS } from './fault-form.ts';
+import { faultFields, targetField } from './fault-target.ts';
 import type { Field, Fields } from './field.ts';
 import { CALL, PARTS } from './form.ts';
+import { fieldLimit } from './limits.ts';
+import { specialValues } from './special-values.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 
-const schemaOf = ({ word, doc }: Field, takesVariants = false): Schema => ({
-  ...(takesVariants ? { anyOf: [word.schema, { type: 'string', pattern: ' \\| ' }] } : word.schema),
-  description: `${doc}. Expected: ${word.says}.`,
-});
+/** `kind`: the component type or the section that the field belongs to. */
+function schemaOf(kind: string, name: string, field: Field): Schema {
+  const { word, doc } = field;
+  const description = `${doc}. Expected: ${word.says}.`;
+  if (kind === 'document' && name !== 'run') return { ...word.schema, description };
+  const maximum = fieldLimit({ kind, name, field })?.most;
+  const isInteger = (word.schema as Schema)['type'] === 'integer';
+  const special = [...specialValues({ kind, name, field }).keys()];
+  return {
+    anyOf: [
+      isInteger && maximum !== undefined ? { ...word.schema, maximum } : word.schema,
+      ...(special.length === 0 ? [] : [{ enum: special }]),
+      { type: 'string', pattern: ' \\| ' },
+    ],
+    description,
+  };
+}
 
-function objectOf(
-  fields: Fields,
-  more: Schema = {},
-  options: { required?: string[]; takesVariants?: boolean } = {},
-): Schema {
-  const { required = [], takesVariants = false } = options;
+function objectOf(kind: string, fields: Fields, more: Schema = {}, required: readonly string[] = []): Schema {
   const entries = Object.entries(fields);
   return {
     type: 'object',
     additionalProperties: false,
     properties: {
       ...more,
-      ...Object.fromEntries(entries.map(([name, field]) => [name, schemaOf(field, takesVariants)])),
+      ...Object.fromEntries(entries.map(([name, field]) => [name, schemaOf(kind, name, field)])),
     },
     required: [...required, ...entries.flatMap(([name, { isRequired }]) => (isRequired === true ? [name] : []))],
   };
 }
 
-const NAMES: Schema = { anyOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' }, minItems: 1 }] };
-const GROUPS: Schema = { type: 'array', items: NAMES, minItems: 1 };
-const TARGETS: Readonly<Record<string, Schema>> = { sides: GROUPS, pairs: GROUPS };
+const orNone = (schema: Schema): Schema => ({ ...schema, type: [schema['type'], 'string'], pattern: '^(?:none|off)$' });
 
 const CALLS: Schema = {
   description: 'Whom it calls: a name, a list of names, or names with how they are called',
@@ -41,7 +50,7 @@ const CALLS: Schema = {
     { type: 'array', items: { type: 'string' }, minItems: 1 },
     {
       type: 'object',
-      additionalProperties: { anyOf: [{ type: 'null' }, objectOf(CALL, {}, { takesVariants: true })] },
+      additionalProperties: { anyOf: [{ type: 'null' }, objectOf('call', CALL)] },
     },
   ],
 };
@@ -55,36 +64,36 @@ const OWN_PART: Schema = {
 
 export function documentSchema(): Schema {
   const parts = Object.entries(PARTS).map(([is, fields]) =>
-    objectOf(fields, { is: { const: is }, calls: CALLS }, { required: ['is'], takesVariants: true }),
+    objectOf(is, fields, { is: { const: is }, calls: CALLS }, ['is']),
   );
-  const faults = Object.entries(FAULTS).flatMap(([kind, { target, fields, isInstant }]) =>
-    [...new Set([kind, kind.replaceAll('-', ' ')])].map((name) =>
-      objectOf(
-        { ...WHEN, ...(isInstant === true ? {} : HOW_LONG), ...fields },
-        { [name]: TARGETS[target] ?? NAMES },
-        { required: [name] },
-      ),
-    ),
-  );
+  const faults = Object.keys(FAULTS).flatMap((kind) => {
+    const { [targetField(kind)]: target, ...fields } = faultFields(kind);
+    return [...new Set([kind, targetField(kind)])].map((name) =>
+      objectOf('faults', { [name]: target as Field, ...fields }),
+    );
+  });
+  const checkName = { type: 'string', pattern: `^(?:${Object.keys(PROMISES).join('|')})(?: \\(.+\\))?$` };
   return {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'Orrery design',
+    patternProperties: { '^x-': { description: 'Ignored: a place for YAML anchors' } },
     ...objectOf(
+      'document',
       DOCUMENT,
       {
         parts: { type: 'object', minProperties: 1, additionalProperties: { anyOf: [...parts, OWN_PART] } },
-        faults: { type: 'array', items: { anyOf: faults } },
-        promises: objectOf(PROMISES),
-        expect: {
+        faults: orNone({ type: 'array', items: { anyOf: faults } }),
+        promises: orNone(objectOf('promises', PROMISES)),
+        expect: orNone({
           type: 'object',
           additionalProperties: false,
           required: ['broken'],
-          properties: { broken: { type: 'array', items: { enum: Object.keys(PROMISES) } } },
-        },
-        network: objectOf(NETWORK),
-        uses: { type: 'object', additionalProperties: { type: 'string' } },
+          properties: { broken: { type: 'array', items: { anyOf: [{ enum: Object.keys(PROMISES) }, checkName] } } },
+        }),
+        network: orNone(objectOf('network', NETWORK)),
+        uses: orNone({ type: 'object', additionalProperties: { type: 'string', description: 'A file path' } }),
       },
-      { required: ['parts'] },
+      ['parts'],
     ),
   };
 }

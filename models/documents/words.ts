@@ -9,6 +9,8 @@ export interface Word<T = unknown> {
   readonly says: string;
   /** For the JSON Schema of documents. */
   readonly schema: object;
+  /** It reads names, so a parameter may give a list without brackets: `east,west`. */
+  readonly isList?: true;
   /** The value; undefined when it cannot be read so. */
   read(given: unknown): T | undefined;
 }
@@ -16,9 +18,13 @@ export interface Word<T = unknown> {
 const NUMBER = String.raw`\d+(?:[.,]\d+)?`;
 const SPAN = String.raw`${NUMBER} ?(?:us|µs|ms|s|sec|min|m|h)`;
 
+/** A list of one value stands for that value. Other lists and maps have no text. */
+const scalarText = (given: unknown): string =>
+  Array.isArray(given) && given.length === 1 ? scalarText(given[0]) : typeof given === 'object' ? '' : String(given);
+
 /** As typed, with plain spaces, and the decimal comma as a point. Thousands are not grouped: 1,000 could be either. */
-const tidy = (given: unknown): string =>
-  String(given)
+export const tidy = (given: unknown): string =>
+  scalarText(given)
     .normalize('NFKC')
     .replaceAll(/[\s\u00a0\u202f]+/g, ' ')
     .trim()
@@ -130,6 +136,7 @@ export const text: Word<string> = {
 /** One name or a list of them. */
 export const names: Word<readonly string[]> = {
   says: 'a name or a list of names',
+  isList: true,
   schema: { anyOf: [{ type: 'string' }, { type: 'array', items: { type: 'string' }, minItems: 1 }] },
   read(given) {
     const all = (Array.isArray(given) ? given : [given]).map((name) =>
@@ -151,7 +158,7 @@ const ANSWERS: Readonly<Record<string, boolean>> = {
 export const yes: Word<boolean> = {
   says: 'yes or no',
   schema: { enum: ['yes', 'no', true, false] },
-  read: (given) => ANSWERS[tidy(given)],
+  read: (given) => (Object.hasOwn(ANSWERS, tidy(given)) ? ANSWERS[tidy(given)] : undefined),
 };
 
 export const oneOf = <T extends string>(...choices: readonly T[]): Word<T> => ({

@@ -9,11 +9,12 @@ import { html, isolated, printable, type Markup } from '../markup.ts';
 import { counted } from '../quantity.ts';
 import { table } from '../html/table.ts';
 import { capacityAnswer } from './capacity-text.ts';
+import { chartAxis, type ChartAxis } from './chart-axis.ts';
 import { answersText, figureText, paramText } from './figure-text.ts';
 import { intervalChart, type ChartLine } from './interval-chart.ts';
 import { narrowText } from './narrow-text.ts';
 import { pairsPart, sideBySide } from './side-by-side.ts';
-import { capacityCells, comparisonCells, placeText, sweepCells } from './rows.ts';
+import { capacityCells, comparisonCells, loadText, placeText, sweepCells } from './rows.ts';
 
 export interface ExperimentHead {
   /** What was done: `sweep retry-storm`. */
@@ -60,10 +61,13 @@ export function sweepPage(head: ExperimentHead, places: readonly SweepPlace[], s
 function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figures: readonly string[]): Markup {
   const valuesOf = (name: string): Set<unknown> => new Set(places.map(({ at }) => at[name]));
   const [axis] = varied
-    .filter((name) => [...valuesOf(name)].every((value) => typeof value === 'number'))
+    .filter((name) => chartAxis([...valuesOf(name)]) !== undefined)
     .toSorted((a, b) => valuesOf(b).size - valuesOf(a).size);
   const [first] = places;
   if (axis === undefined || first === undefined) return html``;
+  const { positionOf, labelAt = (x: number) => paramText(axis, x, first) } = chartAxis([
+    ...valuesOf(axis),
+  ]) as ChartAxis;
   const others = varied.filter((name) => name !== axis);
   // A word says what it is of; a number does not.
   const isWord = ({ at }: SweepPlace, name: string): boolean => others.length === 1 && typeof at[name] === 'string';
@@ -77,15 +81,12 @@ function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figu
       name,
       points: places
         .filter((place) => nameOf(place) === name)
-        .map((place) => ({ x: place.at[axis] as number, ...meanOf(place, figure) }))
+        .map((place) => ({ x: positionOf(place.at[axis]), ...meanOf(place, figure) }))
         .toSorted((a, b) => a.x - b.x),
     }));
   const drawings = figures.map((figure) =>
-    intervalChart(
-      `${figure} by ${axis}`,
-      linesFor(figure),
-      (x) => paramText(axis, x, first),
-      (y) => figureText(y, first.durations.includes(figure)),
+    intervalChart(`${figure} by ${axis}`, linesFor(figure), labelAt, (y) =>
+      figureText(y, first.durations.includes(figure)),
     ),
   );
   return html`<section aria-labelledby="charts">
@@ -146,7 +147,7 @@ export function capacityPage(
     intervalChart(
       `${figure} by ${load}`,
       [{ name: figure, points: sorted.map((probe) => ({ x: probe.load, ...meanOf(probe, figure) })) }],
-      (x) => figureText(x, false),
+      (x) => (answer.unit === 'us' ? figureText(x, true) : `${figureText(x, false)}${answer.unit ?? ''}`),
       (y) => figureText(y, first?.durations.includes(figure) ?? false),
     ),
   );
@@ -160,7 +161,7 @@ export function capacityPage(
     </section>`;
   const narrow = narrowText(
     probes,
-    probes.map((probe) => `${load}=${figureText(probe.load, false)}`),
+    probes.map((probe) => `${load}=${loadText(probe)}`),
   );
-  return page(head, capacityAnswer(load, answer), main, style, narrow);
+  return page(head, capacityAnswer(load, probes, answer), main, style, narrow);
 }

@@ -41,6 +41,9 @@ export function comparisonCells({ first, figures }: Comparison, names: readonly 
   };
 }
 
+/** The load of a probe, with its unit if it has one. */
+export const loadText = ({ value, load }: Probe): string => value ?? figureText(load, false);
+
 /** A row for each probe, in the order of the load. */
 export function capacityCells(load: string, probes: readonly Probe[]): Cells {
   return {
@@ -48,7 +51,7 @@ export function capacityCells(load: string, probes: readonly Probe[]): Cells {
     rows: probes
       .toSorted((a, b) => a.load - b.load)
       .map((probe) => [
-        figureText(probe.load, false),
+        loadText(probe),
         ...figureCells(probe),
         probe.met ? 'met' : `missed: ${probe.missed.map(({ figure }) => figure).join(', ')}`,
       ]),

@@ -1,22 +1,26 @@
 /**
  * Capacity: the highest load at which every objective is met, by bisection. It takes for granted that more load never makes an
- * objective easier to meet; the list of probes shows whether that was so.
+ * objective easier to meet; the list of probes shows whether that was so. Where the load has no bounds, as in a YAML design, the search
+ * starts at the written value and doubles or halves it until the answer is bracketed.
  */
-import { numberWithin } from '../base/numbers.ts';
+import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
-import { hint } from '../base/nearest.ts';
 import type { Scenario } from '../scenario.ts';
+import type { Estimate } from './estimate.ts';
 import { KnownFigures } from './known-figures.ts';
+import { loadAxis, type LoadAxis } from './load-axis.ts';
 import { isMet, type Objective } from './objective.ts';
 import { replicate, type PlaceOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface CapacityOptions extends Omit<ReplicationOptions, 'figures'> {
-  /** The parameter that is the load: a `count` or a `number`. */
+  /** The parameter that is the load: a `count`, a `number`, or a rate, count or duration in a YAML design. */
   readonly load: string;
-  /** Least and most load tried, below each other. Default: the parameter's bounds. */
-  readonly from?: number;
-  readonly to?: number;
+  /** Least and most load tried, below each other. Default: the parameter's bounds. Text may have a unit: `20/s`, `5ms`. */
+  readonly from?: number | string;
+  readonly to?: number | string;
+  /** A load whose result is too close to a limit to decide is run again with more replications, up to this many. Default: `replications`. */
+  readonly maxReplications?: number;
   /** At least one. */
   readonly objectives: readonly Objective[];
   /** Stops when the answer is known to this share of itself, above 0 and below 1; default 0.02. Whole numbers for a count. */
@@ -33,6 +37,7 @@ const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
   load: 'the name of a parameter',
   from: true,
   to: true,
+  maxReplications: true,
   objectives: 'a list of objectives',
   precision: true,
   params: true,
@@ -40,6 +45,8 @@ const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
 
 export interface Probe extends Replicated {
   readonly load: number;
+  /** The load as the parameter's value, where that is text: `70/s`. */
+  readonly value?: string;
   readonly met: boolean;
   /** Objectives that were not met. */
   readonly missed: readonly Objective[];
@@ -50,33 +57,58 @@ export interface Capacity {
   readonly highest: number | undefined;
   /** The lowest load above it that did not; undefined when the most tried did. */
   readonly lowestMissed: number | undefined;
+  /** The unit of the loads, if they have one: `/s`, `us`, `%` or `x`. */
+  readonly unit?: string;
 }
 
 /** Yields each probe, and returns the answer. Throws ConfigError. */
 export function* capacity(scenario: Scenario, options: CapacityOptions): Generator<Probe, Capacity, void> {
   checkOptions(options, CAPACITY_OPTIONS, 'capacity');
-  const range = rangeOf(scenario, options);
+  const { objectives, precision = 0.02, maxReplications } = options;
+  const axis = loadAxis(scenario, options);
+  if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');
+  numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a share');
+  if (maxReplications !== undefined) wholeNumber(maxReplications, 'maxReplications', { most: 100_000 });
   const known = new KnownFigures();
-  const answer = yield* bisect(range, (load) =>
-    probeAt(scenario, options, load, { known, overloaded: load > range.from }),
-  );
-  known.check(options.objectives.map(({ figure }) => figure));
-  return answer;
+  // Only the lowest load must yield every figure: under overload there may be no latency at all.
+  const probe = (load: number): Probe =>
+    probeAt(scenario, options, { axis, load }, { known, overloaded: load !== axis.from });
+  const answer = yield* bisect(yield* bracket(axis, probe), { axis, precision }, probe);
+  known.check(objectives.map(({ figure }) => figure));
+  return axis.unit === '' ? answer : { ...answer, unit: axis.unit };
+}
+
+/** A search without a bound ends at 1,024 times its start, or that fraction of it. */
+const MAX_DOUBLINGS = 10;
+
+/** Finds one load that meets the objectives and a higher one that does not, as far as they exist. */
+function* bracket(axis: LoadAxis, probe: (load: number) => Probe): Generator<Probe, Capacity, void> {
+  const { from, to, start } = axis;
+  const first = probe(start);
+  yield first;
+  const goesUp = first.met;
+  let last = start;
+  for (let step = 0; step < MAX_DOUBLINGS && last !== (goesUp ? to : from); step++) {
+    const load = goesUp ? (to ?? axis.towards(last, last * 2)) : axis.towards(last, last / 2);
+    if (load === last) break;
+    const next = probe(load);
+    yield next;
+    if (next.met !== goesUp) return { highest: Math.min(last, load), lowestMissed: Math.max(last, load) };
+    last = load;
+  }
+  return goesUp ? { highest: last, lowestMissed: undefined } : { highest: undefined, lowestMissed: last };
 }
 
 function* bisect(
-  { from, to, whole, precision }: ReturnType<typeof rangeOf>,
+  bracketed: Capacity,
+  { axis, precision }: { readonly axis: LoadAxis; readonly precision: number },
   probe: (load: number) => Probe,
 ): Generator<Probe, Capacity, void> {
-  const least = probe(from);
-  yield least;
-  if (!least.met) return { highest: undefined, lowestMissed: from };
-  const most = probe(to);
-  yield most;
-  if (most.met) return { highest: to, lowestMissed: undefined };
-  let [good, bad] = [from, to];
-  while (bad - good > Math.max(whole ? 1 : 0, precision * bad)) {
-    const middle = whole ? Math.floor((good + bad) / 2) : (good + bad) / 2;
+  let { highest: good, lowestMissed: bad } = bracketed;
+  if (good === undefined || bad === undefined) return bracketed;
+  while (bad - good > precision * bad) {
+    const middle = axis.rounded((good + bad) / 2, precision);
+    if (middle <= good || middle >= bad) break;
     const next = probe(middle);
     yield next;
     if (next.met) good = middle;
@@ -85,40 +117,30 @@ function* bisect(
   return { highest: good, lowestMissed: bad };
 }
 
-function probeAt(scenario: Scenario, options: CapacityOptions, load: number, place: PlaceOptions): Probe {
-  const { objectives, params = {} } = options;
+/** Four times the replications halve the confidence interval. */
+const GROWTH = 4;
+
+function probeAt(
+  scenario: Scenario,
+  options: CapacityOptions,
+  { axis, load }: { readonly axis: LoadAxis; readonly load: number },
+  place: PlaceOptions,
+): Probe {
+  const { objectives, replications: fewest = 5, maxReplications: most = fewest } = options;
   const figures = [...new Set(objectives.map(({ figure }) => figure))];
-  const replicated = replicate(scenario, { ...params, [options.load]: load }, { ...options, figures }, place);
-  const missed = objectives.filter((one) => {
-    const figure = replicated.figures[one.figure];
-    return figure === undefined || !isMet(one, figure);
-  });
-  return { ...replicated, load, met: missed.length === 0, missed };
+  const value = axis.valueAt(load);
+  const params = { ...options.params, [axis.name]: value };
+  for (let replications = fewest; ; replications = Math.min(most, replications * GROWTH)) {
+    const replicated = replicate(scenario, params, { ...options, figures, replications }, place);
+    const estimateOf = ({ figure }: Objective): Estimate => replicated.figures[figure] as Estimate;
+    const missed = objectives.filter((one) => !isMet(one, estimateOf(one)));
+    const close = objectives.filter((one) => isClose(one, estimateOf(one)));
+    const isDecided = close.length === 0 || missed.some((one) => !close.includes(one));
+    if (isDecided || replications >= most)
+      return { ...replicated, load, ...(typeof value === 'string' ? { value } : {}), met: missed.length === 0, missed };
+  }
 }
 
-function rangeOf(scenario: Scenario, options: CapacityOptions) {
-  const { load, objectives, precision = 0.02 } = options;
-  const spec = scenario.params[load];
-  const numeric = Object.keys(scenario.params).filter((name) => isNumeric(scenario.params[name]?.kind));
-  if (spec === undefined || !isNumeric(spec.kind))
-    throw new ConfigError(
-      'load',
-      load,
-      `a parameter that is a number: ${numeric.join(', ') || 'there is none'}${hint(load, numeric)}`,
-    );
-  if (options.params?.[load] !== undefined)
-    throw new ConfigError(`params.${load}`, options.params[load], 'no value of its own: it is the load');
-  if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');
-  numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a share');
-  const bound = (given: number | undefined, name: 'from' | 'to', own: number | undefined): number => {
-    if (given === undefined && own === undefined)
-      throw new ConfigError(name, undefined, `a number: the parameter ${load} has no bound of its own`);
-    return spec.parse(given ?? own, name) as number;
-  };
-  const from = bound(options.from, 'from', spec.bounds?.min);
-  const to = bound(options.to, 'to', spec.bounds?.max);
-  if (from >= to) throw new ConfigError('to', to, `more than from, which is ${from}`);
-  return { from, to, whole: spec.kind === 'count', precision };
-}
-
-const isNumeric = (kind: string | undefined): boolean => kind === 'count' || kind === 'number';
+/** Twice the half-width, because intervals of a few runs are too narrow near saturation and one wrong step misleads the bisection. */
+const isClose = ({ limit }: Objective, { mean, halfWidth }: Estimate): boolean =>
+  Math.abs(mean - limit) < 2 * halfWidth;

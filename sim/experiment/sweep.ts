@@ -2,8 +2,7 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
-import { hint } from '../base/nearest.ts';
-import { readParams } from '../params.ts';
+import { findParam, readParams } from '../params.ts';
 import type { Scenario } from '../scenario.ts';
 import { KnownFigures } from './known-figures.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
@@ -39,11 +38,14 @@ export function* sweep(scenario: Scenario, options: SweepOptions): Generator<Swe
 export function placesOf(scenario: Scenario, options: Pick<SweepOptions, 'grid' | 'params'>): SweepPlace['at'][] {
   checkOptions(options, PLACE_OPTIONS, 'placesOf');
   const { grid, params = {} } = options;
-  const names = Object.keys(scenario.params);
-  const varied = Object.entries(grid);
-  for (const [name, values] of varied) {
-    if (!names.includes(name))
-      throw new ConfigError(`grid.${name}`, values, `one of the parameters ${names.join(', ')}${hint(name, names)}`);
+  const canonical = (name: string, value: unknown, field: string): string =>
+    findParam(scenario.params, name, value, field).name;
+  const varied = Object.entries(grid).map(
+    ([name, values]) => [canonical(name, values, `grid.${name}`), values] as const,
+  );
+  const names = varied.map(([name]) => name);
+  for (const [i, [name, values]] of varied.entries()) {
+    if (names.indexOf(name) < i) throw new ConfigError(`grid.${name}`, values, 'one list of values for each parameter');
     if (values.length === 0) throw new ConfigError(`grid.${name}`, values, 'at least one value');
     if (Object.hasOwn(params, name))
       throw new ConfigError(`params.${name}`, params[name], 'a parameter that the grid does not vary');

@@ -1,0 +1,34 @@
+/** Ranges of `--grid`, with or without units: `1..5:1`, `50/s..90/s:10/s`, `500ms..2s:500ms`, `exponential 5ms..20ms:5ms`. */
+import { ConfigError } from '../../sim/index.ts';
+
+const AMOUNT = String.raw`(-?\d+(?:\.\d+)?) ?([a-zµ%/]*)`;
+const RANGE = new RegExp(String.raw`^((?:[a-z]+ )*)${AMOUNT}\.\.\1?${AMOUNT}(?::${AMOUNT})?$`);
+const MOST_VALUES = 10_000;
+
+/** Units that can be mixed in one range, each as a multiple of the smallest. */
+const FAMILIES: readonly ReadonlyMap<string, number>[] = [
+  new Map(Object.entries({ us: 1, µs: 1, ms: 1e3, s: 1e6, m: 6e7, min: 6e7, h: 3.6e9 })),
+  new Map(Object.entries({ '/h': 1, '/m': 60, '/min': 60, '/s': 3600 })),
+];
+
+/** The values of a range, in the unit of its start: numbers if it has none. Undefined if `text` is no range. Throws ConfigError naming `word`. */
+export function expandRange(text: string, word: string): readonly (number | string)[] | undefined {
+  const [, prefix, ...found] = RANGE.exec(text) ?? [];
+  if (prefix === undefined) return undefined;
+  if (found[4] === undefined) throw new ConfigError('--grid', word, 'a range with its step: from..to:step');
+  const unit = [found[1], found[3], found[5]].find((one) => one !== '') ?? '';
+  const [from, to, step] = [0, 2, 4].map((i) => {
+    const own = found[i + 1] || unit;
+    if (own === unit) return Number(found[i]);
+    const family = FAMILIES.find((units) => units.has(own) && units.has(unit));
+    if (family === undefined) throw new ConfigError('--grid', word, `units of one kind, not ${unit} and ${own}`);
+    return (Number(found[i]) * (family.get(own) as number)) / (family.get(unit) as number);
+  }) as [number, number, number];
+  if (!(step > 0 && from <= to))
+    throw new ConfigError('--grid', word, 'from..to:step with from at most to, and a step above 0');
+  const count = Math.floor((to - from) / step + 1e-9) + 1;
+  if (!(count <= MOST_VALUES)) throw new ConfigError('--grid', word, `at most ${MOST_VALUES} values`);
+  // Decimal steps such as 0.1 are no doubles: what is left of the sum is rounded away.
+  const amounts = Array.from({ length: count }, (_, i) => Number((from + i * step).toPrecision(12)));
+  return prefix + unit === '' ? amounts : amounts.map((amount) => `${prefix}${amount}${unit}`);
+}
