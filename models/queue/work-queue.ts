@@ -44,6 +44,7 @@ import {
 import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { QueueDelay } from './queue-delay.ts';
 import {
   emptyQueue,
   enqueue,
@@ -146,20 +147,31 @@ interface Settings {
   readonly capacity: number;
   readonly dedupeWindow: number;
   readonly service: Sampler | undefined;
+  readonly delay: QueueDelay;
 }
 
 const ARRIVED = 'arrived';
 const FLUSHED = 'flushed';
 const ROOM = 'room';
 
-/** The broker. Throws ConfigError naming the option. */
+/**
+ * The broker. Throws ConfigError naming the option.
+ *
+ * Metrics: the histogram `queue.delay` (µs from enqueue to first delivery), and the gauges `waiting` (the queue length),
+ * `queue.undelivered` (messages that were never delivered) and `queue.oldestAt` (when the oldest of those was enqueued, µs).
+ */
 export function workQueue(options: WorkQueueOptions = {}): Actor<QueueState, QueueProtocol> {
   checkOptions(options, WORK_QUEUE_OPTIONS, 'workQueue');
   const settings = settingsOf(options);
   return defineActor<QueueState, QueueProtocol>({
     role: 'broker',
     init: emptyQueue,
-    recover: (disk, ctx) => recoveredQueue(disk, settings.dedupeWindow, ctx),
+    recover(disk, ctx) {
+      const state = recoveredQueue(disk, settings.dedupeWindow, ctx);
+      settings.delay.recovered(state.known, ctx);
+      ctx.gauge('waiting', state.ready.length);
+      return state;
+    },
     start(_state, ctx) {
       if (settings.fsync === 'group') ctx.setTimer('flush', settings.groupEvery);
     },
@@ -200,7 +212,8 @@ function settingsOf(options: WorkQueueOptions): Settings {
   const groupEvery = parsePeriod(options.groupEvery ?? '10ms', 'workQueue.groupEvery');
   const fullWait = parseDuration(options.fullWait ?? 0, 'workQueue.fullWait');
   const service = options.service === undefined ? undefined : compile(options.service, 'workQueue.service');
-  return { delivery, fsync, maxAttempts, capacity, dedupeWindow, visibilityTimeout, groupEvery, fullWait, service };
+  const limits = { maxAttempts, capacity, dedupeWindow, visibilityTimeout, fullWait };
+  return { delivery, fsync, groupEvery, service, ...limits, delay: new QueueDelay() };
 }
 
 const stop = (state: QueueState): void => {
@@ -273,7 +286,7 @@ function* accepted(request: PublishRequest, settings: Settings, ctx: QueueContex
 function accept(
   state: QueueState,
   { id, body, priority = 0, group = '' }: PublishRequest,
-  { capacity }: Settings,
+  { capacity, delay }: Settings,
   ctx: QueueContext,
 ): boolean {
   if (state.broken) throw reject('disk-failed');
@@ -286,6 +299,7 @@ function accept(
   state.arrivals++;
   enqueue(state.ready, message);
   ctx.gauge('waiting', state.ready.length);
+  delay.enqueued(id, ctx);
   return true;
 }
 
@@ -354,6 +368,7 @@ function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly str
     const next = state.ready[at];
     if (next === undefined || next.attempts < maxAttempts || !setAside(state, copyOf(next), ctx)) return at;
     state.ready.splice(at, 1);
+    ctx.gauge('waiting', state.ready.length);
     delete state.lapsed[next.id];
     ctx.signal(ROOM);
   }
@@ -362,7 +377,7 @@ function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly str
 function deliver(
   state: QueueState,
   { consumer, prefers = [] }: ReceiveRequest,
-  { visibilityTimeout, delivery, dedupeWindow, maxAttempts }: Settings,
+  { visibilityTimeout, delivery, dedupeWindow, maxAttempts, delay }: Settings,
   ctx: QueueContext,
 ): Delivered | undefined {
   if (state.broken) throw reject('disk-failed');
@@ -372,6 +387,8 @@ function deliver(
   if (delivery === 'at-most-once') {
     journal(state, { event: 'finished', id: next.id }, ctx);
     state.ready.splice(at, 1);
+    ctx.gauge('waiting', state.ready.length);
+    delay.delivered(next.id, ctx);
     finishedWith(state, next.id, dedupeWindow);
     ctx.signal(ROOM);
     return { id: next.id, body: copyOf(next.body), receipt: ++state.receipts, attempt: 1 };
@@ -380,6 +397,7 @@ function deliver(
   journal(state, { event: 'delivered', id: next.id }, ctx);
   state.ready.splice(at, 1);
   ctx.gauge('waiting', state.ready.length);
+  delay.delivered(next.id, ctx);
   const message: QueuedMessage = { ...copyOf(next), attempts: next.attempts + 1 };
   const receipt = ++state.receipts;
   delete state.lapsed[next.id];
@@ -396,7 +414,10 @@ function finish(state: QueueState, id: string, receipt: number, { dedupeWindow }
   if (valid !== receipt) throw reject('expired', `receipt ${receipt} of ${id} is not valid any more`);
   journal(state, { event: 'finished', id }, ctx);
   const group = delivery?.message.group ?? '';
-  if (delivery === undefined) state.ready = state.ready.filter((message) => message.id !== id);
+  if (delivery === undefined) {
+    state.ready = state.ready.filter((message) => message.id !== id);
+    ctx.gauge('waiting', state.ready.length);
+  }
   delete state.inFlight[id];
   delete state.lapsed[id];
   finishedWith(state, id, dedupeWindow);

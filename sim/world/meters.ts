@@ -15,6 +15,15 @@ const BUCKETS: readonly number[] = [
   1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000, 5_000_000, 10_000_000,
 ];
 
+/**
+ * Metrics that the models record for the summary and the checks of a run. A scrape does not return them, so they cannot
+ * change what a simulated monitor sees and does.
+ */
+const NOT_SCRAPED: ReadonlySet<string> = new Set(['queue.delay', 'queue.undelivered', 'queue.oldestAt']);
+
+const scraped = <T extends LabelledName>(measures: ReadonlyMap<string, T>): T[] =>
+  [...measures.values()].filter(({ name }) => !NOT_SCRAPED.has(name));
+
 type Measure = readonly [name: string, value: number, labels: MeasureLabels];
 
 export interface MeasuredHistogram {
@@ -81,7 +90,7 @@ export class Meters {
   gauge(text: string, level: number): void {
     let kept = this.#gauges.get(text);
     if (kept === undefined) {
-      const gauge = this.#node.world.metrics.gauge(this.#node.id, text, { series: true });
+      const gauge = this.#node.world.metrics.gauge(this.#node.id, text, { series: !NOT_SCRAPED.has(text) });
       this.#gauges.set(text, (kept = { ...(labelledName(text) ?? { name: text, labels: UNLABELLED }), gauge }));
     }
     kept.gauge.set(level);
@@ -118,13 +127,13 @@ export class Meters {
     return {
       counters: [
         ...ofCpu(['cpu.seconds', worked]),
-        ...[...this.#counters.values()].map((one): Measure => [one.name, one.own.value - one.before, one.labels]),
+        ...scraped(this.#counters).map((one): Measure => [one.name, one.own.value - one.before, one.labels]),
       ],
       gauges: [
         ...ofCpu(['cpu.servers', cpu?.servers], ['cpu.queue', cpu?.queued]),
-        ...[...this.#gauges.values()].map(({ name, gauge, labels }): Measure => [name, gauge.value, labels]),
+        ...scraped(this.#gauges).map(({ name, gauge, labels }): Measure => [name, gauge.value, labels]),
       ],
-      histograms: [...this.#histograms.values()].map(({ name, labels, own, before }) => {
+      histograms: scraped(this.#histograms).map(({ name, labels, own, before }) => {
         const { upTo, count, sum } = sumsOf(own);
         const buckets = BUCKETS.map((bound, i) => [bound, (upTo[i] as number) - (before.upTo[i] as number)] as const);
         return { name, labels, buckets, count: count - before.count, sum: sum - before.sum };

@@ -1,0 +1,46 @@
+/**
+ * Measures how long the messages of a queue wait for their first delivery, on the broker's monotonic clock.
+ *
+ * The enqueue times are measurements, not node state: they are not digested, and they survive a crash of the broker.
+ */
+import type { Micros, NodeRef } from '../../sim/index.ts';
+import type { QueueContext } from './queue-state.ts';
+
+export class QueueDelay {
+  /** For each broker, the enqueue times of the messages that were never delivered, oldest first. A node belongs to one run. */
+  private readonly brokers = new WeakMap<NodeRef, Map<string, Micros>>();
+
+  enqueued(id: string, ctx: QueueContext): void {
+    const times = this.timesOf(ctx);
+    times.set(id, ctx.clock.monotonic);
+    report(times, ctx);
+  }
+
+  /** A redelivery is not measured. */
+  delivered(id: string, ctx: QueueContext): void {
+    const times = this.timesOf(ctx);
+    const enqueuedAt = times.get(id);
+    if (enqueuedAt === undefined) return;
+    ctx.observe('queue.delay', ctx.clock.monotonic - enqueuedAt);
+    times.delete(id);
+    report(times, ctx);
+  }
+
+  /** Forgets the messages that a crash has lost. */
+  recovered(kept: ReadonlySet<string>, ctx: QueueContext): void {
+    const times = this.timesOf(ctx);
+    for (const id of times.keys()) if (!kept.has(id)) times.delete(id);
+    report(times, ctx);
+  }
+
+  private timesOf({ self }: QueueContext): Map<string, Micros> {
+    let times = this.brokers.get(self);
+    if (times === undefined) this.brokers.set(self, (times = new Map()));
+    return times;
+  }
+}
+
+function report(times: ReadonlyMap<string, Micros>, ctx: QueueContext): void {
+  ctx.gauge('queue.undelivered', times.size);
+  ctx.gauge('queue.oldestAt', times.values().next().value ?? 0);
+}
