@@ -2,10 +2,12 @@
 import { Chalk } from 'chalk';
 import { ConfigError, nearest } from '../sim/index.ts';
 // Not through the door, which would have every run load what makes pages.
-import type { ReportEntry } from '../reports/entry.ts';
+import { isBroken, type ReportEntry } from '../reports/entry.ts';
 import { githubReport } from '../reports/github.ts';
 import { jsonReportParts } from '../reports/json.ts';
 import { junitReport } from '../reports/junit.ts';
+import { printable } from '../reports/markup.ts';
+import { runWarnings } from '../reports/summary/warnings.ts';
 import { entryText, summaryText, type Paint } from '../reports/text.ts';
 import { REPORTERS } from './commands/run-options.ts';
 import { writeWhole } from './files.ts';
@@ -17,12 +19,15 @@ export interface Reporter {
   readonly name: ReporterName;
   /** A file, or the folder of the html reporter; absent: stdout. */
   readonly path?: string;
+  /** Whether the list reporter prints the summary of each run. Default: only if there is one run. */
+  readonly summary?: boolean;
 }
 
 export interface ReporterArguments {
   readonly reporter?: readonly string[] | undefined;
   readonly json: boolean;
   readonly out: string;
+  readonly summary?: boolean | undefined;
 }
 
 /** Reads `--reporter name[=path]`. Throws ConfigError for an unknown name. */
@@ -40,7 +45,8 @@ export function chosenReporters(args: ReporterArguments, underGithub: boolean): 
     }
     const path = rest.join('=');
     if (rest.length > 0 && path === '') throw new ConfigError('--reporter', word, 'a path after the =');
-    return path === '' ? { name: name as ReporterName } : { name: name as ReporterName, path };
+    const summary = name === 'list' && args.summary !== undefined ? { summary: args.summary } : {};
+    return { name: name as ReporterName, ...(path === '' ? {} : { path }), ...summary };
   });
   if (args.json) chosen.push({ name: 'json' });
   if (underGithub && !chosen.some(({ name }) => name === 'github' || name === 'silent'))
@@ -69,12 +75,24 @@ function paintFor(colour = false): Paint {
 const documentOnStdout = (reporters: readonly Reporter[]): boolean =>
   reporters.some(({ name, path }) => path === undefined && (name === 'json' || name === 'junit'));
 
-/** Reports each run as it ends: the list reporter's lines. */
-export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], terminal: Terminal): void {
+/** The number of warnings that are printed for a single run, and for each of many runs. */
+const MAX_WARNINGS = { single: 10, many: 2 };
+
+/** Reports one of `runs` runs as it ends: the lines of the list reporter, and the warnings on stderr. */
+export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], terminal: Terminal, runs = 1): void {
   const list = reporters.find(({ name }) => name === 'list');
-  if (list === undefined || list.path !== undefined) return;
-  if (documentOnStdout(reporters)) terminal.err(entryText(entry, { paint: paintFor(terminal.errColour) }));
-  else terminal.out(entryText(entry, { paint: paintFor(terminal.colour) }));
+  if (list !== undefined && list.path === undefined) {
+    const summary = list.summary ?? runs === 1;
+    if (documentOnStdout(reporters)) terminal.err(entryText(entry, { paint: paintFor(terminal.errColour), summary }));
+    else terminal.out(entryText(entry, { paint: paintFor(terminal.colour), summary }));
+  }
+  if (isBroken(entry)) return;
+  const { result, warnings = runWarnings(result) } = entry;
+  const limit = runs === 1 ? MAX_WARNINGS.single : MAX_WARNINGS.many;
+  const lines = warnings.map(({ message }) => message);
+  if (lines.length > limit + 1)
+    lines.splice(limit, Infinity, `${lines.length - limit} more warnings are listed by --json`);
+  for (const line of lines) terminal.err(printable(`warning: ${runs === 1 ? '' : `${result.scenario}: `}${line}`));
 }
 
 /** Reports the whole: closing table and documents. */
@@ -84,12 +102,12 @@ export function reportAll(
   terminal: Terminal,
   write = writeWhole,
 ): void {
-  for (const { name, path } of reporters) {
+  for (const { name, path, summary = entries.length === 1 } of reporters) {
     if (name === 'json') {
       deliverJson([...jsonReportParts(entries)], path, terminal, write);
       continue;
     }
-    const text = documentFor(name, entries);
+    const text = documentFor(name, entries, summary && path !== undefined);
     if (name === 'list' && path === undefined) {
       if (documentOnStdout(reporters)) terminal.err(summaryText(entries, { paint: paintFor(terminal.errColour) }));
       else terminal.out(summaryText(entries, { paint: paintFor(terminal.colour) }));
@@ -114,14 +132,18 @@ function deliverJson(
   else for (const one of [...parts, '\n']) part(one);
 }
 
-function documentFor(name: Exclude<ReporterName, 'json'>, entries: readonly ReportEntry[]): string | undefined {
+function documentFor(
+  name: Exclude<ReporterName, 'json'>,
+  entries: readonly ReportEntry[],
+  summary: boolean,
+): string | undefined {
   switch (name) {
     case 'junit':
       return junitReport(entries);
     case 'github':
       return githubReport(entries);
     case 'list':
-      return [...entries.map((entry) => entryText(entry)), summaryText(entries)].join('\n');
+      return [...entries.map((entry) => entryText(entry, { summary })), summaryText(entries)].join('\n');
     case 'html':
     case 'silent':
       return undefined;

@@ -11,6 +11,8 @@ import {
 } from '../sim/index.ts';
 import { inOwnTurn } from '../programs/realm/own-turn.ts';
 import type { ReportEntry, RunEntry } from '../reports/index.ts';
+import { summariseRun } from '../reports/summary/run-summary.ts';
+import { runWarnings } from '../reports/summary/warnings.ts';
 import { abridged } from './abridged.ts';
 import { commandFor, replayCommandFor } from './command-text.ts';
 import type { PageKind } from './commands/shared-options.ts';
@@ -39,6 +41,8 @@ export interface RunPlan {
   readonly lone: boolean;
   /** No reporter is asked for but the list and the pages, for which abridged entries do. */
   readonly isBrief: boolean;
+  /** A reporter shows the summary of each run. */
+  readonly summary: boolean;
 }
 
 export type Write = typeof writeWhole;
@@ -55,7 +59,9 @@ function runOne(
   const options: RunOptions = { seed, params, ...(faults === undefined ? {} : { faults }) };
   // Tests hold the bundled ones to one digest, recorded or not; a user's own has to be run twice to know.
   const recorded = one.bundle === undefined ? pages?.runForPage(one, options, kind) : undefined;
-  const result = recorded === undefined ? run(one.scenario, options) : unrecorded(recorded);
+  // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
+  const counted = recorded ?? run(one.scenario, { ...options, traffic: true });
+  const result = unrecorded(counted);
   const name = nameOfRun(result, Object.keys(params).length > 0 || faults !== undefined);
   let replayCommand = commandOf(one, plan);
   if (!result.expectation.met || (result.status === 'violated' && pages !== undefined)) {
@@ -65,7 +71,8 @@ function runOne(
     for (const path of [file, join(folder, 'last.repro.json')]) write(path, repro);
     replayCommand = replayCommandFor(file);
   }
-  const entry: RunEntry = { result, replayCommand };
+  const summary = plan.summary ? { summary: summariseRun(counted) } : {};
+  const entry: RunEntry = { result, replayCommand, ...summary, warnings: runWarnings(counted) };
   return pages === undefined
     ? entry
     : {

@@ -1,5 +1,7 @@
 import type { NecessityRow } from '../sim/search/necessity.ts';
 import type { RunResult } from '../sim/result.ts';
+import type { RunSummary } from './summary/summary-data.ts';
+import type { RunWarning } from './summary/warnings.ts';
 
 /** A run to be reported. */
 export interface RunEntry {
@@ -12,6 +14,10 @@ export interface RunEntry {
   readonly necessity?: readonly NecessityRow[];
   /** Address of the run's own page, relative to the report. */
   readonly page?: string;
+  /** The summary, if it was computed from more data than `result` still has. Default: `summariseRun(result)`. */
+  readonly summary?: RunSummary;
+  /** The warnings, likewise. Default: `runWarnings(result)`. */
+  readonly warnings?: readonly RunWarning[];
 }
 
 /** A scenario that could not be run: an error of the scenario or of the simulator, not a verdict. */

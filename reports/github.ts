@@ -2,6 +2,7 @@
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entry.ts';
 import { headline } from './headline.ts';
 import { printable } from './markup.ts';
+import { formatOutcome } from './outcome.ts';
 
 /** Workflow commands end at a line break, and `%` starts an escape. */
 const inMessage = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
@@ -14,7 +15,7 @@ export function githubReport(entries: readonly ReportEntry[]): string {
 
 function errorOf(entry: ReportEntry): string[] {
   if (isAsExpected(entry)) return [];
-  const title = isBroken(entry) ? 'error' : entry.result.expectation.why;
+  const title = isBroken(entry) ? 'error' : formatOutcome(entry.result);
   const sentence = isBroken(entry) ? entry.error : headline(entry.result).sentence;
   const message = [sentence, `seed ${seedOf(entry)}`, `replay: ${entry.replayCommand}`].map(printable).join('\n');
   return [`::error title=${inProperty(`${nameOf(entry)}: ${title}`)}::${inMessage(message)}`];

@@ -43,7 +43,7 @@ export const headline = remembered((result: RunResult): Headline => {
   if (verdict === undefined) {
     const { met, text } = result.expectation;
     // What was to break and did not is the news.
-    const sentence = met ? heldSentence(result) : `Expected was that it ${text}, but ${heldSentence(result)}`;
+    const sentence = met ? heldSentence(result) : `${heldSentence(result)} The scenario expects a run that ${text}.`;
     return { status: result.status, sentence };
   }
   const { witness } = verdict;

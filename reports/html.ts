@@ -18,6 +18,7 @@ import { stateSection, traceSections } from './html/trace-sections.ts';
 import { verdictHeader } from './html/verdict-header.ts';
 import { headline } from './headline.ts';
 import { clipped, html, type Markup, printable } from './markup.ts';
+import { outcomeOf } from './outcome.ts';
 import { squeezed } from './packing/squeeze.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
 import { type Parts, partsOf, placed, unmeasuredParts } from './parts.ts';
@@ -135,7 +136,7 @@ export function quickReport(result: RunResult, options: HtmlOptions): string {
 
 function titleOf(result: RunResult): string {
   const { verdict } = headline(result);
-  const outcome = result.expectation.met ? result.status : `not as expected, ${result.status}`;
+  const outcome = result.expectation.met ? result.status : outcomeOf(result);
   const subject = verdict === undefined ? outcome : `${outcome}: ${verdict.check}`;
   return printable(clipped(`${result.scenario} · ${subject}`, 200));
 }
@@ -169,7 +170,7 @@ const restOf = (
   { inevitability }: HtmlOptions,
   { worker, parts, trace }: Writing & { readonly trace: boolean },
 ): Markup =>
-  html`${placed(parts, 'missing')} ${isMapFirst(result) ? mapSection(result, trace) : ''}
+  html`${placed(parts, 'missing')} ${placed(parts, 'summary')} ${isMapFirst(result) ? mapSection(result, trace) : ''}
   ${traceSections(result, stepsOf(result).length, trace || worker)}
   ${isMapFirst(result) ? '' : mapSection(result, trace)} ${trace || worker ? stateSection(worker) : ''}
   ${programsSection(result)} ${result.status === 'violated' ? inevitabilitySection(inevitability, worker) : ''}

@@ -6,6 +6,22 @@
 export type { BrokenEntry, ReportEntry, RunEntry } from './entry.ts';
 export { isAsExpected, isBroken } from './entry.ts';
 export { entryText, PLAIN, summaryText, textReport, type Paint, type TextOptions } from './text.ts';
+export { outcomeOf, type RunOutcome } from './outcome.ts';
+export { summariseRun } from './summary/run-summary.ts';
+export type {
+  Bottleneck,
+  ClientSummary,
+  ComponentSummary,
+  InstanceSummary,
+  LatencySummary,
+  OutcomeCounts,
+  QueueSummary,
+  RecoverySummary,
+  ResourceUsage,
+  RunSummary,
+  TimeSpan,
+} from './summary/summary-data.ts';
+export { runWarnings, type RunWarning } from './summary/warnings.ts';
 export { JSON_SCHEMA_VERSION, jsonReport, jsonReportParts, type JsonOptions } from './json.ts';
 export { junitReport } from './junit.ts';
 export { githubReport } from './github.ts';

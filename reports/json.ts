@@ -1,6 +1,9 @@
 /** One JSON document for all runs of a command. */
 import { jsonParts } from './json-parts.ts';
 import { isAsExpected, isBroken, type ReportEntry } from './entry.ts';
+import { outcomeOf } from './outcome.ts';
+import { summariseRun } from './summary/run-summary.ts';
+import { runWarnings } from './summary/warnings.ts';
 
 /** Bumped when a field of the document changes its meaning; results carry a version of their own. */
 export const JSON_SCHEMA_VERSION = 1;
@@ -13,8 +16,8 @@ export interface JsonOptions {
 }
 
 /**
- * `{ schemaVersion, summary, runs: [{ result | error, replayCommand, asExpected, … }] }`. Numbers that JSON cannot write
- * (NaN, infinities) become null, as JSON.stringify does.
+ * `{ schemaVersion, summary, runs: [{ result | error, replayCommand, asExpected, outcome, summary, warnings, … }] }`.
+ * Numbers that JSON cannot write (NaN, infinities) become null, as JSON.stringify does.
  */
 export const jsonReport = (entries: readonly ReportEntry[], options: JsonOptions = {}): string =>
   [...jsonReportParts(entries, options)].join('');
@@ -30,9 +33,11 @@ export function jsonReportParts(
   const runs = entries.map((entry) => {
     const asExpected = isAsExpected(entry);
     if (isBroken(entry)) return { ...entry, asExpected };
-    if (traces || entry.result.trace === undefined) return { ...entry, asExpected };
+    const { summary = summariseRun(entry.result), warnings = runWarnings(entry.result) } = entry;
+    const run = { ...entry, asExpected, outcome: outcomeOf(entry.result), summary, warnings };
+    if (traces || entry.result.trace === undefined) return run;
     const { trace, ...result } = entry.result;
-    return { ...entry, result, omitted: { traceRows: trace.at.length }, asExpected };
+    return { ...run, result, omitted: { traceRows: trace.at.length } };
   });
   const summary = {
     runs: runs.length,

@@ -5,6 +5,7 @@
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entry.ts';
 import { headline } from './headline.ts';
 import { escapeMarkup } from './markup.ts';
+import { formatOutcome } from './outcome.ts';
 import { instant, window } from './quantity.ts';
 
 /** XML 1.0 forbids these even as references. */
@@ -44,6 +45,7 @@ function factsOf(entry: ReportEntry): readonly string[] {
   return [
     seed,
     `digest: ${digest}`,
+    `outcome: ${formatOutcome(entry.result)}`,
     `status: ${status}`,
     `expectation: ${expectation.text}`,
     `virtual time: ${instant(engine.reached)}`,
@@ -57,9 +59,12 @@ function outcome(entry: ReportEntry): string {
   const { result, replayCommand } = entry;
   const { sentence, verdict } = headline(result);
   const body = [
-    result.expectation.why,
+    formatOutcome(result),
     ...(verdict === undefined ? [] : [`${verdict.check}: ${verdict.status}`]),
     sentence,
+    ...result.verdicts
+      .filter((other) => other.status !== 'held' && other !== verdict)
+      .flatMap(({ check, status, witness, message }) => [`${check}: ${status}`, witness?.sentence ?? message]),
     ...result.faults.map(
       (fault) => `fault ${fault.id}: ${fault.text}, ${window(fault.at, fault.until)}, ${fault.effects} effects`,
     ),

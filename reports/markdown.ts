@@ -5,11 +5,13 @@ import { failureInstants, headline, inForceAtFailure } from './headline.ts';
 import { operationStories } from './operation-story.ts';
 import { answerText, askedText } from './operation-text.ts';
 import { printable } from './markup.ts';
+import { formatOutcome, outcomeOf } from './outcome.ts';
 import { counted, instant, length, window } from './quantity.ts';
 import { md } from './search/markdown-text.ts';
 import { isRecorded, partlyRecorded } from './recording.ts';
 import { contradiction, stepsOf } from './steps.ts';
 import { rowText } from './row-text.ts';
+import { checkFacts } from './summary/tables.ts';
 import { readerOf } from './trace-reader.ts';
 
 /** A code span that the text cannot end: its fence is longer than any run of backticks inside. */
@@ -36,19 +38,23 @@ export function markdownReport({ result, replayCommand, necessity }: RunEntry): 
 function verdictPart(result: RunResult, replayCommand: string): string {
   const told = headline(result);
   const { status, verdict, sentence } = told;
+  // `held` alone would read as a success.
+  const title = outcomeOf(result) === 'unexpected pass' ? 'unexpected pass' : status;
   return [
-    `# ${status}: ${md(result.scenario)}${verdict === undefined ? '' : ` · ${md(verdict.check)}`}`,
+    `# ${title}: ${md(result.scenario)}${verdict === undefined ? '' : ` · ${md(verdict.check)}`}`,
     '',
     md(sentence),
     '',
     `- question: ${md(result.question)}`,
-    `- expected: ${md(result.expectation.text)} — ${result.expectation.met ? 'met' : 'NOT met'} (${md(result.expectation.why)})`,
+    `- outcome: ${md(formatOutcome(result))}`,
     ...failureInstants(told).map(([name, at]) => `- ${name}: ${at}`),
     `- seed: ${code(result.seed)}`,
     `- digest: ${code(result.digest)}, version ${code(result.version)}`,
     `- replay: ${code(replayCommand)}`,
     '',
-    ...result.verdicts.map((v) => `- ${v.status}: **${md(v.check)}** (${v.kind}) ${md(v.message)}`),
+    ...result.verdicts.map(
+      (v) => `- ${v.status}: **${md(v.check)}** (${v.kind}) ${md([v.message, ...checkFacts(v)].join('; '))}`,
+    ),
   ].join('\n');
 }
 

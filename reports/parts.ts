@@ -7,18 +7,31 @@ import { faultsSection } from './html/faults-section.ts';
 import { measuresSection } from './html/measures-section.ts';
 import { operationsSection } from './html/operations-section.ts';
 import { stepsSection } from './html/steps-section.ts';
+import { summarySection } from './html/summary-section.ts';
 import { missingRows } from './html/trace-sections.ts';
 import { html, Markup } from './markup.ts';
 import { stepsOf } from './steps.ts';
 
-export type PartName = 'steps' | 'faults' | 'missing' | 'measures' | 'operations' | 'checks' | 'environment';
+export type PartName =
+  | 'steps'
+  | 'faults'
+  | 'missing'
+  | 'summary'
+  | 'measures'
+  | 'operations'
+  | 'checks'
+  | 'environment';
 
 /** Markup of every part, by name. */
 export type Parts = Readonly<Record<PartName, string>>;
 
 /** `necessity`: what becomes of the run without each fault, where that is known. */
 export function partsOf(result: RunResult, necessity: readonly NecessityRow[] = []): Parts {
-  const measured = { measures: measuresSection(result).text, operations: html`${operationsSection(result)}`.text };
+  const measured = {
+    summary: summarySection(result).text,
+    measures: measuresSection(result).text,
+    operations: html`${operationsSection(result)}`.text,
+  };
   return { ...unmeasuredParts(result, necessity), ...measured };
 }
 
@@ -27,6 +40,7 @@ export const unmeasuredParts = (result: RunResult, necessity: readonly Necessity
   steps: html`${stepsSection(result, stepsOf(result))}`.text,
   faults: html`${faultsSection(result, necessity)}`.text,
   missing: html`${missingRows(result)}`.text,
+  summary: '',
   measures: '',
   operations: '',
   checks: html`${checksSection(result)}`.text,

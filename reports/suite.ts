@@ -4,10 +4,11 @@
  */
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry, seedOf } from './entry.ts';
 import { documentOf } from './html/document.ts';
-import { expectationMark } from './html/status-mark.ts';
-import { caughtText, headline } from './headline.ts';
+import { expectationMark, outcomeMark } from './html/status-mark.ts';
+import { headline } from './headline.ts';
 import type { PageAssets } from './html.ts';
 import { html, isolated, type Markup } from './markup.ts';
+import { outcomeDetail } from './outcome.ts';
 import { counted, grouped, length, withUnits } from './quantity.ts';
 
 export interface SuiteOptions {
@@ -18,7 +19,7 @@ export interface SuiteOptions {
 /** What came out, as far as a reader chooses by it. */
 type Outcome = 'unmet' | 'broke' | 'held';
 
-const outcomeOf = (entry: ReportEntry): Outcome =>
+const filterOf = (entry: ReportEntry): Outcome =>
   isBroken(entry) || !isAsExpected(entry) ? 'unmet' : entry.result.status === 'violated' ? 'broke' : 'held';
 
 const CHOICES: readonly (readonly [outcome: Outcome | 'all', text: string])[] = [
@@ -67,7 +68,7 @@ export function suiteIndex(entries: readonly ReportEntry[], { assets, title = 'O
 const COLUMNS = ['virtual', 'events', 'took'] as const;
 
 function choices(entries: readonly ReportEntry[]): Markup {
-  const outcomes = entries.map(outcomeOf);
+  const outcomes = entries.map(filterOf);
   const shown = CHOICES.map(([outcome, text]) => {
     const count = outcome === 'all' ? entries.length : outcomes.filter((one) => one === outcome).length;
     const checked = outcome === 'all' ? html` checked` : '';
@@ -119,17 +120,16 @@ const isLocal = (address: string): boolean => /^[\w.%/-]+$/.test(address) && !ad
 /** `heading`: what stands above it already. */
 function runRow(entry: RunEntry, heading: string): Markup {
   const { result, page, elapsedMs } = entry;
-  const { expectation, engine, status } = result;
+  const { engine, status } = result;
   const name = isolated(result.scenario);
   const linked = page !== undefined && isLocal(page) ? html`<a href="${page}">${name}</a>` : name;
   const told = status === 'held' ? result.question : withUnits(headline(result).sentence);
   const found = told === heading ? '' : html`<p class="quiet">${isolated(told)}</p>`;
-  const outcome = expectation.met ? caughtText(result) : `expected: ${expectation.text}; ${caughtText(result)}`;
-  return html`<tr class="${outcomeOf(entry)}">
+  return html`<tr class="${filterOf(entry)}">
     <th scope="row">${linked}${found}</th>
     <td>
-      ${expectationMark(expectation.met)}
-      <p class="quiet">${isolated(outcome)}</p>
+      ${outcomeMark(result)}
+      <p class="quiet">${isolated(outcomeDetail(result))}</p>
     </td>
     ${numbers([length(engine.reached), grouped(engine.events), took(elapsedMs)])}
     <td class="mono">${isolated(result.seed)}</td>

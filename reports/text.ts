@@ -4,27 +4,24 @@
  */
 import { printable } from './markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
-import { caughtText, failureText, headline } from './headline.ts';
+import { failureText, headline } from './headline.ts';
 import { nodeFigures } from './node-figures.ts';
+import { outcomeDetail, outcomeOf } from './outcome.ts';
+import { PLAIN, type Paint } from './paint.ts';
 import { counted, grouped, instant, length, window } from './quantity.ts';
 import { stepsOf } from './steps.ts';
+import { summariseRun } from './summary/run-summary.ts';
+import { checkFacts } from './summary/tables.ts';
+import { checkLines, summaryBlocks } from './summary/text.ts';
 
-export interface Paint {
-  good(text: string): string;
-  bad(text: string): string;
-  warn(text: string): string;
-  dim(text: string): string;
-  strong(text: string): string;
-}
-
-const same = (text: string): string => text;
-/** No colour. */
-export const PLAIN: Paint = { good: same, bad: same, warn: same, dim: same, strong: same };
+export { PLAIN, type Paint };
 
 export interface TextOptions {
   readonly paint?: Paint;
   /** Width of the column of names, in characters; default: the longest name. */
   readonly nameWidth?: number;
+  /** Print the summary of each run below its line: clients, components, the bottleneck and every check. Default false. */
+  readonly summary?: boolean;
 }
 
 /** All of it: lines, details, summary. */
@@ -36,31 +33,43 @@ export function textReport(entries: readonly ReportEntry[], options: TextOptions
 
 /** One run: its line, and below it the details when it is not as expected. For printing while a suite is under way. */
 export function entryText(entry: ReportEntry, options: TextOptions = {}): string {
-  const { paint = PLAIN } = options;
-  const rows = [
-    ...(isBroken(entry) ? [] : figureRows(entry)),
-    ...(isAsExpected(entry) ? endedRows(entry) : detailRows(entry, paint)),
+  const { paint = PLAIN, summary = false } = options;
+  const line = lineOf(entry, options);
+  const linesOf = (rows: readonly Row[]): string[] => rows.map((row) => rowLine(row, paint));
+  if (isBroken(entry)) return [line, ...linesOf(brokenRows(entry))].join('\n');
+  const { result } = entry;
+  const details = isAsExpected(entry)
+    ? endedRows(entry)
+    : [...(summary ? [] : checkRows(entry, paint)), ...runRows(entry, paint)];
+  const rest = linesOf([...figureRows(entry), ...details]);
+  if (!summary) return [line, ...rest].join('\n');
+  const blocks = [
+    ...summaryBlocks(entry.summary ?? summariseRun(result), paint),
+    checkLines(result.verdicts, paint),
+    rest,
   ];
-  return [lineOf(entry, options), ...rows.map((row) => rowLine(row, paint))].join('\n');
+  return `${[[line], ...blocks.filter((block) => block.length > 0)].map((block) => block.join('\n')).join('\n\n')}\n`;
 }
 
 function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0 }: TextOptions): string {
   const name = printable(nameOf(entry)).padEnd(nameWidth);
   if (isBroken(entry)) return `${paint.bad('✗')} ${paint.strong(name)}  ${paint.bad('error')}`;
   const { result } = entry;
-  const { met, text } = result.expectation;
-  const expectation = `${met ? 'as expected' : 'NOT as expected'} (${printable(text)})`;
-  const caught = printable(caughtText(result));
+  const outcome = outcomeOf(result);
+  const [mark, colour] = result.expectation.met
+    ? (['✓', 'good'] as const)
+    : outcome === 'undecided'
+      ? (['?', 'warn'] as const)
+      : (['✗', 'bad'] as const);
   const numbers = [
     length(result.engine.reached),
     counted(result.engine.events, 'event'),
     printable(result.digest),
   ].join('  ');
-  const verdict = result.status === 'undecided' ? paint.warn(caught) : caught;
   return [
-    `${met ? paint.good('✓') : paint.bad('✗')} ${paint.strong(name)}`,
-    met ? paint.good(expectation) : paint.bad(expectation),
-    verdict,
+    `${paint[colour](mark)} ${paint.strong(name)}`,
+    paint[colour](outcome.toUpperCase()),
+    printable(outcomeDetail(result)),
     paint.dim(numbers),
   ].join('  ');
 }
@@ -68,9 +77,6 @@ function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0 }: TextOption
 type Row = readonly [label: string, text: string];
 
 const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(label.padEnd(8))} ${text}`;
-
-const detailRows = (entry: ReportEntry, paint: Paint): Row[] =>
-  isBroken(entry) ? brokenRows(entry) : runRows(entry, paint);
 
 /** What nodes have come to, whatever was expected. */
 const figureRows = ({ result }: RunEntry): Row[] =>
@@ -85,17 +91,24 @@ const brokenRows = (entry: BrokenEntry): Row[] => [
   ['replay', printable(entry.replayCommand)],
 ];
 
+/** Explains every violated and undecided check, the leading one first. */
+function checkRows({ result }: RunEntry, paint: Paint): Row[] {
+  const told = headline(result);
+  if (told.verdict === undefined) return [['why', paint.strong(printable(told.sentence))]];
+  const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== told.verdict);
+  return [told.verdict, ...others].flatMap((verdict): Row[] => {
+    const at = verdict === told.verdict && told.at !== undefined ? ` ${failureText(told)}` : '';
+    return [
+      [verdict.status, paint.strong(printable(verdict.check)) + at],
+      ['', paint.strong(printable(verdict.witness?.sentence ?? verdict.message))],
+      ...checkFacts(verdict).map((fact): Row => ['', printable(fact)]),
+    ];
+  });
+}
+
 function runRows(entry: RunEntry, paint: Paint): Row[] {
   const { result } = entry;
-  const told = headline(result);
-  const { sentence, verdict, at } = told;
-  const rows: Row[] = [['why', printable(result.expectation.why)]];
-  if (verdict !== undefined)
-    rows.push([
-      verdict.status,
-      paint.strong(printable(verdict.check)) + (at === undefined ? '' : ` ${failureText(told)}`),
-    ]);
-  rows.push(['', paint.strong(printable(sentence))]);
+  const rows: Row[] = [];
   for (const step of stepsOf(result))
     rows.push([`${step.number}.`, `${paint.dim(instant(step.at).padStart(12))}  ${printable(step.text)}`]);
   for (const fault of result.faults) {
@@ -117,8 +130,7 @@ const complaintsIn = ({ output }: RunEntry['result']) =>
   (output?.lines ?? []).filter(({ stream, text }) => stream === 'stderr' && !/^\s*(at .*)?$/.test(text));
 
 /** Of programs that were over before the run: a check may hold because they did nothing. */
-function endedRows(entry: ReportEntry): Row[] {
-  if (isBroken(entry)) return [];
+function endedRows(entry: RunEntry): Row[] {
   const complaints = complaintsIn(entry.result);
   const ended = entry.result.nodes.filter(({ phase }) => phase === 'ended');
   return ended.flatMap(({ id }): Row[] => {
@@ -133,16 +145,18 @@ const complaintRows = (result: RunEntry['result']): Row[] =>
     .slice(-MOST_COMPLAINTS)
     .map(({ node, text }) => ['stderr', `${printable(node)}  ${printable(text)}`]);
 
-/** `4 scenarios: 3 as expected, 1 not   12,345 events   digest …`. */
+/** `4 scenarios: 3 as expected, 1 failed  12,345 events  40 s virtual`. */
 export function summaryText(entries: readonly ReportEntry[], { paint = PLAIN }: TextOptions = {}): string {
   const met = entries.filter(isAsExpected).length;
   const broken = entries.filter(isBroken).length;
-  const unmet = entries.length - met - broken;
+  const undecided = entries.filter((entry) => !isBroken(entry) && outcomeOf(entry.result) === 'undecided').length;
+  const unmet = entries.length - met - broken - undecided;
   const events = entries.reduce((sum, entry) => sum + (isBroken(entry) ? 0 : entry.result.engine.events), 0);
   const virtual = entries.reduce((sum, entry) => sum + (isBroken(entry) ? 0 : entry.result.engine.reached), 0);
   const parts = [
     met > 0 ? paint.good(`${grouped(met)} as expected`) : '',
-    unmet > 0 ? paint.bad(`${grouped(unmet)} not as expected`) : '',
+    unmet > 0 ? paint.bad(`${grouped(unmet)} failed`) : '',
+    undecided > 0 ? paint.warn(`${grouped(undecided)} undecided`) : '',
     broken > 0 ? paint.bad(counted(broken, 'error')) : '',
   ].filter((part) => part !== '');
   const totals = paint.dim(`${counted(events, 'event')}  ${length(virtual)} virtual`);

@@ -20,6 +20,10 @@ const outputs = <T>(command: Argv<T>) =>
       default: false,
       describe: 'one JSON document on stdout: the same as --reporter json',
     })
+    .option('summary', {
+      type: 'boolean',
+      describe: 'print latency, errors, utilisation and every check; --no-summary: do not. Default: for a single run',
+    })
     .option('out', {
       alias: 'o',
       type: 'string',

@@ -43,7 +43,7 @@ interface Settings {
   readonly args: RunArguments;
   readonly reporters: readonly Reporter[];
   readonly jobs: number;
-  readonly plan: Omit<RunPlan, 'lone'>;
+  readonly plan: Omit<RunPlan, 'lone' | 'summary'>;
 }
 
 function settingsFrom(args: RunArguments): Settings {
@@ -104,6 +104,9 @@ async function runLoaded(
   terminal.err(of === undefined ? `${seed} · ${count}` : `${of}: ${count} · ${seed}`);
   const { pages } = plan;
   const listed = reporters.every(({ name, path }) => name === 'list' && path === undefined);
+  const summary = reporters.some(
+    ({ name }) => name === 'json' || (name === 'list' && (args.summary ?? loaded.length === 1)),
+  );
   const progress = runProgress(loaded, terminal);
   const entries: ReportEntry[] = [];
   const files = new RunFiles();
@@ -115,14 +118,13 @@ async function runLoaded(
   progress.show(0);
   const runs = runAll(
     loaded,
-    { ...plan, lone: listed && loaded.length === 1 },
+    { ...plan, lone: listed && loaded.length === 1, summary },
     { most: jobs, asked: args.jobs !== undefined, interrupt, write: files.write },
   );
   for await (const entry of runs) {
     progress.clear();
     entries.push(entry);
-    reportEntry(entry, reporters, terminal);
-    if (!isBroken(entry)) for (const warning of entry.result.warnings) terminal.err(`warning: ${warning}`);
+    reportEntry(entry, reporters, terminal, loaded.length);
     progress.show(entries.length);
   }
   progress.clear();

@@ -13,6 +13,7 @@ export class QueueDelay {
   enqueued(id: string, ctx: QueueContext): void {
     const times = this.timesOf(ctx);
     times.set(id, ctx.clock.monotonic);
+    ctx.count('queue.enqueued');
     report(times, ctx);
   }
 

@@ -99,6 +99,7 @@ export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Rec
     init: (ctx) => worker.initial(ctx.self.id, ctx),
     recover: (_disk, ctx) => worker.initial(nextLife(ctx), ctx),
     start(_state, ctx) {
+      if (options.queue !== undefined) ctx.gauge('concurrency.size', atOnce);
       for (let lane = 1; lane <= atOnce; lane++) ctx.spawn(worker.works(lane, ctx));
     },
     phase: ({ busy }) => (busy > 0 ? 'working' : 'idle'),
@@ -194,7 +195,7 @@ class Worker {
       { f: 'process', key: (queue ?? ctx.self).id, input: job.id, background: true },
       String(lane),
     );
-    ctx.update((state) => state.busy++);
+    this.changeBusy(1, ctx);
     try {
       yield* held === undefined ? this.serve(job, ctx) : this.underLock(held, job, ctx);
       ctx.completed(operation, 'ok');
@@ -207,8 +208,14 @@ class Worker {
       ctx.count('failed');
       return false;
     } finally {
-      ctx.update((state) => state.busy--);
+      this.changeBusy(-1, ctx);
     }
+  }
+
+  /** A worker without a queue creates its own jobs, so its concurrency limits nothing and is not measured. */
+  private changeBusy(change: number, ctx: WorkerContext): void {
+    const busy = ctx.update((state) => (state.busy += change));
+    if (this.options.queue !== undefined) ctx.gauge('concurrency.busy', busy);
   }
 
   private *serve(job: Job, ctx: WorkerContext): Flow {

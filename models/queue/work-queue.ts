@@ -157,8 +157,8 @@ const ROOM = 'room';
 /**
  * The broker. Throws ConfigError naming the option.
  *
- * Metrics: the histogram `queue.delay` (µs from enqueue to first delivery), and the gauges `waiting` (the queue length),
- * `queue.undelivered` (messages that were never delivered) and `queue.oldestAt` (when the oldest of those was enqueued, µs).
+ * Metrics: the counter `queue.enqueued`, the histogram `queue.delay` (µs from enqueue to first delivery), and the gauges `waiting` (the queue
+ * length), `queue.undelivered` (messages that were never delivered) and `queue.oldestAt` (when the oldest of those was enqueued, µs).
  */
 export function workQueue(options: WorkQueueOptions = {}): Actor<QueueState, QueueProtocol> {
   checkOptions(options, WORK_QUEUE_OPTIONS, 'workQueue');

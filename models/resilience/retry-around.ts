@@ -29,7 +29,10 @@ export interface RetryState {
   budget: number;
 }
 
-/** Counters: `<name>`, retries; `<name> budget-exhausted`. Throws ConfigError. */
+/**
+ * Counters: `<name>`, retries; `<name> budget-exhausted`; `retry.calls` and `retry.retries`, the totals of all retry policies of the node.
+ * Throws ConfigError.
+ */
 export function retryAround(options: RetryAroundOptions): Policy<RetryState> {
   checkOptions(options, RETRY_AROUND_OPTIONS, 'retry');
   const { backoff, name = 'retry' } = options;
@@ -40,6 +43,7 @@ export function retryAround(options: RetryAroundOptions): Policy<RetryState> {
     init: () => ({ budget: budget?.initial ?? 0 }),
     *around(call, scope, { ctx, update, named }) {
       if (budget !== undefined) update((state) => (state.budget = budget.deposit(state.budget)));
+      ctx.count('retry.calls');
       let [wait, pause]: [Micros, Micros] = [0, 0];
       for (let n = 1; ; n++) {
         try {
@@ -58,6 +62,7 @@ export function retryAround(options: RetryAroundOptions): Policy<RetryState> {
           if (ctx.clock.monotonic + pause >= scope.expires) throw error;
         }
         ctx.count(named(''));
+        ctx.count('retry.retries');
         if (pause > 0) yield* ctx.sleep(pause);
       }
     },

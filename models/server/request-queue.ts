@@ -1,6 +1,8 @@
 /**
  * The queue of a server whose requests wait in the actor's state: by any discipline, with limits on waiting, and with requests that can
  * be taken back. Each request that enters leaves once: served, dropped, refused, cancelled, or given up.
+ *
+ * Metrics for the summary of a run: the gauges `threads.size`, `threads.busy` and `threads.queue`, and the histogram `threads.wait` (µs).
  */
 import { CallError, NEVER, reject } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -69,6 +71,7 @@ export class RequestQueue {
     }
     const item = ctx.update((state) => this.itemOf(state, job, ctx));
     yield* this.turn(item, maxWait, id, ctx);
+    ctx.observe('threads.wait', ctx.clock.monotonic - item.arrived);
     this.begun(job.payload, ctx);
     yield* this.work(item, rest, ctx);
   }
@@ -133,6 +136,7 @@ export class RequestQueue {
     if (state.busy < capacity) {
       state.busy++;
       this.runs(state, item);
+      this.measureThreads(state, ctx);
       return SERVED;
     }
     const victim = this.victim(state, item);
@@ -150,7 +154,7 @@ export class RequestQueue {
     const ticket = item.ticket === UNTICKETED ? state.nextTicket++ : item.ticket;
     this.discipline.enter(state.queue, { ...item, ticket }, ctx.clock.monotonic);
     if (id !== undefined) state.names?.tickets.set(id, ticket);
-    ctx.gauge('queue', length + 1);
+    this.measure(state, ctx);
     return ticket;
   }
 
@@ -174,7 +178,7 @@ export class RequestQueue {
 
   /** Its patience is at an end. When its turn has come at this very instant, the worker goes to the next. */
   private giveUp(state: ServerState, ticket: number, ctx: ServerContext): void {
-    if (this.discipline.leave(state.queue, ticket)) ctx.gauge('queue', this.discipline.length(state.queue));
+    if (this.discipline.leave(state.queue, ticket)) this.measure(state, ctx);
     else this.release(state, ticket, ctx);
   }
 
@@ -222,7 +226,22 @@ export class RequestQueue {
       this.runs(state, serve);
       ctx.signal(`turn ${serve.ticket}`);
     }
-    ctx.gauge('queue', this.discipline.length(state.queue));
+    this.measure(state, ctx);
+  }
+
+  private measure(state: ServerState, ctx: ServerContext): void {
+    const length = this.discipline.length(state.queue);
+    ctx.gauge('queue', length);
+    ctx.gauge('threads.queue', length);
+    this.measureThreads(state, ctx);
+  }
+
+  /** Without a thread pool the workers are the cores, which the CPU measures. */
+  private measureThreads(state: ServerState, ctx: ServerContext): void {
+    const { holdsThread, capacity } = this.settings;
+    if (!holdsThread || capacity === Infinity) return;
+    ctx.gauge('threads.size', capacity);
+    ctx.gauge('threads.busy', state.busy);
   }
 
   private refuseCancelled(id: string, ctx: ServerContext): void {
@@ -244,7 +263,7 @@ export class RequestQueue {
       if (cancelled.length > REMEMBERED) cancelled.shift();
     } else if (this.discipline.leave(state.queue, ticket)) {
       ctx.count('cancelled');
-      ctx.gauge('queue', this.discipline.length(state.queue));
+      this.measure(state, ctx);
       ctx.signal(`turn ${ticket}`, 'cancelled');
     }
   }

@@ -2,10 +2,13 @@
 import type { Verdict } from '../../sim/check/verdict.ts';
 import type { RunResult } from '../../sim/result.ts';
 import { html, isolated, type Markup } from '../markup.ts';
+import { formatOutcome } from '../outcome.ts';
 import { grouped, withUnits } from '../quantity.ts';
+import { checkFacts } from '../summary/tables.ts';
 import { statusMark } from './status-mark.ts';
 
-export function checksSection({ verdicts, expectation }: RunResult): Markup {
+export function checksSection(result: RunResult): Markup {
+  const { verdicts } = result;
   if (verdicts.length === 0) {
     return html`<section id="checks" aria-labelledby="checks-title">
       <h2 id="checks-title">Checks</h2>
@@ -14,7 +17,7 @@ export function checksSection({ verdicts, expectation }: RunResult): Markup {
   }
   return html`<section id="checks" aria-labelledby="checks-title">
     <h2 id="checks-title">Checks</h2>
-    <p class="quiet remark">Expected: ${isolated(expectation.text)} – ${isolated(expectation.why)}</p>
+    <p class="quiet remark">${isolated(formatOutcome(result))}</p>
     <div class="table-frame">
       <table class="compact">
         <thead>
@@ -33,12 +36,13 @@ export function checksSection({ verdicts, expectation }: RunResult): Markup {
   </section>`;
 }
 
-const row = ({ status, check, kind, message, steps }: Verdict): Markup =>
+const row = ({ status, check, kind, message, steps, ...measurements }: Verdict): Markup =>
   html`<tr>
     <td>${statusMark(status)}</td>
     <th scope="row">${isolated(check)}</th>
     <td>${kind}</td>
     <td>
+      ${checkFacts(measurements).map((fact) => html`<p><strong>${isolated(fact)}</strong></p>`)}
       ${isolated(withUnits(message))}${steps === undefined || steps === 0 ? '' : html` <span class="quiet">${grouped(steps)} search steps</span>`}
     </td>
   </tr> `;

@@ -1,5 +1,7 @@
 import type { Status } from '../../sim/check/verdict.ts';
+import type { RunResult } from '../../sim/result.ts';
 import { html, type Markup } from '../markup.ts';
+import { outcomeOf } from '../outcome.ts';
 
 const MARKS: Readonly<Record<Status, readonly [symbol: string, word: string]>> = {
   held: ['✓', 'held'],
@@ -11,6 +13,13 @@ const MARKS: Readonly<Record<Status, readonly [symbol: string, word: string]>> =
 export function statusMark(status: Status): Markup {
   const [symbol, word] = MARKS[status];
   return html`<span class="mark ${status}"><span aria-hidden="true">${symbol}</span> ${word}</span>`;
+}
+
+/** The outcome of a run, with the symbol that the terminal shows. */
+export function outcomeMark(result: RunResult): Markup {
+  const outcome = outcomeOf(result);
+  const status = result.expectation.met ? 'held' : outcome === 'undecided' ? outcome : 'violated';
+  return html`<span class="mark ${status}"><span aria-hidden="true">${MARKS[status][0]}</span> ${outcome}</span>`;
 }
 
 /** Whether the scenario's expectation is met. */

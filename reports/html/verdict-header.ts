@@ -4,7 +4,7 @@ import { failureInstants, headline } from '../headline.ts';
 import type { HtmlOptions } from '../html.ts';
 import { html, isolated, type Markup } from '../markup.ts';
 import { counted, instant, withUnits } from '../quantity.ts';
-import { expectationMark, statusMark } from './status-mark.ts';
+import { outcomeMark, statusMark } from './status-mark.ts';
 
 export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlOptions): Markup {
   const told = headline(result);
@@ -13,13 +13,14 @@ export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlO
   const property = verdict === undefined ? '' : html` <span class="property">${isolated(verdict.check)}</span>`;
   const { expectation } = result;
   // An answer that nobody expected is the news, whatever it is.
-  const mark = expectation.met ? statusMark(status) : expectationMark(false);
-  const said = expectation.met ? expectationMark(true) : html`<span class="quiet">${status};</span>`;
+  const mark = expectation.met ? statusMark(status) : outcomeMark(result);
+  const said = expectation.met ? outcomeMark(result) : '';
+  const expected = expectation.text === 'holds' ? 'every check holds' : `the run ${expectation.text}`;
   const back = index === undefined ? '' : html`<a class="back" href="${index}">all runs</a>`;
-  return html`<header class="verdict is-${expectation.met ? status : 'violated'}">
+  return html`<header class="verdict is-${expectation.met || status === 'undecided' ? status : 'violated'}">
     <div class="row">
       <h1>${mark} <span class="scenario">${isolated(result.scenario)}</span>${property}</h1>
-      <p class="expectation">${back}${said} <span class="quiet">expected: ${isolated(expectation.text)}</span></p>
+      <p class="expectation">${back}${said} <span class="quiet">expected: ${isolated(expected)}</span></p>
     </div>
     <p class="sentence">${isolated(withUnits(sentence))}</p>
     <div class="row">

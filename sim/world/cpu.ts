@@ -4,11 +4,16 @@
  *
  * A slow node does all of its work so many times slower while it is slow: what is left of the work in progress is stretched when that
  * begins, and shrinks when it ends. A pause stops the clock of the work in progress. A crash empties everything.
+ *
+ * Metrics: the gauges `cpu.busy` and `cpu.queue`, the counter `cpu.jobs` (jobs started), and the histogram `cpu.wait` (µs in the queue).
+ * The histogram holds only the jobs that were queued, so a CPU that never has a queue does not pay for it.
  */
 import { SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
+import type { Counter } from '../metrics/counter.ts';
 import type { Gauge } from '../metrics/gauge.ts';
+import type { Histogram } from '../metrics/histogram.ts';
 import { overloaded } from './call-error.ts';
 import { credit, type Effect } from './effect.ts';
 import { EventKind } from './event-kind.ts';
@@ -38,6 +43,8 @@ export class Cpu {
   private stayed: Micros = 0;
   private busyGauge: Gauge | undefined = undefined;
   private queueGauge: Gauge | undefined = undefined;
+  private jobs: Counter | undefined = undefined;
+  private waits: Histogram | undefined = undefined;
 
   constructor(node: Node, options: CpuOptions = {}) {
     this.node = node;
@@ -92,9 +99,11 @@ export class Cpu {
       capacity: this.servers,
     });
     this.queueGauge = this.node.world.metrics.gauge(this.node.id, 'cpu.queue', { series: true });
+    this.jobs = this.node.world.metrics.counter(this.node.id, 'cpu.jobs', { series: true });
   }
 
   private serve(work: WorkOp): void {
+    this.jobs?.add();
     this.busyCount++;
     this.busyGauge?.set(this.busyCount);
     let duration = work.amount;
@@ -126,6 +135,8 @@ export class Cpu {
       }
       if (next.waiting) {
         this.queueGauge?.set(this.queued);
+        const { id, world } = this.node;
+        (this.waits ??= world.metrics.histogram(id, 'cpu.wait')).record(Math.round(world.now - next.offeredAt));
         this.serve(next);
         return;
       }

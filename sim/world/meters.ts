@@ -15,11 +15,25 @@ const BUCKETS: readonly number[] = [
   1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000, 5_000_000, 10_000_000,
 ];
 
+/** Gauges of work that a crash loses. They fall to 0 when the process ends. */
+const VOLATILE: readonly string[] = ['threads.busy', 'threads.queue', 'concurrency.busy'];
+
 /**
  * Metrics that the models record for the summary and the checks of a run. A scrape does not return them, so they cannot
  * change what a simulated monitor sees and does.
  */
-const NOT_SCRAPED: ReadonlySet<string> = new Set(['queue.delay', 'queue.undelivered', 'queue.oldestAt']);
+const NOT_SCRAPED: ReadonlySet<string> = new Set([
+  ...VOLATILE,
+  'queue.delay',
+  'queue.undelivered',
+  'queue.oldestAt',
+  'queue.enqueued',
+  'threads.size',
+  'threads.wait',
+  'concurrency.size',
+  'retry.calls',
+  'retry.retries',
+]);
 
 const scraped = <T extends LabelledName>(measures: ReadonlyMap<string, T>): T[] =>
   [...measures.values()].filter(({ name }) => !NOT_SCRAPED.has(name));
@@ -90,7 +104,8 @@ export class Meters {
   gauge(text: string, level: number): void {
     let kept = this.#gauges.get(text);
     if (kept === undefined) {
-      const gauge = this.#node.world.metrics.gauge(this.#node.id, text, { series: !NOT_SCRAPED.has(text) });
+      const series = VOLATILE.includes(text) || !NOT_SCRAPED.has(text);
+      const gauge = this.#node.world.metrics.gauge(this.#node.id, text, { series });
       this.#gauges.set(text, (kept = { ...(labelledName(text) ?? { name: text, labels: UNLABELLED }), gauge }));
     }
     kept.gauge.set(level);
@@ -113,6 +128,7 @@ export class Meters {
 
   /** The process has ended, with its memory. */
   forget(): void {
+    for (const name of VOLATILE) this.#gauges.get(name)?.gauge.set(0);
     this.#counters.clear();
     this.#gauges.clear();
     this.#histograms.clear();

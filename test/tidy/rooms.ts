@@ -37,7 +37,7 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   sim: [],
   models: ['sim/index.ts'],
   scenarios: ['sim/index.ts', 'models/'],
-  reports: ['sim/base/', 'sim/metrics/'],
+  reports: ['sim/base/', 'sim/metrics/', 'sim/history/client-groups.ts'],
   'reports/page': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts'],
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'models/documents/'],
   programs: ['sim/index.ts'],

@@ -1,0 +1,46 @@
+/** The summary of a run: client groups, components, the bottleneck and the warnings. */
+import type { RunResult } from '../../sim/result.ts';
+import { html, isolated, type Markup } from '../markup.ts';
+import { summariseRun } from '../summary/run-summary.ts';
+import { clientTable, componentTable, formatBottleneck, formatSpan, type SummaryTable } from '../summary/tables.ts';
+import { runWarnings } from '../summary/warnings.ts';
+
+export function summarySection(result: RunResult): Markup {
+  const summary = summariseRun(result);
+  const { clients, bottleneck, load } = summary;
+  if (clients.length === 0) return html``;
+  const warnings = runWarnings(result);
+  return html`<section id="run-summary" aria-labelledby="run-summary-title">
+    <h2 id="run-summary-title">Summary</h2>
+    <p class="quiet remark">
+      Clients offered load ${formatSpan(load)}. Latencies are those of successful requests, from their intended start.
+    </p>
+    ${summaryTable(clientTable(summary))} ${summaryTable(componentTable(summary))}
+    ${bottleneck !== undefined && html`<p><strong>Bottleneck:</strong> ${isolated(formatBottleneck(bottleneck))}</p>`}
+    ${warnings.map(({ message }) => html`<p class="warning">${isolated(message)}</p>`)}
+  </section>`;
+}
+
+function summaryTable({ header: [title = '', ...header], rows, notes }: SummaryTable): Markup {
+  if (rows.length === 0) return html``;
+  return html`<div class="table-frame">
+      <table class="compact">
+        <thead>
+          <tr>
+            <th scope="col">${title}</th>
+            ${header.map((name) => html`<th scope="col" class="number">${name}</th>`)}
+          </tr>
+        </thead>
+        <tbody>
+          ${rows.map(
+            ([name = '', ...cells]) =>
+              html`<tr>
+                <th scope="row">${isolated(name)}</th>
+                ${cells.map((cell) => html`<td class="number">${cell}</td>`)}
+              </tr>`,
+          )}
+        </tbody>
+      </table>
+    </div>
+    <div class="quiet notes">${notes.map((note) => html`<p>${isolated(note)}</p>`)}</div>`;
+}

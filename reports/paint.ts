@@ -1,0 +1,13 @@
+/** Colours for the terminal. A `Paint` is applied to plain text that contains no escape sequences. */
+
+export interface Paint {
+  good(text: string): string;
+  bad(text: string): string;
+  warn(text: string): string;
+  dim(text: string): string;
+  strong(text: string): string;
+}
+
+const same = (text: string): string => text;
+/** No colour. */
+export const PLAIN: Paint = { good: same, bad: same, warn: same, dim: same, strong: same };

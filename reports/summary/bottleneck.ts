@@ -1,0 +1,57 @@
+/** Finds the resource that limits a system. */
+import { CPU_PREFERENCE } from './components.ts';
+import { durationOf, MIN_BACKLOG } from './resources.ts';
+import type { Bottleneck, ComponentSummary, ResourceUsage } from './summary-data.ts';
+
+/** A resource with this mean utilisation is saturated. */
+const SATURATED = 0.9;
+
+/** Consumers have fallen behind if `MIN_BACKLOG` messages were queued and a message waited this long. */
+const MIN_BACKLOG_DELAY_US = 1_000_000;
+
+interface Candidate extends ResourceUsage {
+  readonly component: string;
+  readonly node: string;
+}
+
+/**
+ * Returns a saturated CPU if there is one, because a saturated CPU also fills the thread pools of its callers. Otherwise returns
+ * another saturated resource, a message queue with a backlog, or the resource with the highest utilisation, in that order.
+ */
+export function findBottleneck(components: readonly ComponentSummary[]): Bottleneck | undefined {
+  const rank = ({ resource, utilisation }: Candidate): number =>
+    utilisation + (resource === 'cpu' ? CPU_PREFERENCE : 0);
+  const candidates = components
+    .flatMap(({ name, instances }) =>
+      instances.flatMap(({ node, resources }) => resources.map((usage) => ({ component: name, node, ...usage }))),
+    )
+    .filter(({ utilisation, saturated }) => utilisation > 0 || saturated !== undefined)
+    .toSorted((a, b) => rank(b) - rank(a));
+  const saturatedUs = ({ utilisation, saturated }: Candidate): number =>
+    utilisation >= SATURATED ? Number.MAX_VALUE : saturated === undefined ? 0 : durationOf(saturated);
+  const full = candidates.filter((one) => saturatedUs(one) > 0).toSorted((a, b) => saturatedUs(b) - saturatedUs(a));
+  const worst = full.find(({ resource }) => resource === 'cpu') ?? full[0];
+  if (worst !== undefined) return describe(worst, true);
+  return backlogOf(components) ?? (candidates[0] && describe(candidates[0], false));
+}
+
+function describe({ component, node, resource, utilisation, saturated }: Candidate, isFull: boolean): Bottleneck {
+  const during = saturated !== undefined && utilisation < SATURATED ? { during: saturated } : {};
+  return { component, node, resource, utilisation, saturated: isFull, ...during };
+}
+
+function backlogOf(components: readonly ComponentSummary[]): Bottleneck | undefined {
+  const longestWait = ({ queue }: ComponentSummary): number =>
+    Math.max(queue?.delay?.maxUs ?? 0, queue?.oldestAgeUs ?? 0);
+  const [worst] = components
+    .filter(({ role, queue }) => role === 'broker' && (queue?.maxLength ?? 0) >= MIN_BACKLOG)
+    .filter((component) => longestWait(component) >= MIN_BACKLOG_DELAY_US)
+    .toSorted((a, b) => longestWait(b) - longestWait(a));
+  if (worst === undefined) return undefined;
+  return {
+    component: worst.name,
+    node: worst.instances[0]?.node ?? worst.name,
+    resource: 'consumers',
+    saturated: true,
+  };
+}

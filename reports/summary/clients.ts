@@ -1,0 +1,135 @@
+/** Summarises the user requests of each client group. */
+import type { NeverBegun } from '../../sim/check/never-begun.ts';
+import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import { awaitedFrom } from '../../sim/metrics/awaited-from.ts';
+import { Histogram } from '../../sim/metrics/histogram.ts';
+import type { RunResult } from '../../sim/result.ts';
+import { groupNodes } from './node-groups.ts';
+import { greatest, latencySummary, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
+import type { ClientSummary, OutcomeCounts, RecoverySummary, TimeSpan } from './summary-data.ts';
+
+/** With more client nodes than this, numbered nodes such as `c1` and `c2` form one group. */
+const MAX_GROUPS = 8;
+
+interface Measured {
+  readonly requests: OutcomeCounts;
+  readonly load: TimeSpan;
+  readonly latency: Histogram;
+  /** The successful requests that count towards throughput. */
+  readonly served: number;
+}
+
+export function summariseClients(result: RunResult, metrics: NodeMetrics): readonly ClientSummary[] {
+  // Background jobs are shown with their component, even in a run that has no other operations.
+  const byNode = clientGroups(userRequests(result.operations).filter(({ background }) => background !== true));
+  const clients = result.nodes.filter(({ id }) => byNode.has(id) || metrics.total([id], 'offered') > 0);
+  return groupNodes(clients, MAX_GROUPS).map(({ name, nodes }) => {
+    const members = new Set(nodes);
+    const operations = nodes.flatMap((node) => byNode.get(node) ?? []);
+    const unsent = (result.neverBegun ?? []).filter((entry) => members.has(clientNodeOf(entry)));
+    const { requests, load, latency, served } =
+      operations.length > 0 ? fromHistory(operations, unsent, result.engine.reached) : fromCounters(nodes, metrics);
+    const percentiles = latencySummary(latency);
+    const attemptsPerCall = metrics.attemptsPerCall(nodes);
+    const recovery = slowestRecovery(result, members);
+    return {
+      name,
+      nodes,
+      requests,
+      neverBegun: sum(unsent.map(({ every, count }) => (every > 0 ? count : 0))),
+      load,
+      offeredPerSecond: perSecond(requests.total, load),
+      throughputPerSecond: perSecond(served, load),
+      errorRate: requests.errors / requests.total,
+      ...(percentiles === undefined ? {} : { latency: percentiles }),
+      ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
+      ...(recovery === undefined ? {} : { recovery }),
+    };
+  });
+}
+
+/** `queued` is the number of requests that are still waiting in the client and are not in the history. */
+export function countOutcomes(operations: readonly Operation[], queued = 0): OutcomeCounts {
+  const causes = new Map<string, number>();
+  let [ok, errors] = [0, 0];
+  for (const { outcome, error } of operations) {
+    if (outcome === 'ok') ok++;
+    else if (outcome !== 'pending') {
+      const cause = error ?? (outcome === 'fail' ? 'failed' : 'unknown outcome');
+      causes.set(cause, (causes.get(cause) ?? 0) + 1);
+      errors++;
+    }
+  }
+  const total = operations.length + queued;
+  return { total, ok, errors, open: total - ok - errors, errorsByCause: byFrequency([...causes]) };
+}
+
+const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCounts['errorsByCause'] =>
+  causes
+    .map(([cause, count]) => ({ cause, count }))
+    .filter(({ count }) => count > 0)
+    .toSorted((a, b) => b.count - a.count);
+
+function fromHistory(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): Measured {
+  const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
+  const latency = new Histogram();
+  for (const operation of succeeded) latency.record(Math.max(0, operation.completedAt - awaitedFrom(operation)));
+  const load = loadedInterval(operations, unsent, end);
+  // Requests that complete while a backlog drains would make an overloaded system look as fast as its clients.
+  const served = succeeded.filter(({ completedAt }) => completedAt <= load.toUs + latency.min).length;
+  const queued = unsent.filter(({ every }) => every === 0).length;
+  return { requests: countOutcomes(operations, queued), load, latency, served };
+}
+
+/** The interval runs from the first intended start to one mean gap after the last, so that n requests have n gaps. */
+function loadedInterval(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): TimeSpan {
+  const starts = [
+    ...operations.map(awaitedFrom),
+    ...unsent.map(({ first, every, count }) => first + every * (count - 1)),
+  ];
+  const fromUs = Math.max(
+    0,
+    starts.reduce((first, at) => Math.min(first, at), end),
+  );
+  const last = greatest(starts);
+  const gaps = operations.length + sum(unsent.map(({ count }) => count)) - 1;
+  // Requests that all start at one instant are a load until the last one completes.
+  const toUs =
+    last > fromUs ? last + Math.round((last - fromUs) / gaps) : greatest(operations.map((one) => one.completedAt));
+  return { fromUs, toUs: Math.min(end, toUs) };
+}
+
+/** Measures clients that keep no history (`record: false`). Their error codes are not known. */
+function fromCounters(nodes: readonly string[], metrics: NodeMetrics): Measured {
+  const total = metrics.total(nodes, 'offered');
+  const ok = metrics.total(nodes, 'ok');
+  const errors = metrics.total(nodes, 'fail', 'info');
+  const errorsByCause = byFrequency([
+    ['failed', metrics.total(nodes, 'fail')],
+    ['unknown outcome', metrics.total(nodes, 'info')],
+  ]);
+  const series = nodes.flatMap((node) => metrics.counter(node, 'offered')?.series ?? []);
+  const toUs = greatest(series.map(({ bucketUs, values }) => values.length * bucketUs));
+  const fromUs = series.reduce(
+    (first, { bucketUs, values }) => Math.min(first, values.findIndex((count) => count > 0) * bucketUs),
+    toUs,
+  );
+  return {
+    requests: { total, ok, errors, open: total - ok - errors, errorsByCause },
+    load: { fromUs, toUs },
+    latency: metrics.histogram(nodes, 'latency'),
+    served: ok,
+  };
+}
+
+/** A group has recovered when its slowest measured node has. */
+function slowestRecovery(result: RunResult, members: ReadonlySet<string>): RecoverySummary | undefined {
+  const rank = ({ status, timeUs }: RecoverySummary): number =>
+    status === 'not recovered' ? Number.MAX_VALUE : (timeUs ?? -1);
+  const { recovery = [] } = result as { recovery?: readonly (RecoverySummary & { client: string })[] };
+  const [slowest] = recovery.filter(({ client }) => members.has(client)).toSorted((a, b) => rank(b) - rank(a));
+  if (slowest === undefined) return undefined;
+  const { status, timeUs, reason } = slowest;
+  return { status, timeUs, ...(reason === undefined ? {} : { reason }) };
+}

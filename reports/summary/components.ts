@@ -1,0 +1,127 @@
+/** Summarises each component: throughput, utilisation, queues, cache hit rate, retry amplification and background jobs. */
+import { clientGroups } from '../../sim/history/client-groups.ts';
+import type { RunResult } from '../../sim/result.ts';
+import type { LinkTraffic } from '../../sim/world/traffic.ts';
+import { countOutcomes } from './clients.ts';
+import { groupNodes, isControlRole } from './node-groups.ts';
+import { amountDuring, perSecond, sum } from './node-metrics.ts';
+import { meanQueueLength, resourcesOf, summariseQueues, type LoadedRun } from './resources.ts';
+import type { ComponentSummary, InstanceSummary } from './summary-data.ts';
+
+/** With more components than this, numbered nodes such as `n1` and `n2` form one component. */
+export const MAX_COMPONENTS = 16;
+
+/** The counters with which the models count the requests or jobs that they handle. The first entry that a component has is used. */
+const REQUEST_COUNTERS: readonly (readonly string[])[] = [
+  ['served'],
+  ['done', 'skipped'],
+  ['queue.enqueued'],
+  ['forwarded', 'cached'],
+  ['admitted'],
+];
+
+/** These approximate the requests of other components in a run that did not count traffic. */
+const FALLBACK_COUNTERS: readonly (readonly string[])[] = [
+  ['hits', 'misses'],
+  ['get', 'put', 'cas', 'add', 'remove'],
+  ['cpu.jobs'],
+];
+
+export function summariseComponents(
+  result: RunResult,
+  clients: ReadonlySet<string>,
+  run: LoadedRun,
+): readonly ComponentSummary[] {
+  const { metrics } = run;
+  const jobsByNode = clientGroups(result.operations.filter(({ background }) => background === true));
+  const throughputOf = throughputMeter(result, run);
+  // A client that also has a CPU, such as a peer, is a component too.
+  const servers = result.nodes.filter(({ id }) => !clients.has(id) || metrics.gauge(id, 'cpu.busy') !== undefined);
+  return groupNodes(servers, MAX_COMPONENTS).map(({ name, role, nodes }) => {
+    const throughputs = throughputOf(nodes);
+    const instances = nodes.map((node, i): InstanceSummary => {
+      const throughput = throughputs === undefined ? {} : { throughputPerSecond: throughputs[i] ?? 0 };
+      return { node, ...throughput, resources: resourcesOf(node, run), meanQueueLength: meanQueueLength(node, run) };
+    });
+    const queue = summariseQueues(nodes, run);
+    const lookups = metrics.total(nodes, 'hits', 'misses');
+    const attemptsPerCall = metrics.attemptsPerCall(nodes);
+    const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
+    return {
+      name,
+      role,
+      instances,
+      ...(throughputs === undefined ? {} : { throughputPerSecond: sum(throughputs) }),
+      ...busiestResource(instances),
+      ...(queue === undefined ? {} : { queue }),
+      ...(lookups === 0 ? {} : { cacheHitRate: metrics.total(nodes, 'hits') / lookups }),
+      ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
+      ...(jobs.length === 0 ? {} : { jobs: countOutcomes(jobs) }),
+    };
+  });
+}
+
+/** Returns a function that gives the throughput of each instance of a component, or undefined if it is not known. */
+function throughputMeter(
+  { nodes: all, traffic, operations }: RunResult,
+  { metrics, load, end }: LoadedRun,
+): (nodes: readonly string[]) => readonly number[] | undefined {
+  const control = new Set(all.filter(({ role }) => isControlRole(role)).map(({ id }) => id));
+  const incoming = new Map<string, LinkTraffic[]>();
+  for (const link of traffic?.links ?? []) {
+    if (!incoming.has(link.to)) incoming.set(link.to, []);
+    if (!control.has(link.from)) incoming.get(link.to)?.push(link);
+  }
+  const rate = (values: readonly number[] = [], bucketUs = end): number =>
+    perSecond(amountDuring(values, bucketUs, load, end), load);
+  const counted = (nodes: readonly string[], choices: typeof REQUEST_COUNTERS): readonly number[] | undefined => {
+    const names = choices.find((choice) => metrics.total(nodes, ...choice) > 0);
+    const seriesOf = (node: string) => (names ?? []).flatMap((name) => metrics.counter(node, name)?.series ?? []);
+    return names && nodes.map((node) => sum(seriesOf(node).map(({ values, bucketUs }) => rate(values, bucketUs))));
+  };
+  const jobs = clientGroups(
+    operations.filter(
+      ({ background, outcome, completedAt }) =>
+        background === true && outcome === 'ok' && completedAt >= load.fromUs && completedAt <= load.toUs,
+    ),
+  );
+  const answered = (nodes: readonly string[]): readonly number[] | undefined => {
+    if (nodes.some((node) => jobs.has(node))) return nodes.map((node) => perSecond(jobs.get(node)?.length ?? 0, load));
+    if (traffic === undefined) return counted(nodes, FALLBACK_COUNTERS);
+    // Calls between the instances are replication, not load.
+    const own = new Set(nodes);
+    const links = nodes.map((node) => (incoming.get(node) ?? []).filter(({ from }) => !own.has(from)));
+    const isCalled = links.some((some) => some.some(({ calls }) => calls !== undefined));
+    if (!isCalled) return counted(nodes, FALLBACK_COUNTERS);
+    const started = counted(nodes, [['cpu.jobs']]);
+    return links.map((some, i) => {
+      const [inTime = 0, timedOut = 0] = (['answered', 'timedOut'] as const).map((field) =>
+        sum(some.map((link) => rate(link[field], traffic.every))),
+      );
+      // An overloaded node also processes requests whose callers have timed out. Its CPU shows how many.
+      return Math.max(inTime, Math.min(started?.[i] ?? 0, inTime + timedOut));
+    });
+  };
+  return (nodes) => counted(nodes, REQUEST_COUNTERS) ?? answered(nodes);
+}
+
+/** A thread or a worker that only computes is as busy as its core. The CPU is then the resource to name. */
+export const CPU_PREFERENCE = 0.02;
+
+function busiestResource(
+  instances: readonly InstanceSummary[],
+): Pick<ComponentSummary, 'utilisation' | 'resource' | 'busiest'> {
+  const names = new Set(instances.flatMap(({ resources }) => resources.map(({ resource }) => resource)));
+  const usages = [...names].map((resource) => {
+    const each = instances.map(({ node, resources }) => ({
+      node,
+      utilisation: resources.find((usage) => usage.resource === resource)?.utilisation ?? 0,
+    }));
+    const busiest = each.reduce((a, b) => (b.utilisation > a.utilisation ? b : a));
+    const utilisation = sum(each.map((instance) => instance.utilisation)) / each.length;
+    return { resource, utilisation, ...(each.length > 1 ? { busiest } : {}) };
+  });
+  const rank = ({ resource, utilisation }: (typeof usages)[number]): number =>
+    utilisation + (resource === 'cpu' ? CPU_PREFERENCE : 0);
+  return usages.toSorted((a, b) => rank(b) - rank(a))[0] ?? {};
+}

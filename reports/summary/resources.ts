@@ -1,0 +1,116 @@
+/** Measures the limited resources of nodes (CPU, thread pool, worker concurrency, pools) and the queues in front of them. */
+import { greatest, latencySummary, meanDuring, sum, type NamedGauge, type NodeMetrics } from './node-metrics.ts';
+import type { QueueSummary, ResourceUsage, TimeSpan } from './summary-data.ts';
+
+/** The metrics of a run, its loaded interval and its end. */
+export interface LoadedRun {
+  readonly metrics: NodeMetrics;
+  readonly load: TimeSpan;
+  readonly end: number;
+}
+
+/** A resource counts as saturated for a period if it is this busy for at least `MIN_SATURATION_US` and `MIN_BACKLOG` requests queue. */
+const FULLY_BUSY = 0.98;
+const MIN_SATURATION_US = 1_000_000;
+export const MIN_BACKLOG = 10;
+
+/** Returns the resource and capacity if the gauge counts the units in use: `cpu.busy`, `threads.busy`, `<pool>.taken`. */
+function resourceOf(gauge: NamedGauge, metrics: NodeMetrics): Pick<ResourceUsage, 'resource' | 'capacity'> | undefined {
+  const resource = /^(.+)\.(?:busy|taken)$/.exec(gauge.name)?.[1];
+  if (resource === undefined) return undefined;
+  const capacity = gauge.capacity ?? metrics.gauge(gauge.scope, `${resource}.size`)?.max;
+  return capacity !== undefined && capacity > 0 && Number.isFinite(capacity) ? { resource, capacity } : undefined;
+}
+
+export function resourcesOf(node: string, { metrics, load, end }: LoadedRun): readonly ResourceUsage[] {
+  return metrics.gauges(node).flatMap((gauge) => {
+    const limited = resourceOf(gauge, metrics);
+    if (limited === undefined) return [];
+    const utilisation = Math.min(1, meanDuring(gauge, load, end) / limited.capacity);
+    const queues = [`${limited.resource}.queue`, 'threads.queue'].flatMap((name) => metrics.gauge(node, name) ?? []);
+    const saturated = longestSaturation(gauge, limited.capacity, queues, end);
+    return [{ ...limited, utilisation, ...(saturated === undefined ? {} : { saturated }) }];
+  });
+}
+
+function longestSaturation(
+  { series }: NamedGauge,
+  capacity: number,
+  queues: readonly NamedGauge[],
+  end: number,
+): TimeSpan | undefined {
+  if (series === undefined) return undefined;
+  const { bucketUs, values } = series;
+  const spans: TimeSpan[] = [];
+  for (let first = 0, i = 0; i <= values.length; i++) {
+    if ((values[i] ?? 0) >= FULLY_BUSY * capacity) continue;
+    spans.push({ fromUs: first * bucketUs, toUs: Math.min(end, i * bucketUs) });
+    first = i + 1;
+  }
+  return spans
+    .filter((span) => durationOf(span) >= MIN_SATURATION_US && queues.some((queue) => peak(queue, span) >= MIN_BACKLOG))
+    .toSorted((a, b) => durationOf(b) - durationOf(a))[0];
+}
+
+export const durationOf = ({ fromUs, toUs }: TimeSpan): number => toUs - fromUs;
+
+const peak = ({ series }: NamedGauge, { fromUs, toUs }: TimeSpan): number =>
+  series === undefined
+    ? 0
+    : greatest(series.max.slice(Math.floor(fromUs / series.bucketUs), Math.ceil(toUs / series.bucketUs)));
+
+/** Returns the gauges that count waiting work: `cpu.queue`, `threads.queue`, `<pool>.queue`, and `waiting` of a message queue. */
+function queuesOf(node: string, metrics: NodeMetrics): readonly NamedGauge[] {
+  const isMessageQueue = metrics.counter(node, 'queue.enqueued') !== undefined;
+  // A server that shares its processor has only the gauge `queue`.
+  const isShared = metrics.gauge(node, 'threads.queue') === undefined;
+  return metrics
+    .gauges(node)
+    .filter(
+      ({ name }) => name.endsWith('.queue') || (isMessageQueue && name === 'waiting') || (isShared && name === 'queue'),
+    );
+}
+
+export const meanQueueLength = (node: string, { metrics, load, end }: LoadedRun): number =>
+  sum(queuesOf(node, metrics).map((gauge) => meanDuring(gauge, load, end)));
+
+/** Lengths add up over the queues of an instance. The delay is that of the queue in which work waits longest in total. */
+export function summariseQueues(nodes: readonly string[], run: LoadedRun): QueueSummary | undefined {
+  const { metrics, end } = run;
+  const gauges = nodes.flatMap((node) => queuesOf(node, metrics));
+  if (gauges.length === 0) return undefined;
+  const wholeRun = { fromUs: 0, toUs: end };
+  const waitedUs = new Map<string, number>();
+  for (const gauge of gauges)
+    waitedUs.set(gauge.name, (waitedUs.get(gauge.name) ?? 0) + meanDuring(gauge, wholeRun, end) * end);
+  const [name = '', totalUs = 0] = [...waitedUs].toSorted((a, b) => b[1] - a[1])[0] ?? [];
+  const delay = delayOf(nodes, waitedUs.has('waiting') ? 'waiting' : name, totalUs, metrics);
+  const ages = nodes
+    .filter((node) => (metrics.gauge(node, 'queue.undelivered')?.value ?? 0) > 0)
+    .map((node) => end - (metrics.gauge(node, 'queue.oldestAt')?.value ?? end));
+  return {
+    meanLength: sum(nodes.map((node) => meanQueueLength(node, run))) / new Set(gauges.map(({ scope }) => scope)).size,
+    maxLength: greatest(gauges.map(({ max }) => max)),
+    ...(delay === undefined ? {} : { delay }),
+    waitingAtEnd: sum(gauges.map(({ value }) => value)),
+    ...(ages.length === 0 ? {} : { oldestAgeUs: greatest(ages) }),
+  };
+}
+
+function delayOf(
+  nodes: readonly string[],
+  queue: string,
+  totalUs: number,
+  metrics: NodeMetrics,
+): QueueSummary['delay'] {
+  if (queue === 'waiting') return latencySummary(metrics.histogram(nodes, 'queue.delay'));
+  if (queue === 'threads.queue') return latencySummary(metrics.histogram(nodes, 'threads.wait'));
+  if (queue === 'cpu.queue') {
+    const waits = metrics.histogram(nodes, 'cpu.wait');
+    waits.record(0, metrics.total(nodes, 'cpu.jobs') - waits.count);
+    return latencySummary(waits);
+  }
+  // Other queues have no histogram. Little's law gives their mean delay per request.
+  const requests = metrics.total(nodes, 'served', 'failed') || metrics.total(nodes, 'cpu.jobs');
+  return requests === 0 ? undefined : { meanUs: totalUs / requests };
+}

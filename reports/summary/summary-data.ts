@@ -1,0 +1,134 @@
+/** The summary of a run as plain data. Durations are in µs, and rates that have no unit in their name are fractions from 0 to 1. */
+import type { Micros } from '../../sim/base/time.ts';
+
+/** A span of virtual time. */
+export interface TimeSpan {
+  readonly fromUs: Micros;
+  readonly toUs: Micros;
+}
+
+/** The mean and the maximum are exact. Percentiles are accurate to 0.8 %. */
+export interface LatencySummary {
+  readonly meanUs: number;
+  readonly p50Us: Micros;
+  readonly p95Us: Micros;
+  readonly p99Us: Micros;
+  readonly maxUs: Micros;
+}
+
+/** The outcomes of requests or jobs. Each is counted once: `total = ok + errors + open`. */
+export interface OutcomeCounts {
+  readonly total: number;
+  readonly ok: number;
+  /** Failed, or ended with an unknown outcome such as a timeout. */
+  readonly errors: number;
+  /** Still in progress when the run ended, or still waiting in the client for a free connection. */
+  readonly open: number;
+  /** The errors by error code, most frequent first. */
+  readonly errorsByCause: readonly { readonly cause: string; readonly count: number }[];
+}
+
+export interface RecoverySummary {
+  readonly status: 'recovered' | 'not recovered' | 'not measured';
+  /** The recovery time, or null unless the status is `recovered`. */
+  readonly timeUs: Micros | null;
+  readonly reason?: string;
+}
+
+/** The user requests of one client group. */
+export interface ClientSummary {
+  readonly name: string;
+  readonly nodes: readonly string[];
+  readonly requests: OutcomeCounts;
+  /** Requests that closed-loop users would have sent if they had not been blocked. This estimate is not part of `requests`. */
+  readonly neverBegun: number;
+  /** The time during which this group offered load. */
+  readonly load: TimeSpan;
+  readonly offeredPerSecond: number;
+  /** Successful requests per second during `load`. */
+  readonly throughputPerSecond: number;
+  /** `requests.errors / requests.total`. */
+  readonly errorRate: number;
+  /** The latency of successful requests from their intended start. Absent if none succeeded. */
+  readonly latency?: LatencySummary;
+  /** Retry amplification. Absent if the client does not count its attempts. */
+  readonly attemptsPerCall?: number;
+  /** Absent in a run without faults. */
+  readonly recovery?: RecoverySummary;
+}
+
+/** The use of a limited resource during the loaded interval. */
+export interface ResourceUsage {
+  /** `cpu`, `threads`, `concurrency` (of a worker), or the name of a pool. */
+  readonly resource: string;
+  /** The number of cores, threads or permits of one instance. */
+  readonly capacity: number;
+  readonly utilisation: number;
+  /** The longest period of at least one second in which the resource was fully used and work queued for it. */
+  readonly saturated?: TimeSpan;
+}
+
+export interface QueueSummary {
+  /** The time-weighted mean length during the loaded interval, averaged over the instances that did any work. */
+  readonly meanLength: number;
+  /** The greatest length at one instance. */
+  readonly maxLength: number;
+  /** The time from arrival to the start of service. A connection pool has only a mean. Absent if no work was started. */
+  readonly delay?: Pick<LatencySummary, 'meanUs'> & Partial<LatencySummary>;
+  /** The requests or messages that were still queued when the run ended. */
+  readonly waitingAtEnd: number;
+  /** The age of the oldest message that had never been delivered when the run ended. Only message queues have it. */
+  readonly oldestAgeUs?: Micros;
+}
+
+export interface InstanceSummary {
+  readonly node: string;
+  /** Absent if the node does not count its requests and the run did not count traffic. */
+  readonly throughputPerSecond?: number;
+  readonly resources: readonly ResourceUsage[];
+  readonly meanQueueLength: number;
+}
+
+/** One component with all its instances, replicas and shards. A metric that does not apply to it is absent. */
+export interface ComponentSummary {
+  readonly name: string;
+  readonly role: string;
+  readonly instances: readonly InstanceSummary[];
+  /** Requests or jobs per second during the loaded interval, summed over the instances. */
+  readonly throughputPerSecond?: number;
+  /** The utilisation of `resource`, averaged over the instances. */
+  readonly utilisation?: number;
+  /** The resource with the highest utilisation. */
+  readonly resource?: string;
+  /** The instance with the highest utilisation of `resource`, if there are several instances. */
+  readonly busiest?: { readonly node: string; readonly utilisation: number };
+  readonly queue?: QueueSummary;
+  readonly cacheHitRate?: number;
+  /** Retry amplification of the outgoing calls that may be retried. */
+  readonly attemptsPerCall?: number;
+  /** Background jobs, which are not user requests. */
+  readonly jobs?: OutcomeCounts;
+}
+
+/** The resource that is saturated, or else the one that is closest to saturation. */
+export interface Bottleneck {
+  readonly component: string;
+  readonly node: string;
+  /** A resource of `ResourceUsage`, or `consumers` for a message queue whose consumers fell behind. */
+  readonly resource: string;
+  /** Absent for `consumers`. */
+  readonly utilisation?: number;
+  /** False if the system had spare capacity throughout the run. */
+  readonly saturated: boolean;
+  /** Present if the resource was saturated for only a part of the loaded interval. */
+  readonly during?: TimeSpan;
+}
+
+export interface RunSummary {
+  /** The loaded interval: the time during which any client offered load. The whole run if there are no clients. */
+  readonly load: TimeSpan;
+  readonly clients: readonly ClientSummary[];
+  readonly components: readonly ComponentSummary[];
+  /** Absent if no component used a limited resource. */
+  readonly bottleneck?: Bottleneck;
+}

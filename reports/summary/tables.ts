@@ -1,0 +1,189 @@
+/** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
+import type { Measurement, Verdict } from '../../sim/check/verdict.ts';
+import { counted, grouped, length } from '../quantity.ts';
+import { MAX_COMPONENTS } from './components.ts';
+import { isControlRole } from './node-groups.ts';
+import type {
+  Bottleneck,
+  ClientSummary,
+  ComponentSummary,
+  OutcomeCounts,
+  RunSummary,
+  TimeSpan,
+} from './summary-data.ts';
+
+export interface SummaryTable {
+  readonly header: readonly string[];
+  /** The first cell of a row is a name. */
+  readonly rows: readonly (readonly string[])[];
+  /** Details that do not fit into a column. */
+  readonly notes: readonly string[];
+}
+
+const NONE = '–';
+const MAX_CAUSES = 4;
+/** The busiest instance is named if its utilisation is this much above the mean. */
+const IMBALANCE = 0.05;
+
+/** Three significant digits, or all the digits of a larger number. */
+const number = (value: number): string =>
+  value >= 100 ? grouped(Math.round(value)) : String(Number(value.toFixed(value >= 10 ? 1 : 2)));
+
+/** Adds decimals as needed, so that only 0 reads `0 %` and only 1 reads `100 %`. */
+function percent(ratio: number, decimals = 1): string {
+  const rounded = Number((ratio * 100).toFixed(decimals));
+  const isMisleading = (rounded === 0 && ratio > 0) || (rounded === 100 && ratio < 1);
+  return isMisleading && decimals < 6 ? percent(ratio, decimals + 1) : `${rounded} %`;
+}
+
+const busy = (ratio: number): string => (ratio > 0 && ratio < 0.005 ? '<1 %' : `${Math.round(ratio * 100)} %`);
+const rate = (perSecond: number): string => `${number(perSecond)}/s`;
+const duration = (us: number): string => (us === 0 ? '0' : length(Math.round(us)));
+const times = (factor: number): string => `${factor.toFixed(2)}×`;
+const cell = (value: number | undefined, format: (value: number) => string): string =>
+  value === undefined ? NONE : format(value);
+const nameOf = (name: string, instances: number): string => (instances > 1 ? `${name} ×${grouped(instances)}` : name);
+const resourceName = (resource: string): string => (resource === 'cpu' ? 'CPU' : resource);
+
+export const formatSpan = ({ fromUs, toUs }: TimeSpan): string =>
+  `from ${length(Math.round(fromUs))} to ${length(Math.round(toUs))}`;
+
+/** Removes the columns that are empty in every row. */
+function table(header: readonly string[], rows: SummaryTable['rows'], notes: readonly string[]): SummaryTable {
+  const isUsed = header.map((_, i) => i === 0 || rows.some((row) => row[i] !== NONE));
+  const used = (row: readonly string[]): readonly string[] => row.filter((_, i) => isUsed[i]);
+  return { header: used(header), rows: rows.map(used), notes };
+}
+
+export function clientTable({ clients }: RunSummary): SummaryTable {
+  const shown = clients.slice(0, MAX_COMPONENTS);
+  const rows = shown.map(({ name, nodes, requests, latency, recovery, ...client }) => [
+    nameOf(name, nodes.length),
+    grouped(requests.total),
+    rate(client.throughputPerSecond),
+    percent(client.errorRate),
+    ...(['meanUs', 'p50Us', 'p95Us', 'p99Us', 'maxUs'] as const).map((field) => cell(latency?.[field], duration)),
+    cell(client.attemptsPerCall, times),
+    recovery === undefined ? NONE : recovery.timeUs === null ? recovery.status : duration(recovery.timeUs),
+  ]);
+  const header = [
+    'client',
+    'requests',
+    'throughput',
+    'errors',
+    'mean',
+    'p50',
+    'p95',
+    'p99',
+    'max',
+    'attempts',
+    'recovery',
+  ];
+  return table(header, rows, [...shown.flatMap(clientNotes), ...omitted(clients.length - shown.length)]);
+}
+
+const omitted = (count: number): readonly string[] =>
+  count > 0 ? [`${grouped(count)} more are listed by --json`] : [];
+
+function clientNotes({ name, requests, neverBegun, recovery }: ClientSummary): readonly string[] {
+  return [
+    ...(requests.ok < requests.total ? [outcomeText(requests)] : []),
+    ...(neverBegun > 0
+      ? [`about ${counted(neverBegun, 'more request')} would have been sent if users had not been blocked`]
+      : []),
+    ...(recovery?.reason === undefined
+      ? []
+      : [`${recovery.status === 'not measured' ? 'recovery ' : ''}${recovery.status}: ${recovery.reason}`]),
+  ].map((note) => `${name}: ${note}`);
+}
+
+function outcomeText({ total, ok, errors, open, errorsByCause }: OutcomeCounts): string {
+  const causes = errorsByCause
+    .slice(0, MAX_CAUSES)
+    .map(({ cause, count }) => `${cause} ${grouped(count)} = ${percent(count / total)}`);
+  if (errorsByCause.length > MAX_CAUSES) causes.push(counted(errorsByCause.length - MAX_CAUSES, 'other cause'));
+  return [
+    `${grouped(ok)} ok`,
+    ...(errors > 0 ? [`${counted(errors, 'error')} (${causes.join(', ')})`] : []),
+    ...(open > 0 ? [`${grouped(open)} still open at the end`] : []),
+  ].join(', ');
+}
+
+const isMeasured = ({ role, throughputPerSecond, utilisation, queue, jobs }: ComponentSummary): boolean =>
+  (!isControlRole(role) && throughputPerSecond !== undefined) || (utilisation ?? queue ?? jobs) !== undefined;
+
+/** Lists the components that have a measurement. Of too many, it keeps the busiest. */
+export function componentTable({ components }: RunSummary): SummaryTable {
+  const measured = components.filter(isMeasured);
+  const busiest = new Set(
+    measured.toSorted((a, b) => (b.utilisation ?? 0) - (a.utilisation ?? 0)).slice(0, MAX_COMPONENTS),
+  );
+  const shown = measured.filter((component) => busiest.has(component));
+  const rows = shown.map(({ name, instances, resource = '', queue, ...component }) => [
+    nameOf(name, instances.length),
+    cell(component.throughputPerSecond, rate),
+    cell(component.utilisation, (ratio) => `${resourceName(resource)} ${busy(ratio)}`),
+    cell(queue?.meanLength, number),
+    cell(queue?.maxLength, number),
+    ...(['meanUs', 'p99Us', 'maxUs'] as const).map((field) => cell(queue?.delay?.[field], duration)),
+    cell(component.cacheHitRate, percent),
+    cell(component.attemptsPerCall, times),
+  ]);
+  const header = [
+    'component',
+    'throughput',
+    'utilisation',
+    'queue mean',
+    'max',
+    'delay mean',
+    'p99',
+    'max',
+    'hit rate',
+    'attempts',
+  ];
+  return table(header, rows, [...shown.flatMap(componentNotes), ...omitted(measured.length - shown.length)]);
+}
+
+function componentNotes({ name, utilisation = 0, busiest, queue, jobs }: ComponentSummary): readonly string[] {
+  const notes: string[] = [];
+  if (busiest !== undefined && busiest.utilisation - utilisation >= IMBALANCE)
+    notes.push(`the busiest instance is ${busiest.node}, at ${busy(busiest.utilisation)}`);
+  if (jobs !== undefined)
+    notes.push(
+      `${counted(jobs.total, 'background job')}${jobs.ok < jobs.total ? `: ${outcomeText(jobs)}` : ', all ok'}`,
+    );
+  if (queue !== undefined && queue.waitingAtEnd > 0) {
+    const oldest = queue.oldestAgeUs === undefined ? '' : `, the oldest for ${duration(queue.oldestAgeUs)}`;
+    notes.push(`${grouped(queue.waitingAtEnd)} still waiting at the end${oldest}`);
+  }
+  return notes.map((note) => `${name}: ${note}`);
+}
+
+/** Below this utilisation the busiest resource is not worth calling a bottleneck. */
+const NOTABLE = 0.25;
+
+export function formatBottleneck({ component, node, resource, utilisation, saturated, during }: Bottleneck): string {
+  if (utilisation === undefined) return `the consumers of ${component}, which fell behind`;
+  const usage = `${resourceName(resource)}${node === component ? '' : ` of ${node}`} ${busy(utilisation)} busy`;
+  if (during !== undefined) return `${component}, saturated ${formatSpan(during)} (${usage} on average)`;
+  if (saturated) return `${component}, saturated (${usage})`;
+  if (utilisation >= NOTABLE) return `${component}, not saturated (${usage})`;
+  return `none at this load; the busiest component is ${component} (${usage})`;
+}
+
+/** Returns `recovery time: 25 s (limit ≤ 2 s)`. */
+export function formatMeasurement({ metric, value, comparison, threshold, unit }: Measurement): string {
+  const rough = (amount: number): string =>
+    unit === 'us' ? length(Math.round(amount)) : unit === 'ratio' ? percent(amount, 2) : number(amount);
+  const exact = (amount: number): string =>
+    unit === 'us' ? `${grouped(Math.round(amount))} µs` : unit === 'ratio' ? percent(amount, 6) : String(amount);
+  // Rounding must not make a value that misses its threshold look equal to it.
+  const format = value !== null && value !== threshold && rough(value) === rough(threshold) ? exact : rough;
+  return `${metric}: ${value === null ? 'no value' : format(value)} (required ${comparison === '<=' ? '≤' : '≥'} ${format(threshold)})`;
+}
+
+/** Returns the measured value and the pending work of a check, as far as it has them. */
+export const checkFacts = ({ measured, pending = 0 }: Pick<Verdict, 'measured' | 'pending'>): readonly string[] => [
+  ...(measured === undefined ? [] : [formatMeasurement(measured)]),
+  ...(pending > 0 ? [`${grouped(pending)} still pending at the end`] : []),
+];

@@ -1,0 +1,89 @@
+/** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
+import type { Verdict } from '../../sim/check/verdict.ts';
+import { printable } from '../markup.ts';
+import type { Paint } from '../paint.ts';
+import { withUnits } from '../quantity.ts';
+import type { RunSummary } from './summary-data.ts';
+import { checkFacts, clientTable, componentTable, formatBottleneck, type SummaryTable } from './tables.ts';
+
+const WIDTH = 120;
+const INDENT = '    ';
+const MIN_NAME_WIDTH = 12;
+/** A longer name of a check gets a line of its own. */
+const MAX_CHECK_WIDTH = 32;
+
+/** Returns the blocks of lines for clients, components and the bottleneck. */
+export function summaryBlocks(summary: RunSummary, paint: Paint): readonly (readonly string[])[] {
+  const { bottleneck } = summary;
+  const colour = bottleneck?.saturated === true ? paint.warn : (text: string): string => text;
+  const last =
+    bottleneck === undefined
+      ? []
+      : wrap(`bottleneck: ${printable(formatBottleneck(bottleneck))}`, WIDTH - INDENT.length);
+  return [
+    tableLines(clientTable(summary), paint),
+    tableLines(componentTable(summary), paint),
+    last.map((line) => INDENT + colour(line)),
+  ];
+}
+
+function tableLines({ header, rows, notes }: SummaryTable, paint: Paint): readonly string[] {
+  if (rows.length === 0) return [];
+  const cells = [header, ...rows].map((row) => row.map(printable));
+  const [longestName = 0, ...widths] = header.map((_, i) => Math.max(...cells.map((row) => row[i]?.length ?? 0)));
+  const room = widths.reduce((left, width) => left - width - 2, WIDTH - INDENT.length);
+  const nameWidth = Math.min(longestName, Math.max(MIN_NAME_WIDTH, room));
+  const [head = '', ...body] = cells.map(([name = '', ...values]) =>
+    [shorten(name, nameWidth).padEnd(nameWidth), ...values.map((value, i) => value.padStart(widths[i] ?? 0))].join(
+      '  ',
+    ),
+  );
+  const noteLines = notes.flatMap((note) =>
+    wrap(printable(note), WIDTH - INDENT.length - 4).map((line, i) => (i === 0 ? `  ${line}` : `    ${line}`)),
+  );
+  return [paint.dim(head), ...body, ...noteLines].map((line) => INDENT + line);
+}
+
+/** Cuts the middle, because similar names usually differ at one end. */
+function shorten(name: string, width: number): string {
+  const characters = [...name];
+  if (characters.length <= width) return name;
+  const tail = Math.floor(width / 3);
+  return `${characters.slice(0, width - tail - 1).join('')}…${characters.slice(-tail).join('')}`;
+}
+
+/** Breaks a text at spaces, and inside a word that is longer than a line. */
+function wrap(text: string, width: number): readonly string[] {
+  // A number stays on the line of its unit.
+  const words = text
+    .split(/ (?!(?:%|µs|ms|s)(?![\w']))/)
+    .flatMap((word) => word.match(new RegExp(`.{1,${width}}`, 'gu')) ?? ['']);
+  const lines: string[] = [];
+  for (const word of words) {
+    const last = lines.at(-1);
+    if (last !== undefined && last.length + 1 + word.length <= width) lines[lines.length - 1] = `${last} ${word}`;
+    else lines.push(word);
+  }
+  return lines;
+}
+
+/** Lists each check with its measured value, and explains every check that did not hold. */
+export function checkLines(verdicts: readonly Verdict[], paint: Paint): readonly string[] {
+  const lengths = verdicts.map(({ check }) => printable(check).length);
+  const nameWidth = Math.max(0, ...lengths.filter((length) => length <= MAX_CHECK_WIDTH));
+  const margin = ' '.repeat(INDENT.length + nameWidth + 4);
+  const marks = { held: paint.good('✓'), violated: paint.bad('✗'), undecided: paint.warn('?') };
+  return verdicts.flatMap((verdict) => {
+    const { check, status, message, witness, measured } = verdict;
+    const facts = checkFacts(verdict).join('; ');
+    const explanation = status === 'held' && measured !== undefined ? '' : withUnits(witness?.sentence ?? message);
+    const lines = [...(measured === undefined ? [explanation, facts] : [facts, explanation])]
+      .filter((text) => text !== '')
+      .flatMap((text) => wrap(printable(text), WIDTH - margin.length));
+    const name = printable(check);
+    const beside = name.length <= nameWidth ? lines.shift() : undefined;
+    const title =
+      beside === undefined ? shorten(name, WIDTH - INDENT.length - 2) : `${name.padEnd(nameWidth)}  ${beside}`;
+    return [`${INDENT}${marks[status]} ${title}`, ...lines.map((line) => margin + line)];
+  });
+}

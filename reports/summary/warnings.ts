@@ -1,0 +1,102 @@
+/** Warns about parts of a scenario that a run did not test: faults without an effect, and components without traffic. */
+import { clientNodeOf } from '../../sim/history/client-groups.ts';
+import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { Traffic } from '../../sim/world/traffic.ts';
+import { MAX_COMPONENTS } from './components.ts';
+import { groupNodes, isControlRole, type NodeGroup } from './node-groups.ts';
+
+export interface RunWarning {
+  /** `run` marks an entry of `RunResult.warnings`. */
+  readonly code: 'run' | 'fault-without-effect' | 'no-traffic';
+  /** The id of the fault, or the name of the component. */
+  readonly subject?: string;
+  readonly message: string;
+}
+
+/** Nodes with such a name or role are meant to be idle until another node fails. */
+const STANDBY = /standby|spare|backup|secondary|fallback|passive/i;
+
+/** Returns the warnings of a run, including `result.warnings`. Idle components are found only in a run with `traffic: true`. */
+export function runWarnings(result: RunResult): readonly RunWarning[] {
+  const idle = idleNodes(result);
+  const components = groupNodes(result.nodes, MAX_COMPONENTS);
+  const groups = components.filter(
+    ({ name, role, nodes }) => !isControlRole(role) && !STANDBY.test(`${name} ${role}`) && nodes.every((id) => idle.has(id)),
+  );
+  return [
+    ...result.warnings.map((message): RunWarning => ({ code: 'run', message })),
+    ...faultGroups(result, components).flatMap((faults) => {
+      const warnings = faults.flatMap((fault) => faultWarning(fault, result, idle));
+      return warnings.length === faults.length ? warnings : [];
+    }),
+    ...groups.map(({ name }): RunWarning => ({
+      code: 'no-traffic',
+      subject: name,
+      message: `component ${name} got no traffic`,
+    })),
+  ];
+}
+
+/** A fault on a component is one fault per instance. It has had an effect if any of them has, even if a standby was idle. */
+function faultGroups({ faults }: RunResult, components: readonly NodeGroup[]): readonly (readonly FaultOutcome[])[] {
+  const componentOf = new Map(components.flatMap(({ name, nodes }) => nodes.map((node) => [node, name] as const)));
+  const groups = new Map<string, FaultOutcome[]>();
+  for (const fault of faults) {
+    const words = fault.text.split(' ').map((word) => componentOf.get(word) ?? word);
+    const key = [fault.at, fault.until, ...words].join(' ');
+    groups.set(key, [...(groups.get(key) ?? []), fault]);
+  }
+  return [...groups.values()];
+}
+
+function faultWarning(fault: FaultOutcome, result: RunResult, idle: ReadonlySet<string>): readonly RunWarning[] {
+  const { id, text, at, nodes, effects } = fault;
+  // `result.warnings` already has the faults that start after the end.
+  if (at >= result.engine.reached) return [];
+  const warn = (reason: string): readonly RunWarning[] => [
+    { code: 'fault-without-effect', subject: id, message: `fault ${id} (${text}) had no effect${reason}` },
+  ];
+  if (effects === 0) return warn('');
+  // A crash or a pause always counts as an effect. It can violate a check on stored state without affecting any request.
+  const { traffic, status, operations } = result;
+  if (traffic === undefined || status === 'violated' || nodes.length === 0) return [];
+  const isUnused = (node: string): boolean =>
+    idle.has(node) || (isSilentAfter(traffic, node, at) && !operations.some((one) => clientNodeOf(one) === node));
+  return nodes.every(isUnused) ? warn(' on any request: its target got no traffic from then on') : [];
+}
+
+/** Whether a node only ever responds, and nothing was sent to it from `at` on. Requests of the last second may still be in progress. */
+function isSilentAfter({ links, every }: Traffic, node: string, at: number): boolean {
+  const first = Math.max(0, Math.floor((at - 1_000_000) / every));
+  const incoming = links.filter(({ to }) => to === node);
+  return (
+    incoming.length > 0 &&
+    !links.some(({ from }) => from === node) &&
+    incoming.every(({ calls = [], messages = [], answered = [], timedOut = [] }) =>
+      [calls, messages, answered, timedOut].every((series) => series.length <= first),
+    )
+  );
+}
+
+/**
+ * Returns the nodes that no chain of messages connects with a client or a running job. Replication and health checks inside an unused
+ * subsystem therefore do not count as traffic, and neither do the probes of a monitor.
+ */
+function idleNodes({ traffic, operations, nodes, metrics, output }: RunResult): ReadonlySet<string> {
+  const control = new Set(nodes.filter(({ role }) => isControlRole(role)).map(({ id }) => id));
+  const sources = new Set([
+    ...new Set(operations.map(clientNodeOf)),
+    ...metrics.counters.filter(({ name, value }) => name === 'offered' && value > 0).map(({ scope }) => scope),
+  ]);
+  if (traffic === undefined || sources.size === 0) return new Set();
+  const peers = new Map(nodes.map(({ id }): [string, string[]] => [id, []]));
+  for (const { from, to } of traffic.links) {
+    if (control.has(from) && !sources.has(from)) continue;
+    peers.get(from)?.push(to);
+    peers.get(to)?.push(from);
+  }
+  // A program that prints is doing its work, even without a network.
+  const reached = new Set([...sources, ...(output?.lines ?? []).map(({ node }) => node)]);
+  for (const node of reached) for (const peer of peers.get(node) ?? []) reached.add(peer);
+  return new Set(nodes.map(({ id }) => id).filter((id) => !reached.has(id) && !control.has(id)));
+}
