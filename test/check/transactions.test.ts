@@ -90,6 +90,38 @@ describe('[E13c] textbook anomalies', () => {
     ],
     ['phantom', atOnce('all -; w x 1', 'all -; w y 2'), ['G2'], ['serializable']],
     ['a read that contradicts the transaction itself', atOnce('a x 1; r x -'), ['internal'], ['read atomic']],
+    ['own appends in another order', atOnce('a x 1; a x 2; r x 2,1'), ['internal'], ['read uncommitted']],
+    ['own append before a foreign one', atOnce('a x 7', 'a x 5; r x 5,7'), ['internal'], ['read uncommitted']],
+    [
+      'own appends around a foreign one',
+      atOnce('a x 7', 'a x 1; a x 2; r x 1,7,2'),
+      ['internal'],
+      ['read uncommitted'],
+    ],
+    [
+      'own append out of place after a milder internal anomaly',
+      atOnce('a y 1; r y -', 'a x 7', 'a x 5; r x 5; r x 5,7'),
+      ['internal'],
+      ['read uncommitted'],
+    ],
+    [
+      'a buffered append that commits after a concurrent one',
+      atOnce('a x 1; r x 1', 'a x 2', 'r x 2,1'),
+      ['G-single'],
+      ['repeatable read', 'snapshot isolation'],
+    ],
+    [
+      'a non-repeatable read that ends with the own append',
+      atOnce('a x 7', 'r x -; a x 1; r x 7,1'),
+      ['internal', 'G-single'],
+      ['read atomic'],
+    ],
+    [
+      'an aborted element before the own append',
+      atOnce('!a x 7', 'r x -; a x 1; r x 7,1'),
+      ['G1a', 'internal'],
+      ['read committed'],
+    ],
     ['a read from nowhere', atOnce('r x 7', 'a x 1'), ['garbage read'], ['read uncommitted']],
     ['a read of what it appends later', atOnce('r x 1; a x 1', 'r x -'), ['future read'], ['read uncommitted']],
     [

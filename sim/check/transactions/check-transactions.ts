@@ -241,7 +241,11 @@ function verdictText(
 
 function firstOfEach(anomalies: readonly ReadAnomaly[]): ReadAnomaly[] {
   const first = new Map<string, ReadAnomaly>();
-  for (const anomaly of anomalies) if (!first.has(anomaly.name)) first.set(anomaly.name, anomaly);
+  for (const anomaly of anomalies) {
+    const known = first.get(anomaly.name);
+    const refutesMore = anomaly.isMisplaced === true && known?.isMisplaced !== true;
+    if (known === undefined || refutesMore) first.set(anomaly.name, anomaly);
+  }
   return [...first.values()];
 }
 
@@ -272,7 +276,8 @@ function readAnomaly(anomaly: ReadAnomaly, observations: Observations, words: Tr
     words,
     { kind: name, key, value },
   );
-  return { name, refutes: [READ_REFUTES[name]], witness };
+  // Own appends out of place are a dirty write, or a reordering of the transaction's own writes: no level allows either.
+  return { name, refutes: [anomaly.isMisplaced === true ? 'read uncommitted' : READ_REFUTES[name]], witness };
 }
 
 function pairAnomaly(anomaly: PairAnomaly, observations: Observations, words: TransactionWords): Anomaly {

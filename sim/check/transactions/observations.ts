@@ -26,6 +26,8 @@ export interface ReadAnomaly {
   readonly other?: number;
   readonly value: unknown;
   readonly expected?: unknown;
+  /** For `internal`: the list contains the reader's own appends, but does not end with them in their order. */
+  readonly isMisplaced?: boolean;
 }
 
 export interface Observations {
@@ -328,12 +330,16 @@ class OwnView {
           : view.state;
     const wrong =
       view !== undefined && (view.isKnown ? !sameState(seen, expected) : !endsWith(seen as unknown[], view.appended));
-    if (wrong) this.report({ name: 'internal', key: key.name, reader: this.transaction.index, value: seen, expected });
     const own = view?.own ?? [];
+    const endsWithOwn = isList && endsWith(seen as unknown[], own);
+    const isMisplaced = isList && !endsWithOwn && containsAny(seen as unknown[], own);
+    const reader = this.transaction.index;
+    if (isMisplaced) this.report({ name: 'internal', key: key.name, reader, value: seen, expected: own, isMisplaced });
+    else if (wrong) this.report({ name: 'internal', key: key.name, reader, value: seen, expected });
     this.known.set(key, { state: seen, isKnown: true, appended: [], own, wrote: view?.wrote ?? false });
     if (view?.wrote !== true) return seen;
     // Before its own elements are those that it was appended to.
-    return isList && !view.isKnown && !wrong
+    return endsWithOwn && (!view.isKnown || wrong)
       ? (seen as unknown[]).slice(0, (seen as unknown[]).length - own.length)
       : undefined;
   }
@@ -352,6 +358,9 @@ const sameState = (a: unknown, b: unknown): boolean =>
   Array.isArray(a) && Array.isArray(b)
     ? a.length === b.length && a.every((value, i) => isEqual(value, b[i]))
     : isEqual(a, b);
+
+const containsAny = (list: readonly unknown[], values: readonly unknown[]): boolean =>
+  values.some((value) => list.some((element) => isEqual(element, value)));
 
 const endsWith = (list: readonly unknown[], tail: readonly unknown[]): boolean =>
   list.length >= tail.length && tail.every((value, i) => isEqual(value, list[list.length - tail.length + i]));

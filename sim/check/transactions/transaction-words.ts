@@ -67,7 +67,7 @@ export class TransactionWords {
     }
   }
 
-  read({ name, key, reader, other, value, expected }: ReadAnomaly): string {
+  read({ name, key, reader, other, value, expected, isMisplaced }: ReadAnomaly): string {
     const [who, writer] = [this.name(reader), other === undefined ? '' : this.name(other)];
     switch (name) {
       case 'G1a':
@@ -83,6 +83,8 @@ export class TransactionWords {
       case 'incompatible order':
         return `${who} read ${key} as ${text(value)}, which cannot be an earlier state of ${text(expected)}${other === undefined ? '' : `, as ${writer} read it`}`;
       case 'internal':
+        if (isMisplaced === true)
+          return `${who} read ${key} as ${text(value)}, which does not end with its own appends ${text(expected)}`;
         return `${who} read ${key} as ${text(value)}, although by its own doing it had to be ${text(expected)}`;
     }
   }

@@ -115,8 +115,9 @@ class Chooser {
       // The latest first: most of the others follow from them.
       for (let i = place - 1; i >= 0; i--) {
         const earlier = this.committed[i] as Transaction;
-        if (earlier.op.completed >= later.op.invoked) continue;
-        if (this.keeps === 'sessions' && earlier.op.client !== later.op.client) continue;
+        const isSessionOrder = earlier.outcome === 'ok' && earlier.op.client === later.op.client;
+        const isTimeOrder = this.keeps === 'time' && earlier.op.completed < later.op.invoked;
+        if (!isSessionOrder && !isTimeOrder) continue;
         isPossible &&= order.add(this.commit(earlier.index), this.start(later.index));
       }
     return isPossible;
