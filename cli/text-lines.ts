@@ -7,12 +7,22 @@ import { unreadable } from './files.ts';
 
 const PORTION = 1 << 16;
 
-/** `path`: `-` for standard input. What gzip packed is unpacked; a byte order mark and carriage returns are dropped. Throws ConfigError. */
+const LF = /\r?\n/;
+/** A CR at the end of a portion may be followed by an LF in the next one. */
+const ANY_END = /\r?\n|\r(?!$)/;
+
+/**
+ * `path`: `-` for standard input. What gzip packed is unpacked; a byte order mark and carriage returns are dropped.
+ * Lines end with LF or CR LF; in a file without any LF in its first portion, also with CR. Throws ConfigError.
+ */
 export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
   const decoding = new TextDecoding(path === '-' ? 'stdin' : path, 'history');
   let rest = '';
+  let lineEnd: RegExp | undefined;
   for await (const bytes of unpacked(path === '-' ? standardInput() : portionsOf(path), path)) {
-    const lines = (rest + decoding.text(bytes, false)).split(/\r?\n/);
+    const text = rest + decoding.text(bytes, false);
+    lineEnd ??= text.includes('\n') ? LF : ANY_END.test(text) ? ANY_END : undefined;
+    const lines = text.split(lineEnd ?? LF);
     rest = lines.pop() as string;
     yield lines;
   }

@@ -21,6 +21,7 @@ import {
   type Settings,
 } from './history-models.ts';
 import { impliedInitial, retypedValue } from './implied-values.ts';
+import { checkWithKnownOrder, strongestDecidable } from './unknown-order.ts';
 
 export interface CheckHistoryArguments {
   /** Paths of files and folders, or `-`. */
@@ -95,14 +96,23 @@ async function judge(
   for await (const lines of linesOf(file)) for (const line of lines) reader.line(line);
   const history = reader.end();
   const format = reader.format as HistoryFormat;
-  const chosen = named ?? inferredModel(format, history.operations);
+  const chosen = named ?? strongestDecidable(inferredModel(format, history.operations, name), history);
   const model = await historyModel(chosen, settings);
   const operations = inWordsOf(model, history.operations);
   verifyNames({ ...history, operations }, model, chosen, name);
-  const found = decidedAt(name, history, () => model.decide(operations));
-  const result = found.status === 'violated' ? await withReasonsTold(found, chosen, settings, operations) : found;
+  const check: Check = (own) =>
+    checkWithKnownOrder(history, chosen, async (other, timed) => {
+      const one = await historyModel(other, own);
+      return decidedAt(name, history, () => one.decide(inWordsOf(one, timed)));
+    });
+  const found = await check(settings);
+  const result =
+    found.status === 'violated' ? await withReasonsTold(found, chosen, settings, operations, check) : found;
   return { file: name, format, model: chosen, inferred: named === undefined, history, result };
 }
+
+/** Checks the history with the chosen model. */
+type Check = (settings: Settings) => Promise<Judgement>;
 
 /** Models name operations; the reader of a file needs the line. */
 function decidedAt(name: string, { lines }: RecordedHistory, decide: () => Judgement): Judgement {
@@ -122,9 +132,10 @@ async function withReasonsTold(
   model: string,
   settings: Settings,
   operations: readonly Operation[],
+  check: Check,
 ): Promise<Judgement> {
   const retyped = retypedValue(operations);
-  if (retyped === undefined) return withInitialTold(found, model, settings, operations);
+  if (retyped === undefined) return withInitialTold(found, model, settings, operations, check);
   const [read, written] = [retyped.read, retyped.written].map(canonicalJson);
   return { ...found, message: `${found.message}. ${read} was read where ${written} was written: a text is no number` };
 }
@@ -135,13 +146,14 @@ async function withInitialTold(
   model: string,
   settings: Settings,
   operations: readonly Operation[],
+  check: Check,
 ): Promise<Judgement> {
   const implied =
     settings.initial === undefined && assumedInitial(model) !== undefined ? impliedInitial(operations) : undefined;
   if (implied === undefined) return found;
   let other: Judgement;
   try {
-    other = (await historyModel(model, { ...settings, initial: implied.value })).decide(operations);
+    other = await check({ ...settings, initial: implied.value });
   } catch (error) {
     if (error instanceof ConfigError) return found;
     throw error;

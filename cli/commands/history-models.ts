@@ -91,6 +91,10 @@ export const MODEL_NAMES: readonly string[] = [
   ...ISOLATION,
 ];
 
+/** Whether a model only compares the order within each client's session, and never real time. */
+export const isSessionModel = (model: string): boolean =>
+  !OBJECT_NAMES.includes(model) && !ISOLATION.some((level) => level === model);
+
 /** The first value that a model assumes, as JSON; undefined when it has none. */
 export function assumedInitial(model: string): string | undefined {
   const own = { 'append-store': '""', counter: '0', 'grow-only-set': '[]' }[model];
@@ -158,7 +162,7 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
 type Spaced<T extends string> = T extends `${infer A}-${infer B}` ? `${A} ${Spaced<B>}` : T;
 const spaced = <T extends string>(name: T): Spaced<T> => name.replaceAll('-', ' ') as Spaced<T>;
 
-/** What a format is a history of, whatever its operations. */
+/** The model of a format, unless the history has operations that this model lacks. */
 const MODEL_OF: Partial<Record<HistoryFormat, string>> = { etcd: 'register', kv: 'append-store' };
 
 /** What key-value stores call the operations of a register. */
@@ -191,17 +195,18 @@ const TELLING: readonly { readonly model: string; readonly any: readonly string[
   ];
 
 /** The strongest model of the only thing whose history this can be. Throws ConfigError when it could be another's. */
-export function inferredModel(format: HistoryFormat, operations: readonly Operation[]): string {
-  const known = MODEL_OF[format];
-  if (known !== undefined) return known;
+export function inferredModel(format: HistoryFormat, operations: readonly Operation[], file: string): string {
   const names = [...new Set(operations.map(({ f }) => f))];
+  const known = MODEL_OF[format];
+  const allowed = TELLING.find(({ model }) => model === known)?.all ?? [];
+  if (known !== undefined && names.every((f) => allowed.includes(f))) return known;
   const told = TELLING.find(
     ({ any, all }) => names.some((f) => any.includes(f)) && names.every((f) => all.includes(f)),
   );
-  const found = told?.model ?? additive(names, operations);
+  const found = told?.model ?? additive(names, operations) ?? known;
   if (found !== undefined) return found;
   throw new ConfigError(
-    '--model',
+    `${file}: --model`,
     undefined,
     `one of ${MODEL_NAMES.join(', ')}: the operations ${names.slice(0, 8).join(', ')} do not tell which`,
   );

@@ -229,7 +229,7 @@ describe('bad input is exit 2 and one line that names the place', () => {
     ['an unknown format', '\n\nhello', 'bad.txt:3: got "hello", expected JSON lines, EDN or a log'],
     ['half a JSON object', `${STALE[0]}\n{"type":`, 'bad.txt:2: got "{\\"type\\":", expected one JSON object'],
     ['an unknown type', '{"type":"start"}', 'bad.txt:1: type: got "start", expected invoke, ok, fail or info'],
-    ['no client', '{"type":"invoke","f":"read"}', 'bad.txt:1: process: got undefined, expected a text'],
+    ['an empty client', '{"type":"invoke","f":"read","process":""}', 'bad.txt:1: process: got "", expected a text'],
     ['no operation name', event('"value":1'), 'bad.txt:1: f: got undefined'],
     ['a completion out of nowhere', STALE[1] as string, 'bad.txt:1: got "write", expected an invocation of it before'],
     [

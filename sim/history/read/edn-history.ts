@@ -1,15 +1,17 @@
 /**
  * Histories of Jepsen and Knossos: EDN maps, one after the other or in one vector or list, such as
  * `{:process 4, :type :invoke, :f :write, :value 2}`; `:key` (as in Porcupine's key-value logs), `:time` (nanoseconds) and
- * `:error` where they are known. A process that has a name is a client too, unless it is `:nemesis` or only ever says `:info`.
+ * `:error` where they are known. `:process` may be missing.
+ * A process that has a name is a client too, unless it is `:nemesis` or only ever says `:info`.
  * A completed operation whose value is nil returned something unknown. `:fail` did not happen, `:info` is unknown.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { clockOf } from './clock.ts';
 import { EdnReader } from './edn.ts';
+import { errorOf } from './error-text.ts';
 import { outputOf, Pairing, type Answer } from './pairing.ts';
-import { isEventType, placeOf, type HistoryReader, type RecordedEvent } from './recorded.ts';
+import { isEventType, NEMESIS, placeOf, type HistoryReader, type RecordedEvent } from './recorded.ts';
 import { operationName } from './transaction-name.ts';
 
 /** Operations whose completion carries an answer, even when it is what the invocation said. */
@@ -32,11 +34,11 @@ export function ednHistory(name: string): HistoryReader {
   const reader = new EdnReader(name, (value, line) => {
     const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
     const { process, type, key, error, ...rest } = (isMap ? value : {}) as Readonly<Record<string, unknown>>;
-    if (process === 'nemesis' && type !== undefined) return;
+    if (process === NEMESIS && type !== undefined) return;
     const given = rest['value'] ?? undefined;
     const f = operationName(rest['f'], type, given);
-    const isKnown = typeof process === 'number' || (typeof process === 'string' && process !== '');
-    if (!isKnown || !isEventType(type) || f === undefined)
+    const isNamed = typeof process === 'number' || (typeof process === 'string' && process !== '');
+    if (!(isNamed || (process ?? null) === null) || !isEventType(type) || f === undefined)
       throw new ConfigError(
         placeOf(name, line),
         value,
@@ -44,12 +46,12 @@ export function ednHistory(name: string): HistoryReader {
       );
     pairing.add({
       line,
-      ...clientOf(process),
+      ...(isNamed ? clientOf(process) : { client: '' }),
       type,
       f,
       key: textOf(key),
       value: given,
-      ...(error === undefined || error === null ? {} : { error: textOf(error) }),
+      ...errorOf(error),
       ...clockOf(rest),
     });
   });

@@ -2,12 +2,13 @@
  * EDN, the notation of Clojure's data, read line by line: numbers, texts, keywords (as text), nil, booleans, vectors, lists,
  * sets (as lists), maps with keyword or text keys, comments, discarded forms; a tag is left out and its value kept. Ratios, and
  * whole numbers beyond 2^53, become text, so that none are taken for each other; so do regular expressions.
+ * Inside `:error` and `:exception` Clojure prints arbitrary objects, so malformed atoms and maps are accepted there.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { placeOf } from './recorded.ts';
 
 const TOKEN =
-  /[\s,]+|;.*|"(?:\\.|[^"\\])*"|#_|#\{|#"(?:\\.|[^"\\])*"|#[^\s,()[\]{}"]*|[()[\]{}]|\\.[^\s,()[\]{}";]*|[^\s,()[\]{}";]+/y;
+  /[\s,]+|;.*|"(?:\\.|[^"\\])*"|#_|#\{|#<[^>]*>+|#"(?:\\.|[^"\\])*"|#[^\s,()[\]{}"]*|[()[\]{}]|\\.[^\s,()[\]{}";]*|[^\s,()[\]{}";]+/y;
 
 const CLOSES: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}', '#{': '}' };
 
@@ -15,12 +16,17 @@ const CLOSES: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}',
 const DEEPEST = 64;
 const LONGEST_TEXT = 1_000_000;
 
+/** Fields of an event that never affect a verdict by their structure. */
+const DIAGNOSTICS: readonly unknown[] = ['error', 'exception'];
+
 interface Frame {
   readonly opened: string;
   readonly line: number;
   readonly items: unknown[];
   /** Values still to be discarded (#_). */
   discard: number;
+  /** Whether it is inside one of the DIAGNOSTICS. */
+  readonly isLenient: boolean;
 }
 
 /** Hands over each value of a text, or each item where the text is one long vector or list, as soon as it is complete. */
@@ -74,13 +80,23 @@ export class EdnReader {
       const frame = this.frames.at(-1);
       if (frame === undefined) this.discard++;
       else frame.discard++;
-    } else if (token in CLOSES) {
-      if (this.frames.length === DEEPEST) throw this.error(this.number, token, `at most ${DEEPEST} levels`);
-      this.frames.push({ opened: token, line: this.began, items: [], discard: 0 });
+    } else if (Object.hasOwn(CLOSES, token)) {
+      const isLenient = this.isLenient();
+      if (this.frames.length === DEEPEST && !isLenient)
+        throw this.error(this.number, token, `at most ${DEEPEST} levels`);
+      this.frames.push({ opened: token, line: this.began, items: [], discard: 0, isLenient });
     } else if (token === ']' || token === ')' || token === '}') this.close(token);
     else if (token.startsWith('#"')) this.value(token.slice(2, -1), this.began);
     else if (first !== '#') this.value(this.atom(token, first), this.began);
-    else if (token.startsWith('##')) this.value(token.slice(2), this.began);
+    else if (/^#[#'<]/.test(token)) this.value(token.slice(token[1] === '<' ? 0 : 2), this.began);
+  }
+
+  /** Whether the next value is one of the DIAGNOSTICS, or inside one. */
+  private isLenient(): boolean {
+    const frame = this.frames.at(-1);
+    if (frame === undefined) return false;
+    const { opened, items, isLenient } = frame;
+    return isLenient || (opened === '{' && items.length % 2 === 1 && DIAGNOSTICS.includes(items.at(-1)));
   }
 
   private close(token: string): void {
@@ -97,7 +113,8 @@ export class EdnReader {
     if (!isStream) this.value(frame.opened === '{' ? this.map(frame) : frame.items, frame.line);
   }
 
-  private map({ items, line }: Frame): unknown {
+  private map({ items, line, isLenient }: Frame): unknown {
+    if (items.length % 2 === 1 && isLenient) return items;
     if (items.length % 2 === 1) throw this.error(line, '{', 'a value for every key');
     const entries: [string, unknown][] = [];
     for (let i = 0; i < items.length; i += 2) entries.push([String(items[i]), items[i + 1]]);
@@ -114,6 +131,7 @@ export class EdnReader {
     if (/^[-+]?\d+\/\d+$/.test(token)) return token;
     const digits = token.replace(/[MN]$/, '');
     const number = Number(digits);
+    if (Number.isNaN(number) && this.isLenient()) return token;
     if (Number.isNaN(number)) throw this.error(this.number, token, 'a number');
     return Number.isInteger(number) && !Number.isSafeInteger(number) ? digits : number;
   }
@@ -124,6 +142,7 @@ export class EdnReader {
     try {
       return JSON.parse(escaped) as string;
     } catch {
+      if (this.isLenient()) return token.slice(1, -1);
       throw this.error(this.began, token, 'a text with known escapes');
     }
   }
@@ -145,6 +164,20 @@ export class EdnReader {
   private error(line: number, got: unknown, expected: string): ConfigError {
     return new ConfigError(placeOf(this.name, line), got, expected);
   }
+}
+
+/** Splits a line after its first value. If that value is incomplete, the whole line is the first part. */
+export function splitFirstValue(text: string): readonly [value: string, rest: string] {
+  let depth = 0;
+  TOKEN.lastIndex = 0;
+  for (let match = TOKEN.exec(text); match !== null; match = TOKEN.exec(text)) {
+    const [token] = match;
+    if (Object.hasOwn(CLOSES, token)) depth++;
+    else if (/^[)\]}]$/.test(token)) depth--;
+    else if (/^(?:[\s,]|#(?!["#'<]))/.test(token)) continue;
+    if (depth <= 0) return [text.slice(0, TOKEN.lastIndex), text.slice(TOKEN.lastIndex).trim()];
+  }
+  return [text, ''];
 }
 
 /** The values of one text, at the top level or in the one vector or list that it is. */

@@ -2,7 +2,8 @@
 import { ConfigError } from '../../base/errors.ts';
 import { ednHistory } from './edn-history.ts';
 import { etcdLog } from './etcd-log.ts';
-import { isJepsenText, jepsenText } from './jepsen-text.ts';
+import { isLogLine, operationLine } from './jepsen-line.ts';
+import { jepsenText } from './jepsen-text.ts';
 import { jsonLines } from './json-lines.ts';
 import { placeOf, type HistoryReader } from './recorded.ts';
 
@@ -20,13 +21,17 @@ function historyReader(format: HistoryFormat, name: string): HistoryReader {
   return format === 'etcd' ? etcdLog(name) : ednHistory(name);
 }
 
-/** The format of a text by its first lines that are not blank; undefined when it is in none. */
+/** The format of a text by its first lines that are not blank; undefined if it is neither JSON nor EDN. */
 function formatOf(text: string): HistoryFormat | undefined {
-  if (/^(?:INFO|WARN|ERROR|DEBUG|FATAL|TRACE)\s/.test(text)) return 'etcd';
-  if (isJepsenText(text)) return 'jepsen';
   if (/^\[?\s*\{\s*["}]/.test(text)) return 'jsonl';
-  if (!/^[[({;#]/.test(text)) return undefined;
+  if (!/^[[({;#]/.test(text) || isLogLine(text)) return undefined;
   return /:f\s+:(?:get|put|append)\b/.test(text) ? 'kv' : 'edn';
+}
+
+/** The format of a log by its first operation; undefined if the line is no operation. */
+function logFormatOf(line: string): HistoryFormat | undefined {
+  const layout = operationLine(line)?.layout;
+  return layout && (layout === 'legacy' ? 'etcd' : 'jepsen');
 }
 
 /** Brackets alone begin JSON as well as EDN. */
@@ -39,35 +44,42 @@ export function anyHistory(
 ): HistoryReader & { readonly format: HistoryFormat | undefined } {
   let format = given;
   let reader = format === undefined ? undefined : historyReader(format, name);
+  /** The lines up to the first one that is more than brackets. */
   const head: string[] = [];
-  const begin = (): HistoryReader => {
-    const text = head.join('\n').trimStart();
-    format = formatOf(text);
-    if (format === undefined)
-      throw new ConfigError(
-        placeOf(name, head.length),
-        head.at(-1),
-        'JSON lines, EDN or a log of operations (see --format)',
-      );
-    const found = historyReader(format, name);
-    for (const line of head.splice(0)) found.line(line);
-    return found;
+  /** Lines after the head that are not operations: a log may start with any other output. */
+  let skipped: number | undefined;
+  const detect = (line: string): void => {
+    if (skipped === undefined) {
+      head.push(line);
+      if (OPEN.test(line)) return;
+      format = formatOf(head.join('\n').trimStart());
+    }
+    format ??= logFormatOf(line);
+    if (format === undefined) skipped = (skipped ?? -1) + 1;
+    else reader = begin(format, skipped === undefined ? [] : [...Array<string>(skipped).fill(''), line]);
+  };
+  const begin = (found: HistoryFormat, rest: readonly string[]): HistoryReader => {
+    const begun = historyReader(found, name);
+    for (const line of [...head, ...rest]) begun.line(line);
+    return begun;
   };
   return {
     get format() {
       return format;
     },
-    line(text) {
-      if (reader !== undefined) reader.line(text);
-      else {
-        head.push(text);
-        if (!OPEN.test(text)) reader = begin();
-      }
-    },
+    line: (text) => (reader === undefined ? detect(text) : reader.line(text)),
     end() {
-      if (reader === undefined && head.some((line) => line.trim() !== '')) reader = begin();
-      if (reader === undefined) throw new ConfigError(name, '', 'at least one operation');
-      return reader.end();
+      if (reader !== undefined) return reader.end();
+      const text = head.join('\n').trim();
+      if (text === '' || isLogLine(text)) throw new ConfigError(name, '', 'at least one operation');
+      format = formatOf(text);
+      if (format === undefined)
+        throw new ConfigError(
+          placeOf(name, head.length),
+          head.at(-1),
+          'JSON lines, EDN or a log of operations (see --format)',
+        );
+      return begin(format, []).end();
     },
   };
 }

@@ -3,7 +3,8 @@
  *
  * Events, in the order in which they happened: `{"type":"invoke","client":"c1","f":"write","key":"x","value":1}`, later
  * `{"type":"ok","client":"c1","f":"write"}`. `type` is invoke, ok, fail or info; `value` is the input of an invocation and the
- * output of an ok (null is a value, none is unknown); `key`, `error` and `at` (microseconds) may be left out; `process` is
+ * output of an ok (null is a value, none is unknown); `client`, `key`, `error` (any JSON value) and `at` (microseconds) may be left out;
+ * `process` is
  * another name for `client`, and `time` (nanoseconds) for `at`, as Jepsen has them; `timestamp` and `ts` may be in any unit, and
  * each may be a date. Where instants run backwards, as in logs of several clients one after the other, they count and not the
  * lines; without instants Jepsen's `index` does.
@@ -17,11 +18,19 @@ import { ConfigError } from '../../base/errors.ts';
 import { NEVER } from '../../base/time.ts';
 import type { Operation, Outcome } from '../operation.ts';
 import { clockOf } from './clock.ts';
+import { errorOf } from './error-text.ts';
 import { compared, instantOf, microsOf, numbered, PLACES, type Instant, type Numbered } from './instants.ts';
 import { JsonObjects, type Fields } from './json-objects.ts';
 import { keyNotes, withKeys } from './keyed-values.ts';
 import { Pairing } from './pairing.ts';
-import { isEventType, placeOf, type HistoryReader, type RecordedEvent, type RecordedHistory } from './recorded.ts';
+import {
+  isEventType,
+  NEMESIS,
+  placeOf,
+  type HistoryReader,
+  type RecordedEvent,
+  type RecordedHistory,
+} from './recorded.ts';
 import { operationName } from './transaction-name.ts';
 
 const OUTCOMES = ['ok', 'fail', 'info', 'pending'];
@@ -106,7 +115,7 @@ class Checked {
     const value = this.fields[name];
     if (typeof value === 'number') return { client: `c${value}` };
     const client = this.text(name);
-    return name === 'process' || client === 'nemesis' ? { client, isNamed: true } : { client };
+    return name === 'process' || client === NEMESIS ? { client, isNamed: true } : { client };
   }
 
   instant(name: string, places: number): Instant {
@@ -143,20 +152,20 @@ class Checked {
 }
 
 function addEvent(line: Checked, number: number, pairing: Pairing): void {
-  const { type } = line.fields;
+  const { type, client, process } = line.fields;
+  if ((client ?? process) === NEMESIS) return;
   if (!isEventType(type)) throw line.error(type, 'invoke, ok, fail or info', 'type');
   const field = line.has('value') ? 'value' : type === 'invoke' ? 'input' : 'output';
-  const error = line.optionalText('error');
   const value = line.value(field);
   pairing.add({
     line: number,
-    ...line.client(),
+    ...((client ?? process ?? null) === null ? { client: '' } : line.client()),
     type,
     f: operationName(line.fields['f'], type, value) ?? line.text('f'),
     key: line.optionalText('key'),
     value,
     ...line.clock(),
-    ...(error === '' ? {} : { error }),
+    ...errorOf(line.fields['error']),
   });
 }
 
@@ -171,7 +180,7 @@ function rowOf(line: Checked, number: number): Row {
   for (const field of ['input', 'output']) line.value(field);
   line.text('f');
   line.client();
-  for (const field of ['key', 'error', 'node']) line.optionalText(field);
+  for (const field of ['key', 'node']) line.optionalText(field);
   for (const field of ['invokedAt', 'completedAt']) line.optionalMicros(field);
   return { line: number, fields: line.fields, invoked, completed };
 }
@@ -207,7 +216,7 @@ function operationOf({ fields }: Row, id: number, { invoked, completed }: Number
   const line = new Checked(fields, '');
   const outcome = fields['outcome'] as Outcome;
   const end = outcome === 'pending' ? NEVER : (completed ?? invoked) * 1_000;
-  const [error, node] = [line.optionalText('error'), line.optionalText('node')];
+  const node = line.optionalText('node');
   return {
     id,
     client: line.client().client,
@@ -220,7 +229,7 @@ function operationOf({ fields }: Row, id: number, { invoked, completed }: Number
     completed: completed ?? Number.MAX_SAFE_INTEGER,
     invokedAt: line.optionalMicros('invokedAt') ?? invoked * 1_000,
     completedAt: line.optionalMicros('completedAt') ?? end,
-    ...(error === '' ? {} : { error }),
+    ...errorOf(fields['error']),
     ...(node === '' ? {} : { node }),
   };
 }

@@ -1,6 +1,6 @@
 /** The objects of a JSON text: one a line, over several lines, or in one long array. Each is handed over as soon as it is complete. */
 import { ConfigError } from '../../base/errors.ts';
-import { placeOf } from './recorded.ts';
+import { isEventType, placeOf } from './recorded.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
@@ -34,7 +34,7 @@ export class JsonObjects {
     const fields = whole.endsWith('}') ? attempt(whole) : undefined;
     if (this.open.length === 0 && fields !== undefined) this.found(fields, this.number, whole);
     // An event where a field should be is none: the one before was cut off.
-    else if (this.open.at(-1) === '{' && fields !== undefined && ('type' in fields || 'outcome' in fields))
+    else if (this.open.at(-1) === '{' && fields !== undefined && (isEventType(fields['type']) || 'outcome' in fields))
       this.broken();
     else this.scan(text);
   }

@@ -7,11 +7,11 @@ import { canonicalJson } from '../../base/json.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
 
 /** Operations that are invoked without a value of their own: theirs can only be `[key nil]`. A transaction has a list of lists. */
-const ASKING = ['read', 'get', 'dequeue', 'acquire', 'release', 'generate', 'timestamp'];
+export const ASKING = ['read', 'get', 'dequeue', 'acquire', 'release', 'generate', 'timestamp'];
 
 type Pair = readonly [key: unknown, value: unknown];
 
-const isPair = (value: unknown): value is Pair =>
+export const isPair = (value: unknown): value is Pair =>
   Array.isArray(value) && value.length === 2 && (value[0] ?? null) !== null;
 
 const isAsking = ({ f, type, key, value }: RecordedEvent): boolean =>

@@ -3,10 +3,13 @@ import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { NEVER } from '../../base/time.ts';
 import type { Operation } from '../operation.ts';
+import { withClients } from './anonymous-events.ts';
+import { withInvocations } from './completions-only.ts';
 import { ordered } from './event-order.ts';
 import { microsOf, numbered, type Instant } from './instants.ts';
 import { keyNotes, withKeys } from './keyed-values.ts';
-import { placeOf, type RecordedEvent, type RecordedHistory } from './recorded.ts';
+import { NEMESIS, placeOf, type RecordedEvent, type RecordedHistory } from './recorded.ts';
+import { concurrent, invokedEarlier } from './relaxed-order.ts';
 
 /** What an operation returned, by what its two events say. */
 export type Answer = (invocation: RecordedEvent, completion: RecordedEvent) => unknown;
@@ -34,23 +37,39 @@ export class Pairing {
     this.events.push(event);
   }
 
-  end(): RecordedHistory {
+  /** `isOneLog`: a single process logged all events as they happened, so the order of the lines needs no note. */
+  end(isOneLog = false): RecordedHistory {
     const bystanders = bystandersAmong(this.events);
     const own = bystanders.size === 0 ? this.events : this.events.filter(({ client }) => !bystanders.has(client));
     if (own.length === 0) throw new ConfigError(this.name, '', 'at least one operation');
     const { events, isSorted } = ordered(own, this.name);
-    const keyed = withKeys(events, this.name);
+    const isCompletionsOnly = events.every(({ type }) => type !== 'invoke');
+    const isAnonymous = events.some(({ client }) => client === '');
+    const whole = isCompletionsOnly ? withInvocations(events, this.name) : events;
+    const { events: named, earliest } = isAnonymous ? withClients(whole, this.name) : { events: whole };
+    const keyed = withKeys(named, this.name);
     const pairs = paired(keyed, this.name);
+    const operations =
+      isSorted && !isCompletionsOnly ? this.byInstant(pairs) : pairs.map((pair, id) => this.operation(pair, id, pair));
+    const relaxed = isCompletionsOnly ? concurrent(operations) : earliest && invokedEarlier(operations, earliest);
     return {
-      operations: isSorted ? this.byInstant(pairs) : pairs.map((pair, id) => this.operation(pair, id, pair)),
+      operations,
       lines: pairs.map(({ invocation }) => invocation.line),
+      ...(relaxed === undefined ? {} : { relaxed }),
+      ...(isCompletionsOnly ? { isCompletionsOnly } : {}),
+      ...(isAnonymous ? { isAnonymous } : {}),
       notes: [
         ...(isSorted ? ['the lines are not in the order of their instants: the instants count'] : []),
         ...(events.some(({ isVague }) => isVague)
           ? ['some events have a time that is neither a number nor a date: the order of the lines counts']
           : []),
-        ...timelessNotes(events),
-        ...keyNotes(keyed !== events),
+        ...(isOneLog || isCompletionsOnly ? [] : timelessNotes(events)),
+        ...(isCompletionsOnly
+          ? ['the history has no invocations: the real-time order between clients is unknown']
+          : []),
+        ...(isAnonymous ? ['events without a process are paired by their content, and belong to no session'] : []),
+        ...(events.some(({ type }) => type === 'ok') ? [] : ['no operation succeeded: the history is no evidence']),
+        ...keyNotes(keyed !== named),
       ],
     };
   }
@@ -110,8 +129,6 @@ function bystandersAmong(events: readonly RecordedEvent[]): ReadonlySet<string> 
   if (candidates.size > 0) for (const { client, type } of events) if (type !== 'info') candidates.delete(client);
   return events.some(({ client }) => client === NEMESIS) ? candidates.add(NEMESIS) : candidates;
 }
-
-const NEMESIS = 'nemesis';
 
 /** Operations in order of invocation. */
 function paired(events: readonly RecordedEvent[], name: string): Pair[] {

@@ -6,6 +6,7 @@ import type { Instant } from './instants.ts';
 export interface RecordedEvent {
   /** Where it stands in the text, counted from 1. */
   readonly line: number;
+  /** '' if the event names no client. */
   readonly client: string;
   /** The client has a name where others have a number: it may be the one that injects faults. */
   readonly isNamed?: boolean;
@@ -35,6 +36,15 @@ export interface RecordedHistory {
   readonly lines: readonly number[];
   /** How the text was understood where that is not plain. */
   readonly notes: readonly string[];
+  /**
+   * Set if the file does not determine when each operation was invoked. `operations` is then one possible timing, and these are the
+   * same operations with only the real-time order that is certain.
+   */
+  readonly relaxed?: readonly Operation[];
+  /** Set if the file has no invocations. */
+  readonly isCompletionsOnly?: true;
+  /** Set if operations name no client, so that their sessions are unknown. */
+  readonly isAnonymous?: true;
 }
 
 /** Reads a history line by line. Both methods throw ConfigError that names the line. */
@@ -46,6 +56,9 @@ export interface HistoryReader {
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 
 export const isEventType = (type: unknown): type is RecordedEvent['type'] => TYPES.includes(type as string);
+
+/** The process that injects faults in Jepsen. Its events are not operations. */
+export const NEMESIS = 'nemesis';
 
 /** The place of an error: `history.jsonl:12`. */
 export const placeOf = (name: string, line: number): string => `${name}:${line}`;

@@ -1,0 +1,22 @@
+/** Histories without invocations, as in Elle's documentation: each completion stands for a whole operation. */
+import { ConfigError } from '../../base/errors.ts';
+import { ASKING, isPair } from './keyed-values.ts';
+import { placeOf, type RecordedEvent } from './recorded.ts';
+
+/** Operations whose completion must repeat the input. */
+const NEED_INPUT = ['write', 'put', 'cas', 'add', 'append', 'remove', 'enqueue', 'txn'];
+
+/** Inserts an invocation directly before each completion. Throws ConfigError if a completion does not determine its invocation. */
+export function withInvocations(completions: readonly RecordedEvent[], name: string): RecordedEvent[] {
+  const isKeyed = completions.every(({ key, value }) => key === '' && isPair(value));
+  return completions.flatMap((completion): RecordedEvent[] => {
+    const { f, value, line, type } = completion;
+    // A failed operation had no effect, so its input is not required.
+    const isUnknown = f === '' || (value === undefined && NEED_INPUT.includes(f));
+    if (isUnknown && type === 'fail') return [];
+    if (isUnknown)
+      throw new ConfigError(placeOf(name, line), f, 'an invocation of it before, or its f and its input as the value');
+    const asked = isKeyed && isPair(value) ? [value[0], null] : undefined;
+    return [{ ...completion, type: 'invoke', value: ASKING.includes(f) ? asked : value }, completion];
+  });
+}

@@ -1,0 +1,18 @@
+/** The `error` field of a recorded event. Clients record strings, keywords, lists and whole exceptions there. */
+import { canonicalJson } from '../../base/json.ts';
+
+/** Values that are nested deeper than this are abbreviated. */
+const MAX_DEPTH = 16;
+
+/** The error as a string, ready to be spread into an event. Empty if there is no error. */
+export function errorOf(value: unknown): { readonly error?: string } {
+  if (value === undefined || value === null || value === '') return {};
+  return { error: typeof value === 'string' ? value : canonicalJson(truncate(value, MAX_DEPTH)) };
+}
+
+function truncate(value: unknown, depth: number): unknown {
+  if (typeof value !== 'object' || value === null) return value;
+  if (depth === 0) return '…';
+  if (Array.isArray(value)) return value.map((item) => truncate(item, depth - 1));
+  return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, truncate(item, depth - 1)]));
+}
