@@ -88,17 +88,20 @@ export function replayed(options: ReplayOptions): AnyArrivals {
   return process as AnyArrivals;
 }
 
+/** A decimal number, as programs and spreadsheets print it: `0.5`, `.5`, `5e-05`. */
+const SECONDS = /^\+?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
+
 /**
  * Reads a recording: one request a line, the seconds since the beginning, then white space and the key, if there is one. Empty
  * lines and what follows a # are left out. `0.0153 /index`. Throws ConfigError naming the line.
  */
 export function parseRecording(text: string): readonly Recorded[] {
   const recording: Recorded[] = [];
-  for (const [i, line] of text.split(/\r?\n/).entries()) {
+  for (const [i, line] of text.split(/\r\n|[\n\r\u0085\u2028\u2029]/).entries()) {
     const [, seconds, key] = /^\s*(\S+)(?:\s+(\S.*?))?\s*$/.exec(line.replace(/(^|\s)#.*$/, '')) ?? [];
     if (seconds === undefined) continue;
-    const at = /^\d+(\.\d+)?$/.test(seconds) ? Math.round(Number(seconds) * 1e6) : NaN;
-    if (!(at >= (recording.at(-1)?.at ?? 0)))
+    const at = SECONDS.test(seconds) ? Math.round(Number(seconds) * 1e6) : NaN;
+    if (!(at >= (recording.at(-1)?.at ?? 0) && at <= NEVER))
       throw new ConfigError(
         `recording: line ${i + 1}`,
         line,

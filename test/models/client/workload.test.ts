@@ -280,6 +280,14 @@ function played(
 }
 
 describe('replay', () => {
+  test.each(['\n', '\r\n', '\r', '\u2028'])('lines may end with %j, and seconds may have an exponent', (end) => {
+    expect(parseRecording(['\ufeff# log', '5e-05 /a', '.5 /b # slow', '2.', ''].join(end))).toEqual([
+      { at: 50, key: '/a' },
+      { at: 500_000, key: '/b' },
+      { at: 2_000_000 },
+    ]);
+  });
+
   const recording = parseRecording('# seconds key\n0 /a\n0.5 /b  # twice\n\n0.5 /a b\n2.25\n');
 
   test('reads a recording', () => {
@@ -290,6 +298,7 @@ describe('replay', () => {
       { at: 2_250_000 },
     ]);
     expect(() => parseRecording('1 a\n0.5 b')).toThrow('recording: line 2');
+    expect(() => parseRecording('1 a\r0.5 b')).toThrow('recording: line 2');
     expect(() => parseRecording('soon')).toThrow('recording: line 1');
   });
 
