@@ -41,12 +41,32 @@ export function canaryUpdate(options: CanaryUpdateOptions): CanaryUpdate {
       const isGrowing = goal.canary >= canary.instances;
       const serving = isGrowing ? stable.instances + canary.ready : stable.ready + canary.instances;
       const spare = Math.max(0, serving - least);
-      return {
+      const next = {
         stable: stable.instances + back - (isGrowing ? clamp(stable.instances - goal.stable, spare) : 0),
         canary: canary.instances + on - (isGrowing ? 0 : clamp(canary.instances - goal.canary, spare)),
       };
+      const excess = next.stable + next.canary - (replicas + surge);
+      if (spare === 0 || excess <= 0) return next;
+      const [old, fresh] = [
+        { instances: next.stable, ready: stable.ready },
+        { instances: next.canary, ready: canary.ready },
+      ];
+      const fromIncoming = isGrowing ? removable(fresh, old, excess, least) : removable(old, fresh, excess, least);
+      const fromCanary = isGrowing ? fromIncoming : excess - fromIncoming;
+      return { stable: next.stable - (excess - fromCanary), canary: next.canary - fromCanary };
     },
   };
+}
+
+/**
+ * How many of `excess` instances above the surge limit are removed from the incoming version: all of them, except ready ones that
+ * are needed to keep `least` available. The outgoing version loses the rest.
+ */
+function removable(incoming: VersionCount, outgoing: VersionCount, excess: number, least: number): number {
+  const left = incoming.instances - excess;
+  const available = Math.min(outgoing.ready, outgoing.instances) + Math.min(incoming.ready, left);
+  const needed = clamp(least - available, incoming.ready - left);
+  return clamp(excess - needed, incoming.instances);
 }
 
 const clamp = (value: number, most: number): number => Math.max(0, Math.min(value, most));

@@ -22,6 +22,10 @@ describe('[A13c] servers of two versions are counted as Argo Rollouts counts the
     [10, 5, 0, 1, of(9), of(0), [9, 1]],
     [1, 20, 1, 0, of(1), of(0), [1, 1]],
     [1, 49, 0, 1, of(1), of(0), [1, 0]],
+    // Above the surge limit: ready instances of the incoming version stay while they are needed.
+    [10, 30, 0, 3, of(8, 5), of(4), [7, 3]],
+    [10, 30, 0, 3, of(8), of(4), [7, 3]],
+    [10, 50, 0, 1, of(10), of(4, 0), [9, 1]],
   ])(
     '%d replicas, %d %%, surge %d, unavailable %d: from %j and %j to %j',
     (replicas, weight, surge, missing, a, b, c) => {
