@@ -120,13 +120,21 @@ function fromLastLevel({ base, ratio, sizes }: LevelTargetOptions): readonly (nu
   const largest = Math.max(0, ...sizes);
   if (largest === 0) return sizes.map((_, i) => (i === sizes.length - 1 ? base : undefined));
   let first = sizes.findIndex((size) => size > 0);
-  let size = largest / power(ratio, sizes.length - 1 - first);
+  // RocksDB counts whole bytes. Fractional sizes are in a larger unit, in which its rounding does not show.
+  const isWhole = [base, ...sizes].every((size) => Number.isInteger(size));
+  const rounded = (size: number): number => (isWhole ? Math.floor(size) : size);
+  let size = largest;
+  for (let level = sizes.length - 1; level > first; level--) size = rounded(size / ratio);
+  const smallest = rounded(base / ratio);
+  if (size <= smallest) size = smallest + (isWhole ? 1 : 0);
   while (first > 0 && size > base) {
     first--;
-    size /= ratio;
+    size = rounded(size / ratio);
   }
-  const least = Math.min(base, Math.max(size, base / ratio));
-  return sizes.map((_, i) => (i < first ? undefined : Math.max(base, least * power(ratio, i - first))));
+  const targets: (number | undefined)[] = sizes.slice(0, first).map(() => undefined);
+  for (size = Math.min(size, base); targets.length < sizes.length; size = rounded(size * ratio))
+    targets.push(Math.max(base, size));
+  return targets;
 }
 
 /** Rows or bytes on disk for each that the last level has: that one has nearly all that is there. */

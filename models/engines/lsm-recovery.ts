@@ -12,14 +12,13 @@ import {
   type Manifest,
   type StoredTable,
 } from './lsm-state.ts';
-import { bitsOf, type LsmSettings } from './lsm-work.ts';
+import { withFilters, type LsmSettings } from './lsm-work.ts';
 import { dropSegments, recoverLog, settleLog } from './write-ahead-log.ts';
 
 /** The state that the disk has. */
 export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, settings: LsmSettings): LsmState {
   const manifest = readCurrent<Manifest>(disk, MANIFEST) ?? FIRST_MANIFEST;
   const lost: string[] = [];
-  const sizes: number[] = [];
   const stored = manifest.levels.map((tables) =>
     tables.map((table) => {
       const found = disk.read<StoredTable>(tableFile(table));
@@ -27,10 +26,9 @@ export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, set
       return { table, ...(found !== undefined && 'removed' in found ? found : { rows: found ?? [] }) };
     }),
   );
-  for (const tables of stored) sizes.push(tables.reduce((sum, { rows }) => sum + rows.length, 0));
-  const levels = stored.map((tables, level) =>
+  const levels = stored.map((tables) =>
     tables.map(({ table, rows, ...rest }) => ({
-      ...sortedTable(table, rows, { bitsPerKey: bitsOf(level, sizes, settings) }),
+      ...sortedTable(table, rows, { bitsPerKey: settings.bitsPerKey }),
       ...rest,
     })),
   );
@@ -40,7 +38,7 @@ export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, set
   const state: LsmState = {
     ...recent,
     frozen: undefined,
-    levels,
+    levels: withFilters(levels, settings),
     cached: new Set(),
     since: manifest.log,
     log: { ...found.end },

@@ -1,4 +1,5 @@
 /** What a log-structured merge-tree does in the background: it flushes memory tables and merges sorted ones. */
+import { bloomFilter } from '../storage/bloom-filter.ts';
 import { sortedTable } from '../storage/sorted-table.ts';
 import type { CompactionSettings, Merge } from './compaction.ts';
 import { writeCurrent } from './current-record.ts';
@@ -44,11 +45,26 @@ export const isFull = (
   { memoryRows }: LsmSettings,
 ): boolean => memory.size + removed.length >= memoryRows;
 
-/** Bits for each key of a level's filters; `sizes`: rows by level. */
-export function bitsOf(level: number, sizes: readonly number[], { bitsPerKey, filters }: LsmSettings): number {
-  if (filters === 'even') return bitsPerKey;
-  // A filter has a bit at least.
-  return Math.max(1e-3, sharedBits(sizes, bitsPerKey)[level] as number);
+/** Shares are rounded down to this fraction of a bit, so that a large filter is not rebuilt after every flush. */
+const BIT_STEP = 1 / 256;
+
+/**
+ * With `filters: 'shared'`, divides `bitsPerKey` among the tables, and rebuilds each filter whose share has changed. A new small
+ * table can only get more bits per key if the large ones give up some. Rebuilding takes no simulated time.
+ */
+export function withFilters(levels: Levels, { bitsPerKey, filters }: LsmSettings): Levels {
+  if (filters === 'even') return levels;
+  const sizes = levels.flat().map(({ keys }) => keys.length);
+  const shares = sharedBits(sizes, bitsPerKey);
+  let next = 0;
+  return levels.map((tables) =>
+    tables.map((table) => {
+      // A filter has a bit at least.
+      const bits = Math.max(1e-3, Math.floor((shares[next++] as number) / BIT_STEP) * BIT_STEP);
+      const isCurrent = table.filter.size === Math.max(1, Math.ceil(table.keys.length * bits));
+      return isCurrent ? table : { ...table, filter: bloomFilter(table.keys, { bitsPerKey: bits }) };
+    }),
+  );
 }
 
 /** Makes the memory table a sorted one. */
@@ -119,9 +135,8 @@ function* replace(host: Host, replacement: Replacement, settings: LsmSettings): 
   const kept = purges ? rows.filter(([, cell]) => cell !== null) : rows;
   const hiding = purges ? [] : removed;
   while (others.length <= into) others.push([]);
-  const sizes = others.map((tables, level) => rowsIn(tables) + (level === into ? kept.length : 0));
   const isEmpty = kept.length + hiding.length === 0;
-  const added = isEmpty ? [] : [writeTable(host, { rows: kept, removed: hiding }, bitsOf(into, sizes, settings))];
+  const added = isEmpty ? [] : [writeTable(host, { rows: kept, removed: hiding }, settings.bitsPerKey)];
   if (settings.dropsTables === 'before-manifest') dropTables(host, replaced);
   yield 'sync';
   const isInPlace = inputs.length > 0 && from === into;
@@ -142,7 +157,7 @@ function* replace(host: Host, replacement: Replacement, settings: LsmSettings): 
   writeCurrent(host.disk, MANIFEST, manifest);
   yield 'sync';
   host.update((state) => {
-    state.levels = levels;
+    state.levels = withFilters(levels, settings);
     state.manifest = manifest;
     state.work.written += kept.length;
     if (log === undefined) return;
@@ -167,5 +182,3 @@ function writeTable(host: Host, { rows, removed }: MergedRows, bitsPerKey: numbe
   host.disk.write(tableFile(table.serial), (hasRemoved ? { rows, removed } : rows) satisfies StoredTable);
   return hasRemoved ? { ...table, removed } : table;
 }
-
-const rowsIn = (tables: readonly Table[]): number => tables.reduce((sum, { keys }) => sum + keys.length, 0);

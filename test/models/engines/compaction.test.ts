@@ -24,6 +24,19 @@ describe('[G2a] what levels may hold', () => {
     expect(dynamicTargets({ base: 1000, ratio: 5, sizes: [0, 0, 0, 0, size] })).toEqual(targets);
   });
 
+  test.each([
+    [
+      [0, 0, 550, 550, 1050],
+      [undefined, undefined, 1000, 1005, 5025],
+    ],
+    [
+      [0, 0, 0, 0, 5_557],
+      [undefined, undefined, 1000, 1110, 5550],
+    ],
+  ])('dynamic targets are rounded to whole bytes, as in RocksDB: %j', (sizes, targets) => {
+    expect(dynamicTargets({ base: 1000, ratio: 5, sizes })).toEqual(targets);
+  });
+
   test('dynamic, levels 3 to 5 hold 32, 500 and 3,000 GB', () => {
     expect(dynamicTargets({ base: 10, ratio: 10, sizes: [0, 0, 32, 500, 3000] })).toEqual([
       undefined,
@@ -84,6 +97,27 @@ describe('[G2c] reads in vain that filters are expected to leave', () => {
     expect(Math.abs(falseReadsEven(levels, bits) / even - 1)).toBeLessThan(0.05);
     expect(Math.abs(falseReadsShared(ratio, bits) / shared - 1)).toBeLessThan(0.05);
   });
+
+  test.each(['tiered', 'levelled', 'lazy-levelled'] as const)(
+    'a %s tree keeps its budget after every flush',
+    (compaction) => {
+      const engine = lsm({ compaction, ratio: 3, memoryRows: 20, bitsPerKey: 8, filters: 'shared' });
+      const host = driven(engine);
+      for (let row = 1; row <= 20 * 26; row++) {
+        engine.write(host, [[`key ${(row * 7919) % 10_007}`, row]]);
+        rest(host);
+        if (row % 20 !== 0) continue;
+        const tables = host.state.levels.flat();
+        const bits = tables.reduce((sum, { filter }) => sum + filter.size, 0);
+        // Each filter is rounded up to a whole bit.
+        expect(bits).toBeLessThanOrEqual(8 * row + tables.length);
+        expect(bits).toBeGreaterThan(7.99 * row);
+      }
+      const perKey = host.state.levels.flat().map(({ filter, keys }) => filter.size / keys.length);
+      expect(perKey[0]).toBeGreaterThan(10);
+      expect(perKey.at(-1)).toBeLessThan(8);
+    },
+  );
 
   test('bits that are shared out are as many as those that are not', () => {
     for (const perKey of [0.5, 2, 10]) {
