@@ -40,8 +40,11 @@ export interface IsolationRules {
   readonly deadlocks: DeadlockRule;
   /** With `graph`: how long a transaction waits before it looks for a cycle. */
   readonly looksAfter: Micros;
-  /** With `graph`: who is aborted, the one that found the cycle, or the one that has written least. */
-  readonly victim: 'finder' | 'fewest writes';
+  /**
+   * With `graph`: which transaction is aborted: the one that found the cycle, the one that has written the fewest rows, or the one
+   * with the fewest writes plus lock structures (InnoDB's weight). In a tie it is the one that found the cycle.
+   */
+  readonly victim: 'finder' | 'fewest writes' | 'lowest weight';
   /** Who has waited for a lock for so long is aborted. Infinity: never. */
   readonly lockTimeout: Micros;
 }
@@ -99,7 +102,13 @@ export const postgres = (level: PostgresLevel = 'read committed'): IsolationRule
 /** Levels of MySQL's InnoDB. */
 export type MysqlLevel = 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';
 
-const INNODB: IsolationRules = { ...LOCKS, readLocks: 'none', snapshotAt: 'first read', lockTimeout: s(50) };
+const INNODB: IsolationRules = {
+  ...LOCKS,
+  readLocks: 'none',
+  snapshotAt: 'first read',
+  victim: 'lowest weight',
+  lockTimeout: s(50),
+};
 
 const MYSQL: Readonly<Record<MysqlLevel, Partial<IsolationRules>>> = {
   'read uncommitted': { reads: 'latest', predicateLocks: false },

@@ -65,6 +65,18 @@ export function cycleFrom(state: IsolationState, from: number): readonly number[
   return search(from) ? path : undefined;
 }
 
+/**
+ * InnoDB's weight of a waiting transaction: its changed rows plus its lock structures. The table counts as one page, so all row
+ * locks of one mode share a structure. Each mode also needs an intention lock on the table, and the waiting request has its own.
+ */
+export function weightOf(state: IsolationState, txn: TransactionRecord): number {
+  const held = new Set(txn.locked.map((key) => state.locks.get(key)?.get(txn.id)));
+  // A scan that matched no row still holds gap locks.
+  if (held.size === 0 && txn.ranges.length > 0) held.add('shared');
+  const intentions = new Set([...held, txn.waiting?.wish.mode]);
+  return txn.writes.size + held.size + intentions.size + 1;
+}
+
 /** Whether another transaction has written the row and not committed. */
 export function writerOf(state: IsolationState, key: string, but: number): TransactionRecord | undefined {
   for (const [id, mode] of state.locks.get(key) ?? []) {

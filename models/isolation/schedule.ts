@@ -5,6 +5,7 @@
  * `T1 r1` reads row 1, `T1 r value=30` and `T1 r value%3=0` read by a predicate, `T1 lock 1` reads it for update; `T1 w1=11` writes, `T1 w1+=5`
  * adds; `T1 set value=a to b`, `T1 insert 3=30`, `T1 delete 1`, `T1 delete value=20`; `T1 c` commits, `T1 abort` and `T1 rollback` do not.
  * One line can have several statements. A row whose name is a word is read as `T1 r stock`.
+ * After `r`, `lock` and `delete`, `all` and `*` mean every row, unless a row has that name.
  */
 import { ConfigError } from '../../sim/index.ts';
 import type { IsolationRules } from './levels.ts';
@@ -93,8 +94,22 @@ export function playSchedule(
   schedule: readonly string[],
 ): PlayedSchedule {
   const player = new SchedulePlayer(rules, rows);
-  for (const { name, words } of schedule.map(parsed)) for (const word of words) player.give(name, word);
+  const lines = schedule.map(parsed);
+  const created = lines.flatMap(({ words }) =>
+    words.flatMap(({ act }) =>
+      typeof act === 'object' && (act.op === 'insert' || act.op === 'write') ? [act.key] : [],
+    ),
+  );
+  const keys = new Set([...Object.keys(rows), ...created]);
+  for (const { name, words } of lines) for (const word of words) player.give(name, withWildcard(word, keys));
   return player.ended();
+}
+
+/** Turns the key `all` or `*` into a predicate that matches every row, unless it is one of `keys`. */
+function withWildcard({ text, act }: Word, keys: ReadonlySet<string | undefined>): Word {
+  if (typeof act === 'string' || act.op === 'insert') return { text, act };
+  const { key, ...rest } = act;
+  return { text, act: (key === 'all' || key === '*') && !keys.has(key) ? { ...rest, where: { all: true } } : act };
 }
 
 interface Session {

@@ -1,8 +1,10 @@
 /** What a transaction can ask of a table: rows with a key and one value. */
 import { ConfigError, canonicalJson, checkOptions, oneOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
-/** Which rows: those whose value is `equals`, or a number that `divisibleBy` divides, or whose key begins with `startsWith`. One of the three. */
+/** Which rows: those whose value is `equals`, or a number that `divisibleBy` divides, or whose key begins with `startsWith`, or `all`. One of the four. */
 export interface RowPredicate {
+  /** Matches every row. */
+  readonly all?: true;
   /** The value itself. */
   readonly equals?: string | number;
   /** Above 0. */
@@ -46,9 +48,9 @@ export interface RowWrite {
   readonly where?: RowPredicate;
   /** The new value. Never null: a row without a value is not there. */
   readonly value?: unknown;
-  /** Adds to a number; a row that is not there counts as 0. */
+  /** Adds to a number; a row that is not there counts as 0. Any other value aborts the transaction. */
   readonly add?: number;
-  /** Appends to a list; a row that is not there counts as empty. */
+  /** Appends to a list; a row that is not there counts as empty. Any other value aborts the transaction. */
   readonly append?: unknown;
   /** Changes nothing unless the row has this value now: compare-and-set. */
   readonly from?: unknown;
@@ -83,7 +85,7 @@ const FIELDS = {
 
 const PAGE: OptionFields<RowPage> = { most: 'how many rows', skip: true, after: true };
 
-const PREDICATE: OptionFields<RowPredicate> = { equals: true, divisibleBy: true, startsWith: true };
+const PREDICATE: OptionFields<RowPredicate> = { all: true, equals: true, divisibleBy: true, startsWith: true };
 
 /** Throws ConfigError naming the field, unless the statement can be done. */
 export function checkStatement(statement: RowStatement): void {
@@ -120,9 +122,10 @@ function checkChange(statement: RowWrite): void {
 
 function checkPredicate(where: RowPredicate, field: string): void {
   checkOptions(where, PREDICATE, field);
-  const { equals, divisibleBy, startsWith } = where;
-  if ([equals, divisibleBy, startsWith].filter((one) => one !== undefined).length !== 1)
-    throw new ConfigError(field, where, 'one of equals, divisibleBy and startsWith');
+  const { all, equals, divisibleBy, startsWith } = where;
+  if (all !== undefined && all !== true) throw new ConfigError(`${field}.all`, all, 'true');
+  if ([all, equals, divisibleBy, startsWith].filter((one) => one !== undefined).length !== 1)
+    throw new ConfigError(field, where, 'one of equals, divisibleBy and startsWith, or all');
   if (startsWith !== undefined && (typeof startsWith !== 'string' || startsWith === ''))
     throw new ConfigError(`${field}.startsWith`, startsWith, 'the beginning of a key');
   if (divisibleBy !== undefined && !(Number.isFinite(divisibleBy) && divisibleBy > 0))
@@ -130,8 +133,13 @@ function checkPredicate(where: RowPredicate, field: string): void {
 }
 
 /** Whether the row with this key is meant when it has this value; null: there is no row. */
-export function satisfies(key: string, value: unknown, { equals, divisibleBy, startsWith }: RowPredicate): boolean {
+export function satisfies(
+  key: string,
+  value: unknown,
+  { all, equals, divisibleBy, startsWith }: RowPredicate,
+): boolean {
   if (value === null) return false;
+  if (all === true) return true;
   if (startsWith !== undefined) return key.startsWith(startsWith);
   return divisibleBy === undefined ? value === equals : typeof value === 'number' && value % divisibleBy === 0;
 }
@@ -154,6 +162,14 @@ export function madeOf(value: unknown, statement: Exclude<RowStatement, RowRead>
   if (add !== undefined) return (typeof value === 'number' ? value : 0) + add;
   if (append !== undefined) return [...(Array.isArray(value) ? (value as unknown[]) : []), append];
   return statement.value;
+}
+
+/** Why a statement cannot be applied to a row's value; undefined if it can. */
+export function typeErrorOf(value: unknown, statement: RowStatement): string | undefined {
+  if (statement.op !== 'write' || value === null) return undefined;
+  if (statement.add !== undefined && typeof value !== 'number') return 'cannot add to a value that is not a number';
+  if (statement.append !== undefined && !Array.isArray(value)) return 'cannot append to a value that is not a list';
+  return undefined;
 }
 
 /** Whether what a statement does follows from what was there. */

@@ -10,8 +10,8 @@
 import { assert } from '../../sim/index.ts';
 import { dependenciesOf, endangeredBy, noteCommit } from './dependencies.ts';
 import { checkedRules, type IsolationRules } from './levels.ts';
-import { blockersOf, cycleFrom, release, take, writerOf } from './row-locks.ts';
-import { checkStatement, dependsOnOld, madeOf, pageOf, satisfies } from './statement.ts';
+import { blockersOf, cycleFrom, release, take, weightOf, writerOf } from './row-locks.ts';
+import { checkStatement, dependsOnOld, madeOf, pageOf, satisfies, typeErrorOf } from './statement.ts';
 import type { RowPredicate, RowRead, RowStatement } from './statement.ts';
 import { committedValue, isActive, ownOr } from './table-state.ts';
 import type { IsolationState, LockWish, RowVersion, TransactionRecord } from './table-state.ts';
@@ -134,7 +134,9 @@ export class TransactionTable {
     const members = cycle.map((id) => state.transactions.get(id) as TransactionRecord);
     const [finder] = members as [TransactionRecord];
     if (this.rules.victim === 'finder') return finder;
-    return members.reduce((least, txn) => (txn.writes.size < least.writes.size ? txn : least), finder);
+    const cost = (txn: TransactionRecord): number =>
+      this.rules.victim === 'lowest weight' ? weightOf(state, txn) : txn.writes.size;
+    return members.reduce((least, txn) => (cost(txn) < cost(least) ? txn : least), finder);
   }
 
   /** What a client hears whose transaction is no longer under way. */
@@ -255,6 +257,8 @@ export class TransactionTable {
       const value = madeOf(now, statement);
       if (this.remembersReads && dependsOnOld(statement)) txn.read.set(key, true);
       if (value === undefined) continue;
+      const typeError = typeErrorOf(now, statement);
+      if (typeError !== undefined) return typeError;
       txn.writes.set(key, value);
       written.push([key, value]);
     }

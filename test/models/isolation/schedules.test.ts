@@ -193,3 +193,40 @@ test('a scan that gets further and then closes a cycle is found to be deadlocked
   const steps = told(twoPhaseLocking(), schedule, { 1: 10, 2: 20, 3: 30 });
   expect(steps.filter((step) => step.includes('aborted'))).toEqual(['T1 r value=99: aborted deadlock']);
 });
+
+describe("MySQL's deadlock victim is the transaction with the lowest weight", () => {
+  const ends = (...schedule: string[]) => playSchedule(mysql('serializable'), ROWS, schedule).transactions;
+
+  // Both schedules and their victims are from mysql.md in Kleppmann's Hermitage.
+  test('a transaction that holds no lock is lighter than the one that finds the cycle', () => {
+    expect(ends('T1 r all', 'T2 w2+=5 c', 'T3 r all c', 'T1 w1=0 c')).toEqual({
+      T1: 'committed',
+      T2: 'aborted',
+      T3: 'committed',
+    });
+  });
+
+  test('in a tie it is the one that finds the cycle', () => {
+    expect(ends('T1 r1', 'T2 r all', 'T2 w1=12', 'T1 delete value=20', 'T2 w2=18 c')).toEqual({
+      T1: 'aborted',
+      T2: 'committed',
+    });
+  });
+});
+
+test.each([mysql(), postgres(), optimisticValidation()])(
+  'adding to a string aborts the transaction: $name',
+  (rules) => {
+    const rows = { name: 'ann', count: 1 };
+    expect(playSchedule(rules, rows, ['T1 wcount+=1 wname+=1 c'])).toMatchObject({
+      rows,
+      transactions: { T1: 'aborted' },
+    });
+  },
+);
+
+test('all and * mean every row, unless a row has that name', () => {
+  expect(told(mysql(), ['T1 r all', 'T1 lock *'])).toEqual(['T1 r all: done 1=10 2=20', 'T1 lock *: done 1=10 2=20']);
+  expect(playSchedule(mysql(), ROWS, ['T1 delete all c']).rows).toEqual({});
+  expect(told(mysql(), ['T1 r all'], { all: 1, other: 2 })).toEqual(['T1 r all: done all=1']);
+});
