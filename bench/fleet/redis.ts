@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 
 const PASSWORD = 'correct horse battery';
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -42,9 +42,10 @@ export class Redis {
     return [PASSWORD, encodeURIComponent(PASSWORD), '127.0.0.1', String(this.port)];
   }
 
-  async start(): Promise<void> {
+  /** `settings` are further entries of redis.conf. */
+  async start(settings: Readonly<Record<string, string | number>> = {}): Promise<void> {
     const options = { port: this.port, bind: '127.0.0.1', save: '', appendonly: 'no', requirepass: PASSWORD };
-    const words = Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
+    const words = Object.entries({ ...options, ...settings }).flatMap(([name, value]) => [`--${name}`, String(value)]);
     this.server = spawn(process.env['REDIS_SERVER'] ?? 'redis-server', words, { stdio: ['ignore', 'pipe', 'inherit'] });
     const { server } = this;
     let log = '';

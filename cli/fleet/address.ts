@@ -55,12 +55,17 @@ const KINDS: Readonly<Record<string, 'redis' | 'postgres'>> = {
   'postgresql:': 'postgres',
 };
 
-function redisAt({ protocol, hostname, port, username, password, pathname }: URL): RedisAddress {
+function redisAt({ protocol, hostname, port, username, password, pathname, searchParams }: URL): RedisAddress {
   const [, db] = /^\/?(\d*)$/.exec(pathname) ?? [];
   if (db === undefined)
     throw new Exit(
       ExitCode.usage,
       'ORRERY_FLEET_URL: after the host of a Redis comes the number of its database, if anything',
+    );
+  if (searchParams.has('db'))
+    throw new Exit(
+      ExitCode.usage,
+      'ORRERY_FLEET_URL: ?db= is not supported; write the database number as the path, such as redis://host:6379/2',
     );
   const host = hostname.replace(/^\[(.*)\]$/, '$1');
   return {

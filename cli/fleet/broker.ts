@@ -1,9 +1,11 @@
 /** The broker of a fleet, Redis or PostgreSQL, through BullMQ: queues that survive those who use them. */
 import type * as Bullmq from 'bullmq';
 import type { Processor, Queue, QueueEvents, Worker, WorkerOptions } from 'bullmq';
+import type { RedisOptions } from 'ioredis';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import type { FleetAddress } from './address.ts';
 import { Complaints, type Heard } from './complaints.ts';
+import { isSelectError } from './trouble.ts';
 
 /** What travels: sealed text (seal.ts). */
 export interface Parcel {
@@ -53,9 +55,26 @@ const connectionTo = (place: FleetAddress['place']) =>
         retryStrategy: (times: number) => Math.min(100 * times, RETRY_MS),
       };
 
+/**
+ * Makes every Redis connection reconnect when its database cannot be selected. By itself ioredis reports the error, keeps the connection
+ * and uses database 0; its `reconnectOnError` option does not apply during the handshake.
+ */
+async function requireSelectedDatabase({ RedisConnection, createIORedisClient }: typeof Bullmq): Promise<void> {
+  const { Redis } = await import('ioredis');
+  RedisConnection.clientFactory = (options) => {
+    const client = new Redis(options as RedisOptions);
+    client.on('error', (error) => {
+      if (isSelectError(error)) client.disconnect(true);
+    });
+    return createIORedisClient(client);
+  };
+}
+
 /** Waits until the broker answers. Throws Exit when it never will. */
 export async function openBroker({ place }: FleetAddress, tell: (line: string) => void): Promise<Broker> {
-  const { withBackend, createPostgresBackend, createRedisBackend } = await packagesFor(place.kind);
+  const bullmq = await packagesFor(place.kind);
+  if (place.kind === 'redis') await requireSelectedDatabase(bullmq);
+  const { withBackend, createPostgresBackend, createRedisBackend } = bullmq;
   const redis = withBackend(createRedisBackend);
   // Both have the same classes; only what a connection is described by differs.
   const classes = place.kind === 'redis' ? redis : (withBackend(createPostgresBackend) as unknown as typeof redis);

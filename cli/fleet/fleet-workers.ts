@@ -68,10 +68,14 @@ export class FleetWorkers implements Workers {
 
   async investigate(inquiry: Inquiry, patience: Patience): Promise<Investigation> {
     const task: FleetTask = { kind: 'investigate', inquiry, patience: patience() };
-    return this.ask(task, (stop) => {
-      if (stop < Stop.everything) return undefined;
-      return inquiry.minimiseRuns > 0 ? { begun: false, runs: 0 } : this.here().investigate(inquiry, patience);
-    });
+    try {
+      return await this.ask<Investigation>(task, (stop) => {
+        if (stop < Stop.everything) return undefined;
+        return inquiry.minimiseRuns > 0 ? { begun: false, runs: 0 } : this.here().investigate(inquiry, patience);
+      });
+    } catch (error) {
+      throw error instanceof DeadlyTask ? new LostWorker(error.message, 1) : error;
+    }
   }
 
   repeat(index: number): Promise<Repeated> {

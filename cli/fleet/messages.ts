@@ -152,3 +152,6 @@ function isWhole({ outcomes }: Schedules, indices: readonly number[], seed: stri
     })
   );
 }
+
+/** The failure reason of a task that a worker hands back because it is shutting down. */
+export const HANDED_BACK = 'the worker leaves';

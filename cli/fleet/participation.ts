@@ -5,7 +5,7 @@ import { SearchPool } from '../search/search-pool.ts';
 import type { SearchSetting } from '../search/search-task.ts';
 import { LostWorker } from '../search/watchdog.ts';
 import type { Broker, Parcel } from './broker.ts';
-import { placeOf, queueOf, readTask, type Answer, type FleetTask, type Result } from './messages.ts';
+import { HANDED_BACK, placeOf, queueOf, readTask, type Answer, type FleetTask, type Result } from './messages.ts';
 import type { Seal } from './seal.ts';
 
 export interface ParticipationOptions {
@@ -99,7 +99,7 @@ export class Participation {
       return await resultOf(task, pool);
     } catch (error) {
       // The broker gives the task to another worker.
-      if (this.isLeaving) throw new Error('the worker leaves', { cause: error });
+      if (this.isLeaving) throw new Error(HANDED_BACK, { cause: error });
       if (error instanceof LostWorker) return { kind: 'lost', why: error.message, begun: error.begun };
       return { kind: error instanceof Exit ? 'refused' : 'failed', why: (error as Error).message };
     }

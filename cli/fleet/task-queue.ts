@@ -5,7 +5,7 @@
 import type { Queue, QueueEvents } from 'bullmq';
 import type { Broker, Parcel } from './broker.ts';
 import type { Entry } from './journal.ts';
-import { placeOf, queueOf, readAnswer, type Answer, type FleetTask } from './messages.ts';
+import { HANDED_BACK, placeOf, queueOf, readAnswer, type Answer, type FleetTask } from './messages.ts';
 import type { Seal } from './seal.ts';
 
 export interface Received {
@@ -45,7 +45,7 @@ const REFUSALS = 10;
 /** Finished jobs that the broker keeps, for a coordinator that was away. */
 const KEPT = { count: 100 };
 
-/** Times that workers may hand a task back when they leave. */
+/** Times that the broker requeues a task that a leaving worker hands back. After that the coordinator sends it again. */
 const ATTEMPTS = 50;
 
 export class TaskQueue {
@@ -63,7 +63,7 @@ export class TaskQueue {
     this.queue = broker.queue(queueOf(search));
     this.events = broker.events(queueOf(search));
     this.events.on('completed', ({ jobId, returnvalue }) => this.take(jobId, returnvalue));
-    this.events.on('failed', ({ jobId }) => this.fail(jobId));
+    this.events.on('failed', ({ jobId, failedReason }) => this.fail(jobId, failedReason));
     this.timer = setInterval(() => void this.look(), LOOK_MS);
   }
 
@@ -119,10 +119,13 @@ export class TaskQueue {
     this.send({ ...one, refused });
   }
 
-  private fail(id: string): void {
+  /** The broker has given up on the task. That is a finding only if its workers died, not if they shut down in order. */
+  private fail(id: string, reason: string): void {
     const one = this.open.get(id);
+    if (one === undefined) return;
     this.open.delete(id);
-    one?.fail(new DeadlyTask('ended the process of every worker that ran it'));
+    if (reason === HANDED_BACK) this.send(one);
+    else one.fail(new DeadlyTask('ended the process of every worker that ran it'));
   }
 
   /** An event may be lost with the connection, and a task with the broker. */
@@ -143,9 +146,11 @@ export class TaskQueue {
   private async lookFor(id: string, one: Open): Promise<void> {
     const job = await this.queue.getJob(id);
     if (!this.open.has(id)) return;
-    if (job === undefined) this.add(id, one);
-    else if (job.finishedOn === undefined) return;
-    else if (job.failedReason === undefined) this.take(id, job.returnvalue);
-    else this.fail(id);
+    if (job === undefined) return this.add(id, one);
+    if (job.finishedOn === undefined) return;
+    // Only the state tells the outcome: a job that completed keeps the `failedReason` of an earlier attempt.
+    const state = await job.getState();
+    if (state === 'completed') this.take(id, job.returnvalue);
+    else if (state === 'failed') this.fail(id, job.failedReason);
   }
 }

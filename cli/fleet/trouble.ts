@@ -28,6 +28,13 @@ export interface Trouble {
   readonly isFinal: boolean;
 }
 
+/** Whether Redis rejected the `SELECT` with which a connection chooses its database. */
+export const isSelectError = (error: unknown): boolean =>
+  (error as { readonly command?: { readonly name?: string } }).command?.name === 'select';
+
+const NO_SUCH_DATABASE =
+  'Redis has no database with the number in ORRERY_FLEET_URL; use a number below its `databases` setting (16 by default), or none';
+
 /** Undefined: no trouble of the broker. A worker that had lost a task may still try to answer it. */
 export function troubleIn(error: unknown): Trouble | undefined {
   const { code, message = '' } = error as { readonly code?: unknown; readonly message?: string };
@@ -36,6 +43,7 @@ export function troubleIn(error: unknown): Trouble | undefined {
   // Redis begins its answers with a code.
   const [redis] = /^[A-Z]{3,}\b/.exec(message) ?? [];
   const known = typeof code === 'string' ? code : redis;
+  if (known === 'ERR' && isSelectError(error)) return { text: NO_SUCH_DATABASE, isFinal: true };
   return { text: textOf(known), isFinal: FINAL.includes(known ?? '') };
 }
 

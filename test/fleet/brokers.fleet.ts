@@ -1,0 +1,129 @@
+/** How a coordinator reads the outcome of a task from each broker, and which Redis database a fleet uses. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { UnrecoverableError } from 'bullmq';
+import { Redis as Client } from 'ioredis';
+import { Member } from '../../bench/fleet/member.ts';
+import { Redis } from '../../bench/fleet/redis.ts';
+import { fleetAddress, type RedisAddress } from '../../cli/fleet/address.ts';
+import { openBroker, type Broker } from '../../cli/fleet/broker.ts';
+import { HANDED_BACK, placeOf, queueOf } from '../../cli/fleet/messages.ts';
+import { Seal } from '../../cli/fleet/seal.ts';
+import { DeadlyTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
+import { hasPostgres, startPostgres, type BrokerServer } from './postgres.ts';
+
+const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc' } } };
+
+/** A coordinator of this broker receives no events, so it learns outcomes only by polling. */
+const withoutEvents = (broker: Broker): Broker => ({ ...broker, events: (name) => broker.events(`${name}-unused`) });
+
+/** Runs one task whose first attempts throw `errors`. Returns the answer, or the error of the coordinator. */
+async function outcomeAfter(broker: Broker, search: string, errors: Error[]): Promise<unknown> {
+  const seal = new Seal('secret');
+  const tasks = new TaskQueue({ broker, seal, search, seed: 'x', tell: () => undefined });
+  const worker = broker.worker(
+    queueOf(search),
+    async ({ id }) => {
+      const error = errors.shift();
+      if (error !== undefined) throw error;
+      return seal.close(placeOf(search, id, 'answer'), ANSWER);
+    },
+    {},
+  );
+  try {
+    return (await tasks.ask({ kind: 'repeat', index: 3 }, new AbortController().signal)).answer;
+  } catch (error) {
+    return error;
+  } finally {
+    await worker.close();
+    await tasks.end();
+  }
+}
+
+const handBacks = (length: number): Error[] => Array.from({ length }, () => new Error(HANDED_BACK));
+
+function describeOutcomes(start: () => Promise<BrokerServer>): void {
+  let server: BrokerServer;
+  let broker: Broker;
+  beforeAll(async () => {
+    server = await start();
+    broker = await openBroker(fleetAddress(server.env), () => undefined);
+  });
+  afterAll(async () => {
+    await broker.searches.close();
+    await server.kill();
+  });
+
+  test.each(['events', 'polling'])('a task that was handed back is a finding only if workers died: %s', async (by) => {
+    const used = by === 'events' ? broker : withoutEvents(broker);
+    const stalled = new UnrecoverableError('job stalled more than allowable limit');
+    const outcomes = await Promise.all([
+      outcomeAfter(used, `${by}-once`, handBacks(1)),
+      outcomeAfter(used, `${by}-often`, handBacks(51)),
+      outcomeAfter(used, `${by}-stalled`, [...handBacks(1), stalled]),
+    ]);
+    expect(outcomes).toEqual([ANSWER, ANSWER, expect.any(DeadlyTask)]);
+  });
+}
+
+describe('Redis', () => describeOutcomes(() => Redis.begin()));
+(hasPostgres ? describe : describe.skip)('PostgreSQL', () => describeOutcomes(startPostgres));
+
+describe('a Redis database that does not exist', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'orrery-database-'));
+  let redis: Redis;
+  beforeAll(async () => {
+    redis = await Redis.begin();
+  });
+  afterAll(async () => {
+    await redis.kill();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  const envFor = (db: string): Record<string, string> => ({
+    ...redis.env,
+    ORRERY_FLEET_URL: `${redis.env['ORRERY_FLEET_URL']}/${db}`,
+  });
+
+  async function keysInDatabaseZero(): Promise<string[]> {
+    const { host, port, password } = (fleetAddress(redis.env).place as RedisAddress).connection;
+    const client = new Client({ host, port, password });
+    const keys = await client.keys('*');
+    await client.quit();
+    return keys;
+  }
+
+  test.each([
+    ['16', ['worker']],
+    ['16', ['search', 'split-brain', '--fleet']],
+    ['99999999999999999999999', ['worker']],
+    ['?db=16', ['worker']],
+  ])('is rejected with exit code 2: /%s, %j', async (db, args) => {
+    const member = new Member(args, folder, envFor(db));
+    const timer = setTimeout(() => member.process.kill('SIGKILL'), 30_000);
+    expect(await member.ended).toBe(2);
+    clearTimeout(timer);
+    expect(member.err).toMatch(/database/);
+    expect(await keysInDatabaseZero()).toEqual([]);
+  });
+
+  test('is not replaced by database 0 when Redis restarts with fewer databases', async () => {
+    const reports = new EventTarget();
+    const broker = await openBroker(fleetAddress(envFor('9')), (line) => {
+      if (line.includes('database')) reports.dispatchEvent(new Event('missing'));
+    });
+    await redis.kill();
+    const added = broker.searches.add('search', { sealed: '' }, { jobId: 'one' });
+    await Promise.all([once(reports, 'missing'), redis.start({ databases: 4 })]);
+    expect(await keysInDatabaseZero()).toEqual([]);
+    await redis.kill();
+    await redis.start();
+    await added;
+    expect(await broker.searches.getJob('one')).toBeDefined();
+    expect(await keysInDatabaseZero()).toEqual([]);
+    await broker.searches.close();
+  });
+});
