@@ -4,7 +4,7 @@ export interface Estimate {
   /** Replications that gave the figure. */
   readonly n: number;
   readonly mean: number;
-  /** Half the width of the 95 % confidence interval of the mean (Student's t); Infinity for fewer than two replications. */
+  /** Half the width of the 95 % confidence interval of the mean (Student's t, corrected for skew and initialisation bias for a mean latency); Infinity for fewer than two replications. */
   readonly halfWidth: number;
   readonly min: number;
   readonly max: number;
@@ -33,7 +33,8 @@ const T_975: readonly number[] = [
   ...[2.201, 2.1788, 2.1604, 2.1448, 2.1314, 2.1199, 2.1098, 2.1009, 2.093, 2.086],
   ...[2.0796, 2.0739, 2.0687, 2.0639, 2.0595, 2.0555, 2.0518, 2.0484, 2.0452, 2.0423],
 ];
-const Z_975 = 1.959964;
+/** The 0.975 quantile of the standard normal distribution. */
+export const Z_975 = 1.959964;
 
 /** Beyond the table by the expansion of Cornish and Fisher, right to four places. */
 export function studentT(degrees: number): number {

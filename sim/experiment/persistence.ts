@@ -1,60 +1,85 @@
 /**
- * Whether runs are long enough for their load. Intervals rest on replications whose means are about normal. Near saturation a queue takes so
- * long to empty that a run is one long story instead of many short ones: its mean is skewed, and too few of the intervals hold the true one.
+ * Batch means of the latency of several replications, and how they vary. Near saturation a queue takes so long to empty that neighbouring
+ * batches are correlated: a run then holds few independent observations, its mean is skewed, and its empty start still shows in it.
  */
+import { sqrt } from '../base/maths.ts';
 import { NEVER, type Micros } from '../base/time.ts';
+import type { Operation } from '../history/operation.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';
-import type { RunResult } from '../result.ts';
 
-const PARTS = 10;
+/** Each run is cut into this many batches of equal length. */
+export const BATCHES = 10;
 /** Fewer say nothing of what is usual. */
 const FEWEST_RUNS = 3;
 /**
- * Beyond this, fewer than about 85 in 100 intervals of the mean latency hold the true one, and below it more: tried on queues with one server,
- * loads from 0.5 to 0.95 and runs of 1,000 to 20,000 operations, where runs that are long enough go beyond it once in 25 times.
+ * Above this correlation the runs are too short for the corrections of latency-interval.ts to give 95 % coverage. It means that a batch is
+ * shorter than 0.7 correlation times. test/experiment/coverage.validate.ts prints how often it is exceeded.
  */
-const TOO_MUCH = 0.3;
+const TOO_MUCH = 0.5;
+
+/** The total latency and the number of successful operations in each batch of one run. */
+interface Batches {
+  readonly sums: readonly number[];
+  readonly counts: readonly number[];
+}
+
+/** How batch means vary between replications. Variation that all replications share, such as a fault, does not count. */
+export interface BatchVariation {
+  /** The correlation of neighbouring batches. */
+  readonly correlation: number;
+  /** The skewness of one batch mean. It is 0 for two replications, which cannot show any. */
+  readonly skewness: number;
+}
+
+const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 /** Gathers runs one after the other; keeps a few numbers of each. */
 export class Persistence {
-  readonly #runs: (readonly number[])[] = [];
+  readonly #runs: Batches[] = [];
 
-  add({ operations, engine }: RunResult, warmUp: Micros): void {
-    const sums = new Array<number>(PARTS).fill(0);
-    const counts = new Array<number>(PARTS).fill(0);
+  /** Adds the operations of one run that were due from `warmUp` to `end`. A run without a successful operation is left out. */
+  add(operations: readonly Operation[], warmUp: Micros, end: Micros): void {
+    const sums = new Array<number>(BATCHES).fill(0);
+    const counts = new Array<number>(BATCHES).fill(0);
     for (const one of operations) {
       const from = awaitedFrom(one);
       if (one.outcome !== 'ok' || one.completedAt >= NEVER || from < warmUp) continue;
-      const part = Math.min(PARTS - 1, Math.floor(((from - warmUp) * PARTS) / Math.max(1, engine.reached - warmUp)));
-      sums[part] = (sums[part] as number) + one.completedAt - from;
-      counts[part] = (counts[part] as number) + 1;
+      const batch = Math.min(BATCHES - 1, Math.floor(((from - warmUp) * BATCHES) / Math.max(1, end - warmUp)));
+      sums[batch] = (sums[batch] as number) + one.completedAt - from;
+      counts[batch] = (counts[batch] as number) + 1;
     }
-    this.#runs.push(sums.map((sum, part) => sum / (counts[part] as number)));
+    if (total(counts) > 0) this.#runs.push({ sums, counts });
   }
 
-  /**
-   * Correlation of neighbouring tenths of the runs in how far their mean latency is from what is usual at that time: what all runs have in
-   * common, such as a fault, does not count. Undefined: too few runs, or nothing varies.
-   */
-  correlation(): number | undefined {
-    if (this.#runs.length < FEWEST_RUNS) return undefined;
-    const parts = Array.from({ length: PARTS }, (_, part) => part);
-    // A tenth without an answer in one of the runs cannot be compared.
-    const known = parts.filter((part) => this.#runs.every((run) => !Number.isNaN(run[part])));
-    const usual = parts.map(
-      (part) => this.#runs.reduce((sum, run) => sum + (run[part] as number), 0) / this.#runs.length,
-    );
-    const off = (run: readonly number[], part: number): number => (run[part] as number) - (usual[part] as number);
-    const pairs = known.filter((part) => known.includes(part - 1));
-    let [squares, products] = [0, 0];
-    for (const run of this.#runs) {
-      for (const part of known) squares += (off(run, part) * off(run, part)) / known.length;
-      for (const part of pairs) products += (off(run, part) * off(run, part - 1)) / pairs.length;
-    }
-    return squares > 0 && pairs.length > 0 ? products / squares : undefined;
+  /** Returns the mean latency of each run without its first `skipped` batches, or NaN for a run with no later operation. */
+  meansAfter(skipped: number): number[] {
+    return this.#runs.map(({ sums, counts }) => total(sums.slice(skipped)) / total(counts.slice(skipped)));
+  }
+
+  /** Returns undefined if there are fewer than two runs, or if nothing varies. */
+  variation(): BatchVariation | undefined {
+    const n = this.#runs.length;
+    // A batch without a response in one of the runs is NaN in all of them, and is left out.
+    const residuals = Array.from({ length: BATCHES }, (_, batch) => {
+      const means = this.#runs.map(({ sums, counts }) => (sums[batch] as number) / (counts[batch] as number));
+      const usual = total(means) / n;
+      return means.map((mean) => mean - usual);
+    });
+    const averageOf = (term: (residual: number, batch: number, run: number) => number): number => {
+      const sums = residuals.map((ofBatch, batch) => total(ofBatch.map((one, run) => term(one, batch, run))));
+      const known = sums.filter((sum) => !Number.isNaN(sum));
+      return total(known) / known.length;
+    };
+    const squares = averageOf((one) => one * one);
+    const products = averageOf((one, batch, run) => one * (residuals[batch - 1]?.[run] ?? NaN));
+    if (n < 2 || !(squares > 0) || Number.isNaN(products)) return undefined;
+    // Unbiased estimates of the second and third cumulants (Fisher's k-statistics), pooled over the batches.
+    const second = squares / (n - 1);
+    const third = n < 3 ? 0 : (n * averageOf((one) => one * one * one)) / ((n - 1) * (n - 2));
+    return { correlation: products / squares, skewness: third / (second * sqrt(second)) };
   }
 
   get isTooMuch(): boolean {
-    return (this.correlation() ?? 0) > TOO_MUCH;
+    return this.#runs.length >= FEWEST_RUNS && (this.variation()?.correlation ?? 0) > TOO_MUCH;
   }
 }

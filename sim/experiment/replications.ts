@@ -11,10 +11,10 @@ import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 import { type Course, CourseOf } from './course.ts';
-import { estimate, type Estimate } from './estimate.ts';
+import type { Estimate } from './estimate.ts';
 import { figuresOf, isDuration, type Figures } from './figures.ts';
 import { isTotal, KnownFigures } from './known-figures.ts';
-import { Persistence } from './persistence.ts';
+import { LatencyIntervals } from './latency-interval.ts';
 
 export interface ReplicationOptions {
   /** Replication k has the seed `<seed>/<k>`. */
@@ -93,13 +93,13 @@ export function replicate(
   const answers = { held: 0, violated: 0, undecided: 0 };
   const all: Figures[] = [];
   const course = options.course === true ? new CourseOf() : undefined;
-  const persistence = new Persistence();
+  const intervals = new LatencyIntervals(names, warmUp);
   let last: RunResult | undefined;
   for (let k = 1; k <= replicationsOf(options); k++) {
     last = run(scenario, { seed: `${seed}/${k}`, params, ...(faults === undefined ? {} : { faults }) });
     answers[last.status]++;
     course?.add(last);
-    persistence.add(last, warmUp);
+    intervals.add(last);
     if (warmUp > 0 && warmUp >= last.engine.reached)
       throw new ConfigError('warmUp', options.warmUp, `less than the ${durationText(last.engine.reached)} of the run`);
     all.push(figuresOf(last, { warmUp }));
@@ -112,7 +112,10 @@ export function replicate(
     seen.check(known === undefined ? names : names.filter((name) => !isTotal(name)));
   const measured = Object.entries(runs).map(([name, values]) => [
     name,
-    estimate(values.filter((x) => !Number.isNaN(x))),
+    intervals.estimate(
+      name,
+      values.filter((x) => !Number.isNaN(x)),
+    ),
   ]);
   return {
     params: last?.params ?? {},
@@ -120,7 +123,7 @@ export function replicate(
     answers,
     runs,
     figures: Object.fromEntries(measured) as Replicated['figures'],
-    ...(persistence.isTooMuch ? { narrow: true } : {}),
+    ...(intervals.areTooShort ? { narrow: true } : {}),
     ...(course === undefined ? {} : { course: course.toJSON() }),
   };
 }

@@ -1,29 +1,8 @@
 /** Intervals of runs that are too short for their load. */
 import { describe, expect, test } from '@jest/globals';
-import { defineScenario, holds, ms, number, span, sweep, type SweepPlace } from '../../sim/index.ts';
-import { client, openLoop, serverNode } from '../../models/index.ts';
+import { sweep, type SweepPlace } from '../../sim/index.ts';
 import { sweepText } from '../../reports/index.ts';
-
-/** One server that takes 10 ms on average. */
-const queue = defineScenario({
-  name: 'queue',
-  question: 'How long does a request wait?',
-  params: { load: number(0.5), lasts: span('50s') },
-  duration: ({ lasts }) => lasts,
-  build({ world, params }) {
-    const server = world.node('server', serverNode({ service: { kind: 'exponential', mean: ms(10) } }));
-    world.node('c', {
-      actor: client({
-        target: server,
-        workload: openLoop({ rate: params.load * 100 }),
-        operation: () => ({ message: 'request', payload: {} }),
-      }),
-    });
-    return {};
-  },
-  checks: () => [],
-  expect: holds(),
-});
+import { queue } from './queue-coverage.ts';
 
 const measured = (load: readonly number[], seed: string): readonly SweepPlace[] => [
   ...sweep(queue, { seed, replications: 5, figures: ['latency.mean'], grid: { load } }),
