@@ -59,6 +59,15 @@ const schema = v.looseObject({
   notReproduced: v.array(count),
   coverage,
   reach: recordOf(v.array(v.string())),
+  restrictions: v.optional(
+    v.object({
+      unclaimedProfiles: v.array(v.string()),
+      removedFaults: recordOf(v.array(v.string())),
+      exemptRoles: recordOf(v.array(v.string())),
+      sparedNodes: v.array(v.string()),
+      keepsNodesUp: v.boolean(),
+    }),
+  ),
   gaps: v.object({
     cells: v.array(v.object({ family: v.string(), role: v.string(), phase: v.string() })),
     sometimes: v.array(v.string()),

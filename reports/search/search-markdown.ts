@@ -14,6 +14,7 @@ import {
 } from './finding-words.ts';
 import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-words.ts';
 import { code, md } from './markdown-text.ts';
+import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 
 export function searchMarkdown(entry: SearchEntry): string {
@@ -31,6 +32,7 @@ export function searchMarkdown(entry: SearchEntry): string {
       ...(changed.length === 0 ? [] : [`- parameters: ${changed.map(code).join(', ')}`]),
     ].join('\n'),
     ...findings.map(findingPart),
+    listPart(RESTRICTIONS_TITLE, restrictionTexts(summary)),
     listPart('Never exercised', gapTexts(summary)),
     listPart('Never seen', gaps.sometimes),
     listPart('Not judged', unjudgedTexts(summary)),

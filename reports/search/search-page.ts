@@ -17,6 +17,7 @@ import {
   workTexts,
 } from './finding-words.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
+import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { table } from '../html/table.ts';
 import { findingTitle } from './finding-title.ts';
@@ -38,7 +39,10 @@ export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'styl
       ${unexamined > 0 && html`<p class="warning">${counted(unexamined, 'more failure')} not looked into: the search ended first</p>`}
       ${determinismNote(entry)}
     </header>
-    <main>${findings.map(findingSection)} ${coverageSection(summary)} ${countsSection(summary)}</main>`;
+    <main>
+      ${findings.map(findingSection)} ${restrictionsSection(summary)} ${coverageSection(summary)}
+      ${countsSection(summary)}
+    </main>`;
   return documentOf({ title: printable(`search ${scenario} · ${countsText(entry)}`), body, assets: { style } });
 }
 
@@ -78,6 +82,19 @@ function findingSection({ finding, replayCommand, page }: FindingEntry, i: numbe
     ${inevitabilitySection(finding.inevitability)}
     <p class="replay"><code>${isolated(replayCommand)}</code></p>
   </section>`;
+}
+
+function restrictionsSection(summary: SearchSummary): Markup | false {
+  const texts = restrictionTexts(summary);
+  return (
+    texts.length > 0 &&
+    html`<section aria-labelledby="restrictions">
+      <h2 id="restrictions">${RESTRICTIONS_TITLE}</h2>
+      <ul>
+        ${texts.map((text) => html`<li>${isolated(text)}</li>`)}
+      </ul>
+    </section>`
+  );
 }
 
 function coverageSection(summary: SearchSummary): Markup {

@@ -17,6 +17,7 @@ import {
   workTexts,
 } from './finding-words.ts';
 import { barsOf, noReturnText, spanText } from './inevitability-words.ts';
+import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { few, row } from './text-rows.ts';
 
@@ -36,6 +37,8 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   }
   lines.push(...determinismLines(entry, paint));
   lines.push(`${paint.strong(countsText(entry))}  ${paint.dim(workTexts(summary).join('  '))}`);
+  for (const [i, text] of restrictionTexts(summary).entries())
+    lines.push(row(i === 0 ? 'scenario limits' : '', printable(text), paint, 15));
   const rows: [string, readonly string[]][] = [
     ['never exercised', gapTexts(summary)],
     ['never seen', summary.gaps.sometimes],

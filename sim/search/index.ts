@@ -39,6 +39,7 @@ export { pct, pctBound, type PctOptions } from './orders/pct.ts';
 export { randomOrder, type RandomOrderOptions } from './orders/random-order.ts';
 export type { Chooser, Course, Explored, Strategy } from './orders/strategy.ts';
 export { searchSchedules, SearchSpace, type SearchOptions, type SearchOutcome } from './search.ts';
+export type { SearchRestrictions } from './restrictions.ts';
 export { mergeSummaries, SEARCH_SCHEMA_VERSION, type Finding, type SearchSummary } from './summary.ts';
 export { ENDS_WITHOUT_ERROR, type ErrorText, type Trial } from './trial.ts';
 export { wilson, type Proportion } from './wilson.ts';

@@ -6,6 +6,7 @@ import { mergeCoverage, neverFired, unexercised, type Coverage, type Reach, type
 import type { Inevitability } from './inevitability.ts';
 import type { Minimised } from './minimise.ts';
 import type { NecessityRow } from './necessity.ts';
+import type { SearchRestrictions } from './restrictions.ts';
 import type { Trial } from './trial.ts';
 
 /** Bumped when a field changes its meaning. */
@@ -73,6 +74,8 @@ export interface SearchSummary {
   readonly coverage: Coverage;
   /** Which families of faults could hit which roles. */
   readonly reach: Reach;
+  /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
+  readonly restrictions?: SearchRestrictions;
   readonly gaps: {
     readonly cells: readonly UnexercisedCell[];
     /** `sometimes` checks that never held. */

@@ -7,6 +7,7 @@ import type { Scenario } from '../scenario.ts';
 import { VERSION } from '../version.ts';
 import { mergeCoverage, NO_COVERAGE, type Reach } from './coverage.ts';
 import type { Findings } from './findings.ts';
+import { restrictionsOf } from './restrictions.ts';
 import { SearchSpace, type SearchOutcome } from './search.ts';
 import { gapsOf, SEARCH_SCHEMA_VERSION, type SearchSummary } from './summary.ts';
 
@@ -72,6 +73,7 @@ export function emptySummary(
     ...{ virtualTime: 0, events: 0, extraRuns: 0, findings: [], notReproduced: [] },
     coverage: NO_COVERAGE,
     reach,
+    restrictions: restrictionsOf(first.nemesis, profiles),
     gaps: gapsOf(NO_COVERAGE, reach),
   };
 }
