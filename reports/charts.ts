@@ -4,6 +4,7 @@
  * A percentile of a handful of operations is noise that looks like a fact, so a bucket gives percentiles only from
  * ENOUGH_OPERATIONS on; the operations of thinner buckets are shown one by one.
  */
+import { userRequests } from '../sim/history/client-groups.ts';
 import { NEVER, type Micros } from '../sim/base/time.ts';
 import { Histogram } from '../sim/metrics/histogram.ts';
 import type { Operation } from '../sim/history/operation.ts';
@@ -91,10 +92,11 @@ export interface Charts {
 
 export function chartsOf(result: RunResult): Charts {
   const end = Math.max(1, result.engine.reached);
+  const requests = userRequests(result.operations);
   const counts = countSeries(result.metrics, end);
   return {
-    latency: latencyOf(result.operations, end),
-    rate: rateOf(result.operations, end),
+    latency: latencyOf(requests, end),
+    rate: rateOf(requests, end),
     levels: levelsOf(result),
     ...(counts === undefined ? {} : { counts }),
     histograms: latencyHistograms(result.operations),

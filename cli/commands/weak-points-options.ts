@@ -11,6 +11,7 @@ export interface WeakPointsArguments extends OutletArguments {
   readonly at?: string | undefined;
   readonly for?: string | undefined;
   readonly shared?: readonly string[] | undefined;
+  readonly clients?: readonly string[] | undefined;
   readonly pairs: boolean;
   readonly jobs?: number | undefined;
 }
@@ -29,6 +30,7 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
       .option('for', { type: 'string', requiresArg: true, describe: 'for how long. Default: two fifths of the run' })
       .option('pairs', { type: 'boolean', default: true, describe: 'strike each pair, too' })
       .option('shared', words('name=node,node, repeatable: something that these nodes share, such as a certificate'))
+      .option('clients', words('a client group whose requests count, repeatable. Default: each group separately'))
       .option('jobs', {
         alias: 'j',
         type: 'number',

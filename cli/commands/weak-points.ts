@@ -35,6 +35,7 @@ export async function findWeakPoints(
   const options: WeakPointsOptions = {
     params: readParamWords(args.param ?? []),
     shared: sharedIn(args.shared ?? []),
+    ...(args.clients === undefined ? {} : { clients: args.clients }),
     ...(args.seed === undefined ? {} : { seed: args.seed }),
     ...(args.at === undefined ? {} : { at: args.at }),
     ...(args.for === undefined ? {} : { for: args.for }),

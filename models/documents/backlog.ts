@@ -49,7 +49,7 @@ function waitingIn(source: BacklogSource, view: RunView): Iterable<string> | und
     case 'endpoint':
       return view.state<WebhookReceiverState>(source.node)?.unstored ?? [];
     case 'outbox': {
-      const rows = storedRows(source.database[0] as NodeRef)(view);
+      const rows = storedRows(source.database)(view);
       return rows && eventsIn([...rows]).map(({ id }) => id);
     }
     case 'reactor':

@@ -107,7 +107,7 @@ function effectsAt(subject: Subject, use: Models): ReturnType<Models['charges']>
   if (part.is === 'endpoint') return use.heardEvents(nodeOf(subject));
   if (part.is === 'courier') return use.thingsSent(nodeOf(subject));
   if (part.is === 'processor') return use.loggedAnswers(nodesOf(subject, `${followed(part)}.brokers`), topicOf(part));
-  return use.inboxEffects(nodeOf(subject, routes.callee(part, 'database')?.name), part.name);
+  return use.inboxEffects(nodesOf(subject, routes.callee(part, 'database')?.name ?? ''), part.name);
 }
 
 const effects: ComponentCheck = {
@@ -152,13 +152,13 @@ const writes: ComponentCheck = {
       workers: refsOf(subject, workersOf(subject)),
     });
     const groups = parts.filter((one) => componentName(one) === store).map((one) => nodesOf(subject, one.name));
-    if (part.values['replicas'] !== undefined)
+    if (part.is === 'store' && part.values['replicas'] !== undefined)
       return use.withinScope(scope, use.noAcknowledgedWriteLost({ name, survivors: use.replicatedWrites(...groups) }));
     const shards = groups.map(([first]) => first as NodeRef);
     const engine = engineOf(part, use);
     const values =
       part.is === 'database'
-        ? use.storedRows(nodeOf(subject))
+        ? use.storedRows(nodesOf(subject, part.name))
         : engine === undefined
           ? use.storedValues(...shards)
           : use.engineValues(engine, ...shards);

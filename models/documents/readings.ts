@@ -4,6 +4,7 @@ import type { CourierState } from '../applications/courier.ts';
 import type { PaymentsState } from '../applications/payments.ts';
 import { valuesIn, type EngineStoreState } from '../engines/engine-store.ts';
 import type { EngineState, StorageEngine } from '../engines/engine.ts';
+import { rowsAfter } from '../isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../isolation/transactional-store.ts';
 import { messagesIn } from '../log/log-readings.ts';
 import type { QueueState } from '../queue/queue-state.ts';
@@ -24,10 +25,15 @@ export const replicatedWrites =
     return values.flatMap((some) => some ?? []).filter((value) => asked.has(value));
   };
 
-function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | undefined {
+function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | undefined {
   const states = nodes.flatMap((node) => view.state<ReplicaState>(node) ?? []);
-  const [primary] = states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term);
-  return primary?.log.flatMap(({ command }) => (command !== undefined && 'value' in command ? [command.value] : []));
+  return states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term)[0];
+}
+
+function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | undefined {
+  return primaryAmong(nodes, view)?.log.flatMap(({ command }) =>
+    command !== undefined && 'value' in command ? [command.value] : [],
+  );
 }
 
 /** What each key of a `kvStore` holds, or of several, each for keys of its own. */
@@ -61,19 +67,24 @@ export const queuedMessages =
     };
   };
 
-/** What each row of a `transactionalStore` holds. */
+/** What each row of a `transactionalStore` holds, or of the current primary among the nodes of a `replicatedDatabase`. */
 export const storedRows =
-  (node: NodeRef) =>
+  (database: NodeRef | readonly NodeRef[]) =>
   (view: RunView): ReadonlyMap<string, unknown> | undefined => {
-    const rows = view.state<TransactionalStoreState>(node)?.table.rows;
+    const nodes = [database].flat();
+    if (nodes.length > 1) {
+      const log = primaryAmong(nodes, view)?.log;
+      return log && rowsAfter(log);
+    }
+    const rows = view.state<TransactionalStoreState>(nodes[0] as NodeRef)?.table.rows;
     return rows && new Map([...rows].map(([key, versions]) => [key, versions.at(-1)?.value ?? null]));
   };
 
 /** The event of each effect that an `inboxWorker` with this `effect` has had in its database. */
 export const inboxEffects =
-  (node: NodeRef, effect: string) =>
+  (database: NodeRef | readonly NodeRef[], effect: string) =>
   (view: RunView): readonly string[] | undefined => {
-    const rows = storedRows(node)(view);
+    const rows = storedRows(database)(view);
     const begins = `${effect}/`;
     return (
       rows &&

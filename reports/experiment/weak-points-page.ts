@@ -6,7 +6,15 @@ import { table } from '../html/table.ts';
 import type { PageAssets } from '../html.ts';
 import { html, isolated, printable, type Markup } from '../markup.ts';
 import type { ExperimentHead } from './experiment-page.ts';
-import { backText, isHarmful, isSinglePoint, lostText, partText, weakSentence } from './weak-points-text.ts';
+import {
+  backText,
+  isHarmful,
+  isSinglePoint,
+  lostText,
+  partText,
+  serviceText,
+  weakSentence,
+} from './weak-points-text.ts';
 
 export function weakPointsPage(
   { title, question, seed, command }: Omit<ExperimentHead, 'replications'>,
@@ -53,7 +61,9 @@ function grid(damages: readonly Damage[]): Markup {
 function cell(damage: Damage | undefined): Markup {
   if (damage === undefined) return html`<span class="quiet">not tried</span>`;
   if (!isHarmful(damage)) return html`<span class="good">up</span>, ${lostText(damage)} lost`;
-  const service = damage.takesDown ? html`<strong class="bad">down</strong>` : html`<span class="warn">hurt</span>`;
+  const service = damage.takesDown
+    ? html`<strong class="bad">${serviceText(damage).replace('DOWN', 'down')}</strong>`
+    : html`<span class="warn">hurt</span>`;
   return html`${service}, ${lostText(damage)} lost, back: ${backText(damage)}
   ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
 }

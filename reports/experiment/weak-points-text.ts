@@ -31,12 +31,15 @@ const shareText = (share: number): string =>
 export const isHarmful = ({ lost, of, takesDown, broke }: Damage): boolean =>
   takesDown || broke.length > 0 || lost > of / 100;
 
+export const serviceText = ({ takesDown, downFor }: Damage): string =>
+  takesDown ? `DOWN${downFor === undefined ? '' : ` for ${downFor.join(', ')}`}` : 'up';
+
 const weakCells = (damages: readonly Damage[]): Cells => ({
   head: ['part', 'blow', 'service', 'broke', 'answers lost', 'back after'],
   rows: damages.map((damage) => [
     partText(damage),
     damage.kind,
-    damage.takesDown ? 'DOWN' : 'up',
+    serviceText(damage),
     damage.broke.join(', '),
     lostText(damage),
     backText(damage),

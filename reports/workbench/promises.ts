@@ -14,7 +14,8 @@ function writtenOf(check: string, design: Design, text: string): string {
   const place = design.places[`promises.${check.replace(/ \(.*\)$/, '')}`];
   const line = place === undefined ? undefined : text.split('\n')[place.line - 1];
   const written = line === undefined ? undefined : /^\s*([^{}#]*?)\s*(#.*)?$/.exec(line)?.[1];
-  return written === undefined || written === '' ? check : written;
+  const scope = / \(.*\)$/.exec(check)?.[0] ?? '';
+  return written === undefined || written === '' || written.endsWith(':') ? check : `${written}${scope}`;
 }
 
 export function promisesMarkup(outcomes: readonly Outcome[], chosen: number, design: Design, text: string): Markup {
@@ -79,11 +80,12 @@ export function variantsMarkup(outcomes: readonly Outcome[], chosen: number, exp
       top: 2,
       bottom: SMALL.height,
     });
+    const isUndecided = broken.length === 0 && outcome.promises.some(({ status }) => status === 'undecided');
+    const verdict =
+      broken.length > 0 ? `✗ broken: ${listed(broken)}` : isUndecided ? '? undecided' : '✓ every promise held';
     return html`<button type="button" class="variant" data-variant="${i}" aria-pressed="${String(i === chosen)}">
       <strong>${isolated(outcome.title)}</strong>
-      <span class="${broken.length === 0 ? 'good' : 'bad'}"
-        >${broken.length === 0 ? '✓ every promise held' : `✗ broken: ${listed(broken)}`}</span
-      >
+      <span class="${broken.length > 0 ? 'bad' : isUndecided ? 'quiet' : 'good'}">${verdict}</span>
       <svg viewBox="0 0 ${SMALL.width} ${SMALL.height}" preserveAspectRatio="none" aria-hidden="true">${markup}</svg>
     </button>`;
   });

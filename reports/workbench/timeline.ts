@@ -1,4 +1,5 @@
 /** Answers and latency over time, with the faults as bands. Drawn once for a run and a width: what stands at an instant is the page's to move. */
+import { isNamed } from '../../models/documents/check-form.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../models/documents/index.ts';
 import { around } from '../map/bins.ts';
@@ -133,8 +134,12 @@ function answersOf(outcome: Outcome, { x, width }: Scale): Markup {
 function latencyOf({ map, latency }: Outcome, design: Design, { x, width }: Scale): Markup {
   const { top, bottom } = LATENCY;
   const known = [...latency.half, ...latency.most].filter((value) => value !== null && value > 0) as number[];
-  const promised = design.promises.find(({ name }) => name === 'latency')?.value as { within?: number } | undefined;
-  const within = promised?.within;
+  const promised = design.promises.find(({ name }) => name === 'latency')?.value;
+  // With a limit for each client group, the chart shows the strictest.
+  const targets = (isNamed(promised) ? Object.values(promised.scopes) : [promised ?? []].flat()) as {
+    within: number;
+  }[];
+  const within = targets.length === 0 ? undefined : Math.min(...targets.map((target) => target.within));
   if (known.length === 0)
     return html`<text x="0" y="${top + 10}" class="title">Latency</text
       ><text x="${LEFT}" y="${top + 10}">Nobody has got an answer.</text>`;

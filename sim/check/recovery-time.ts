@@ -152,11 +152,15 @@ function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, bas
 
 /** Returns 1, or the baseline's fraction of the load around request `i` if that load is significantly higher: only baseline goodput is required. */
 function baselineFraction(demand: readonly { readonly at: Micros }[], i: number, baseline: Baseline): number {
-  const [low, high] = [Math.max(0, i - RATE_NEIGHBOURS), Math.min(demand.length - 1, i + RATE_NEIGHBOURS)];
-  const span = (demand[high]?.at ?? 0) - (demand[low]?.at ?? 0);
-  if (span === 0) return 1;
-  const growth = (high - low) / span / baseline.rate;
-  return growth > 1 + 4 * Math.sqrt(1 / baseline.requests + 1 / (high - low)) ? 1 / growth : 1;
+  const fractionIn = (low: number, high: number): number => {
+    const span = (demand[high]?.at ?? 0) - (demand[low]?.at ?? 0);
+    if (span === 0) return 1;
+    const growth = (high - low) / span / baseline.rate;
+    return growth > 1 + 4 * Math.sqrt(1 / baseline.requests + 1 / (high - low)) ? 1 / growth : 1;
+  };
+  // Each side is estimated alone, so that a sudden step in the load is not smoothed away.
+  const last = demand.length - 1;
+  return Math.min(fractionIn(Math.max(0, i - RATE_NEIGHBOURS), i), fractionIn(i, Math.min(last, i + RATE_NEIGHBOURS)));
 }
 
 /** Returns the indices of the first and last step of the last significant rise of the deficit. `last` is -1 if there is none. */

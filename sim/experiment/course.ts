@@ -1,5 +1,6 @@
 /** How the runs of one design went over time, taken together: what was asked, what came of it, how long it took. */
 import { NEVER, type Micros } from '../base/time.ts';
+import { userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';
 import { Histogram } from '../metrics/histogram.ts';
 import type { RunResult } from '../result.ts';
@@ -42,7 +43,7 @@ export class CourseOf {
     this.end = Math.max(this.end, engine.reached);
     // The first run sets the width: runs of one design last alike.
     if (this.bucketUs === 0) this.bucketUs = Math.max(1, Math.ceil(engine.reached / BUCKETS));
-    for (const one of operations) {
+    for (const one of userRequests(operations)) {
       const { completedAt, outcome } = one;
       this.count(this.offered, awaitedFrom(one));
       if (outcome !== 'ok' || completedAt >= NEVER) continue;

@@ -11,6 +11,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { s, type Micros } from '../base/time.ts';
 import { crash, trafficSpike } from '../faults/index.ts';
 import { schedule, type FaultSchedule } from '../faults/schedule.ts';
+import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';
 import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';
@@ -63,6 +64,8 @@ export interface FaultTrial {
   readonly nodes: readonly string[];
   /** Share of the requests that was answered when whoever takes over had had the time to do so. */
   readonly answered: number;
+  /** The same share for each client group. `answered` is the lowest of them. */
+  readonly answeredByGroup: Readonly<Record<string, number>>;
   /** Requests that failed, from the beginning of the fault to the end of the run, and would not have without it. */
   readonly lost: number;
   /** Of so many. */
@@ -74,13 +77,13 @@ export interface FaultTrial {
 export interface Endurance {
   /** Share of the requests that is answered while nothing fails. */
   readonly answered: number;
-  /** Of requests that are answered while nothing fails, µs. */
+  /** The p99 latency of the slowest client group while nothing fails, µs. */
   readonly p99: Micros;
   /** Requests a second. */
   readonly load: number;
   /** The part whose processors have most to do, and which share of their time. */
   readonly busiest: { readonly part: string; readonly share: number } | undefined;
-  /** Share of all requests that is answered, with the failures of machines. */
+  /** The share of requests that succeed in the long run, given the machines' failure rates, in the worst client group. */
   readonly availability: number;
   readonly trials: readonly FaultTrial[];
   /** The run in which nothing fails. */
@@ -100,7 +103,7 @@ export function endurance(scenario: Scenario, options: EnduranceOptions): Endura
     const result = run(scenario, { seed, params, faults, traffic });
     return {
       ...result,
-      operations: result.operations.filter(({ client }) => !own.has(client.split('/')[0] as string)),
+      operations: userRequests(result.operations).filter((one) => !own.has(clientNodeOf(one))),
     };
   };
   const calm = runWith([], true);
@@ -108,6 +111,7 @@ export function endurance(scenario: Scenario, options: EnduranceOptions): Endura
   const [at, length] = [Math.floor(end / 4), Math.floor(end * 0.4)];
   const settled = [at + length / 2, at + length] as const;
   const usual = answeredIn(calm, settled);
+  const groups = [...clientGroups(requestsIn(calm, ...settled)).keys()];
   const trial = (
     kind: FaultTrial['kind'],
     name: string,
@@ -121,6 +125,7 @@ export function endurance(scenario: Scenario, options: EnduranceOptions): Endura
       name,
       nodes,
       answered: answeredIn(result, settled),
+      answeredByGroup: Object.fromEntries(groups.map((group) => [group, answeredIn(result, settled, group)])),
       lost: Math.max(0, failed - failedAnyway),
       of: requestsIn(result, at, Infinity).length,
       counted: Object.fromEntries(counters.map((counter) => [counter, total(result, counter) - total(calm, counter)])),
@@ -132,13 +137,19 @@ export function endurance(scenario: Scenario, options: EnduranceOptions): Endura
   const figures = figuresOf(calm, { warmUp: WARM_UP });
   return {
     answered: usual,
-    p99: figures.get('latency.p99') ?? NaN,
+    p99: Math.max(
+      ...['', ...groups.map((group) => `${group}/`)].flatMap(
+        (scope) => figures.get(`${scope}latency.p99`) ?? (scope === '' ? NaN : []),
+      ),
+    ),
     load: loadOf(calm),
     busiest: busiestOf(calm, machines),
-    availability: machines.reduce(
-      (product, part) => product * (expected(part, failures, usual) / Math.max(usual, Number.MIN_VALUE)),
-      usual,
-    ),
+    availability:
+      groups.length === 0
+        ? 0
+        : Math.min(
+            ...groups.map((group) => availabilityOf(group, answeredIn(calm, settled, group), machines, failures)),
+          ),
     trials: [
       ...failures,
       ...sites.map(({ name, nodes }) => down('site', name, nodes)),
@@ -154,6 +165,20 @@ function setsDown({ nodes, alike, up }: PartCopies): readonly (readonly string[]
   if (alike) return [nodes.slice(0, 1), ...(nodes.length > 1 ? [nodes.slice(0, 2)] : [])];
   const pairs = nodes.flatMap((first, i) => nodes.slice(i + 1).map((second) => [first, second]));
   return [...nodes.map((node) => [node]), ...pairs];
+}
+
+/** `usual` is the share of the group's requests that succeed without any failure. */
+function availabilityOf(
+  group: string,
+  usual: number,
+  machines: readonly PartCopies[],
+  failures: readonly FaultTrial[],
+): number {
+  const trials = failures.map((trial) => ({ ...trial, answered: trial.answeredByGroup[group] ?? 0 }));
+  return machines.reduce(
+    (product, part) => product * (expected(part, trials, usual) / Math.max(usual, Number.MIN_VALUE)),
+    usual,
+  );
 }
 
 /** The share that is answered, on average over how many of the part's machines are down. */
@@ -173,9 +198,13 @@ function expected({ nodes, up }: PartCopies, trials: readonly FaultTrial[], usua
 const requestsIn = ({ operations }: RunResult, from: Micros, to: Micros): RunResult['operations'] =>
   operations.filter((one) => awaitedFrom(one) >= from && awaitedFrom(one) < to);
 
-function answeredIn(result: RunResult, [from, to]: readonly [Micros, Micros]): number {
-  const asked = requestsIn(result, from, to);
-  return asked.filter(({ outcome }) => outcome === 'ok').length / Math.max(1, asked.length);
+/** The share of requests that succeeded, in the worst client group or in the group `name`. */
+function answeredIn(result: RunResult, [from, to]: readonly [Micros, Micros], name?: string): number {
+  const groups = [...clientGroups(requestsIn(result, from, to))].filter(
+    ([group]) => name === undefined || group === name,
+  );
+  const shares = groups.map(([, own]) => own.filter(({ outcome }) => outcome === 'ok').length / own.length);
+  return shares.length === 0 ? 0 : Math.min(...shares);
 }
 
 const failedFrom = (result: RunResult, at: Micros): number =>

@@ -1,7 +1,8 @@
 /** Which figures the runs of an experiment have: a name that none has is a mistake and not a nought. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
-import { STATISTICS, type Figures } from './figures.ts';
+import type { Figures } from './figures.ts';
+import { STATISTICS } from './request-metrics.ts';
 
 const SHOWN = 12;
 const STATISTIC = new RegExp(`\\.(${STATISTICS.join('|')})$`);

@@ -2,15 +2,16 @@
  * What goes when a part of a system does: each part is killed, paused, slowed and cut off in turn, then what parts share, and each pair; clients say
  * what they miss.
  *
- * Every run has the same seed and one blow, for a long while in the middle; it is held against the run without any. A part takes the service down when next
- * to nobody is answered in the second half of the blow: whoever was to take over has had the time to do so. Clients are left alone: nodes of
- * that role, or where none of these asks for anything, whoever does.
+ * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A component is a single point of
+ * failure if almost no request of some client group succeeds during the second half of the fault, when a failover has had time to complete.
+ * Background jobs are not user requests. Clients are never faulted.
  */
 import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 import { schedule } from '../faults/schedule.ts';
+import { clientGroups, userRequests } from '../history/client-groups.ts';
 import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
@@ -27,6 +28,11 @@ export interface WeakPointsOptions {
   readonly for?: Duration;
   /** What parts share and the world does not show, by name: `{ certificate: ['lb1', 'lb2'] }`. Default: nothing. */
   readonly shared?: Readonly<Record<string, readonly string[]>>;
+  /**
+   * The client groups whose requests count.
+   * @defaultValue every group, each evaluated separately
+   */
+  readonly clients?: readonly string[];
 }
 
 const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
@@ -35,6 +41,7 @@ const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
   at: true,
   for: true,
   shared: true,
+  clients: true,
 };
 
 /** The run without a blow, as far as others are held against it, and when they strike. Plain data. */
@@ -46,6 +53,8 @@ export interface Unharmed {
   readonly end: Micros;
   /** When operations were answered, in order. */
   readonly answers: readonly Micros[];
+  /** The same for each client group that counts. */
+  readonly groups: Readonly<Record<string, readonly Micros[]>>;
   readonly shared: NonNullable<WeakPointsOptions['shared']>;
   /** Nodes that are left alone. */
   readonly clients: readonly string[];
@@ -59,7 +68,9 @@ export interface Damage extends Blow {
   /** Of so many. */
   readonly of: number;
   readonly takesDown: boolean;
-  /** From the end of the blow until at least half as many are answered as without it, to the end; `never`: not in this run; `unknown`: too few ask by then. */
+  /** The client groups that it takes down, if the scenario has several. */
+  readonly downFor?: readonly string[];
+  /** The recovery time of the slowest client group. `never`: it does not recover in this run. `unknown`: it cannot be measured. */
   readonly backAfter: Micros | 'never' | 'unknown';
   /** Names of the checks that it broke. */
   readonly broke: readonly string[];
@@ -91,21 +102,32 @@ export function unharmed(scenario: Scenario, options: WeakPointsOptions = {}): U
     );
   }
   const result = run(scenario, { seed, params, faults: [] });
-  const answers = answersIn(result);
+  const asking = [...clientGroups(userRequests(result.operations)).keys()];
+  for (const name of options.clients ?? []) oneOf(name, asking, 'weakPoints.clients');
+  const groups = answersIn(result, options.clients ?? asking);
+  const answers = merged(groups);
   if (!answers.some((instant) => instant >= at + length / 2 && instant < at + length))
     throw new ConfigError(
       'scenario',
       scenario.name,
       'one whose clients are answered at that time: else nothing can be missed',
     );
-  const asking = [...new Set(result.operations.map(({ client }) => client.split('/')[0] as string))];
   const byRole = nodes.filter(({ role }) => role === 'client').map(({ id }) => id);
   const clients = byRole.some((id) => asking.includes(id)) ? byRole : asking;
-  return { seed, params, at, for: length, end, answers, shared, clients, violated: violatedIn(result) };
+  return { seed, params, at, for: length, end, answers, groups, shared, clients, violated: violatedIn(result) };
 }
 
-const answersIn = ({ operations }: RunResult): Micros[] =>
-  operations.flatMap(({ outcome, completedAt }) => (outcome === 'ok' ? [completedAt] : [])).sort((a, b) => a - b);
+/** When the requests of each of these client groups succeeded, in order. */
+function answersIn({ operations }: RunResult, names: readonly string[]): Unharmed['groups'] {
+  const succeeded = clientGroups(operations.filter(({ outcome }) => outcome === 'ok'));
+  const instantsOf = (name: string): Micros[] => (succeeded.get(name) ?? []).map(({ completedAt }) => completedAt);
+  return Object.fromEntries(names.map((name) => [name, instantsOf(name).sort((a, b) => a - b)]));
+}
+
+const merged = (groups: Unharmed['groups']): Micros[] =>
+  Object.values(groups)
+    .flat()
+    .sort((a, b) => a - b);
 
 const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
@@ -134,16 +156,20 @@ export function pairBlows(singles: readonly Damage[]): readonly Blow[] {
 export function damageOf(scenario: Scenario, blow: Blow, without: Unharmed): Damage {
   const { seed, params, at, for: length, end, violated } = without;
   const result = run(scenario, { seed, params, faults: schedule(faultsOf(blow, { at, for: length })) });
-  const answers = answersIn(result);
+  const names = Object.keys(without.groups);
+  const groups = answersIn(result, names);
+  const answers = merged(groups);
   const [of, left] = [without.answers, answers].map((all) => between(all, at, end)) as [number, number];
   const half = at + length / 2;
-  const share = between(answers, half, at + length) / between(without.answers, half, at + length);
+  const late = (instants: readonly Micros[] = []): number => between(instants, half, at + length);
+  const downFor = names.filter((name) => late(groups[name]) < NEXT_TO_NOBODY * late(without.groups[name]));
   return {
     ...blow,
     lost: Math.max(0, of - left),
     of,
-    takesDown: share < NEXT_TO_NOBODY,
-    backAfter: backAfter(answers, without),
+    takesDown: downFor.length > 0,
+    ...(names.length > 1 && downFor.length > 0 ? { downFor } : {}),
+    backAfter: slowestRecovery(result, names),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
   };
 }
@@ -163,25 +189,11 @@ function placeOf(instants: readonly Micros[], instant: Micros): number {
   return low;
 }
 
-/** Fewer answers than these are missed by chance. */
-const TELLING = 10;
-
-/** In steps of a hundredth of the run: when it is back for good, since what has piled up may bring it down again. */
-function backAfter(
-  answers: readonly Micros[],
-  { at, for: length, end, answers: usual }: Unharmed,
-): Damage['backAfter'] {
-  const step = Math.max(1, Math.floor(end / 100));
-  const healed = at + length;
-  let back: Damage['backAfter'] = 'unknown';
-  for (let from = healed, to = healed + step; to <= end; to += step) {
-    const expected = between(usual, from, to);
-    if (expected < TELLING) continue;
-    if (between(answers, from, to) * 2 < expected) back = 'never';
-    else if (typeof back !== 'number') back = from - healed;
-    from = to;
-  }
-  return back;
+function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[]): Damage['backAfter'] {
+  const groups = recovery.filter(({ client }) => names.includes(client));
+  if (groups.some(({ status }) => status === 'not recovered')) return 'never';
+  const times = groups.flatMap(({ timeUs }) => timeUs ?? []);
+  return times.length === 0 ? 'unknown' : Math.max(...times);
 }
 
 /** The worst first. */

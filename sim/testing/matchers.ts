@@ -1,4 +1,5 @@
 /** Expectations of runs for Jest, Vitest and what else has `expect.extend`: `expect(run(scenario, options)).toHold()`. */
+import { isCheckNamed } from '../check/check-id.ts';
 import type { Verdict } from '../check/verdict.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
@@ -53,11 +54,11 @@ function toHold(received: unknown, options: HoldOptions = {}): MatcherAnswer {
 function toViolate(received: unknown, check?: string, options: ReplayOptions = {}): MatcherAnswer {
   const result = resultFrom(received, 'toViolate');
   const names = result.verdicts.map((verdict) => verdict.check);
-  if (check !== undefined && !names.includes(check)) {
+  if (check !== undefined && !result.verdicts.some((verdict) => isCheckNamed(verdict, check))) {
     throw new ConfigError('toViolate: check', check, `one of ${names.join(', ')}${hint(check, names)}`);
   }
   const asked =
-    check === undefined ? judged(result, false) : result.verdicts.filter((verdict) => verdict.check === check);
+    check === undefined ? judged(result, false) : result.verdicts.filter((verdict) => isCheckNamed(verdict, check));
   const violated = asked.filter(({ status }) => status === 'violated');
   const what = check === undefined ? 'violates no check' : `does not violate ${check}`;
   return {

@@ -141,12 +141,18 @@ class Builder {
 const ASYNC_CHECKS = (callee: Callee): readonly string[] =>
   callee.checks.filter((check) => !['writes', 'pages'].includes(check));
 
+const databaseOf = (b: Builder): string =>
+  b.add('database', {
+    isolation: b.pick('read committed', 'repeatable read'),
+    ...b.pick({}, {}, { replicas: '1, sync' }),
+  });
+
 function queueOf(b: Builder): Callee {
   const kind = b.pick('plain', 'calls', 'inbox', 'competing');
   const target = kind === 'calls' || kind === 'competing' ? b.later() : undefined;
   const name = b.add('queue', b.work());
   const workers = { 'takes from': name, copies: b.pick(1, 2), 'at once': 4, ...b.work() };
-  if (kind === 'inbox') b.add('workers', { ...workers, inbox: 'yes', calls: b.add('database') });
+  if (kind === 'inbox') b.add('workers', { ...workers, inbox: 'yes', calls: databaseOf(b) });
   else b.add('workers', { ...workers, ...(target === undefined ? {} : { calls: target.name }) });
   if (kind === 'competing') b.add('workers', { ...workers, calls: target?.name });
   const downstream = kind === 'inbox' ? ['effects'] : target === undefined ? [] : ASYNC_CHECKS(target);
@@ -167,7 +173,7 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
     return { name, checks: ['writes'], isRegister: true, stores: true, isSharded: 'shards' in layout };
   },
   (b) => {
-    const name = b.add('database', { isolation: b.pick('read committed', 'repeatable read') });
+    const name = databaseOf(b);
     const isListed = b.pick(false, true);
     if (isListed) b.add('page reader', { lists: name });
     return { name, checks: ['writes', ...(isListed ? ['pages'] : [])], isRegister: true, stores: true };
@@ -180,7 +186,7 @@ const BACKENDS: readonly ((b: Builder) => Callee)[] = [
   (b) => ({ name: b.add('card ledger', { calls: b.add('card provider') }), checks: [] }),
   (b) => {
     const queue = queueOf(b);
-    const calls = [b.add('database'), queue.name];
+    const calls = [databaseOf(b), queue.name];
     const tells = b.pick('by outbox', 'after commit');
     if (tells === 'by outbox') b.add('relay', { calls, reads: b.pick('table', 'log') });
     return { ...queue, name: b.add('outbox service', { calls, tells, copies: b.pick(1, 2) }) };

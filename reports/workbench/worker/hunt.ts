@@ -57,7 +57,7 @@ export function hunt(scenario: Scenario, design: Design, most: number, tell: (to
       promise === undefined ? !anyway.includes(check) : check === promise,
     );
   let runs = 1;
-  const isHopeless = anyway.length >= design.promises.length;
+  const isHopeless = design.promises.every(({ name }) => anyway.includes(name));
   for (let k = 0; !isHopeless && runs < most; k++) {
     const drawn = written(nemesis.draw(ACCIDENTS, scenario.seed, k), targets);
     if (drawn.length === 0) continue;
