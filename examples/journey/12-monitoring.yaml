@@ -72,11 +72,16 @@ parts:
     fails: every 99h
     calls: mail
 
-  watch:
+  watch: # sees what visitors see, so it misses failures that redundancy hides
+    is: monitor
+    probes: every 250ms
+    calls: edges
+
+  health checks: # probes each machine, and has failed ones replaced
     is: monitor
     probes: every 250ms
     repairs: within 6m
-    calls: edges
+    calls: [balancer, web, sessions, database, letters]
 
   mail: # a provider’s, and slow
     is: server

@@ -154,7 +154,7 @@ export const PARTS: Readonly<Record<string, Fields>> = {
   },
   monitor: {
     probes: field(every, 'asks whom it calls as a user would; default every 1s'),
-    repairs: field(soon, 'all that `fails`, for `orrery journey`; default: as the parts say'),
+    repairs: field(soon, 'the failures that its probes detect, for `orrery journey`; default: as the parts say'),
     ...PLACE,
   },
   payments: {

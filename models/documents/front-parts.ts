@@ -5,7 +5,7 @@ import type { UpstreamProtocol } from '../cdn/upstreams.ts';
 import type { AskProtocol } from '../parts/ask.ts';
 import type { CallDesign } from './design.ts';
 import { toldBy } from './release-parts.ts';
-import { node, nodesNamed, valueOf, type Builder } from './site.ts';
+import { CDN_TTL, node, nodesNamed, valueOf, type Builder } from './site.ts';
 
 const POLICIES = {
   'round robin': 'roundRobin',
@@ -43,7 +43,7 @@ const cdn: Builder = (part, site, nth) => {
       asks: true,
       capacity: valueOf<number>(part, 'holds') ?? 10_000,
       policy: site.use.lru(),
-      defaultTtl: valueOf<Micros>(part, 'expires') ?? s(10),
+      defaultTtl: valueOf<Micros>(part, 'expires') ?? CDN_TTL,
       deadline: valueOf<Micros>(call, 'timeout') ?? s(1),
     }),
   });

@@ -2,6 +2,8 @@
 import { hours, type Micros, type PartCopies } from '../../sim/index.ts';
 import { repaired } from '../estimates/availability.ts';
 import { chosen, nodesOf, type Design, type PartDesign, type Values } from './design.ts';
+import { monitoredRepairs } from './detection.ts';
+import { coresOf } from './site.ts';
 
 /** The copies of one part; `up` 1: they never fail, or are somebody else's. */
 export interface PartMachines extends PartCopies {
@@ -18,17 +20,16 @@ const USUAL_REPAIR = hours(1);
 export const machinesOf = (design: Design, params: Values = {}): readonly PartMachines[] => {
   const first = Object.fromEntries(design.variants.map(({ param, texts }) => [param, texts[0]]));
   const parts = chosen(design, { ...first, ...params });
-  const repairs = parts.flatMap(({ values }) => (values['repairs'] as Micros | undefined) ?? []);
-  return parts.filter(({ is }) => is !== 'clients').map((part) => machinesIn(part, Math.min(...repairs)));
+  const repairs = monitoredRepairs(parts);
+  return parts.filter(({ is }) => is !== 'clients').map((part) => machinesIn(part, repairs.get(part.name) ?? Infinity));
 };
 
-/** `repairs`: within that time somebody puts right whatever has failed. */
+/** `repairs`: the time within which a monitor has a failed node of this component repaired. */
 function machinesIn(part: PartDesign, repairs: Micros): PartMachines {
   const {
     fails,
     repaired: mttr = USUAL_REPAIR,
     costs,
-    cores = 1,
     zones = [],
     region,
     replicas,
@@ -36,7 +37,6 @@ function machinesIn(part: PartDesign, repairs: Micros): PartMachines {
     readonly fails?: Micros;
     readonly repaired?: Micros;
     readonly costs?: number;
-    readonly cores?: number;
     readonly zones?: readonly string[];
     readonly region?: string;
     readonly replicas?: unknown;
@@ -49,7 +49,7 @@ function machinesIn(part: PartDesign, repairs: Micros): PartMachines {
     nodes,
     up: fails === undefined ? 1 : repaired({ mtbf: fails, mttr: Math.min(mttr, repairs) }),
     alike: replicas === undefined && part.is !== 'lock service',
-    cost: nodes.length * (costs ?? cores),
+    cost: nodes.length * (costs ?? coresOf(part)),
     zones: places.length === 0 ? [] : nodes.map((_, i) => places[i % places.length] as string),
   };
 }

@@ -74,7 +74,7 @@ export function callProblems(part: PartDesign, design: Known): Inconsistency[] {
     );
     if (unsaid.length > 0)
       return unsaid.map((field) => ({ path: `${at}.${field}`, message: `calls of ${is} have no ${field}` }));
-    if (Number(callee.values['shards'] ?? 1) > 1 && is !== 'server' && is !== 'workers')
+    if (Number(callee.values['shards'] ?? 1) > 1 && !['server', 'workers', 'monitor'].includes(is))
       return [{ path: at, message: `${is}: cannot tell which shard has a key: put a server before ${to}` }];
     const caches = valuesOf({ name: part.name, values }, 'cached in', design, to);
     if (caches.length > 0 && is === 'clients')

@@ -26,6 +26,8 @@ export type AnyOptions = NodeOptions<never, never>;
 
 /** Before that the groups elect their first leaders. */
 export const WARM = s(1);
+/** The default TTL of a CDN. */
+export const CDN_TTL = s(10);
 /** A provider serves many at once. */
 export const MANY = 1_000;
 
@@ -96,7 +98,7 @@ export function policiesOf(call: CallDesign, site: Site): readonly Policy[] {
 const OPS = { reads: ['read'], writes: ['write', 'do'] } as const;
 
 /** Which requests make it. */
-function onlyOf(call: CallDesign): Pick<DownstreamCall, 'only'> {
+export function onlyOf(call: CallDesign): Pick<DownstreamCall, 'only'> {
   const requests = valueOf<keyof typeof OPS>(call, 'for');
   const shard = valueOf<{ nth: number; of: number }>(call, 'shard');
   if (requests === undefined && shard === undefined) return {};

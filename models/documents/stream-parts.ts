@@ -83,6 +83,8 @@ export const STREAM_PARTS: Readonly<Record<string, Builder>> = {
     const commit = valueOf<'together' | 'before' | 'after'>(part, 'commits') ?? 'together';
     const work = valueOf<Distribution>(part, 'work') ?? constant(ms(1));
     return node({
+      // Each partition has a thread of its own.
+      cpu: { servers: topicOf(site.parts.get(log) as PartDesign).length },
       actor: site.use.logProcessor({
         brokers: all(site, `${log}.brokers`),
         coordinator: one(site, `${log}.groups`),
@@ -90,6 +92,7 @@ export const STREAM_PARTS: Readonly<Record<string, Builder>> = {
         topics: [log],
         output: topicOf(part),
         work,
+        usesCpu: true,
         ...(commit === 'together' ? { transactions: one(site, `${log}.transactions`) } : { commit }),
       }),
     });

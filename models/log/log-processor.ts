@@ -47,6 +47,8 @@ export interface LogProcessorOptions extends GroupMemberOptions {
   readonly transactions?: TransactionCoordinatorRef;
   /** Without transactions: whether offsets are committed before the answers are written, or after. Default `after`. */
   readonly commit?: 'before' | 'after';
+  /** `work` is CPU time of its node, which `slow` faults stretch, instead of a wait. Default false. */
+  readonly usesCpu?: boolean;
 }
 
 const LOG_PROCESSOR_OPTIONS: OptionFields<LogProcessorOptions> = {
@@ -54,11 +56,13 @@ const LOG_PROCESSOR_OPTIONS: OptionFields<LogProcessorOptions> = {
   output: 'a list of names',
   transactions: true,
   commit: true,
+  usesCpu: true,
 };
 
 interface Settings extends MemberSettings {
   readonly output: readonly string[];
   readonly commit: 'before' | 'after';
+  readonly usesCpu: boolean;
 }
 
 /** A partition that it reads in one generation. */
@@ -78,7 +82,7 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
     throw new ConfigError('logProcessor.commit', options.commit, 'nothing, since transactions commit both at once');
   const commit = oneOf(options.commit ?? 'after', ['before', 'after'], 'logProcessor.commit');
   const member = memberSettings({ isolation: 'committed', ...options }, 'logProcessor');
-  const settings: Settings = { ...member, output, commit };
+  const settings: Settings = { ...member, output, commit, usesCpu: options.usesCpu ?? false };
   return defineActor<LogConsumerState, Record<never, never>>({
     role: 'processor',
     init: (ctx) => newMember(ctx.self.id),
@@ -134,11 +138,12 @@ function done(batch: Batch, { partition, ctx }: Task): void {
 function* answer(
   { records, passed }: Batch,
   write: (partition: string, message: NewMessage) => Flow,
-  { settings: { output, work }, ctx }: Task,
+  { settings: { output, work, usesCpu }, ctx }: Task,
 ): Flow {
   for (const { offset, message } of records) {
     if (passed.includes(offset)) continue;
-    yield* ctx.sleep(work.sample(ctx.random));
+    const time = work.sample(ctx.random);
+    yield* usesCpu ? ctx.work(time) : ctx.sleep(time);
     const id = ctx.update((state) => `${state.session}/${++state.handled}`);
     const { key } = message;
     yield* write(output[murmur3(key) % output.length] as string, { id, key, body: message.id });
