@@ -1,6 +1,6 @@
 /** What is told of a scenario before it runs. */
 import { questions } from '../scenarios/index.ts';
-import { durationText, type Param, type Scenario } from '../sim/index.ts';
+import { durationText, hasOpenParams, type Param, type Scenario } from '../sim/index.ts';
 
 export interface ListedParam {
   readonly name: string;
@@ -17,6 +17,8 @@ export interface ListedScenario {
   readonly question: string;
   readonly seed: string;
   readonly params: readonly ListedParam[];
+  /** Present for a YAML design: its other fields are parameters too. */
+  readonly hasMore?: true;
 }
 
 const asTyped = (param: Param<unknown>): string =>
@@ -26,6 +28,7 @@ export const listed = ({ name, question, seed, params }: Scenario): ListedScenar
   name,
   question,
   seed,
+  ...(hasOpenParams(params) ? { hasMore: true } : {}),
   params: Object.entries(params).map(([param, spec]) => ({
     name: param,
     kind: spec.kind,

@@ -109,6 +109,7 @@ export {
   count,
   findParam,
   flag,
+  hasOpenParams,
   number,
   readParams,
   span,

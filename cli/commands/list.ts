@@ -32,10 +32,11 @@ export async function listScenarios({ json, bundled }: ListArguments, call: Call
   const { bold, dim } = new Chalk({ level: terminal.colour ? 1 : 0 });
   for (const [i, designs] of listed.entries()) {
     if (i > 0) terminal.out('');
-    for (const { name, question, params } of designs) {
+    for (const { name, question, params, hasMore } of designs) {
       terminal.out(bold(name));
       terminal.out(`  ${question}`);
       for (const param of params) terminal.out(dim(`  --param ${param.name}=${param.shown}  ${param.doc}`));
+      if (hasMore) terminal.out(dim('  --param <component>.<field>=<value>  any field of the design'));
     }
   }
   return ExitCode.asExpected;

@@ -5,7 +5,10 @@ import type { Options } from 'yargs';
 export const words = (describe: string) =>
   ({ type: 'string', array: true, nargs: 1, requiresArg: true, describe }) as const satisfies Options;
 
-export const PARAM = { alias: 'p', ...words('name=value, repeatable; durations such as 250ms') } as const;
+export const PARAM = {
+  alias: 'p',
+  ...words('name=value, repeatable; durations such as 250ms; any field of a YAML design, such as api.copies=3'),
+} as const;
 
 export const FAULTS = {
   type: 'string',

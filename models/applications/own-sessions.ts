@@ -21,10 +21,15 @@ interface Sessions {
   readonly since: Set<string>;
 }
 
+/** A ring depends only on its list of servers, so all servers in one list share it. */
+const rings = new WeakMap<OwnSessionsOptions['servers'], ReturnType<typeof hashRing>>();
+
 /** Counter: logged-out. Throws ConfigError. */
 export function ownSessions(options: OwnSessionsOptions): Policy<Sessions> {
   checkOptions(options, OWN_SESSIONS_OPTIONS, 'ownSessions');
-  const ring = hashRing({ members: options.servers.map(({ id }) => id) });
+  const { servers } = options;
+  const ring = rings.get(servers) ?? hashRing({ members: servers.map(({ id }) => id) });
+  rings.set(servers, ring);
   return {
     name: 'sessions',
     init: (booted = 0) => ({ isFirstLife: booted === 0, since: new Set() }),

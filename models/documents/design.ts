@@ -60,6 +60,8 @@ export interface FieldAddress {
   readonly part: string;
   /** Present for a field of a call. */
   readonly to?: string;
+  /** Present for one entry of a check that is a map: the client group or component that it names. */
+  readonly scope?: string;
   /** Present for a field of a fault: its position in the list, from 0. */
   readonly index?: number;
   readonly field: string;

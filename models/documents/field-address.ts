@@ -19,9 +19,9 @@ export const plainName = (name: string): string =>
 /** Parameters are typed in a shell, so they have no spaces. */
 const dashed = (name: string): string => name.replaceAll(' ', '-');
 
-export function paramName({ section, part, to, index, field: name }: FieldAddress): string {
+export function paramName({ section, part, to, index, scope, field: name }: FieldAddress): string {
   const owner = section === undefined ? [part, to] : section === 'document' ? [] : [section, index];
-  return [...owner, name].flatMap((one) => (one === undefined ? [] : [dashed(String(one))])).join('.');
+  return [...owner, name, scope].flatMap((one) => (one === undefined ? [] : [dashed(String(one))])).join('.');
 }
 
 /** The path of the field in the file, as in error messages. */
@@ -63,7 +63,8 @@ export function siteAt(design: Design, address: FieldAddress): FieldSite | undef
   const [kind, table] = tableAt(design, address);
   const name = isOption(address.field) ? 'with' : address.field;
   if (!Object.hasOwn(table, name)) return undefined;
-  return { kind, name, field: table[name] as Fields[string], partNames: design.parts.map((part) => part.name) };
+  const partNames = design.parts.map((part) => part.name);
+  return { kind, name, field: table[name] as Fields[string], partNames, isScoped: address.scope !== undefined };
 }
 
 /** Where the words of a name may lead. A component hides a section with the same name. */
@@ -88,6 +89,8 @@ function candidates(design: Design, words: readonly string[]): readonly FieldAdd
   if (words.length === 1) found.push({ section: 'document', part: '', field: last });
   if (words.length === 2 && (section === 'network' || section === 'promises'))
     found.push({ section, part: '', field: last });
+  const scope = words.length === 3 && section === 'promises' ? partNamed(words[2]) : undefined;
+  if (scope !== undefined) found.push({ section: 'promises', part: '', field: plainName(second), scope });
   if (words.length === 3 && section === 'faults' && /^\d+$/.test(second))
     found.push({ section, part: '', index: Number(second), field: last });
   return found;

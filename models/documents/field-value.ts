@@ -1,4 +1,5 @@
 /** Reads the value of one field. The file, its variants and parameters all go through here, so they accept the same values. */
+import { isNamed } from './check-form.ts';
 import type { FieldKey } from './field.ts';
 import { fieldLimit } from './limits.ts';
 import { specialValues, takesAnyText } from './special-values.ts';
@@ -11,6 +12,8 @@ export const VARIANTS = / \| /;
 export interface FieldSite extends FieldKey {
   /** A component may be named `none`: then that word refers to it. */
   readonly partNames: readonly string[];
+  /** The value is the target of a check for one scope, so it cannot name scopes itself. */
+  readonly isScoped: boolean;
 }
 
 export interface FieldValue {
@@ -31,6 +34,7 @@ export function readFieldValue(site: FieldSite, given: unknown): FieldValue {
     if (found !== undefined) return { value: special.get(found) };
     if (value === undefined) return { expected: `${word.says}${alternatives(special, text)}` };
   }
+  if (site.isScoped && isNamed(value)) return { expected: 'a target without further names' };
   const limit = fieldLimit(site);
   return limit !== undefined && limit.amountOf(value) > limit.most ? { expected: `at most ${limit.text}` } : { value };
 }

@@ -61,6 +61,8 @@ const FIELD_LIMITS: ReadonlyMap<string, FieldLimit> = new Map([
   ['document.run', { ...upTo(LIMITS.run), text: `${formatLimit(LIMITS.run / hours(1))}h` }],
   ['copies', upTo(10_000)],
   ['lock service.copies', upTo(100)],
+  ['windows.copies', upTo(1_000)],
+  ['processor.copies', upTo(1_000)],
   ['shards', upTo(1_000)],
   ['partitions', upTo(1_000)],
   ['replicas', upTo<Replicas>(100, ' replicas', (replicas) => replicas.count)],

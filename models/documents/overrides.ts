@@ -1,5 +1,6 @@
 /** Applies parameters to a design. The result is the design that the file would describe with those values written in it. */
 import { ConfigError } from '../../sim/index.ts';
+import { CHECKED_TYPES, checkedTypeOf, isNamed } from './check-form.ts';
 import { DEFAULT_RUN } from './design-form.ts';
 import type { Design, FaultDesign, FieldAddress, PartDesign, Values } from './design.ts';
 import { targetField } from './fault-target.ts';
@@ -62,7 +63,8 @@ function settingsOf(design: Design, params: Values): readonly Setting[] {
     const address = resolveParam(design, name, given, `params.${name}`);
     return [{ address, text, value: readParam(design, address, text, `params.${name}`) }];
   });
-  const isWhole = ({ address }: Setting): number => Number(address.field === 'calls' || address.field === 'with');
+  const isWhole = ({ address: { section, field, scope } }: Setting): number =>
+    Number(field === 'calls' || field === 'with' || (section === 'promises' && scope === undefined));
   return settings.toSorted((a, b) => isWhole(b) - isWhole(a));
 }
 
@@ -107,6 +109,14 @@ const faultWith = (fault: FaultDesign, field: string, value: unknown): FaultDesi
     ? { ...fault, on: value as FaultDesign['on'] }
     : { ...fault, values: withValue(fault.values, field, value) };
 
+/** Sets the target of a check for one scope. A check without scopes keeps its target for all other components that it covers. */
+function withScope({ parts }: Design, name: string, check: unknown, scope: string, target: unknown): unknown {
+  const covered = parts.filter((part) => check !== undefined && CHECKED_TYPES[name]?.includes(checkedTypeOf(part)));
+  const before = isNamed(check) ? check.scopes : Object.fromEntries(covered.map((part) => [part.name, check]));
+  const scopes = withValue(before, scope, target);
+  return Object.keys(scopes).length === 0 ? null : { scopes };
+}
+
 function designWith(design: Design, setting: Setting): Design {
   const { address, value } = setting;
   const { section, field } = address;
@@ -122,7 +132,9 @@ function designWith(design: Design, setting: Setting): Design {
       return { ...design, network: withValue(design.network, field, value) };
     case 'promises': {
       const promises = Object.fromEntries(design.promises.map((one) => [one.name, one.value]));
-      const entries = Object.entries(withValue(promises, field, value));
+      const { scope } = address;
+      const check = scope === undefined ? value : withScope(design, field, promises[field], scope, value);
+      const entries = Object.entries(withValue(promises, field, check));
       return { ...design, promises: entries.map(([name, one]) => ({ name, value: one })) };
     }
     case 'document':

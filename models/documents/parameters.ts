@@ -1,5 +1,6 @@
 /** The parameters of a design. Fields with variants are declared, so that they are listed; every other field is an open parameter. */
 import { choice, ConfigError, withOpenParams, type Param, type ParamSpecs } from '../../sim/index.ts';
+import { isNamed } from './check-form.ts';
 import type { Design, FieldAddress, Values } from './design.ts';
 import { paramName, siteAt } from './field-address.ts';
 import { scaleOf } from './field-scale.ts';
@@ -42,11 +43,14 @@ function fieldParam(design: Design, address: FieldAddress): Param<string> {
   };
 }
 
-function writtenValue(design: Design, { section, part, to, index = 0, field }: FieldAddress): unknown {
+function writtenValue(design: Design, { section, part, to, index = 0, scope, field }: FieldAddress): unknown {
   if (section === 'document') return design.run;
   if (section === 'network') return design.network[field];
   if (section === 'faults') return design.faults[index]?.values[field];
-  if (section === 'promises') return design.promises.find(({ name }) => name === field)?.value;
+  if (section === 'promises') {
+    const check = design.promises.find(({ name }) => name === field)?.value;
+    return scope !== undefined && isNamed(check) ? check.scopes[scope] : check;
+  }
   const owner = design.parts.find(({ name }) => name === part);
   return (to === undefined ? owner : owner?.calls.find((call) => call.to === to))?.values[field];
 }

@@ -174,7 +174,11 @@ class Reader {
       } else if (seen.has(key)) this.wrong(pair.key as Node, at, 'it stands here twice');
       else {
         seen.add(key);
-        const read = this.value(value, table[key] as Field, key, at, owner);
+        const field = table[key] as Field;
+        const read =
+          owner.section === 'promises' && isMap(value) && value.items.length > 0
+            ? this.scopedCheck(value.items, field, key, at)
+            : this.value(value, field, key, at, owner);
         if (read !== null) values[key] = read;
       }
     }
@@ -184,9 +188,23 @@ class Reader {
     return values;
   }
 
+  /** A check with a target for each client group or component. Each target may have variants. */
+  private scopedCheck(entries: readonly Pair[], field: Field, name: string, path: Path): unknown {
+    const targets = entries.map((pair) => {
+      const scope = keyOf(pair).trim();
+      return [
+        scope,
+        this.value(pair.value as Node | null, field, name, path, { ...ownerOf('promises'), scope }),
+      ] as const;
+    });
+    if (targets.some(([, target]) => target === undefined)) return undefined;
+    const present = targets.filter(([, target]) => target !== null);
+    return present.length === 0 ? null : { scopes: Object.fromEntries(present) };
+  }
+
   /** The value, or that of the first variant; `null` if it means that the field is absent; undefined if it is invalid. */
   private value(node: Node | null, field: Field, name: string, path: Path, { kind, ...owner }: Owner): unknown {
-    const site: FieldSite = { kind, name, field, partNames: this.partNames };
+    const site: FieldSite = { kind, name, field, partNames: this.partNames, isScoped: owner.scope !== undefined };
     const given = plainValue(node);
     const isFixed = owner.section === 'document' && name !== 'run';
     if (isFixed || typeof given !== 'string' || !VARIANTS.test(given)) {

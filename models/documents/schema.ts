@@ -10,6 +10,8 @@ import { specialValues } from './special-values.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 
+const VARIANTS: Schema = { type: 'string', pattern: ' \\| ' };
+
 /** `kind`: the component type or the section that the field belongs to. */
 function schemaOf(kind: string, name: string, field: Field): Schema {
   const { word, doc } = field;
@@ -22,7 +24,10 @@ function schemaOf(kind: string, name: string, field: Field): Schema {
     anyOf: [
       isInteger && maximum !== undefined ? { ...word.schema, maximum } : word.schema,
       ...(special.length === 0 ? [] : [{ enum: special }]),
-      { type: 'string', pattern: ' \\| ' },
+      VARIANTS,
+      ...(kind === 'promises'
+        ? [{ type: 'object', additionalProperties: { anyOf: [word.schema, { enum: special }, VARIANTS] } }]
+        : []),
     ],
     description,
   };

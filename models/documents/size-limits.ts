@@ -67,7 +67,7 @@ function sizePath({ name, values }: PartDesign): string {
 
 function links(part: PartDesign, sizeOf: SizeOf): readonly Share[] {
   const { name, is, calls, values } = part;
-  const knowsPeers = is === 'lock service' || values['replicas'] !== undefined || values['sessions'] === 'in memory';
+  const knowsPeers = is === 'lock service' || values['replicas'] !== undefined;
   return [
     ...calls.map(({ to }): Share => [`parts.${name}.calls.${to}`, nodeCount(part) * sizeOf(to)]),
     [sizePath(part), knowsPeers ? nodeCount(part) * groupSize(part) : 0],

@@ -79,8 +79,12 @@ const MEANINGS: Readonly<Record<string, Meanings>> = {
   'faults.mttr': { never: FOREVER },
   'faults.errors': none(0),
   'faults.dies after': never(ABSENT),
-  'promises.latency': { ...none(ABSENT), ...unlimited(ABSENT) },
-  'promises.recovery': { ...none(ABSENT), ...unlimited(ABSENT) },
+  ...Object.fromEntries(
+    ['latency', 'recovery', 'queue delay'].map((name) => [
+      `promises.${name}`,
+      { ...none(ABSENT), ...unlimited(ABSENT) },
+    ]),
+  ),
 };
 
 /** The default as the field's documentation gives it. */

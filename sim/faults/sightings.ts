@@ -10,10 +10,14 @@ export interface Sighting {
   readonly phase: string;
 }
 
+/** With more nodes than this, all nodes are inspected only once per instant: one fault on each would take quadratic time. */
+const MANY_NODES = 500;
+
 export class Sightings {
   private readonly world: World;
   private readonly seen = new Map<string, Sighting>();
   private readonly struck = new Map<string, Map<string, Sighting>>();
+  private lookedAt = -1;
 
   constructor(world: World) {
     this.world = world;
@@ -21,11 +25,13 @@ export class Sightings {
 
   /** A fault is about to begin, or has just ended: notes what its targets are doing, and everybody else. */
   look(fault: Fault): void {
-    const { nodes } = this.world;
+    const { nodes, now } = this.world;
+    const isRepeat = nodes.length > MANY_NODES && now === this.lookedAt;
+    this.lookedAt = now;
     const targets = new Set(targetsOf(fault, nodes));
     let struck = this.struck.get(fault.id);
     if (struck === undefined) this.struck.set(fault.id, (struck = new Map()));
-    for (const node of nodes) {
+    for (const node of isRepeat && 'node' in fault ? [this.world.named(fault.node)] : nodes) {
       const sighting = this.note(node);
       // A fault that names no node hits them all.
       if (targets.size === 0 || targets.has(node.id)) struck.set(keyOf(sighting), sighting);

@@ -107,6 +107,42 @@ describe('any field is a parameter', () => {
   });
 });
 
+describe('the target of a check for one client group', () => {
+  const groups = (latency: string) =>
+    scenarioIn(`question: x
+run: 3s
+parts:
+  users: { is: clients, rate: 20/s, calls: api }
+  batch: { is: clients, rate: 20/s, calls: slow }
+  api: { is: server }
+  slow: { is: server, cores: 9, work: 100ms }
+promises: { latency: ${latency} }
+`);
+  const statuses = (latency: string, params = {}) =>
+    Object.fromEntries(
+      run(groups(latency), { seed: '1', params }).verdicts.map(({ check, status }) => [check, status]),
+    );
+
+  test('may have variants', () => {
+    const latency = '{ users: 99% within 50ms, batch: none | 99% within 50ms }';
+    expect(statuses(latency)).toEqual({ 'latency (users)': 'held' });
+    expect(statuses(latency, { 'promises.latency.batch': '99% within 50ms' })).toEqual({
+      'latency (users)': 'held',
+      'latency (batch)': 'violated',
+    });
+  });
+
+  test('is a parameter that leaves the targets of other groups', () => {
+    expect(statuses('99% within 1us', { 'promises.latency.batch': '99% within 1s' })).toEqual({
+      'latency (users)': 'violated',
+      'latency (batch)': 'held',
+    });
+    expect(statuses('99% within 1us', { 'promises.latency': '{ batch: 99% within 1s }' })).toEqual({
+      'latency (batch)': 'held',
+    });
+  });
+});
+
 describe('a parameter is validated like the file', () => {
   test.each([
     ['users.rte', 'users.rate'],
