@@ -48,10 +48,8 @@ function backlogOf(components: readonly ComponentSummary[]): Bottleneck | undefi
     .filter((component) => longestWait(component) >= MIN_BACKLOG_DELAY_US)
     .toSorted((a, b) => longestWait(b) - longestWait(a));
   if (worst === undefined) return undefined;
-  return {
-    component: worst.name,
-    node: worst.instances[0]?.node ?? worst.name,
-    resource: 'consumers',
-    saturated: true,
-  };
+  const queue = worst.name;
+  const { name, instances } =
+    components.find(({ consumes }) => worst.instances.some(({ node }) => node === consumes)) ?? worst;
+  return { component: name, node: instances[0]?.node ?? name, resource: 'consumers', queue, saturated: true };
 }

@@ -47,6 +47,7 @@ export function summariseComponents(
     const lookups = metrics.total(nodes, 'hits', 'misses');
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
     const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
+    const consumes = jobs.find(({ key }) => metrics.counter(key, 'queue.enqueued') !== undefined)?.key;
     return {
       name,
       role,
@@ -57,6 +58,7 @@ export function summariseComponents(
       ...(lookups === 0 ? {} : { cacheHitRate: metrics.total(nodes, 'hits') / lookups }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
       ...(jobs.length === 0 ? {} : { jobs: countOutcomes(jobs) }),
+      ...(consumes === undefined ? {} : { consumes }),
     };
   });
 }

@@ -108,14 +108,18 @@ export interface ComponentSummary {
   readonly attemptsPerCall?: number;
   /** Background jobs, which are not user requests. */
   readonly jobs?: OutcomeCounts;
+  /** The queue from which it takes its jobs. */
+  readonly consumes?: string;
 }
 
 /** The resource that is saturated, or else the one that is closest to saturation. */
 export interface Bottleneck {
   readonly component: string;
   readonly node: string;
-  /** A resource of `ResourceUsage`, or `consumers` for a message queue whose consumers fell behind. */
+  /** A resource of `ResourceUsage`, or `consumers` if the consumers of `queue` fell behind. */
   readonly resource: string;
+  /** The message queue with a backlog. It is also the `component` if none of its consumers started a job. */
+  readonly queue?: string;
   /** Absent for `consumers`. */
   readonly utilisation?: number;
   /** False if the system had spare capacity throughout the run. */

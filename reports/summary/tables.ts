@@ -38,7 +38,7 @@ function percent(ratio: number, decimals = 1): string {
 
 const busy = (ratio: number): string => (ratio > 0 && ratio < 0.005 ? '<1 %' : `${Math.round(ratio * 100)} %`);
 const rate = (perSecond: number): string => `${number(perSecond)}/s`;
-const duration = (us: number): string => (us === 0 ? '0' : length(Math.round(us)));
+const duration = (us: number): string => (us === 0 ? '0' : us < 0.5 ? '<1 µs' : length(Math.round(us)));
 const times = (factor: number): string => `${factor.toFixed(2)}×`;
 const cell = (value: number | undefined, format: (value: number) => string): string =>
   value === undefined ? NONE : format(value);
@@ -162,8 +162,10 @@ function componentNotes({ name, utilisation = 0, busiest, queue, jobs }: Compone
 /** Below this utilisation the busiest resource is not worth calling a bottleneck. */
 const NOTABLE = 0.25;
 
-export function formatBottleneck({ component, node, resource, utilisation, saturated, during }: Bottleneck): string {
-  if (utilisation === undefined) return `the consumers of ${component}, which fell behind`;
+export function formatBottleneck(bottleneck: Bottleneck): string {
+  const { component, node, resource, queue, utilisation = 0, saturated, during } = bottleneck;
+  if (queue === component) return `the consumers of ${queue}, which fell behind`;
+  if (queue !== undefined) return `${component}, which fell behind the queue ${queue}`;
   const usage = `${resourceName(resource)}${node === component ? '' : ` of ${node}`} ${busy(utilisation)} busy`;
   if (during !== undefined) return `${component}, saturated ${formatSpan(during)} (${usage} on average)`;
   if (saturated) return `${component}, saturated (${usage})`;

@@ -21,7 +21,8 @@ export function runWarnings(result: RunResult): readonly RunWarning[] {
   const idle = idleNodes(result);
   const components = groupNodes(result.nodes, MAX_COMPONENTS);
   const groups = components.filter(
-    ({ name, role, nodes }) => !isControlRole(role) && !STANDBY.test(`${name} ${role}`) && nodes.every((id) => idle.has(id)),
+    ({ name, role, nodes }) =>
+      !isControlRole(role) && !STANDBY.test(`${name} ${role}`) && nodes.every((id) => idle.has(id)),
   );
   return [
     ...result.warnings.map((message): RunWarning => ({ code: 'run', message })),

@@ -48,8 +48,8 @@ describe('in an empty folder', () => {
   test('it writes a design that shows what is broken and what is not', () => {
     const ran = node(folder, ORRERY, 'run');
     expect(ran).toMatchObject({ code: 0, err: expect.stringContaining(`project ${folder}: 2 scenarios`) });
-    expect(ran.out).toContain('✓ hasty-shop  as expected (violates confirmed orders are kept)');
-    expect(ran.out).toContain('✓ careful-shop  as expected (holds)');
+    expect(ran.out).toContain('✓ hasty-shop  EXPECTED FAILURE  violated: confirmed orders are kept');
+    expect(ran.out).toContain('✓ careful-shop  PASSED');
   });
 
   test('it writes a test that passes', () => {

@@ -81,8 +81,8 @@ describe('names', () => {
   test('of the project go before bundled ones, which is told', () => {
     const { err, out } = orrery(own, 'run', 'canary');
     expect(err).toContain('canary names the project’s own here; --bundled asks for the bundled');
-    expect(out).toContain('as expected (holds)');
-    expect(orrery(own, 'run', 'canary', '--bundled').out).toContain('as expected (violates');
+    expect(out).toContain('PASSED');
+    expect(orrery(own, 'run', 'canary', '--bundled').out).toContain('EXPECTED FAILURE');
   });
 
   test('in a repro of a bundled scenario stay those of bundled scenarios', () => {

@@ -116,12 +116,12 @@ describe.each(ways)('installed from %s', (way, source) => {
   });
 
   test('its command runs a bundled scenario', () => {
-    expect(command(folder, 'npx', 'orrery', 'run', 'split-brain')).toContain('✓ split-brain  as expected');
+    expect(command(folder, 'npx', 'orrery', 'run', 'split-brain')).toContain('✓ split-brain  EXPECTED FAILURE');
   });
 
   test('it runs its user’s own scenario and writes its page, with the simulator', () => {
     const said = command(folder, 'npx', 'orrery', 'run', 'mine.ts', '--reporter', 'list', '--reporter', 'html');
-    expect(said).toContain('✓ mine  as expected (holds)');
+    expect(said).toContain('✓ mine  PASSED');
     expect(readdirSync(join(folder, 'orrery-report'))).toContain('mine-mine.html');
     expect(readFileSync(join(folder, 'orrery-report/mine-mine.html'), 'utf8')).toContain('id="engine"');
   });

@@ -208,7 +208,7 @@ describe('a suite', () => {
     const met = { ...result, expectation: { ...result.expectation, met: true } };
     const index = suiteIndex([{ result: met, replayCommand: 'x' }], { assets });
     const rows = index.slice(index.indexOf('<tbody>'));
-    expect(rows).toContain('as expected');
+    expect(rows).toContain('mark held');
     expect(rows).not.toContain('mark violated');
   });
 });
@@ -219,10 +219,10 @@ describe('the head of a page', () => {
   test('says first that a run is not as expected, although every check held', () => {
     const expectation = { text: 'violates safety', met: false, why: 'not caught: safety' };
     const head = pageOf({ ...heldRun(), expectation });
-    expect(/<h1>.*?<\/h1>/s.exec(head)?.[0]).toContain('not as expected');
+    expect(/<h1>.*?<\/h1>/s.exec(head)?.[0]).toContain('unexpected pass');
     expect(head.slice(0, head.indexOf('</header>'))).not.toContain('mark held');
-    expect(head).toContain('Expected was that it violates safety, but 2 checks held');
-    expect(head).toContain('not as expected, held</title>');
+    expect(head).toMatch(/class="sentence">.*2 checks held.*violates safety/);
+    expect(head).toContain('unexpected pass</title>');
   });
 
   test('has times as people write them', () => {

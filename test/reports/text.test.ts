@@ -73,14 +73,12 @@ describe('foreign text', () => {
 describe('list', () => {
   test('one line per run, details only for what is not as expected, and a summary', () => {
     const text = textReport([held, entry(), broken]);
-    expect(text).toContain('✓ stale-register  as expected (holds)');
-    expect(text).toContain(
-      '✗ stale-register  NOT as expected (holds)  violated: linearizable  10 ms  20 events  0123456789abcdef',
-    );
+    expect(text).toContain('✓ stale-register  PASSED');
+    expect(text).toContain('✗ stale-register  FAILED  violated: linearizable  10 ms  20 events  0123456789abcdef');
     expect(text).toContain('c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began');
     expect(text).toContain('replay   orrery run');
     expect(text).toContain('had no effect');
-    expect(text).toContain('3 runs: 1 as expected, 1 not as expected, 1 error');
+    expect(text).toContain('3 runs: 1 as expected, 1 failed, 1 error');
     expect(text.split('✓ stale-register')[1]?.split('✗')[0]?.trim().split('\n').length).toBe(1);
   });
 
@@ -157,7 +155,7 @@ describe('github', () => {
   test('what is not as expected is an error, a fault without effect a warning, the rest is silent', () => {
     const lines = githubReport([entry()]).split('\n');
     expect(lines[0]).toBe(
-      '::error title=stale-register%3A violated%3A linearizable::c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began%0Aseed seed-7%0Areplay: orrery run',
+      '::error title=stale-register%3A FAILED (violated%3A linearizable)::c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began%0Aseed seed-7%0Areplay: orrery run',
     );
     expect(lines[1]).toContain('::warning title=stale-register%3A faults without effect::');
     expect(githubReport([{ ...held, result: { ...heldRun(), faults: [] } }])).toBe('');

@@ -109,9 +109,7 @@ describe('a project of its own', () => {
         encoding: 'utf8',
       },
     );
-    expect(stdout).toContain(
-      '✓ hasty-store  as expected (violates linearizable register)  violated: linearizable register',
-    );
+    expect(stdout).toContain('✓ hasty-store  EXPECTED FAILURE  violated: linearizable register');
     expect(stdout).not.toContain('majority-store');
     expect(status).toBe(0);
   });

@@ -1,0 +1,48 @@
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import type { RunEntry } from '../../reports/index.ts';
+
+const BIN = resolve('dist/cli/orrery.js');
+const DESIGN = `question: What is measured?
+run: 4s
+parts:
+  users: { is: clients, rate: 50/s, calls: api }
+  api: { is: server, work: 10ms }
+  unused: { is: server }
+faults:
+  - { slow: unused, by: 5x, at: 1s, for: 1s }
+promises:
+  latency: 99% within 500ms
+`;
+
+let folder = '';
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'orrery-summary-'));
+  for (const name of ['one', 'two']) writeFileSync(join(folder, `${name}.yaml`), DESIGN);
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const run = (...args: string[]) =>
+  spawnSync(process.execPath, [BIN, 'run', ...args], { cwd: folder, encoding: 'utf8' });
+
+test.each([
+  [['one.yaml'], 1],
+  [['one.yaml', '--no-summary'], 0],
+  [['one.yaml', 'two.yaml', '--summary'], 2],
+])('run %j prints %i summaries', (args, count) => {
+  expect(run(...args).stdout.match(/^ +bottleneck: api/gm) ?? []).toHaveLength(count);
+});
+
+test('many runs print no summary, but their warnings and their JSON', () => {
+  const { stdout, stderr } = run('one.yaml', 'two.yaml', '-r', 'list', '-r', 'json=runs.json');
+  expect(stdout).not.toContain('bottleneck');
+  expect(stderr.match(/^warning: (one|two): .*unused/gm)).toHaveLength(4);
+  const { runs } = JSON.parse(readFileSync(join(folder, 'runs.json'), 'utf8')) as { runs: RunEntry[] };
+  for (const { summary, warnings, result } of runs) {
+    expect(summary?.clients[0]?.requests.total).toBe(result.operations.length);
+    expect(warnings?.map(({ code }) => code)).toEqual(expect.arrayContaining(['fault-without-effect', 'no-traffic']));
+  }
+});

@@ -1,0 +1,63 @@
+import { describe, expect, test } from '@jest/globals';
+import { runWarnings } from '../../reports/index.ts';
+import { runDesign } from '../support/run-design.ts';
+
+/** Returns the warnings of a small service with more components and faults. Its users stop after 3 of 8 s. */
+const warnings = (components: string, faults = ''): readonly string[] =>
+  runWarnings(
+    runDesign(`
+run: 8s
+parts:
+  users: { is: clients, rate: 30/s, until: 3s, calls: api }
+  api: { is: server, calls: { db: { cached in: redis } } }
+  redis: { is: cache }
+  db: { is: store, replicas: "1, async", work: 1ms }
+  ${components}
+faults: [${faults}]`),
+  )
+    .filter(({ code }) => code !== 'run')
+    .map(({ code, subject }) => (code === 'no-traffic' ? `idle ${subject}` : 'no effect'));
+
+describe('a component without traffic', () => {
+  test.each([
+    ['a standby and its operator', '', []],
+    ['a server that is never called', 'other: { is: server, copies: 2 }', ['idle other']],
+    ['a store whose replicas only talk to each other', 'other: { is: store, replicas: "2, sync" }', ['idle other']],
+    [
+      'workers that poll an unused queue',
+      'jobs: { is: queue }\n  worker: { is: workers, takes from: jobs }',
+      ['idle jobs', 'idle worker'],
+    ],
+    ['workers that have their own jobs', 'cron: { is: workers, calls: other }\n  other: { is: server }', []],
+    [
+      'a server that only a monitor calls',
+      'watch: { is: monitor, calls: [api, other] }\n  other: { is: server }',
+      ['idle other'],
+    ],
+  ])('%s', (_, components, expected) => {
+    expect(warnings(components)).toEqual(expected);
+  });
+});
+
+describe('a fault without an effect', () => {
+  test.each([
+    ['a slow node that has no work at that time', '{ slow: api, by: 9x, at: 5s, for: 1s }'],
+    ['a slow node that never has work', '{ slow: redis, by: 9x, at: 1s, for: 1s }'],
+    ['loss on an unused link', '{ loss: users -> redis, probability: 50%, at: 1s, for: 1s }'],
+    ['a crash after the last request', '{ crash: redis, at: 6s, for: 1s }'],
+  ])('is reported: %s', (_, fault) => {
+    expect(warnings('', fault)).toEqual(['no effect']);
+  });
+
+  test('is reported for the crash of an idle component', () => {
+    expect(warnings('other: { is: server }', '{ crash: other, at: 2s }')).toEqual(['no effect', 'idle other']);
+  });
+
+  test.each([
+    ['a slow store whose standby is idle', '{ slow: db, by: 9x, at: 1s, for: 1s }'],
+    ['a crash under load', '{ crash: redis, at: 2s }'],
+    ['a crash of the clients', '{ crash: users, at: 2s }'],
+  ])('is not reported for %s', (_, fault) => {
+    expect(warnings('', fault)).toEqual([]);
+  });
+});
