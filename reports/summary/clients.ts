@@ -22,11 +22,14 @@ interface Measured {
 
 export function summariseClients(result: RunResult, metrics: NodeMetrics): readonly ClientSummary[] {
   // Background jobs are shown with their component, even in a run that has no other operations.
-  const byNode = clientGroups(userRequests(result.operations).filter(({ background }) => background !== true));
+  const requested = userRequests(result.operations);
+  const byNode = clientGroups(requested[0]?.background === true ? [] : requested);
   const clients = result.nodes.filter(({ id }) => byNode.has(id) || metrics.total([id], 'offered') > 0);
   return groupNodes(clients, MAX_GROUPS).map(({ name, nodes }) => {
     const members = new Set(nodes);
-    const operations = nodes.flatMap((node) => byNode.get(node) ?? []);
+    const lists = nodes.map((node) => byNode.get(node) ?? []);
+    // `flat` is slow for a list of a million operations.
+    const operations = lists.length === 1 ? (lists[0] ?? []) : lists.flat();
     const unsent = (result.neverBegun ?? []).filter((entry) => members.has(clientNodeOf(entry)));
     const { requests, load, latency, served } =
       operations.length > 0 ? fromHistory(operations, unsent, result.engine.reached) : fromCounters(nodes, metrics);
@@ -72,27 +75,26 @@ const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCou
     .toSorted((a, b) => b.count - a.count);
 
 function fromHistory(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): Measured {
-  const succeeded = operations.filter(({ outcome }) => outcome === 'ok');
   const latency = new Histogram();
-  for (const operation of succeeded) latency.record(Math.max(0, operation.completedAt - awaitedFrom(operation)));
+  for (const operation of operations)
+    if (operation.outcome === 'ok') latency.record(Math.max(0, operation.completedAt - awaitedFrom(operation)));
   const load = loadedInterval(operations, unsent, end);
   // Requests that complete while a backlog drains would make an overloaded system look as fast as its clients.
-  const served = succeeded.filter(({ completedAt }) => completedAt <= load.toUs + latency.min).length;
+  const until = load.toUs + latency.min;
+  const served = latency.count - operations.filter((one) => one.completedAt > until && one.outcome === 'ok').length;
   const queued = unsent.filter(({ every }) => every === 0).length;
   return { requests: countOutcomes(operations, queued), load, latency, served };
 }
 
 /** The interval runs from the first intended start to one mean gap after the last, so that n requests have n gaps. */
 function loadedInterval(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): TimeSpan {
-  const starts = [
-    ...operations.map(awaitedFrom),
-    ...unsent.map(({ first, every, count }) => first + every * (count - 1)),
-  ];
-  const fromUs = Math.max(
-    0,
-    starts.reduce((first, at) => Math.min(first, at), end),
-  );
-  const last = greatest(starts);
+  let fromUs = end;
+  let last = greatest(unsent.map(({ first, every, count }) => first + every * (count - 1)));
+  for (const operation of operations) {
+    const at = Math.max(0, awaitedFrom(operation));
+    if (at < fromUs) fromUs = at;
+    if (at > last) last = at;
+  }
   const gaps = operations.length + sum(unsent.map(({ count }) => count)) - 1;
   // Requests that all start at one instant are a load until the last one completes.
   const toUs =

@@ -20,17 +20,22 @@ const STANDBY = /standby|spare|backup|secondary|fallback|passive/i;
 export function runWarnings(result: RunResult): readonly RunWarning[] {
   const idle = idleNodes(result);
   const components = groupNodes(result.nodes, MAX_COMPONENTS);
-  const groups = components.filter(
+  const unused = components.filter(
     ({ name, role, nodes }) =>
       !isControlRole(role) && !STANDBY.test(`${name} ${role}`) && nodes.every((id) => idle.has(id)),
   );
+  // A helper such as `orders.transactions` belongs to the component `orders`.
+  const ownerOf = (name: string): string => name.replace(/\.[a-z].*$/, '');
+  const used = components.filter(({ role, nodes }) => !isControlRole(role) && nodes.some((id) => !idle.has(id)));
+  const names = new Set(unused.map(({ name }) => ownerOf(name)));
+  for (const { name } of used) names.delete(ownerOf(name));
   return [
     ...result.warnings.map((message): RunWarning => ({ code: 'run', message })),
     ...faultGroups(result, components).flatMap((faults) => {
       const warnings = faults.flatMap((fault) => faultWarning(fault, result, idle));
       return warnings.length === faults.length ? warnings : [];
     }),
-    ...groups.map(({ name }): RunWarning => ({
+    ...[...names].map((name): RunWarning => ({
       code: 'no-traffic',
       subject: name,
       message: `component ${name} got no traffic`,

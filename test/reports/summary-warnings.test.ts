@@ -28,6 +28,12 @@ describe('a component without traffic', () => {
       'jobs: { is: queue }\n  worker: { is: workers, takes from: jobs }',
       ['idle jobs', 'idle worker'],
     ],
+    ['an unused log with its helper nodes', 'events: { is: log }', ['idle events']],
+    [
+      'a log whose transaction coordinator is idle',
+      'writers: { is: clients, rate: 10/s, reads: 0%, calls: events }\n  events: { is: log }',
+      [],
+    ],
     ['workers that have their own jobs', 'cron: { is: workers, calls: other }\n  other: { is: server }', []],
     [
       'a server that only a monitor calls',
