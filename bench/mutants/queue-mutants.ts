@@ -60,10 +60,10 @@ export const QUEUE_MUTANTS: readonly Mutant[] = [
     name: 'done-marked-before-the-work',
     bug: 'A consumer acknowledges a message before it has worked on it.',
     file: CONSUMER,
-    find: `    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id }, \`\${worker}\`);
+    find: `    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id, background: true }, \`\${worker}\`);
 `,
     replace: `    yield* ctx.call(broker, 'acknowledge', { id, receipt }, { deadline: ms(200) });
-    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id }, \`\${worker}\`);
+    const operation = ctx.invoked({ f: 'process', key: broker.id, input: id, background: true }, \`\${worker}\`);
 `,
     profile: 'crashes',
   },

@@ -106,8 +106,12 @@ async function judge(
       return decidedAt(name, history, () => one.decide(inWordsOf(one, timed)));
     });
   const found = await check(settings);
-  const result =
-    found.status === 'violated' ? await withReasonsTold(found, chosen, settings, operations, check) : found;
+  const isVacuous = found.status === 'held' && !operations.some(({ outcome }) => outcome === 'ok');
+  const result = isVacuous
+    ? { ...found, status: 'undecided' as const, message: 'nothing to check: no operation succeeded' }
+    : found.status === 'violated'
+      ? await withReasonsTold(found, chosen, settings, operations, check)
+      : found;
   return { file: name, format, model: chosen, inferred: named === undefined, history, result };
 }
 

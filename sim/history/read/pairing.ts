@@ -68,7 +68,6 @@ export class Pairing {
           ? ['the history has no invocations: the real-time order between clients is unknown']
           : []),
         ...(isAnonymous ? ['events without a process are paired by their content, and belong to no session'] : []),
-        ...(events.some(({ type }) => type === 'ok') ? [] : ['no operation succeeded: the history is no evidence']),
         ...keyNotes(keyed !== named),
       ],
     };
