@@ -1,7 +1,8 @@
 /** The faults of a document as the engine has them. A part stands for all its copies. */
 import { ConfigError, ms, parseFault, type Fault } from '../../sim/index.ts';
-import type { FaultDesign } from './design.ts';
+import type { Design, FaultDesign } from './design.ts';
 import { FAULTS, type FaultForm } from './fault-form.ts';
+import { isDisabled } from './special-values.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -15,26 +16,29 @@ const DEFAULTS: Readonly<Record<string, Fields>> = {
 /** What the engine calls the fields that a document writes in its own way. */
 function fieldsOf(
   kind: string,
-  { by, 'bytes per second': bytesPerSecond, 'dies after': diesAfter, ...values }: Fields,
+  { by, 'bytes per second': bytesPerSecond, 'dies after': diesAfter, stays, ...values }: Fields,
 ): Fields {
-  const rate = {
+  const renamed = {
     ...(bytesPerSecond === undefined ? {} : { bytesPerSecond }),
     ...(diesAfter === undefined ? {} : { diesAfter }),
+    ...(stays === true ? { stays } : {}),
   };
-  if (by === undefined) return { ...values, ...rate };
-  if (kind.startsWith('clock')) return { ...values, by };
-  if (typeof by === 'number') return { ...values, factor: by };
+  if (by === undefined) return { ...values, ...renamed };
+  if (kind.startsWith('clock')) return { ...values, ...renamed, by };
+  if (typeof by === 'number') return { ...values, ...renamed, factor: by };
   const { factor, delay } = by as { readonly factor?: number; readonly delay?: number };
-  if (factor !== undefined) return { ...values, factor };
-  return { ...values, ...(kind === 'link-delay' ? { extra: delay } : { delay }) };
+  if (factor !== undefined) return { ...values, ...renamed, factor };
+  return { ...values, ...renamed, ...(kind === 'link-delay' ? { extra: delay } : { delay }) };
 }
 
 /** `nodesNamed`: the nodes that a name stands for; `*` is everybody. Throws ConfigError naming the fault by its place in the document. */
 export function faultsOf(
   designs: readonly FaultDesign[],
   nodesNamed: (name: string) => readonly string[],
+  places: Design['places'] = {},
 ): readonly Fault[] {
   return designs.flatMap((design, i) => {
+    if (isDisabled(design)) return [];
     const { kind, values } = design;
     const own = fieldsOf(kind, { ...DEFAULTS[kind], ...values });
     return strikes(design, nodesNamed).flatMap((on): Fault[] => {
@@ -42,7 +46,9 @@ export function faultsOf(
         return [parseFault({ kind, ...on, ...own }, '')];
       } catch (error) {
         if (!(error instanceof ConfigError)) throw error;
-        throw new ConfigError(`faults.${i}: ${error.field.replace(/^\./, '')}`, error.value, error.expected);
+        const line = places[`faults.${i}`]?.line;
+        const place = `${line === undefined ? '' : `line ${line}, `}faults.${i}`;
+        throw new ConfigError(`${place}: ${error.field.replace(/^\./, '')}`, error.value, error.expected);
       }
     });
   });

@@ -1,4 +1,5 @@
 /** The fields of each component type and of calls. The reader, its errors and the JSON Schema are derived from these tables. */
+import { connectionLimit } from './connection-limit.ts';
 import { field, needed, type Fields } from './field.ts';
 import {
   after,
@@ -31,6 +32,10 @@ export const CALL: Fields = {
   optional: field(yes, 'the request succeeds without it; default no'),
   for: field(oneOf('reads', 'writes'), 'the requests of a server that make it; default: all'),
   'cached in': field(text, 'the cache that is asked first (cache-aside); default none'),
+  connections: field(
+    oneOf('pooled', 'multiplexed'),
+    'a connection for each call in progress, or one for all calls, on which a lost packet delays them all; default pooled',
+  ),
 };
 
 /** Every part may say where its machines are, and what `orrery journey` reckons with. */
@@ -40,6 +45,17 @@ const PLACE: Fields = {
   fails: field(every, 'each machine, on average, for `orrery journey`; default: never, or it is somebody else’s'),
   repaired: field(after, 'how long it is down then; default after 1h'),
   costs: field(countOrNone, 'units that each machine costs; default: one a core'),
+};
+
+/** The fields of a component that can have replicas. */
+const REPLICATION: Fields = {
+  replicas: field(replicas, 'beside the primary; default: none'),
+  failover: field(after, 'a replica is promoted when nobody has served for so long; default after 500ms'),
+  strict: field(
+    yes,
+    'without enough synchronous replicas the primary rejects writes, instead of continuing alone; default no',
+  ),
+  lag: field(duration, 'how far asynchronous replicas are behind, besides the way there; default 1ms'),
 };
 
 /** By what a part is. */
@@ -101,9 +117,7 @@ export const PARTS: Readonly<Record<string, Fields>> = {
   },
   store: {
     shards: field(count, 'keys are spread over so many, each with replicas of its own; default 1'),
-    replicas: field(replicas, 'beside the primary; default: none'),
-    failover: field(after, 'a replica is promoted when nobody has served for so long; default after 500ms'),
-    lag: field(duration, 'how far asynchronous replicas are behind, besides the way there; default 1ms'),
+    ...REPLICATION,
     work: field(distribution, 'processor time of a read or a write; default: none'),
     cores: field(count, 'default 1'),
     engine: field(
@@ -140,7 +154,7 @@ export const PARTS: Readonly<Record<string, Fields>> = {
   },
   monitor: {
     probes: field(every, 'asks whom it calls as a user would; default every 1s'),
-    repairs: field(soon, 'all that `fails`, for `orrery journey`; default: as the parts say'),
+    repairs: field(soon, 'the failures that its probes detect, for `orrery journey`; default: as the parts say'),
     ...PLACE,
   },
   payments: {
@@ -153,6 +167,11 @@ export const PARTS: Readonly<Record<string, Fields>> = {
       oneOf('read committed', 'repeatable read', 'serializable'),
       'of transactions, as in PostgreSQL; default read committed',
     ),
+    cores: field(count, 'queries that each node runs at the same time; default 4'),
+    work: field(distribution, 'CPU time of a query: a plain call, or one statement of a transaction; default 1ms'),
+    connections: field(connectionLimit, 'queries and transactions in progress; further ones are rejected; default 100'),
+    'max connections': field(connectionLimit, 'another name for `connections`; default 100'),
+    ...REPLICATION,
     ...PLACE,
   },
   'outbox service': {
@@ -288,7 +307,7 @@ export const CALLS_ONLY: Readonly<Record<string, readonly string[]>> = {
   'card ledger': ['card provider'],
 };
 
-/** What can be said of the calls of a kind of part, where that is not everything. */
+/** What can be said of the calls of a kind of part, where that is not everything. Every call may have `connections`. */
 export const SAID_OF_CALLS: Readonly<Record<string, readonly string[]>> = {
   cdn: ['timeout'],
   monitor: [],

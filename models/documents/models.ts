@@ -2,14 +2,15 @@
 import {
   answeredInTime,
   fixedBackoff,
+  forClients,
+  forEachClient,
+  forEachScope,
   fullJitter,
   goodputReturns,
   lastWritesKept,
   linearizable,
-  messageQueueDelivery,
   noAcknowledgedWriteLost,
   register,
-  takesEffectOnce,
 } from '../../sim/index.ts';
 import { cardMerchant } from '../applications/card-merchant.ts';
 import { cardProvider } from '../applications/card-provider.ts';
@@ -41,6 +42,7 @@ import { latestValues } from '../event-sourcing/latest-values.ts';
 import { reactor } from '../event-sourcing/reactor.ts';
 import { postgres } from '../isolation/levels.ts';
 import { pageReader } from '../isolation/page-reader.ts';
+import { replicatedDatabase } from '../isolation/replicated-database.ts';
 import { rowsShownOnce } from '../isolation/rows-shown-once.ts';
 import { transactionalStore } from '../isolation/transactional-store.ts';
 import { lockServer } from '../lease/lock-server.ts';
@@ -75,34 +77,37 @@ import { sessionWindows, slidingWindows, tumblingWindows } from '../streaming/wi
 import { windowsAddUp } from '../streaming/windows-add-up.ts';
 import { webhookReceiver } from '../webhooks/webhook-receiver.ts';
 import { webhookSender } from '../webhooks/webhook-sender.ts';
-import { restingOn, withoutClients, withWritesAsDo } from './composed-checks.ts';
+import { restingOn } from './composed-checks.ts';
+import { effectsOnce, messagesKept } from './delivery-checks.ts';
 import { noLateWriter } from './no-late-writer.ts';
+import { queueDelay } from './queue-delay-check.ts';
 import {
   charges,
   engineValues,
   heardEvents,
   inboxEffects,
   loggedAnswers,
-  queuedMessages,
   replicatedWrites,
   storedRows,
   storedValues,
   streamedEvents,
   thingsSent,
 } from './readings.ts';
+import { withinScope } from './request-scope.ts';
 
 /** Those that the door `orrery` offers; the others are behind `orrery/models`. */
 export const ENGINE = {
   answeredInTime,
   fixedBackoff,
+  forClients,
+  forEachClient,
+  forEachScope,
   fullJitter,
   goodputReturns,
   lastWritesKept,
   linearizable,
-  messageQueueDelivery,
   noAcknowledgedWriteLost,
   register,
-  takesEffectOnce,
 };
 
 export const MODELS = {
@@ -121,6 +126,7 @@ export const MODELS = {
   consecutiveFailures,
   consistentHash,
   courier,
+  effectsOnce,
   engineStore,
   engineValues,
   eventSource,
@@ -144,6 +150,7 @@ export const MODELS = {
   logPublisher,
   lru,
   lsm,
+  messagesKept,
   monitor,
   nextAddress,
   noLateWriter,
@@ -154,10 +161,11 @@ export const MODELS = {
   payments,
   postgres,
   primaryReplica,
-  queuedMessages,
+  queueDelay,
   queueWorker,
   randomBackend,
   reactor,
+  replicatedDatabase,
   replicatedWrites,
   requestKey,
   restingOn,
@@ -185,8 +193,7 @@ export const MODELS = {
   webhookSender,
   windowsAddUp,
   windowWorker,
-  withoutClients,
-  withWritesAsDo,
+  withinScope,
   workQueue,
 };
 

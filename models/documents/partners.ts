@@ -3,6 +3,7 @@ import type { PartDesign } from './design.ts';
 import { CALLERS, CALLS_ONLY, PARTS, SAID_OF_CALLS } from './form.ts';
 import { noPart, partNamed, told, type Inconsistency, type Known } from './known.ts';
 import { WARM } from './site.ts';
+import type { Replicas } from './words.ts';
 
 const isOwn = ({ is }: PartDesign): boolean => !Object.hasOwn(PARTS, is);
 
@@ -68,10 +69,12 @@ export function callProblems(part: PartDesign, design: Known): Inconsistency[] {
     if (callees !== undefined && !callees.includes(callee.is))
       return [{ path: at, message: `expected a ${callees.join(' or a ')}, and ${to} is ${callee.is}` }];
     if (is === 'card ledger' && calls[0]?.to !== to) return [{ path: at, message: 'a card ledger calls one provider' }];
-    const unsaid = Object.keys(values).filter((field) => SAID_OF_CALLS[is]?.includes(field) === false);
+    const unsaid = Object.keys(values).filter(
+      (field) => field !== 'connections' && SAID_OF_CALLS[is]?.includes(field) === false,
+    );
     if (unsaid.length > 0)
       return unsaid.map((field) => ({ path: `${at}.${field}`, message: `calls of ${is} have no ${field}` }));
-    if (Number(callee.values['shards'] ?? 1) > 1 && is !== 'server' && is !== 'workers')
+    if (Number(callee.values['shards'] ?? 1) > 1 && !['server', 'workers', 'monitor'].includes(is))
       return [{ path: at, message: `${is}: cannot tell which shard has a key: put a server before ${to}` }];
     const caches = valuesOf({ name: part.name, values }, 'cached in', design, to);
     if (caches.length > 0 && is === 'clients')
@@ -96,6 +99,8 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
   const found: Inconsistency[] = [
     ...namedProblems(part, design),
     ...needProblems(part, design),
+    ...strictProblems(part, design),
+    ...(part.is === 'relay' ? changeFeedProblems(part, design) : []),
     ...(part.is === 'server' ? releaseProblems(part, design) : []),
     ...(part.is === 'page reader' ? snapshotProblems(part, design) : []),
   ];
@@ -106,6 +111,11 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
     found.push({
       path: `${path}.engine`,
       message: 'replicas keep a log of their own: expected `engine` or `replicas`',
+    });
+  if (values['connections'] !== undefined && values['max connections'] !== undefined)
+    found.push({
+      path: `${path}.max connections`,
+      message: '`max connections` is another name for `connections`: expected only one of them',
     });
   if (values['slides'] !== undefined && valuesOf(part, 'sessions', design).includes(true))
     found.push({ path: `${path}.slides`, message: 'sessions do not slide: expected `slides` or `sessions`' });
@@ -118,6 +128,29 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
   if (valuesOf(part, 'slides', design).some((every) => sizes.some((size) => Number(every) > Number(size))))
     found.push({ path: `${path}.slides`, message: 'events would fall between windows: expected at most their `size`' });
   return found;
+}
+
+/** The replication modes that a component has in any of its variants. */
+const modesOf = (part: PartDesign, design: Known): readonly string[] =>
+  valuesOf(part, 'replicas', design).flatMap((value) => (value as Replicas | undefined)?.mode ?? []);
+
+function strictProblems(part: PartDesign, design: Known): Inconsistency[] {
+  const path = `parts.${part.name}`;
+  if (!valuesOf(part, 'strict', design).includes(true) || design.unread.has(path, 'replicas')) return [];
+  if (modesOf(part, design).some((mode) => mode !== 'async')) return [];
+  const message = '`strict` applies only to synchronous replicas: expected `replicas: 1, sync`, or remove `strict`';
+  return [{ path: `${path}.strict`, message }];
+}
+
+/** An asynchronous failover can cut the log before the relay's position, and the relay would then skip events. */
+function changeFeedProblems(relay: PartDesign, design: Known): Inconsistency[] {
+  if (!valuesOf(relay, 'reads', design).includes('log')) return [];
+  return relay.calls.flatMap(({ to }) => {
+    const database = partNamed(design, to);
+    if (database?.is !== 'database' || !modesOf(database, design).includes('async')) return [];
+    const message = `a position in the log of ${to} does not survive an asynchronous failover: expected \`reads: table\`, or \`sync\` or \`semi-sync\` replicas`;
+    return [{ path: `parts.${relay.name}.reads`, message }];
+  });
 }
 
 /** Under read committed each page has a snapshot of its own. */
