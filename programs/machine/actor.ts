@@ -2,8 +2,16 @@
  * A machine that runs a program, as an actor: segments are ordinary messages, the event loop is one named timer, lines of output are notes,
  * files are records on the node's disk. So every fault, check and search works on it.
  */
-import { defineActor, type Actor, type Context, type Invocation, type Micros, type NodeRef } from '../../sim/index.ts';
-import { START_UP_FAILURE, type ReportsStartUp } from '../../sim/start-up.ts';
+import {
+  defineActor,
+  START_UP_FAILURE,
+  type Actor,
+  type Context,
+  type Invocation,
+  type Micros,
+  type NodeRef,
+  type ReportsStartUp,
+} from '../../sim/index.ts';
 import type { FileRecord, Storage } from '../devices/disk.ts';
 import { recorded, type OpenOperation, type Recorder } from '../history/recorder.ts';
 import { resetDescriptors } from '../devices/volume.ts';

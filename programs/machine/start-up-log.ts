@@ -1,6 +1,5 @@
 /** Records how each incarnation of a program ended, to decide whether the program ever got past its start-up. */
-import type { Micros } from '../../sim/index.ts';
-import type { StartUpFailure } from '../../sim/start-up.ts';
+import type { Micros, StartUpFailure } from '../../sim/index.ts';
 
 /** Start-up lasts at least this long. */
 const START_UP: Micros = 1_000_000;

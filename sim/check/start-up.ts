@@ -1,5 +1,5 @@
 /** A run in which a node never got past its start-up tested nothing of that node, so it must not pass. */
-import type { Micros } from './base/time.ts';
+import type { Micros } from '../base/time.ts';
 
 export interface StartUpFailure {
   readonly at: Micros;
@@ -9,7 +9,7 @@ export interface StartUpFailure {
   readonly reason: string;
 }
 
-/** The key under which an actor reports start-up failures. It is internal: only the actor that runs Node programs uses it. */
+/** The key under which an actor reports start-up failures. The actor that runs Node programs uses it. */
 export const START_UP_FAILURE: unique symbol = Symbol.for('orrery.startUpFailure');
 
 export interface ReportsStartUp {
