@@ -45,7 +45,7 @@ export interface ProgramState {
 
 /** The programs of one world. */
 export interface Park {
-  /** Tells runs apart, and has the true time, which the clock of a machine may not show. */
+  /** Identifies the run. Its time is the true time, which the clock of a machine may not show. */
   readonly world: { readonly now: Micros };
   readonly programs: Readonly<Record<string, Program>>;
   readonly addresses: Addresses;
