@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Readable } from 'node:stream';
@@ -19,6 +19,9 @@ const filesOf = (where: string): string[] =>
   readdirSync(where)
     .sort()
     .map((name) => where + name);
+
+/** A history without a successful operation is labelled linearizable, but is no evidence. */
+const hasSuccess = (path: string): boolean => /[:"]ok\b/.test(readFileSync(path, 'utf8'));
 
 describe('labelled histories', () => {
   test('of an etcd cluster get their verdicts, with at most 12 operations that must have happened', async () => {
@@ -49,7 +52,14 @@ describe('labelled histories', () => {
   ])('of Knossos that are %s', async (kind, status, expected) => {
     const where = labelledHistories(`knossos/${kind}`);
     if (where === undefined) return;
-    const { code, out } = await checkHistory('--model', 'register', '--initial', '0', '--json', ...filesOf(where));
+    const { code, out } = await checkHistory(
+      '--model',
+      'register',
+      '--initial',
+      '0',
+      '--json',
+      ...filesOf(where).filter(hasSuccess),
+    );
     expect(code).toBe(expected);
     expect(new Set(judgedIn(out).map((one) => one.status))).toEqual(new Set([status]));
   });
@@ -64,7 +74,7 @@ test('a folder of labelled histories is judged by one command, the models inferr
     const isGood = name.includes('/etcd/')
       ? LINEARIZABLE_ETCD.includes(name.slice(-7, -4))
       : name.includes('/good/') || name.includes('-ok');
-    return status !== (isGood ? 'held' : 'violated');
+    return status !== (!hasSuccess(name) ? 'undecided' : isGood ? 'held' : 'violated');
   });
   expect(wrong).toEqual([]);
   expect(new Set(judgedIn(out).map(({ model }) => model))).toEqual(new Set(['register', 'append-store']));

@@ -25,9 +25,9 @@ async function verdict(text: string, model?: string): Promise<string> {
     : err;
 }
 
-test('a history in which no operation succeeded has a note', () => {
+test('a history in which no operation succeeded is undecided', async () => {
   const text = '0\t:invoke\t:write\t1\n0\t:fail\t:write\t1\n1\t:invoke\t:read\tnil';
-  expect(read(text).notes).toContainEqual(expect.stringContaining('no operation succeeded'));
+  expect(await verdict(text)).toBe('register undecided');
 });
 
 describe('errors of any shape', () => {
