@@ -134,9 +134,15 @@ const BUILDERS: Readonly<Record<string, Builder>> = {
   store,
   workers,
   limiter(part, site) {
-    const target = nodesNamed(site, (part.calls[0] as CallDesign).to) as readonly NodeRef<AskProtocol>[];
+    const call = part.calls[0] as CallDesign;
+    const target = nodesNamed(site, call.to) as readonly NodeRef<AskProtocol>[];
     const policy = site.use.tokenBucket(valueOf<Allowance>(part, 'lets in') as Allowance) as LimiterPolicy<unknown>;
-    return node({ actor: site.use.limiter<AskProtocol, unknown>({ target, policy }) });
+    // It notices a silent primary only by a timeout of its own.
+    const failover = { routing: 'failover', deadline: valueOf<Micros>(call, 'timeout') ?? s(1) } as const;
+    const isReplicated = site.parts.get(call.to)?.values['replicas'] !== undefined;
+    return node({
+      actor: site.use.limiter<AskProtocol, unknown>({ target, policy, ...(isReplicated ? failover : {}) }),
+    });
   },
   release,
   server(part, site) {

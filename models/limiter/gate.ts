@@ -9,6 +9,7 @@ import {
   ConfigError,
   NEVER,
   checkOptions,
+  oneOf,
   parseDuration,
   parsePeriod,
   reject,
@@ -16,11 +17,14 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
+import { preferringCall } from '../client/routing.ts';
 import type { Admission } from './policy.ts';
 
 export interface GateOptions<P> {
   /** What it protects: a service, or several nodes of it, each asked in turn. */
   readonly target: NodeRef<P> | readonly NodeRef<P>[];
+  /** `failover`: the targets are a primary and its replicas, and it stays with one until that one is unreachable. Default `rotate`. */
+  readonly routing?: 'rotate' | 'failover';
   /** Whose count a request goes to: user, address, route. Default: one count for all. */
   readonly keyOf?: (message: string, payload: unknown) => string;
   /** What a request takes of the limit: a whole number of at least 1. Default 1. */
@@ -45,6 +49,7 @@ export interface GateOptions<P> {
 
 export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
   target: 'a node, or a list of at least one',
+  routing: true,
   keyOf: true,
   costOf: true,
   exempt: true,
@@ -112,6 +117,8 @@ export interface GateState {
   excesses: Map<string, Excess>;
   /** With several targets: requests passed on so far. */
   passed?: number;
+  /** With `failover`: the index of the target in use. */
+  preferred?: number;
 }
 
 export const openGate = (): GateState => ({ lines: new Map(), nextTicket: 1, excesses: new Map() });
@@ -144,6 +151,7 @@ export class Gate<S extends GateState> {
     if (enqueue !== undefined) checkOptions(enqueue, ENQUEUE_OPTIONS, 'limiter.enqueue');
     if (soft === true && enqueue !== undefined)
       throw new ConfigError('limiter.enqueue', enqueue, 'nothing with soft: true, where nobody has to wait');
+    oneOf(options.routing ?? 'rotate', ['rotate', 'failover'], 'limiter.routing');
     this.options = options;
     this.decide = decide;
     this.targets = (Array.isArray(options.target) ? options.target : [options.target]) as readonly NodeRef[];
@@ -168,8 +176,19 @@ export class Gate<S extends GateState> {
       throw new ConfigError('limiter.costOf', cost, 'a whole number of at least 1');
     const decision = yield* this.pass({ message, payload, key, cost }, ctx);
     if (decision.delay > 0) yield* ctx.sleep(decision.delay);
-    const reply = yield* ctx.forward(target, message, payload, { deadline });
+    const reply = yield* this.options.routing === 'failover'
+      ? this.toPrimary(message, payload, ctx)
+      : ctx.forward(target, message, payload, { deadline });
     return headers === true ? withHeaders(reply, decision) : reply;
+  }
+
+  private toPrimary(message: string, payload: unknown, ctx: Context<S>): Flow<unknown> {
+    const { targets, deadline } = this;
+    const call = { targets, first: ctx.state.preferred ?? 0, message, payload, deadline, propagates: false };
+    return preferringCall(ctx, call, { expires: Infinity, attempt: 0, priority: 0, key: '' }, 'failover', {
+      get: ({ preferred = 0 }) => preferred,
+      set: (state, index) => void (state.preferred = index),
+    });
   }
 
   private nextTarget(ctx: Context<S>): NodeRef {

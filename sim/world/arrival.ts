@@ -125,6 +125,10 @@ function handle(world: World, index: number, kind: number, message: number, payl
     return;
   }
   const flow: FlowHandler | undefined = own ?? forwarder(world, node, message);
+  if (flow === undefined && world.messages.names[message] === 'health') {
+    runStep(world, index, alive, body, call);
+    return;
+  }
   if (flow === undefined) {
     throw new SimulationError(
       'handler',
@@ -141,6 +145,8 @@ function door(world: World, node: Node, message: number): FlowHandler | undefine
   return Object.hasOwn(doors, name) ? (flows[message] = doors[name]) : undefined;
 }
 
+/** A process without a health endpoint passes a health check as long as it responds, as with a TCP check. */
+const alive: Step = () => ({ ok: true });
 const measured: Step = (_state, _request, ctx) => ctx.measured;
 const written: Step = (_state, read, ctx) => ctx.written(read as LogPlace);
 

@@ -27,6 +27,20 @@ describe.each(['store', 'database'])('a replicated %s', (type) => {
     },
   );
 
+  test.each([
+    ['limiter, lets in: 100/s', 'crash: db.1'],
+    ['limiter, lets in: 100/s', 'isolate: db.1'],
+    ['limiter, lets in: 100/s', 'crash: db.2'],
+    ['balancer, probes: every 200ms', 'isolate: db.1'],
+  ])('serves a %s after %s', (front, fault) => {
+    const parts = [
+      'users: { is: clients, rate: 30/s, reads: 50%, calls: front }',
+      `front: { is: ${front}, calls: db }`,
+      `db: { is: ${type}, replicas: '1, sync' }`,
+    ];
+    expect(successRate(runDesign({ parts, faults: [`${fault}, at: 2s`], seconds: 6 }), 3.5)).toBe(1);
+  });
+
   test.each(['a', 'b'])('survives the outage of zone %s', (zone) => {
     const result = runWith("replicas: '1, sync'", [`zone outage: ${zone}, at: 2s`]);
     expect(successRate(result, 3.5)).toBe(1);
