@@ -89,6 +89,7 @@ export { World } from './world/world.ts';
 export type { Operation, Outcome } from './history/operation.ts';
 export { awaitedFrom } from './metrics/awaited-from.ts';
 export { clientGroups, clientNodeOf, userRequests } from './history/client-groups.ts';
+export type { ClientRecovery } from './client-recovery.ts';
 export type { Invocation } from './history/history.ts';
 export { TRACE_KINDS, type StatePatch, type TraceData, type TraceKind, type TraceOptions } from './trace/trace.ts';
 export { Digest, textDigest } from './trace/digest.ts';
@@ -106,12 +107,18 @@ export { withFunctions } from './base/with-functions.ts';
 export {
   choice,
   count,
+  findParam,
   flag,
+  hasOpenParams,
   number,
   readParams,
   span,
+  withOpenParams,
   type Bounds,
+  type NamedParam,
+  type OpenParams,
   type Param,
+  type ParamScale,
   type ParamSpecs,
   type ParamsOf,
 } from './params.ts';

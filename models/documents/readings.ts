@@ -4,6 +4,7 @@ import type { CourierState } from '../applications/courier.ts';
 import type { PaymentsState } from '../applications/payments.ts';
 import { valuesIn, type EngineStoreState } from '../engines/engine-store.ts';
 import type { EngineState, StorageEngine } from '../engines/engine.ts';
+import { rowsAfter } from '../isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../isolation/transactional-store.ts';
 import { messagesIn } from '../log/log-readings.ts';
 import type { QueueState } from '../queue/queue-state.ts';
@@ -11,6 +12,7 @@ import type { ReplicaState } from '../replication/replica-state.ts';
 import type { KvStoreState } from '../storage/kv-store.ts';
 import type { EventSourceState } from '../streaming/event-source.ts';
 import type { WebhookReceiverState } from '../webhooks/webhook-receiver.ts';
+import { requestIdOf } from './request-scope.ts';
 
 /** What clients have written of what the primary of the last term has in its log; undefined without one. Of several groups, each for keys of its own: of all. */
 export const replicatedWrites =
@@ -23,10 +25,15 @@ export const replicatedWrites =
     return values.flatMap((some) => some ?? []).filter((value) => asked.has(value));
   };
 
-function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | undefined {
+function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | undefined {
   const states = nodes.flatMap((node) => view.state<ReplicaState>(node) ?? []);
-  const [primary] = states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term);
-  return primary?.log.flatMap(({ command }) => (command !== undefined && 'value' in command ? [command.value] : []));
+  return states.filter(({ role }) => role === 'primary').sort((a, b) => b.term - a.term)[0];
+}
+
+function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | undefined {
+  return primaryAmong(nodes, view)?.log.flatMap(({ command }) =>
+    command !== undefined && 'value' in command ? [command.value] : [],
+  );
 }
 
 /** What each key of a `kvStore` holds, or of several, each for keys of its own. */
@@ -60,27 +67,29 @@ export const queuedMessages =
     };
   };
 
-/** What each row of a `transactionalStore` holds. */
+/** What each row of a `transactionalStore` holds, or of the current primary among the nodes of a `replicatedDatabase`. */
 export const storedRows =
-  (node: NodeRef) =>
+  (database: NodeRef | readonly NodeRef[]) =>
   (view: RunView): ReadonlyMap<string, unknown> | undefined => {
-    const rows = view.state<TransactionalStoreState>(node)?.table.rows;
+    const nodes = [database].flat();
+    if (nodes.length > 1) {
+      const log = primaryAmong(nodes, view)?.log;
+      return log && rowsAfter(log);
+    }
+    const rows = view.state<TransactionalStoreState>(nodes[0] as NodeRef)?.table.rows;
     return rows && new Map([...rows].map(([key, versions]) => [key, versions.at(-1)?.value ?? null]));
   };
 
-/** What was asked for, by what was done about it: services that react to events, and second calls, name theirs after it. */
-const askedFor = (name: string): string => name.split('/')[0] as string;
-
 /** The event of each effect that an `inboxWorker` with this `effect` has had in its database. */
 export const inboxEffects =
-  (node: NodeRef, effect: string) =>
+  (database: NodeRef | readonly NodeRef[], effect: string) =>
   (view: RunView): readonly string[] | undefined => {
-    const rows = storedRows(node)(view);
+    const rows = storedRows(database)(view);
     const begins = `${effect}/`;
     return (
       rows &&
       [...rows].flatMap(([key, times]) =>
-        key.startsWith(begins) ? Array<string>(Number(times)).fill(askedFor(key.slice(begins.length))) : [],
+        key.startsWith(begins) ? Array<string>(Number(times)).fill(requestIdOf(key.slice(begins.length))) : [],
       )
     );
   };
@@ -89,20 +98,20 @@ export const inboxEffects =
 export const heardEvents =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined =>
-    view.state<WebhookReceiverState>(node)?.effects.map(askedFor);
+    view.state<WebhookReceiverState>(node)?.effects.map(requestIdOf);
 
 /** The message that each answer of a `logProcessor` is about. */
 export const loggedAnswers =
   (brokers: readonly NodeRef[], partitions: readonly string[]) =>
   (view: RunView): readonly string[] | undefined =>
-    messagesIn(view, brokers, partitions)?.map(({ body }) => askedFor(String(body)));
+    messagesIn(view, brokers, partitions)?.map(({ body }) => requestIdOf(String(body)));
 
 /** What an `eventSource` has an event about, each once. */
 export const streamedEvents =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const known = view.state<EventSourceState>(node)?.known;
-    return known && [...new Set([...known].map(askedFor))];
+    return known && [...new Set([...known].map(requestIdOf))];
   };
 
 /** What a `courier` has sent something about, each once: there may be a parcel and a letter. */
@@ -110,7 +119,7 @@ export const thingsSent =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const sent = view.state<CourierState>(node)?.sent;
-    return sent && [...new Set([...sent.keys()].map(askedFor))];
+    return sent && [...new Set([...sent.keys()].map(requestIdOf))];
   };
 
 /** The order of each charge of `payments`. */
@@ -118,5 +127,5 @@ export const charges =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const charged = view.state<PaymentsState>(node)?.charged;
-    return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(askedFor(order)));
+    return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(requestIdOf(order)));
   };

@@ -55,18 +55,24 @@ export interface Measurement {
 
 /** One property's answer for one run. */
 export interface Verdict {
-  /** The property's name. */
+  /** The title of the check. */
   readonly check: string;
+  /** The stable id of the check. Every result since 0.3.0 has it; a check need not set it. */
+  readonly id?: string;
   readonly kind: 'always' | 'sometimes' | 'eventually' | 'history' | 'slo';
   readonly status: Status;
   readonly message: string;
   /** Undecided because what it was to judge did not happen in the run. */
   readonly unjudged?: true;
+  /** Undecided only because these clients sent nothing that the check is about. Such a scope does not keep other scopes from deciding the check. */
+  readonly irrelevant?: true;
   readonly witness?: Witness;
   /** The measured value and its threshold, for checks that have one. */
   readonly measured?: Measurement;
   /** The number of accepted requests or messages that were still waiting to be processed when the run ended. They are not lost. */
   readonly pending?: number;
+  /** The separate result for each client group or component, if the check covers several. */
+  readonly scopes?: readonly (Verdict & { readonly scope: string })[];
   /** Steps the search took, where there was one. */
   readonly steps?: number;
 }
