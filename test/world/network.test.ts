@@ -277,8 +277,7 @@ describe('links', () => {
 });
 
 test('on pooled connections one-way messages keep their order under loss', () => {
-  const { world } = sending(200, ms(1), { transport: 'stream', connections: 'pooled', loss: 0.05 });
+  const { world, received } = sending(200, ms(1), { transport: 'stream', connections: 'pooled', loss: 0.05 });
   drive(world, s(20));
-  const { got } = world.nodes[0]?.state as { got: number[] };
-  expect(got).toEqual(Array.from({ length: 200 }, (_, n) => n));
+  expect(received().got).toEqual(range(0, 200));
 });

@@ -440,7 +440,7 @@ describe('operations on a store', () => {
     ['client.workload: got {"rate":1}, expected openLoop(…) or closedLoop(…)', made({ workload: { rate: 1 } })],
     ['kvOperations.keys: got "ab", expected at least one name', () => kvOperations({ keys: 'ab' as never })],
     [
-      'client.routing: got "stiky", expected one of rotate, random, sticky, in-order; did you mean',
+      'client.routing: got "stiky", expected one of rotate, random, sticky, in-order, failover; did you mean',
       made({ routing: 'stiky' }),
     ],
     ['client.operation: got undefined, expected a function that', made({ operation: undefined })],

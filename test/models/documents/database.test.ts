@@ -73,7 +73,13 @@ describe('replicas', () => {
     'an outbox pipeline with replicas %s and a relay that reads the %s survives %s of its primaries',
     (replicas, reads, fault) => {
       const faults = [`${fault}: orders.1, at: 2s`, `${fault}: bills.1, at: 3s`];
-      const result = runDesign({ parts: pipeline(replicas, reads), faults, seconds: 8 });
+      const result = runDesign({
+        parts: pipeline(replicas, reads),
+        faults,
+        seconds: 8,
+        promises: ['effects: once each'],
+      });
+      expect(statusesOf(result)).toEqual(['held']);
       expect(successRate(result, 3.5)).toBe(1);
       const [ordered, billed] = [succeeded(result, 'do'), succeeded(result, 'process')];
       expect(ordered.size).toBeGreaterThan(30);
@@ -88,13 +94,17 @@ describe('replicas', () => {
   test.each([
     ["'1, async', lag: 300ms", 'violated'],
     ["'1, sync'", 'held'],
-  ])('with replicas %s, the check for stale reads after a failover is %s', (replicas, status) => {
+  ])('with replicas %s, the checks for lost writes and stale reads after a failover are %s', (replicas, status) => {
     const parts = [
       'writers: { is: clients, rate: 50/s, reads: 0%, keys: 3, until: 2s, calls: db }',
       'readers: { is: clients, rate: 20/s, keys: 3, calls: db }',
       `db: { is: database, replicas: ${replicas} }`,
     ];
-    const result = runDesign({ parts, faults: ['crash: db.1, at: 2s'], promises: ['reads: never stale'] });
+    const result = runDesign({
+      parts,
+      faults: ['crash: db.1, at: 2s'],
+      promises: ['writes: never lost', 'reads: never stale'],
+    });
     expect(statusesOf(result)).toEqual([status]);
   });
 

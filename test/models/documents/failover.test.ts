@@ -4,9 +4,9 @@ import { scenarioOf } from '../../../models/index.ts';
 import { crash, partition, run, schedule, type RunResult } from '../../../sim/index.ts';
 import { designOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
 
+const SAFETY = ['writes: never lost', 'reads: never stale'];
+
 describe.each(['store', 'database'])('a replicated %s', (type) => {
-  // With few keys and many reads, a lost write is a stale read too.
-  const SAFETY = ['reads: never stale', ...(type === 'store' ? ['writes: never lost'] : [])];
   const partsWith = (fields: string): readonly string[] => [
     'users: { is: clients, rate: 30/s, reads: 50%, keys: 3, zones: c, calls: api }',
     'api: { is: server, zones: c, calls: { db: { timeout: 700ms } } }',
