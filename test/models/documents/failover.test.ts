@@ -4,9 +4,9 @@ import { scenarioOf } from '../../../models/index.ts';
 import { crash, partition, run, schedule, type RunResult } from '../../../sim/index.ts';
 import { designOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
 
+const SAFETY = ['writes: never lost', 'reads: never stale'];
+
 describe.each(['store', 'database'])('a replicated %s', (type) => {
-  // With few keys and many reads, a lost write is a stale read too.
-  const SAFETY = ['reads: never stale', ...(type === 'store' ? ['writes: never lost'] : [])];
   const partsWith = (fields: string): readonly string[] => [
     'users: { is: clients, rate: 30/s, reads: 50%, keys: 3, zones: c, calls: api }',
     'api: { is: server, zones: c, calls: { db: { timeout: 700ms } } }',
@@ -26,6 +26,20 @@ describe.each(['store', 'database'])('a replicated %s', (type) => {
       expect(result.status).toBe('held');
     },
   );
+
+  test.each([
+    ['limiter, lets in: 100/s', 'crash: db.1'],
+    ['limiter, lets in: 100/s', 'isolate: db.1'],
+    ['limiter, lets in: 100/s', 'crash: db.2'],
+    ['balancer, probes: every 200ms', 'isolate: db.1'],
+  ])('serves a %s after %s', (front, fault) => {
+    const parts = [
+      'users: { is: clients, rate: 30/s, reads: 50%, calls: front }',
+      `front: { is: ${front}, calls: db }`,
+      `db: { is: ${type}, replicas: '1, sync' }`,
+    ];
+    expect(successRate(runDesign({ parts, faults: [`${fault}, at: 2s`], seconds: 6 }), 3.5)).toBe(1);
+  });
 
   test.each(['a', 'b'])('survives the outage of zone %s', (zone) => {
     const result = runWith("replicas: '1, sync'", [`zone outage: ${zone}, at: 2s`]);
