@@ -1,7 +1,16 @@
 /** The limits of YAML designs. They are far above real use, and turn a design that would exhaust time or memory into an immediate error. */
 import { hours } from '../../sim/index.ts';
 import type { FieldKey } from './field.ts';
-import { count, countOrNone, slowness, times, type Allowance, type RateSteps, type Replicas } from './words.ts';
+import {
+  count,
+  countOrNone,
+  distribution,
+  slowness,
+  times,
+  type Allowance,
+  type RateSteps,
+  type Replicas,
+} from './words.ts';
 
 export const LIMITS = {
   /** Length of the file. */
@@ -56,9 +65,11 @@ const upTo = <T = number>(most: number, unit = '', amountOf: (value: T) => numbe
   amountOf: amountOf as (value: unknown) => number,
 });
 
+const RUN: FieldLimit = { ...upTo(LIMITS.run), text: `${formatLimit(LIMITS.run / hours(1))}h` };
+
 /** By `kind.field`, or by the name of the field alone. */
 const FIELD_LIMITS: ReadonlyMap<string, FieldLimit> = new Map([
-  ['document.run', { ...upTo(LIMITS.run), text: `${formatLimit(LIMITS.run / hours(1))}h` }],
+  ['document.run', RUN],
   ['copies', upTo(10_000)],
   ['lock service.copies', upTo(100)],
   ['windows.copies', upTo(1_000)],
@@ -78,7 +89,14 @@ const FACTOR = upTo<number | { readonly factor?: number }>(1_000_000, 'x', (by) 
   typeof by === 'number' ? by : (by.factor ?? 0),
 );
 
+/** Service times and network delays add up, and their sums must stay within the range of the clock. */
+const DELAY: FieldLimit = {
+  ...RUN,
+  amountOf: (value) => Math.max(0, ...Object.values(value as object).filter((one) => typeof one === 'number')),
+};
+
 export function fieldLimit({ kind, name, field: { word } }: FieldKey): FieldLimit | undefined {
+  if (word === distribution) return DELAY;
   if (word === times || word === slowness) return FACTOR;
   const own = FIELD_LIMITS.get(`${kind}.${name}`) ?? FIELD_LIMITS.get(name);
   return own ?? (word === count || word === countOrNone ? upTo(LIMITS.count) : undefined);

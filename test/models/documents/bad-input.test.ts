@@ -75,6 +75,7 @@ describe('limits', () => {
   test.each([
     ['api: { is: server, copies: 10001 }', '5:30 parts.api.copies'],
     ['api: { is: server, copies: 1 | 99999999 }', '5:30 parts.api.copies'],
+    ['api: { is: server, work: exponential 1250000h }', '5:28 parts.api.work'],
     ['api: { is: server, cores: 1000001 }', '5:29 parts.api.cores'],
     ['api: { is: store, replicas: "999999999, sync" }', '5:31 parts.api.replicas'],
     ['api: { is: log, partitions: 1000000 }', '5:31 parts.api.partitions'],
