@@ -6,6 +6,7 @@
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
+import { hasOpenParams } from '../params.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Estimate } from './estimate.ts';
 import { KnownFigures } from './known-figures.ts';
@@ -70,9 +71,11 @@ export function* capacity(scenario: Scenario, options: CapacityOptions): Generat
   numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a share');
   if (maxReplications !== undefined) wholeNumber(maxReplications, 'maxReplications', { most: 100_000 });
   const known = new KnownFigures();
+  // A YAML design names its client groups. Client nodes in code are often one population, and the worst of them would only measure chance.
+  const forObjectives = hasOpenParams(scenario.params);
   // Only the lowest load must yield every figure: under overload there may be no latency at all.
   const probe = (load: number): Probe =>
-    probeAt(scenario, options, { axis, load }, { known, overloaded: load !== axis.from });
+    probeAt(scenario, options, { axis, load }, { known, overloaded: load !== axis.from, forObjectives });
   const answer = yield* bisect(yield* bracket(axis, probe), { axis, precision }, probe);
   known.check(objectives.map(({ figure }) => figure));
   return axis.unit === '' ? answer : { ...answer, unit: axis.unit };

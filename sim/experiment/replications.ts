@@ -78,6 +78,8 @@ export interface PlaceOptions {
   readonly known?: KnownFigures;
   /** No figure at all is an answer, too. Default false. */
   readonly overloaded?: boolean;
+  /** Measures as an SLO does: see `FigureOptions.forObjectives`. Default false. */
+  readonly forObjectives?: boolean;
 }
 
 /** Runs one design so many times. Throws ConfigError for bad options, bad parameters, and figures that no run has. */
@@ -85,7 +87,7 @@ export function replicate(
   scenario: Scenario,
   params: Readonly<Record<string, unknown>>,
   options: ReplicationOptions,
-  { known, overloaded = false }: PlaceOptions = {},
+  { known, overloaded = false, forObjectives = false }: PlaceOptions = {},
 ): Replicated {
   const { seed, figures: names = DEFAULT_FIGURES, faults } = options;
   if (seed === '') throw new ConfigError('seed', seed, 'a non-empty text');
@@ -102,7 +104,7 @@ export function replicate(
     intervals.add(last);
     if (warmUp > 0 && warmUp >= last.engine.reached)
       throw new ConfigError('warmUp', options.warmUp, `less than the ${durationText(last.engine.reached)} of the run`);
-    all.push(figuresOf(last, { warmUp }));
+    all.push(figuresOf(last, { warmUp, forObjectives }));
   }
   const value = (one: Figures, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);
   const runs = Object.fromEntries(names.map((name) => [name, all.map((one) => value(one, name))]));

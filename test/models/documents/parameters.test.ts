@@ -202,8 +202,12 @@ parts:
   users: { is: clients, rate: 20/s, calls: api }
   api: { is: server, work: exponential 10ms }
 `);
-  function search(options: Partial<CapacityOptions>, slo: string): { probes: Probe[]; answer: Capacity } {
-    const steps = capacity(queue, { seed: '1', load: 'users.rate', objectives: [parseObjective(slo)], ...options });
+  function search(
+    options: Partial<CapacityOptions>,
+    slo: string,
+    scenario = queue,
+  ): { probes: Probe[]; answer: Capacity } {
+    const steps = capacity(scenario, { seed: '1', load: 'users.rate', objectives: [parseObjective(slo)], ...options });
     const probes: Probe[] = [];
     for (let step = steps.next(); ; step = steps.next()) {
       if (step.done === true) return { probes, answer: step.value };
@@ -228,6 +232,25 @@ parts:
     expect(probes.map(({ value }) => value).slice(0, 3)).toEqual(
       ['10ms', '5ms', '2.5ms'].map((time) => `exponential ${time}`),
     );
+  });
+
+  test('counts failed requests as late', () => {
+    const options = { params: { 'users.api.timeout': '100ms' }, replications: 1, precision: 0.2 };
+    expect(search(options, 'latency.p99 <= 200ms').answer.lowestMissed).toBeLessThanOrEqual(80);
+  });
+
+  test('holds for every client group, unless the objective names one', () => {
+    const groups = scenarioIn(`question: x
+run: 6s
+parts:
+  users: { is: clients, rate: 40/s, calls: api }
+  batch: { is: clients, rate: 5/s, calls: reports }
+  api: { is: server, work: 10ms }
+  reports: { is: server, cores: 9, work: 300ms }
+`);
+    const highest = (slo: string) => search({ replications: 1, precision: 0.2 }, slo, groups).answer.highest;
+    expect(highest('latency.p50 <= 50ms')).toBeUndefined();
+    expect(highest('users/latency.p50 <= 50ms')).toBeGreaterThanOrEqual(80);
   });
 
   test('stays within bounds that have units, and counts in integers', () => {
