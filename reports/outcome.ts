@@ -22,6 +22,7 @@ export function outcomeOf({ status, expectation, verdicts }: RunResult): RunOutc
 export function outcomeDetail(result: RunResult): string {
   const { met, text } = result.expectation;
   const found = result.verdicts.length === 0 ? 'no checks' : caughtText(result);
+  if (result.baseline === true) return `${found} (baseline without faults)`;
   if (met || text === 'holds') return found;
   return `${found}; ${text.replace(/^violates /, 'expected to violate: ').replace(/^may violate /, 'allowed to violate only: ')}`;
 }

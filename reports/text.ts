@@ -43,11 +43,7 @@ export function entryText(entry: ReportEntry, options: TextOptions = {}): string
     : [...(summary ? [] : checkRows(entry, paint)), ...runRows(entry, paint)];
   const rest = linesOf([...figureRows(entry), ...details]);
   if (!summary) return [line, ...rest].join('\n');
-  const blocks = [
-    ...summaryBlocks(entry.summary ?? summariseRun(result), paint),
-    checkLines(result.verdicts, paint),
-    rest,
-  ];
+  const blocks = [...summaryBlocks(entry.summary ?? summariseRun(result), paint), checkLines(result, paint), rest];
   return `${[[line], ...blocks.filter((block) => block.length > 0)].map((block) => block.join('\n')).join('\n\n')}\n`;
 }
 

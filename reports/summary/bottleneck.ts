@@ -1,13 +1,17 @@
 /** Finds the resource that limits a system. */
 import { CPU_PREFERENCE } from './components.ts';
+import { perSecond } from './node-metrics.ts';
 import { durationOf, MIN_BACKLOG } from './resources.ts';
-import type { Bottleneck, ComponentSummary, ResourceUsage } from './summary-data.ts';
+import type { Bottleneck, ComponentSummary, ResourceUsage, TimeSpan } from './summary-data.ts';
 
 /** A resource with this mean utilisation is saturated. */
 const SATURATED = 0.9;
 
 /** Consumers have fallen behind if `MIN_BACKLOG` messages were queued and a message waited this long. */
 const MIN_BACKLOG_DELAY_US = 1_000_000;
+
+/** A limit is a bottleneck if it rejects at least this many requests per request that the component serves. */
+const MIN_REJECTED = 0.01;
 
 interface Candidate extends ResourceUsage {
   readonly component: string;
@@ -16,9 +20,10 @@ interface Candidate extends ResourceUsage {
 
 /**
  * Returns a saturated CPU if there is one, because a saturated CPU also fills the thread pools of its callers. Otherwise returns
- * another saturated resource, a message queue with a backlog, or the resource with the highest utilisation, in that order.
+ * another saturated resource, a message queue with a backlog, a limit that rejects requests, or the resource with the
+ * highest utilisation, in that order.
  */
-export function findBottleneck(components: readonly ComponentSummary[]): Bottleneck | undefined {
+export function findBottleneck(components: readonly ComponentSummary[], load: TimeSpan): Bottleneck | undefined {
   const rank = ({ resource, utilisation }: Candidate): number =>
     utilisation + (resource === 'cpu' ? CPU_PREFERENCE : 0);
   const candidates = components
@@ -32,12 +37,22 @@ export function findBottleneck(components: readonly ComponentSummary[]): Bottlen
   const full = candidates.filter((one) => saturatedUs(one) > 0).toSorted((a, b) => saturatedUs(b) - saturatedUs(a));
   const worst = full.find(({ resource }) => resource === 'cpu') ?? full[0];
   if (worst !== undefined) return describe(worst, true);
-  return backlogOf(components) ?? (candidates[0] && describe(candidates[0], false));
+  return backlogOf(components) ?? limitOf(components, load) ?? (candidates[0] && describe(candidates[0], false));
 }
 
 function describe({ component, node, resource, utilisation, saturated }: Candidate, isFull: boolean): Bottleneck {
   const during = saturated !== undefined && utilisation < SATURATED ? { during: saturated } : {};
   return { component, node, resource, utilisation, saturated: isFull, ...during };
+}
+
+function limitOf(components: readonly ComponentSummary[], load: TimeSpan): Bottleneck | undefined {
+  const rejections = ({ rejected }: ComponentSummary): number => perSecond(rejected?.count ?? 0, load);
+  const [worst] = components
+    .filter((one) => rejections(one) > MIN_REJECTED * (one.throughputPerSecond ?? 0))
+    .toSorted((a, b) => rejections(b) - rejections(a));
+  if (worst?.rejected === undefined) return undefined;
+  const { name, instances, rejected } = worst;
+  return { component: name, node: instances[0]?.node ?? name, resource: rejected.limit, saturated: true };
 }
 
 function backlogOf(components: readonly ComponentSummary[]): Bottleneck | undefined {

@@ -126,10 +126,9 @@ function fromCounters(nodes: readonly string[], metrics: NodeMetrics): Measured 
 }
 
 /** A group has recovered when its slowest measured node has. */
-function slowestRecovery(result: RunResult, members: ReadonlySet<string>): RecoverySummary | undefined {
+function slowestRecovery({ recovery = [] }: RunResult, members: ReadonlySet<string>): RecoverySummary | undefined {
   const rank = ({ status, timeUs }: RecoverySummary): number =>
     status === 'not recovered' ? Number.MAX_VALUE : (timeUs ?? -1);
-  const { recovery = [] } = result as { recovery?: readonly (RecoverySummary & { client: string })[] };
   const [slowest] = recovery.filter(({ client }) => members.has(client)).toSorted((a, b) => rank(b) - rank(a));
   if (slowest === undefined) return undefined;
   const { status, timeUs, reason } = slowest;

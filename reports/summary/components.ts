@@ -18,7 +18,15 @@ const REQUEST_COUNTERS: readonly (readonly string[])[] = [
   ['queue.enqueued'],
   ['forwarded', 'cached'],
   ['admitted'],
+  ['committed'],
 ];
+
+/** The counters of requests that a limit has rejected, each with the name of the limit. */
+const REJECTION_COUNTERS = [
+  ['too-many-connections', 'connection limit'],
+  ['limited', 'rate limit'],
+  ['shed', 'load shedding'],
+] as const;
 
 /** These approximate the requests of other components in a run that did not count traffic. */
 const FALLBACK_COUNTERS: readonly (readonly string[])[] = [
@@ -47,6 +55,10 @@ export function summariseComponents(
     const lookups = metrics.total(nodes, 'hits', 'misses');
     const attemptsPerCall = metrics.attemptsPerCall(nodes);
     const jobs = nodes.flatMap((node) => jobsByNode.get(node) ?? []);
+    const rejected = REJECTION_COUNTERS.map(([counter, limit]) => ({
+      limit,
+      count: metrics.total(nodes, counter),
+    })).find(({ count }) => count > 0);
     const consumes = jobs.find(({ key }) => metrics.counter(key, 'queue.enqueued') !== undefined)?.key;
     return {
       name,
@@ -57,6 +69,7 @@ export function summariseComponents(
       ...(queue === undefined ? {} : { queue }),
       ...(lookups === 0 ? {} : { cacheHitRate: metrics.total(nodes, 'hits') / lookups }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
+      ...(rejected === undefined ? {} : { rejected }),
       ...(jobs.length === 0 ? {} : { jobs: countOutcomes(jobs) }),
       ...(consumes === undefined ? {} : { consumes }),
     };

@@ -24,6 +24,6 @@ export function summariseRun(result: RunResult): RunSummary {
   const load = toUs > fromUs ? { fromUs, toUs } : { fromUs: 0, toUs: end };
   const clientNodes = new Set(clients.flatMap(({ nodes }) => nodes));
   const components = summariseComponents(result, clientNodes, { metrics, load, end });
-  const bottleneck = findBottleneck(components);
+  const bottleneck = findBottleneck(components, load);
   return { load, clients, components, ...(bottleneck === undefined ? {} : { bottleneck }) };
 }

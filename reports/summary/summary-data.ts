@@ -106,6 +106,8 @@ export interface ComponentSummary {
   readonly cacheHitRate?: number;
   /** Retry amplification of the outgoing calls that may be retried. */
   readonly attemptsPerCall?: number;
+  /** The requests that its `connection limit`, `rate limit` or `load shedding` rejected. */
+  readonly rejected?: { readonly limit: string; readonly count: number };
   /** Background jobs, which are not user requests. */
   readonly jobs?: OutcomeCounts;
   /** The queue from which it takes its jobs. */
@@ -116,11 +118,11 @@ export interface ComponentSummary {
 export interface Bottleneck {
   readonly component: string;
   readonly node: string;
-  /** A resource of `ResourceUsage`, or `consumers` if the consumers of `queue` fell behind. */
+  /** A resource of `ResourceUsage`, the limit that rejected requests, or `consumers` if the consumers of `queue` fell behind. */
   readonly resource: string;
   /** The message queue with a backlog. It is also the `component` if none of its consumers started a job. */
   readonly queue?: string;
-  /** Absent for `consumers`. */
+  /** Absent for a limit and for `consumers`. */
   readonly utilisation?: number;
   /** False if the system had spare capacity throughout the run. */
   readonly saturated: boolean;

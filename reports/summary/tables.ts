@@ -1,6 +1,6 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
 import type { Measurement, Verdict } from '../../sim/check/verdict.ts';
-import { counted, grouped, length } from '../quantity.ts';
+import { counted, grouped, length, withUnits } from '../quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from './node-groups.ts';
 import type {
@@ -64,7 +64,13 @@ export function clientTable({ clients }: RunSummary): SummaryTable {
     percent(client.errorRate),
     ...(['meanUs', 'p50Us', 'p95Us', 'p99Us', 'maxUs'] as const).map((field) => cell(latency?.[field], duration)),
     cell(client.attemptsPerCall, times),
-    recovery === undefined ? NONE : recovery.timeUs === null ? recovery.status : duration(recovery.timeUs),
+    recovery === undefined
+      ? NONE
+      : recovery.timeUs === null
+        ? recovery.status
+        : recovery.timeUs === 0
+          ? '0 s'
+          : duration(recovery.timeUs),
   ]);
   const header = [
     'client',
@@ -144,10 +150,18 @@ export function componentTable({ components }: RunSummary): SummaryTable {
   return table(header, rows, [...shown.flatMap(componentNotes), ...omitted(measured.length - shown.length)]);
 }
 
-function componentNotes({ name, utilisation = 0, busiest, queue, jobs }: ComponentSummary): readonly string[] {
+function componentNotes({
+  name,
+  utilisation = 0,
+  busiest,
+  queue,
+  rejected,
+  jobs,
+}: ComponentSummary): readonly string[] {
   const notes: string[] = [];
   if (busiest !== undefined && busiest.utilisation - utilisation >= IMBALANCE)
     notes.push(`the busiest instance is ${busiest.node}, at ${busy(busiest.utilisation)}`);
+  if (rejected !== undefined) notes.push(`${counted(rejected.count, 'request')} rejected by its ${rejected.limit}`);
   if (jobs !== undefined)
     notes.push(
       `${counted(jobs.total, 'background job')}${jobs.ok < jobs.total ? `: ${outcomeText(jobs)}` : ', all ok'}`,
@@ -163,9 +177,10 @@ function componentNotes({ name, utilisation = 0, busiest, queue, jobs }: Compone
 const NOTABLE = 0.25;
 
 export function formatBottleneck(bottleneck: Bottleneck): string {
-  const { component, node, resource, queue, utilisation = 0, saturated, during } = bottleneck;
+  const { component, node, resource, queue, utilisation, saturated, during } = bottleneck;
   if (queue === component) return `the consumers of ${queue}, which fell behind`;
   if (queue !== undefined) return `${component}, which fell behind the queue ${queue}`;
+  if (utilisation === undefined) return `${component}, whose ${resource} rejected requests`;
   const usage = `${resourceName(resource)}${node === component ? '' : ` of ${node}`} ${busy(utilisation)} busy`;
   if (during !== undefined) return `${component}, saturated ${formatSpan(during)} (${usage} on average)`;
   if (saturated) return `${component}, saturated (${usage})`;
@@ -181,7 +196,7 @@ export function formatMeasurement({ metric, value, comparison, threshold, unit }
     unit === 'us' ? `${grouped(Math.round(amount))} µs` : unit === 'ratio' ? percent(amount, 6) : String(amount);
   // Rounding must not make a value that misses its threshold look equal to it.
   const format = value !== null && value !== threshold && rough(value) === rough(threshold) ? exact : rough;
-  return `${metric}: ${value === null ? 'no value' : format(value)} (required ${comparison === '<=' ? '≤' : '≥'} ${format(threshold)})`;
+  return `${withUnits(metric)}: ${value === null ? (unit === 'us' ? 'not reached' : 'no value') : format(value)} (required ${comparison === '<=' ? '≤' : '≥'} ${format(threshold)})`;
 }
 
 /** Returns the measured value and the pending work of a check, as far as it has them. */

@@ -1,5 +1,5 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
-import type { Verdict } from '../../sim/check/verdict.ts';
+import type { RunResult } from '../../sim/result.ts';
 import { printable } from '../markup.ts';
 import type { Paint } from '../paint.ts';
 import { withUnits } from '../quantity.ts';
@@ -68,15 +68,20 @@ function wrap(text: string, width: number): readonly string[] {
 }
 
 /** Lists each check with its measured value, and explains every check that did not hold. */
-export function checkLines(verdicts: readonly Verdict[], paint: Paint): readonly string[] {
-  const lengths = verdicts.map(({ check }) => printable(check).length);
+export function checkLines({ verdicts, notApplicable = [] }: RunResult, paint: Paint): readonly string[] {
+  const lengths = [...verdicts, ...notApplicable].map(({ check }) => printable(check).length);
   const nameWidth = Math.max(0, ...lengths.filter((length) => length <= MAX_CHECK_WIDTH));
   const margin = ' '.repeat(INDENT.length + nameWidth + 4);
   const marks = { held: paint.good('✓'), violated: paint.bad('✗'), undecided: paint.warn('?') };
-  return verdicts.flatMap((verdict) => {
+  const skipped = notApplicable.map(
+    ({ check }) =>
+      `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  does not apply without faults`,
+  );
+  const evaluated = verdicts.flatMap((verdict) => {
     const { check, status, message, witness, measured } = verdict;
-    const facts = checkFacts(verdict).join('; ');
     const explanation = status === 'held' && measured !== undefined ? '' : withUnits(witness?.sentence ?? message);
+    // A message may already give the pending count.
+    const facts = checkFacts(/\d+ .*pending/.test(explanation) ? { ...verdict, pending: 0 } : verdict).join('; ');
     const lines = [...(measured === undefined ? [explanation, facts] : [facts, explanation])]
       .filter((text) => text !== '')
       .flatMap((text) => wrap(printable(text), WIDTH - margin.length));
@@ -86,4 +91,5 @@ export function checkLines(verdicts: readonly Verdict[], paint: Paint): readonly
       beside === undefined ? shorten(name, WIDTH - INDENT.length - 2) : `${name.padEnd(nameWidth)}  ${beside}`;
     return [`${INDENT}${marks[status]} ${title}`, ...lines.map((line) => margin + line)];
   });
+  return [...evaluated, ...skipped.map((line) => paint.dim(line))];
 }

@@ -91,6 +91,20 @@ parts:
     expect(latency?.maxUs).toBeGreaterThan(s(4));
   });
 
+  test('has its own recovery time, but none without faults', () => {
+    const design = `
+run: 16s
+parts:
+  users: { is: clients, rate: 100/s, calls: { api: { timeout: 100ms } } }
+  api: { is: server }
+  others: { is: clients, rate: 100/s, calls: { web: { timeout: 100ms } } }
+  web: { is: server }
+faults: [{ crash: web, at: 5s }]`;
+    const { clients } = summarise(design);
+    expect(clients.map(({ recovery }) => recovery?.status)).toEqual(['recovered', 'not recovered']);
+    expect(users(summariseRun(runDesign(design, { faults: [] }))).recovery).toBeUndefined();
+  });
+
   test('is the same for a client that keeps no history', () => {
     const [kept, unkept] = [true, false].map((record) =>
       users(summariseService((world) => world.node('api', serverNode()), { record })),
@@ -236,6 +250,16 @@ parts:
   jobs: { is: queue }
   worker: { is: workers, takes from: jobs, work: 50ms }`);
     expect(bottleneck).toMatchObject({ component: 'worker', queue: 'jobs', saturated: true });
+  });
+
+  test.each([
+    ['rate limit', 'gate: { is: limiter, lets in: 20/s, calls: api }\n  api: { is: server }'],
+    ['connection limit', 'gate: { is: database, connections: 2, cores: 64, work: 50ms }'],
+  ])('is a %s that rejects requests', (resource, components) => {
+    const summary = summarise(`run: 6s\nparts:\n  users: { is: clients, rate: 100/s, calls: gate }\n  ${components}`);
+    expect(summary.bottleneck).toMatchObject({ component: 'gate', resource, saturated: true });
+    expect(component(summary, 'gate').rejected?.count).toBe(users(summary).requests.errors);
+    expectNear(component(summary, 'gate').throughputPerSecond, users(summary).throughputPerSecond, 0.05);
   });
 
   test('is not a thread pool whose server crashed while it was full', () => {
