@@ -6,6 +6,9 @@ import type { Seal } from './seal.ts';
 /** Host time between two signs of life, ms. */
 const BEAT_MS = 2_000;
 
+/** Returns the id of a search, which is also the job id of its announcement. BullMQ rejects a job id that is an integer, hence the letter. */
+export const searchIdFrom = (random: Buffer): string => `s${random.toString('hex')}`;
+
 export class Announcer {
   private readonly searches: Broker['searches'];
   private readonly search: string;

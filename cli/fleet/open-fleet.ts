@@ -6,7 +6,7 @@ import type { LoadedScenario } from '../load-scenario.ts';
 import type { SearchSetting } from '../search/search-task.ts';
 import type { Workers } from '../search/workers.ts';
 import { fleetAddress } from './address.ts';
-import { Announcer } from './announcer.ts';
+import { Announcer, searchIdFrom } from './announcer.ts';
 import { openBroker } from './broker.ts';
 import { codeOf } from './code.ts';
 import { FleetWorkers } from './fleet-workers.ts';
@@ -43,7 +43,7 @@ export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Pr
   return {
     workersFor(whole) {
       const { source: _, stop: __, ...setting } = whole;
-      const search = randomBytes(6).toString('hex');
+      const search = searchIdFrom(randomBytes(6));
       const isAgain = existsSync(journalPath);
       journal = new Journal(journalPath, JSON.stringify({ code, setting }));
       if (isAgain && journal.size > 0) tell(`goes on with what ${journalPath} holds`);

@@ -9,6 +9,7 @@ import { Redis as Client } from 'ioredis';
 import { Member } from '../../bench/fleet/member.ts';
 import { Redis } from '../../bench/fleet/redis.ts';
 import { fleetAddress, type RedisAddress } from '../../cli/fleet/address.ts';
+import { searchIdFrom } from '../../cli/fleet/announcer.ts';
 import { openBroker, type Broker } from '../../cli/fleet/broker.ts';
 import { HANDED_BACK, placeOf, queueOf } from '../../cli/fleet/messages.ts';
 import { Seal } from '../../cli/fleet/seal.ts';
@@ -55,6 +56,12 @@ function describeOutcomes(start: () => Promise<BrokerServer>): void {
   afterAll(async () => {
     await broker.searches.close();
     await server.kill();
+  });
+
+  test('a search can be announced when its random bytes are all decimal digits', async () => {
+    const jobId = searchIdFrom(Buffer.from('123456789012', 'hex'));
+    await broker.searches.add('search', { sealed: '' }, { jobId });
+    expect(await broker.searches.getJob(jobId)).toBeDefined();
   });
 
   test.each(['events', 'polling'])('a task that was handed back is a finding only if workers died: %s', async (by) => {
