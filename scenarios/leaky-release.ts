@@ -14,6 +14,7 @@ interface Own {
 
 const REGIONS = 3;
 const MINUTE = s(60);
+const RELEASE_AT = 2 * MINUTE;
 
 const design = sharing({
   seed: 'leaky-release',
@@ -24,13 +25,24 @@ const design = sharing({
     const server = { versions: { old: {}, new: {} }, startUp: s(5) };
     const servers = releasedService({ world, duration, servers: 2 * REGIONS, server, rate, probes: s(1) });
     const regions = Array.from({ length: REGIONS }, (_, i) => servers.slice(2 * i, 2 * i + 2));
-    const plan = { servers, from: 'old', to: 'new', at: 2 * MINUTE, strategy: strategy(regions) };
+    const plan = { servers, from: 'old', to: 'new', at: RELEASE_AT, strategy: strategy(regions) };
     world.node('release', { actor: rollout(plan) });
     return { servers };
   },
   faults: () => [badVersion({ at: 0, nodes: '*', version: 'new', diesAfter: 10 * MINUTE, down: MINUTE })],
   checks: ({ servers }) => [answeredInTime({ within: ms(500), share: 0.99 }), isReleased(servers)],
-  nemesis: { profiles: ['clocks'], limits: RELEASE_LIMITS },
+  // The version is bad from before its release to the end of the run: baking cannot catch one that turns bad after it has reached every region.
+  // The analysis reads the servers' own counters, which show neither the errors that a bad-version fault injects nor late responses.
+  nemesis: {
+    profiles: ['clocks', 'releases'],
+    limits: ({ duration }) => ({
+      ...RELEASE_LIMITS,
+      releaseEffects: ['dies'],
+      quietBefore: 0,
+      quietAfter: 0,
+      minDuration: duration - RELEASE_AT,
+    }),
+  },
 });
 
 export default [

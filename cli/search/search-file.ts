@@ -64,6 +64,7 @@ const schema = v.looseObject({
       unclaimedProfiles: v.array(v.string()),
       removedFaults: recordOf(v.array(v.string())),
       exemptRoles: recordOf(v.array(v.string())),
+      removedReleaseEffects: v.array(v.string()),
       sparedNodes: v.array(v.string()),
       keepsNodesUp: v.boolean(),
     }),

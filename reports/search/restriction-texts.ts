@@ -6,13 +6,21 @@ export const RESTRICTIONS_TITLE = 'Excluded by the scenario';
 /** Returns no line for a scenario without restrictions, and for a search file from before release 0.3.0. */
 export function restrictionTexts({ restrictions }: SearchSummary): string[] {
   if (restrictions === undefined) return [];
-  const { unclaimedProfiles, removedFaults, exemptRoles, sparedNodes, keepsNodesUp } = restrictions;
+  const {
+    unclaimedProfiles,
+    removedFaults,
+    exemptRoles,
+    removedReleaseEffects: effects,
+    sparedNodes,
+    keepsNodesUp,
+  } = restrictions;
   return [
     ...(unclaimedProfiles.length === 0 ? [] : [`no claim to withstand ${named('profile', unclaimedProfiles)}`]),
     ...grouped(removedFaults).map(
       ([faults, profiles]) => `${faults} faults removed from ${named('profile', profiles)}`,
     ),
     ...grouped(exemptRoles).map(([faults, roles]) => `no ${faults} faults on ${named('role', roles)}`),
+    ...(effects.length === 0 ? [] : [`no bad version with ${named('effect', effects)}`]),
     ...(sparedNodes.length === 0 ? [] : [`no faults on ${named('node', sparedNodes)}`]),
     ...(keepsNodesUp ? ['no fault that takes a node down (maxConcurrentDown is 0)'] : []),
   ];

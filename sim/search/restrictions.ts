@@ -2,7 +2,7 @@
 import { byName } from '../base/by-name.ts';
 import { Arena } from '../faults/nemesis/arena.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../faults/nemesis/family.ts';
-import { resolveLimits } from '../faults/nemesis/limits.ts';
+import { RELEASE_EFFECTS, resolveLimits, type ReleaseEffect } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { PROFILES } from '../faults/nemesis/profiles.ts';
 import type { NemesisOf } from '../topology-of.ts';
@@ -15,6 +15,8 @@ export interface SearchRestrictions {
   readonly removedFaults: Readonly<Record<string, readonly FaultFamily[]>>;
   /** For each role that is exempt from any, the fault families that can hit other nodes but not those of this role. */
   readonly exemptRoles: Readonly<Record<string, readonly FaultFamily[]>>;
+  /** The effects that a bad version may not have, if the search generates bad versions. */
+  readonly removedReleaseEffects: readonly ReleaseEffect[];
   /** The nodes that no fault targets. */
   readonly sparedNodes: readonly string[];
   /** Whether `maxConcurrentDown: 0` removes every fault that takes a node down from a searched profile. */
@@ -51,6 +53,9 @@ export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisPro
     unclaimedProfiles: unclaimed.map(({ name }) => name),
     removedFaults,
     exemptRoles,
+    removedReleaseEffects: drawn.includes('release')
+      ? RELEASE_EFFECTS.filter((effect) => !own.releaseEffects.includes(effect))
+      : [],
     sparedNodes,
     keepsNodesUp: limits.maxConcurrentDown === 0 && searched.some(({ unrestricted }) => !unrestricted),
   };

@@ -85,6 +85,13 @@ test('the designs of a question begin with a naive one and end with a sound one,
   }
 });
 
+// test/search/naive-twins.validate.ts shows that these profiles break the naive designs.
+test('the designs of a question claim the same profiles', () => {
+  const claims = (designs: readonly Scenario[]): Set<string> =>
+    new Set(designs.map(({ nemesis }) => nemesis.profiles.join()));
+  expect(questions.filter((designs) => claims(designs).size > 1).map(([first]) => first?.name)).toEqual([]);
+});
+
 test('the canary is caught: a run in which it is not is itself a failure', () => {
   const canary = atItsSeed(scenarios.find(({ name }) => name === 'canary') as Scenario);
   expect(canary.status).toBe('violated');

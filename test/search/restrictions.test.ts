@@ -25,7 +25,14 @@ function summaryOf(nemesis: { profiles?: string[]; limits?: NemesisLimits }, ...
   return emptySummary(scenario, 'x', {}, searched);
 }
 
-const NONE = { unclaimedProfiles: [], removedFaults: {}, exemptRoles: {}, sparedNodes: [], keepsNodesUp: false };
+const NONE = {
+  unclaimedProfiles: [],
+  removedFaults: {},
+  exemptRoles: {},
+  removedReleaseEffects: [],
+  sparedNodes: [],
+  keepsNodesUp: false,
+};
 
 describe('the restrictions of a search', () => {
   test('are empty for a scenario without a nemesis field', () => {
@@ -37,6 +44,14 @@ describe('the restrictions of a search', () => {
   test('name the profiles that are not claimed', () => {
     const profiles = ['crashes', 'pauses', 'incidents', 'partitions', 'network', 'disks', 'zones', 'releases', 'mixed'];
     expect(summaryOf({ profiles }, 'crashes').restrictions).toEqual({ ...NONE, unclaimedProfiles: ['clocks', 'load'] });
+  });
+
+  test('name the effects that a bad version may not have, and reject an unknown one', () => {
+    const limits: NemesisLimits = { releaseEffects: ['dies'] };
+    expect(summaryOf({ limits }, 'releases').restrictions?.removedReleaseEffects).toEqual(['errors', 'slow']);
+    expect(summaryOf({ limits }, 'crashes').restrictions).toEqual(NONE);
+    for (const releaseEffects of [[], ['leaks'], 'dies'] as never[])
+      expect(() => summaryOf({ limits: { releaseEffects } }, 'releases')).toThrow('limits.releaseEffects');
   });
 
   test.each<[NemesisLimits, object]>([

@@ -30,6 +30,11 @@ export class Arena {
     this.grain = limits.minDuration >= 10_000 ? 1_000 : 1;
   }
 
+  /** The effects that a bad version may have. */
+  get releaseEffects(): ResolvedLimits['releaseEffects'] {
+    return this.limits.releaseEffects;
+  }
+
   /** Nodes that faults of a family may aim at. */
   targets(family: FaultFamily): readonly NemesisNode[] {
     const { spare, roles } = this.limits;

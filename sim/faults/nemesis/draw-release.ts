@@ -19,7 +19,7 @@ export const drawRelease: Drawer = (draw) => {
 };
 
 function drawHarm({ arena, random, severity }: Draw, length: number) {
-  const mode = random.pick(['errors', 'slow', 'dies'] as const);
+  const mode = random.pick(arena.releaseEffects);
   if (mode === 'errors') return { errors: upTo(random, severity, [0.02, 0.1, 0.5, 1]) };
   if (mode === 'slow') return { factor: upTo(random, severity, [3, 10, 50]) };
   const diesAfter = arena.whole(Math.floor(length / random.between(2, 6)), ms(2));

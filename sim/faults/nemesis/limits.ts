@@ -7,6 +7,11 @@ import { FAULT_KINDS, type FaultKind } from '../fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
 import type { NemesisTopology } from './topology.ts';
 
+/** What a generated bad version can do: fail requests, slow down, or crash repeatedly. */
+export const RELEASE_EFFECTS = ['errors', 'slow', 'dies'] as const;
+
+export type ReleaseEffect = (typeof RELEASE_EFFECTS)[number];
+
 export interface NemesisLimits {
   /**
    * Families that may hit the nodes of a role; a role that is not named may be hit by all. Default: clients (role `client`)
@@ -18,6 +23,11 @@ export interface NemesisLimits {
   readonly spare?: readonly string[];
   /** Families that may be drawn at all. Default: all that the profile has. */
   readonly families?: readonly FaultFamily[];
+  /**
+   * The effects that a bad version of the `release` family may have, at least one.
+   * @defaultValue `['errors', 'slow', 'dies']`
+   */
+  readonly releaseEffects?: readonly ReleaseEffect[];
   /**
    * How many nodes of one role may be down, paused, isolated or without a working disk at the same time. `minority`, the
    * default: fewer than half of them, but one where there are only one or two. Unrestricted profiles do not ask.
@@ -44,6 +54,7 @@ const LIMITS = [
   'roles',
   'spare',
   'families',
+  'releaseEffects',
   'maxConcurrentDown',
   'mustHeal',
   'quietBefore',
@@ -66,6 +77,7 @@ export interface ResolvedLimits {
   readonly roles: Readonly<Record<string, readonly FaultFamily[]>>;
   readonly spare: ReadonlySet<string>;
   readonly families: readonly FaultFamily[] | undefined;
+  readonly releaseEffects: readonly ReleaseEffect[];
   readonly maxConcurrentDown: number | 'minority';
   /** Faults begin at or after this instant. */
   readonly begin: Micros;
@@ -82,6 +94,16 @@ function checkFamilies(families: readonly FaultFamily[] | undefined, field: stri
       throw new ConfigError(`${field}[${i}]`, family, `a family of faults: ${FAULT_FAMILIES.join(', ')}`);
     }
   }
+}
+
+function releaseEffectsOf({ releaseEffects = RELEASE_EFFECTS }: NemesisLimits): readonly ReleaseEffect[] {
+  const isList = Array.isArray(releaseEffects) && releaseEffects.length > 0;
+  if (isList && releaseEffects.every((effect) => RELEASE_EFFECTS.includes(effect))) return releaseEffects;
+  throw new ConfigError(
+    'limits.releaseEffects',
+    releaseEffects,
+    `a list of one or more of ${RELEASE_EFFECTS.join(', ')}`,
+  );
 }
 
 /** `word`: what may stand in place of a number. */
@@ -134,6 +156,7 @@ export function resolveLimits(
     roles: byName({ ...DEFAULT_ROLES, ...limits.roles }),
     spare: new Set(limits.spare ?? []),
     families: limits.families,
+    releaseEffects: releaseEffectsOf(limits),
     maxConcurrentDown,
     begin,
     heal,
