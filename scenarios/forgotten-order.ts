@@ -9,7 +9,6 @@ import {
   TOLD_ONCE,
   type ChoreographedShopOptions,
 } from './worlds/choreographed-shop.ts';
-import { OVER_CONNECTIONS, withSteadyClients } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
@@ -24,10 +23,7 @@ const design = sharing({
     choreographedShop({ world, duration, ...params, ...own }),
   faults: servicesDie,
   checks: choreographedShopChecks,
-  nemesis: withSteadyClients({
-    ...choreographedShopNemesis,
-    limits: { ...choreographedShopNemesis.limits, families: OVER_CONNECTIONS },
-  }),
+  nemesis: choreographedShopNemesis,
 });
 
 export default [

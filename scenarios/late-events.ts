@@ -46,7 +46,7 @@ const design = sharing({
       workload: openLoop({ rate: 8, until: duration - s(5) }),
     });
     world.node('near', { actor });
-    return { source, sources, sink, workers: [worker], far: world.node('far', { actor }) };
+    return { source, sources, sink, workers: [worker], lateness, far: world.node('far', { actor }) };
   },
   faults: ({ far, source }) => [linkDelay({ from: far, to: source, at: s(2), for: s(3), extra: constant(s(1.5)) })],
   checks: (built) => [allCount(built.sink), ...addedUpChecks(built)],

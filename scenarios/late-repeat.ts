@@ -1,8 +1,16 @@
 /** An acknowledgement is lost, and the queue brings the order again when billing has forgotten its id. */
 import { holds, loss, s, sometimes, takesEffectOnce, violates, type Duration } from '../sim/index.ts';
-import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
+import {
+  client,
+  inboxWorker,
+  openLoop,
+  queuedMessages,
+  transactionalStore,
+  workQueue,
+  type QueueProtocol,
+} from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './worlds/claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
@@ -25,8 +33,13 @@ const design = sharing({
     return { queue, bills, billing };
   },
   faults: ({ billing, queue }) => [loss({ from: billing, to: queue, at: '2m', for: '12m', probability: 0.4 })],
-  checks: ({ bills }) => [
-    takesEffectOnce({ name: BILLED_ONCE, f: 'order', effects: (view) => billsIn(view, bills) }),
+  checks: ({ bills, queue }) => [
+    takesEffectOnce({
+      name: BILLED_ONCE,
+      f: 'order',
+      effects: (view) => billsIn(view, bills),
+      pending: (view) => queuedMessages(queue)(view)?.queued,
+    }),
     sometimes('an order is placed', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
       roles: ['client'],
     }),
@@ -35,7 +48,6 @@ const design = sharing({
     profiles: ALL_THAT_HEALS,
     limits: {
       roles: { store: COMES_BACK, broker: COMES_BACK, worker: COMES_BACK, client: STAYS_UP },
-      families: OVER_CONNECTIONS,
       quietAfter: '16m',
     },
   },

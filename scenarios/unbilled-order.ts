@@ -8,7 +8,6 @@ import {
   bothDie,
   type BilledOrdersOptions,
 } from './worlds/billed-orders.ts';
-import { withSteadyClients } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
@@ -20,7 +19,7 @@ const design = sharing({
     billedOrders({ world, duration, ...params, ...own }),
   faults: bothDie,
   checks: billedOrdersChecks,
-  nemesis: withSteadyClients(billedOrdersNemesis),
+  nemesis: billedOrdersNemesis,
 });
 
 /** All of them, to be compared: what they lose, what they repeat, what they cost. */

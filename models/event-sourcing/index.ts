@@ -13,6 +13,7 @@ export {
 export { eventsOf, eventStore, type EventStoreOptions, type EventStoreState } from './event-store.ts';
 export { judgeAppend, type AppendVerdict, type ExpectedVersion } from './expected-version.ts';
 export type { Fold } from './fold.ts';
+export { hasFollowed } from './followed.ts';
 export { keyStore, type KeyStoreOptions, type KeyStoreProtocol, type KeyStoreState } from './key-store.ts';
 export { latestValues, type LatestValuesOptions } from './latest-values.ts';
 export { projection, type ProjectionOptions, type ProjectionProtocol, type ProjectionState } from './projection.ts';

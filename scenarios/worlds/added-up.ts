@@ -1,6 +1,6 @@
 /** Devices whose events are added up by the second, key by key, while those who add crash. One of the devices has nothing to say after a while. */
 import { crash, fullJitter, ms, s, sometimes } from '../../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Duration, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
   checkpointCoordinator,
   client,
@@ -12,6 +12,7 @@ import {
   windowsAddUp,
   windowWorker,
   type EventSourceProtocol,
+  type EventSourceState,
   type ResultSinkState,
   type WindowWorkerOptions,
 } from '../../models/index.ts';
@@ -21,6 +22,8 @@ export interface AddedUp {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
   readonly workers: readonly NodeRef[];
   readonly sink: NodeRef;
+  /** How long the workers keep a window after the watermark has passed it. */
+  readonly lateness: Duration;
 }
 
 export interface AddedUpOptions extends Pick<WindowWorkerOptions, 'answers' | 'positions'> {
@@ -34,6 +37,7 @@ export interface AddedUpOptions extends Pick<WindowWorkerOptions, 'answers' | 'p
 
 /** Events end so long before the run that each window can be answered. */
 const LAST_EVENT = s(6);
+const LATENESS = s(2);
 export const WINDOWING = tumblingWindows(s(1));
 
 export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedUpOptions): AddedUp {
@@ -42,7 +46,7 @@ export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedU
   world.node('coordinator', { actor: checkpointCoordinator({ sources }) });
   const sink = world.node('sink', { actor: resultSink({ workers: 2 }) });
   const workers = [1, 2].map((part) => {
-    const actor = windowWorker({ sources, sink, windowing: WINDOWING, lateness: s(2), part, parts: 2, ...own });
+    const actor = windowWorker({ sources, sink, windowing: WINDOWING, lateness: LATENESS, part, parts: 2, ...own });
     return world.node(`worker${part}`, { actor });
   });
   for (const [i, target] of sources.entries()) {
@@ -51,7 +55,7 @@ export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedU
     const actor = client({ ...recordedEvents({ keys: 6 }), target, workload, deadline: ms(300), retry });
     world.node(`device${i + 1}`, { actor });
   }
-  return { sources, workers, sink };
+  return { sources, workers, sink, lateness: LATENESS };
 }
 
 /** A worker dies every 370 ms for four seconds: some of it is sure to be between an answer and the checkpoint that it is part of. */
@@ -62,8 +66,28 @@ export const workerDies = ({ workers: [worker] }: AddedUp): Fault[] =>
 
 export const ADDED_UP = 'each window has what its events make';
 
+/** A source is silent if it has logged neither an event nor a watermark during this many checkpoints. */
+const SILENT_CHECKPOINTS = 4;
+
+function isSilent(view: RunView, source: NodeRef): boolean {
+  const log = view.state<EventSourceState>(source)?.log ?? [];
+  return log.length >= SILENT_CHECKPOINTS && log.slice(-SILENT_CHECKPOINTS).every(({ kind }) => kind === 'barrier');
+}
+
+/** A window that is open at the end is pending while all sources make progress. Behind a silent source it never closes, so it is missing. */
+function windowsAreComplete({ sources, workers, sink, lateness }: AddedUp): Check {
+  const options = { name: ADDED_UP, sources, sink, windowing: WINDOWING };
+  const [strict, withBacklog] = [windowsAddUp(options), windowsAddUp({ ...options, workers, lateness })];
+  return {
+    ...strict,
+    begin: (view) => ({
+      finish: () => (sources.some((source) => isSilent(view, source)) ? strict : withBacklog).begin(view).finish(),
+    }),
+  };
+}
+
 export const addedUpChecks = (built: AddedUp): readonly Check[] => [
-  windowsAddUp({ name: ADDED_UP, sources: built.sources, sink: built.sink, windowing: WINDOWING }),
+  windowsAreComplete(built),
   sometimes('a window is answered', (view) => (view.state<ResultSinkState>(built.sink)?.rows.size ?? 0) > 0, {
     roles: ['sink'],
   }),

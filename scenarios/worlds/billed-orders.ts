@@ -8,6 +8,7 @@ import {
   inboxWorker,
   openLoop,
   outboxRelay,
+  queuedMessages,
   transact,
   transactionalStore,
   workQueue,
@@ -18,12 +19,13 @@ import {
   type TransactionalStoreState,
 } from '../../models/index.ts';
 import { billStopwatch } from './bill-stopwatch.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
 
 export interface BilledOrders {
   readonly shop: NodeRef<AskProtocol>;
   readonly orders: NodeRef<TransactionalStoreProtocol>;
   readonly bills: NodeRef<TransactionalStoreProtocol>;
+  readonly queue: NodeRef;
   readonly billing: NodeRef;
 }
 
@@ -85,7 +87,7 @@ export function billedOrders({
   world.node('customers', { actor: customers });
   if (audited) world.node('audit', { actor: auditor(orders, bills, duration - ms(500)) });
   if (timed) world.node('stopwatch', { actor: billStopwatch(bills) });
-  return { shop, orders, bills, billing };
+  return { shop, orders, bills, queue, billing };
 }
 
 interface Audit {
@@ -156,13 +158,20 @@ export const billsIn = (view: RunView, bills: NodeRef): string[] | undefined => 
 
 export const BILLED_ONCE = 'each order is billed once';
 
-export const billedOrdersChecks = ({ orders, bills }: BilledOrders): readonly Check[] => [
+/** Returns the orders whose events are still in the outbox or in the queue. */
+function pendingOrders(view: RunView, orders: NodeRef, queue: NodeRef): string[] | undefined {
+  const [unsent, queued] = [rowsOf(view, orders, 'outbox/', () => 1), queuedMessages(queue)(view)?.queued];
+  return unsent && queued && [...unsent, ...queued];
+}
+
+export const billedOrdersChecks = ({ orders, bills, queue }: BilledOrders): readonly Check[] => [
   eachHasOne({
     name: BILLED_ONCE,
     cause: 'order',
     effect: 'bill',
     causes: (view) => rowsOf(view, orders, 'order/', () => 1),
     effects: (view) => billsIn(view, bills),
+    pending: (view) => pendingOrders(view, orders, queue),
   }),
   sometimes(
     'an order is placed',
@@ -185,6 +194,5 @@ export const billedOrdersNemesis = {
       worker: COMES_BACK,
       client: STAYS_UP,
     },
-    families: OVER_CONNECTIONS,
   },
 } as const;

@@ -1,6 +1,6 @@
 /** A service that tells a shop of parcels by webhook. What differs is how long it tries, and when the shop answers. */
 import { constant, crash, equalJitter, ms, s, sometimes, takesEffectOnce } from '../../sim/index.ts';
-import type { Check, Fault, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
+import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
   asks,
   client,
@@ -9,11 +9,13 @@ import {
   webhookSender,
   type WebhookReceiverOptions,
   type WebhookReceiverState,
+  type WebhookSenderState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, withSteadyClients } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
 
 export interface CalledBack {
   readonly shop: NodeRef;
+  readonly sender: NodeRef;
 }
 
 export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'> {
@@ -36,7 +38,7 @@ export function calledBack({ world, duration, rate, attempts, ...own }: CalledBa
   world.node('parcels', {
     actor: client({ ...asks({ does: true, keys: 20 }), target: sender, workload, deadline: s(1) }),
   });
-  return { shop };
+  return { shop, sender };
 }
 
 /** The shop is away for longer than a few attempts take, and then dies with calls in its hands. */
@@ -47,15 +49,26 @@ export const shopIsAway = ({ shop }: CalledBack): Fault[] => [
 
 export const HEARD_ONCE = 'the shop hears of each accepted event once';
 
-export const calledBackChecks = ({ shop }: CalledBack): readonly Check[] => [
-  takesEffectOnce({ f: 'do', name: HEARD_ONCE, effects: (view) => view.state<WebhookReceiverState>(shop)?.effects }),
+/** Returns the events that the sender will still deliver, and those that the shop has acknowledged and is still storing. */
+function pendingEvents(view: RunView, { shop, sender }: CalledBack): string[] | undefined {
+  const undelivered = view.state<WebhookSenderState>(sender)?.pending;
+  return undelivered && [...undelivered.keys(), ...(view.state<WebhookReceiverState>(shop)?.unstored ?? [])];
+}
+
+export const calledBackChecks = (built: CalledBack): readonly Check[] => [
+  takesEffectOnce({
+    f: 'do',
+    name: HEARD_ONCE,
+    effects: (view) => view.state<WebhookReceiverState>(built.shop)?.effects,
+    pending: (view) => pendingEvents(view, built),
+  }),
   sometimes('an event is accepted', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
     roles: ['client'],
   }),
 ];
 
 /** Sender and shop stand alone, and what is on their disks is all that there is. */
-export const calledBackNemesis = withSteadyClients({
+export const calledBackNemesis = {
   profiles: ALL_THAT_HEALS,
-  limits: { roles: { sender: COMES_BACK, endpoint: COMES_BACK } },
-});
+  limits: { roles: { sender: COMES_BACK, endpoint: COMES_BACK, client: STAYS_UP } },
+} as const;

@@ -1,5 +1,5 @@
 /** What those who chat can expect. */
-import { always, eachHasOne, sometimes } from '../../sim/index.ts';
+import { always, eachHasOne, s, sometimes } from '../../sim/index.ts';
 import type { Check, Operation, RunView } from '../../sim/index.ts';
 import {
   CHATS,
@@ -17,6 +17,7 @@ import {
   type StoredEvent,
 } from '../../models/index.ts';
 import { atEnd, type Found } from './at-end.ts';
+import { unhandledEvents } from './backlog.ts';
 
 export const NOTHING_LOST = 'everybody gets what is said while he is in a chat, and nothing else';
 export const NOTHING_TWICE = 'nothing is shown twice';
@@ -69,6 +70,12 @@ function seenBy(view: RunView, { devices }: Chat): readonly Seen[] {
 
 const eventsSeen = (view: RunView, { store }: Chat) => eventsOf(view.state<EventStoreState>(store));
 
+/** Whether the chat is still working off a backlog when the run ends: messages wait for delivery, or messages and receipts are still being stored. */
+function hasBacklog(view: RunView, built: Chat): boolean {
+  const undelivered = unhandledEvents(view, built.store, 'delivery')?.some(({ type }) => type === 'said') ?? false;
+  return undelivered || (eventsSeen(view, built)?.at(-1)?.at ?? -Infinity) > view.end - s(1);
+}
+
 /** Judges each device by all that was said. */
 const onDevices =
   (built: Chat, judge: (seen: Seen, messages: ReadonlyMap<string, Message>, view: RunView) => string | undefined) =>
@@ -91,13 +98,25 @@ const nothingLost = (built: Chat): Check =>
     );
     if (lost !== undefined)
       return { sentence: `${String(lost.input)} was sent, and is nowhere`, operations: [lost.id] };
-    return onDevices(built, ({ user, device, places }, messages) => {
+    const isBusy = hasBacklog(view, built);
+    const work = { pending: 0, done: 0 };
+    const found = onDevices(built, ({ user, device, places }, messages) => {
       const known = new Set(places);
-      const missed = [...messages].find(([place, { members }]) => members.has(user) && !known.has(place));
-      if (missed !== undefined) return `${device} has never got ${missed[1].text} in ${missed[1].chat}`;
+      const missing = [...messages].flatMap(([place, one]) =>
+        one.members.has(user) && !known.has(place) ? [one] : [],
+      );
+      // A chat's messages arrive in order, so only those after the last one that the device has can be pending.
+      const last = new Map(
+        places.flatMap((place) => messages.get(place) ?? []).map(({ chat, place }) => [chat, place]),
+      );
+      const missed = missing.find(({ chat, place }) => !isBusy || place < (last.get(chat) ?? -1));
+      if (missed !== undefined) return `${device} has never got ${missed.text} in ${missed.chat}`;
+      work.pending += missing.length;
+      work.done += known.size;
       const strange = places.find((place) => messages.get(place)?.members.has(user) !== true);
       return strange && `${device} has got ${messages.get(strange)?.text ?? strange}, and ${user} was not in the chat`;
     })(view);
+    return found ?? work;
   });
 
 const nothingTwice = (built: Chat): Check =>
@@ -159,13 +178,17 @@ const ticksAreTrue = (built: Chat): Check =>
   atEnd(TICKS_ARE_TRUE, 'each tick says what the others have done', (view) => {
     const history = view.state<ProjectionState<ChatHistory>>(built.history)?.view;
     if (history === undefined || history.marks.size === 0) return 'nothing to judge';
+    const isBusy = hasBacklog(view, built);
+    const work = { pending: 0, done: 0 };
     for (const [name, { messages }] of history.chats)
       for (const message of messages) {
         const tick = tickOf(history, name, message);
         const expected = message.to.every((who) => built.devices.get(who)?.length !== 0) ? 'read' : 'sent';
-        if (tick !== expected) return { sentence: `${message.text} in ${name} is ${tick}, and not ${expected}` };
+        if (tick === expected) work.done++;
+        else if (isBusy && expected === 'read') work.pending++;
+        else return { sentence: `${message.text} in ${name} is ${tick}, and not ${expected}` };
       }
-    return undefined;
+    return work;
   });
 
 /** Of the last one on each device: all others were the last one before. */
@@ -203,6 +226,8 @@ const toldByPush = (built: Chat): Check =>
         sent && [...sent.values()].flatMap(({ id, of }) => (of === 'dan' ? [id.slice(0, id.lastIndexOf('/'))] : []))
       );
     },
+    pending: (view) =>
+      unhandledEvents(view, built.store, 'notices')?.map(({ stream, version }) => `${stream}/${version}`),
   });
 
 export const chatChecks = (built: Chat): readonly Check[] => [

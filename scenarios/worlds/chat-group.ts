@@ -107,7 +107,7 @@ export const chatGroupNemesis = {
       marks: WAITS,
       gateway: WAITS,
       ...Object.fromEntries(DEVICES.map((device) => [device, WAITS])),
-      client: STAYS_UP.filter((family) => family !== 'load'),
+      client: STAYS_UP,
     },
     families: OVER_CONNECTIONS,
     quietAfter: s(9),

@@ -30,6 +30,7 @@ import {
   type WarehouseProtocol,
   type WarehouseState,
 } from '../../models/index.ts';
+import { unhandledEvents } from './backlog.ts';
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
 import { stockAddsUp } from './stock-adds-up.ts';
 
@@ -42,6 +43,8 @@ export interface ChoreographedShop {
   readonly post: NodeRef;
   /** Those who react. */
   readonly services: readonly NodeRef[];
+  /** The event types that each service reacts to, by its name. */
+  readonly subscriptions: ReadonlyMap<string, readonly string[]>;
 }
 
 /** A mistake of one service. */
@@ -162,7 +165,9 @@ export function choreographedShop({
     carrier: world.node('carrier', { actor: courier({ role: 'carrier' }) }),
     post: world.node('post', { actor: courier({ role: 'post' }) }),
   };
-  const services = Object.entries(reactions(partners, shortcut)).map(([role, does]) =>
+  const byService = Object.entries(reactions(partners, shortcut));
+  const subscriptions = new Map(byService.map(([role, does]) => [role, Object.keys(does)]));
+  const services = byService.map(([role, does]) =>
     world.node(role, { actor: reactor({ store: orders, role, reactions: does, ...own }) }),
   );
   const takesOrders = commandServer<null, null>({
@@ -185,7 +190,7 @@ export function choreographedShop({
     retry: fullJitter({ attempts: 4, base: ms(50), cap: ms(500) }),
   });
   world.node('customers', { actor: customers });
-  return { pieces, orders, ...partners, services };
+  return { pieces, orders, ...partners, services, subscriptions };
 }
 
 /** Payments take long, and every service dies once with orders in its hands. */
@@ -210,6 +215,17 @@ const sentBy = (view: RunView, node: NodeRef): string[] | undefined => {
   return sent && [...sent.values()].map(({ of }) => of);
 };
 
+/** Returns the orders with an event that a service has yet to react to, or undefined if a service or the store is down. */
+function pendingOrders(view: RunView, { orders, subscriptions }: ChoreographedShop): ReadonlySet<string> | undefined {
+  const pending = new Set<string>();
+  for (const [service, types] of subscriptions) {
+    const events = unhandledEvents(view, orders, service);
+    if (events === undefined) return undefined;
+    for (const { type, stream } of events) if (types.includes(type)) pending.add(stream);
+  }
+  return pending;
+}
+
 export const choreographedShopChecks = (built: ChoreographedShop): readonly Check[] => [
   eachHasOne({
     name: TOLD_ONCE,
@@ -217,6 +233,7 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
     effect: 'notice',
     causes: (view) => streamsWith(eventsIn(view, built), 'ordered'),
     effects: (view) => sentBy(view, built.post),
+    pending: (view) => pendingOrders(view, built),
   }),
   eachHasOne({
     name: PAID_IS_SHIPPED,
@@ -229,13 +246,19 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
       );
     },
     effects: (view) => sentBy(view, built.carrier),
+    pending: (view) => pendingOrders(view, built),
   }),
   eachHasOne({
     name: LEFT_THE_STOCK,
     cause: 'parcel',
     effect: 'sold piece',
     causes: (view) => sentBy(view, built.carrier),
-    effects: (view) => view.state<WarehouseState>(built.stock)?.sold,
+    // A piece is sold before its parcel is sent, so a pending order may have the one without the other.
+    effects(view) {
+      const [sold, pending] = [view.state<WarehouseState>(built.stock)?.sold, pendingOrders(view, built)];
+      const shipped = new Set(sentBy(view, built.carrier));
+      return sold && pending && [...sold].filter((order) => shipped.has(order) || !pending.has(order));
+    },
   }),
   stockAddsUp(built.stock, built.pieces),
   sometimes('an order is placed', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {

@@ -1,5 +1,5 @@
 /** What the bundled designs claim to withstand, in the nemesis's words. A naive design is asked for what its sound counterpart claims. */
-import { FAULT_FAMILIES, type FaultFamily, type NemesisLimits } from '../../sim/index.ts';
+import { FAULT_FAMILIES, type FaultFamily } from '../../sim/index.ts';
 
 /** Every profile that heals and leaves most nodes of a role up. */
 export const ALL_THAT_HEALS = [
@@ -22,18 +22,6 @@ export const COMES_BACK: readonly FaultFamily[] = FAULT_FAMILIES.filter(
 export const STAYS_UP: readonly FaultFamily[] = COMES_BACK.filter(
   (family) => !['clock', 'crash', 'disk', 'zone'].includes(family),
 );
-
-/**
- * For clients whose every request has to be worked off by the end. Spikes go into each other: of a hundred times as many requests some would
- * still be waiting then, whatever the design.
- */
-export const withSteadyClients = <N extends { readonly limits: NemesisLimits }>(nemesis: N): N => ({
-  ...nemesis,
-  limits: {
-    ...nemesis.limits,
-    roles: { ...nemesis.limits.roles, client: STAYS_UP.filter((family) => family !== 'load') },
-  },
-});
 
 /**
  * Where nodes talk over connections, which queue without bound, or all orders must have come to their end: all but narrow links. What clients

@@ -1,0 +1,33 @@
+/** Correct designs that end a run with a backlog hold, and report the backlog as pending. */
+import { expect, test } from '@jest/globals';
+import { nemesisOf, pause, run, s, trafficSpike, type Fault, type Scenario } from '../../sim/index.ts';
+import { restrictionsOf } from '../../sim/search/restrictions.ts';
+import { scenarios } from '../../scenarios/index.ts';
+
+const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
+
+/** The node stops working off its input until the run has ended. */
+const stalls = (node: string, at: number): Fault => pause({ node, at: s(at), for: s(60) });
+
+test.each<[string, readonly Fault[]]>([
+  ['slow-endpoint-idempotent', [trafficSpike({ nodes: '*', at: s(8), for: s(2), factor: 150 })]],
+  ['unbilled-order-outbox', [stalls('billing', 4), stalls('relay', 6)]],
+  ['forgotten-order-taken-up', [stalls('shipping', 2)]],
+  ['wrong-window-checkpoints', [stalls('worker1', 6)]],
+  ['garbled-chat-places', [stalls('delivery', 8), stalls('notices', 8)]],
+])('%s reports its backlog as pending', (name, faults) => {
+  const { verdicts } = run(named(name), { seed: 'backlog', faults });
+  expect(verdicts.filter(({ status }) => status === 'violated')).toEqual([]);
+  expect(verdicts.some(({ status, pending = 0 }) => status === 'held' && pending > 0)).toBe(true);
+});
+
+test.each([
+  'forgotten-order-taken-up',
+  'garbled-chat-places',
+  'missed-callback-stored-first',
+  'slow-endpoint-idempotent',
+  'unbilled-order-outbox',
+])('%s claims to withstand traffic spikes', (name) => {
+  const nemesis = nemesisOf(named(name));
+  expect(restrictionsOf(nemesis, nemesis.profiles).exemptRoles['client'] ?? []).not.toContain('load');
+});
