@@ -152,7 +152,7 @@ const writes: ComponentCheck = {
       workers: refsOf(subject, workersOf(subject)),
     });
     const groups = parts.filter((one) => componentName(one) === store).map((one) => nodesOf(subject, one.name));
-    if (part.is === 'store' && part.values['replicas'] !== undefined)
+    if (part.values['replicas'] !== undefined)
       return use.withinScope(scope, use.noAcknowledgedWriteLost({ name, survivors: use.replicatedWrites(...groups) }));
     const shards = groups.map(([first]) => first as NodeRef);
     const engine = engineOf(part, use);

@@ -118,7 +118,7 @@ function workers(part: PartDesign, site: Site): AnyOptions {
             },
           }),
       from: WARM,
-      until: site.duration - ms(500),
+      ...(queue === undefined ? { until: site.duration - ms(500) } : {}),
       service: valueOf<Distribution>(part, 'work') ?? ms(1),
       atOnce: valueOf<number>(part, 'at once') ?? 1,
       calls: callsOf(part, site),

@@ -31,8 +31,8 @@ function primaryAmong(nodes: readonly NodeRef[], view: RunView): ReplicaState | 
 }
 
 function logged(nodes: readonly NodeRef[], view: RunView): readonly unknown[] | undefined {
-  return primaryAmong(nodes, view)?.log.flatMap(({ command }) =>
-    command !== undefined && 'value' in command ? [command.value] : [],
+  return primaryAmong(nodes, view)?.log.flatMap(({ command, rows = [] }) =>
+    command !== undefined && 'value' in command ? [command.value] : rows.map(([, value]) => value),
   );
 }
 

@@ -105,6 +105,15 @@ export function onlyOf(call: CallDesign): Pick<DownstreamCall, 'only'> {
   return { only: { ...(requests && { ops: OPS[requests] }), ...(shard && { shard }) } };
 }
 
+/** If one cache is in front of several components, each gets its own keys in it. */
+function cachePrefixOf({ to }: CallDesign, cache: string, { parts }: Site): Pick<DownstreamCall, 'cachePrefix'> {
+  const componentOf = (name: string): string => parts.get(name)?.of ?? name;
+  const isShared = [...parts.values()].some(({ calls }) =>
+    calls.some((other) => other.values['cached in'] === cache && componentOf(other.to) !== componentOf(to)),
+  );
+  return isShared ? { cachePrefix: `${componentOf(to)}:` } : {};
+}
+
 /** The calls of a part, as every caller makes them. */
 export function callsOf(part: PartDesign, site: Site): readonly DownstreamCall[] {
   return part.calls
@@ -124,6 +133,7 @@ export function callsOf(part: PartDesign, site: Site): readonly DownstreamCall[]
         ...(policies.length === 0 ? {} : { policies }),
         ...routingTo(site.parts.get(call.to)),
         ...(node === undefined ? {} : { cached: { tier: site.use.singleCache(node as NodeRef<CacheServerProtocol>) } }),
+        ...(cache === undefined ? {} : cachePrefixOf(call, cache, site)),
       };
     });
 }

@@ -179,7 +179,7 @@ export class Downstream<S extends Guarded> {
 
   /** What has no key is not cached, nor is what takes effect. */
   private *cached(
-    { place, chain }: Call,
+    { place, chain, cachePrefix = '' }: Call,
     aside: Aside,
     ask: () => Waitable<unknown>,
     { payload }: Served,
@@ -189,8 +189,8 @@ export class Downstream<S extends Guarded> {
     if (key === undefined || op === 'do') return yield* ask();
     const at = chain?.policies.length ?? 0;
     const inner = innerContext(ctx, (state: S) => (guardOf(state).states[place] as PolicyStates)[at] as AsideState);
-    if (op === 'write') return yield* aside.writes.write(key, ask, () => value, inner);
-    const read = yield* aside.reads.get(key, () => foundIn(ask()), inner);
+    if (op === 'write') return yield* aside.writes.write(cachePrefix + key, ask, () => value, inner);
+    const read = yield* aside.reads.get(cachePrefix + key, () => foundIn(ask()), inner);
     return { value: read.found ? read.value : null };
   }
 }

@@ -46,6 +46,11 @@ export interface DownstreamCall {
   readonly only?: CallFilter;
   /** Cache-aside: reads ask this cache first, writes drop the key there. A `request` with a key counts as a read. Default: no cache. */
   readonly cached?: AsideOptions;
+  /**
+   * A prefix for this call's keys in the cache, so that calls to different stores can share one cache.
+   * @defaultValue no prefix
+   */
+  readonly cachePrefix?: string;
   /** Which of several targets is asked first: the next one each time, any, or the one that last answered. Default `rotate`. */
   readonly routing?: Routing;
 }
@@ -64,6 +69,7 @@ export const CALL_OPTIONS: OptionFields<DownstreamCall> = {
   share: true,
   only: true,
   cached: true,
+  cachePrefix: true,
   routing: true,
 };
 

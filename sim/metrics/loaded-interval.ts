@@ -1,7 +1,8 @@
 /** The part of a run in which clients offered load. Rates are measured over it, so that idle time at the start and the end does not dilute them. */
 import type { Micros } from '../base/time.ts';
-import type { Operation } from '../history/operation.ts';
 import { awaitedFrom } from './awaited-from.ts';
+
+type Request = Parameters<typeof awaitedFrom>[0] & { readonly completedAt: Micros };
 
 /** Evenly spaced requests that were due but never sent. */
 interface Unsent {
@@ -12,7 +13,7 @@ interface Unsent {
 
 /** The interval runs from the first intended start to one mean gap after the last, so that n requests have n gaps. */
 export function loadedInterval(
-  operations: readonly Operation[],
+  operations: readonly Request[],
   unsent: readonly Unsent[],
   end: Micros,
 ): { readonly fromUs: Micros; readonly toUs: Micros } {

@@ -132,7 +132,10 @@ test('the files of a folder are judged by name, those in folders below included,
   mkdirSync(below, { recursive: true });
   writeFileSync(join(folder, 'many', 'b.jsonl'), STALE.join('\n'));
   writeFileSync(join(folder, 'many', 'notes.md'), 'no history');
-  writeFileSync(join(below, 'c.edn'), '[{:process 0 :type :invoke :f :write :value 1}]');
+  writeFileSync(
+    join(below, 'c.edn'),
+    '[{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}]',
+  );
   writeFileSync(join(folder, 'many', 'd.log'), 'hello');
   const { code, out, err } = await checkHistory(join(folder, 'many'));
   expect(code).toBe(2);
@@ -399,5 +402,5 @@ test('no malformed input ever shows a stack trace', async () => {
       codes.add(2);
     }
   }
-  expect(codes).toEqual(new Set([0, 1, 2]));
+  expect(codes).toEqual(new Set([0, 1, 2, 3]));
 });

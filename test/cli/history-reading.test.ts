@@ -263,7 +263,10 @@ describe('more forms', () => {
     mkdirSync(join(run, 'independent', '7'), { recursive: true });
     for (const name of ['results.edn', 'jepsen.log', 'independent/7/history.edn'])
       writeFileSync(join(run, name), '{:valid? true}');
-    writeFileSync(join(run, 'history.edn'), '{:process 0 :type :invoke :f :write :value 1}');
+    writeFileSync(
+      join(run, 'history.edn'),
+      '{:process 0 :type :invoke :f :write :value 1}\n{:process 0 :type :ok :f :write :value 1}',
+    );
     const { code, out, err } = await check(join(histories.path, 'store'), '--json');
     expect({ code, err }).toEqual({ code: 0, err: '' });
     expect(judgedIn(out).map(({ file }) => file)).toEqual([join(run, 'history.edn')]);
