@@ -1,9 +1,8 @@
 /** The broker of a fleet, Redis or PostgreSQL, through BullMQ: queues that survive those who use them. */
 import type * as Bullmq from 'bullmq';
 import type { Processor, Queue, QueueEvents, Worker, WorkerOptions } from 'bullmq';
-import type { RedisOptions } from 'ioredis';
 import { Exit, ExitCode } from '../exit-codes.ts';
-import type { FleetAddress } from './address.ts';
+import type { FleetAddress, RedisAddress } from './address.ts';
 import { Complaints, type Heard } from './complaints.ts';
 import { isSelectError } from './trouble.ts';
 
@@ -62,7 +61,7 @@ const connectionTo = (place: FleetAddress['place']) =>
 async function requireSelectedDatabase({ RedisConnection, createIORedisClient }: typeof Bullmq): Promise<void> {
   const { Redis } = await import('ioredis');
   RedisConnection.clientFactory = (options) => {
-    const client = new Redis(options as RedisOptions);
+    const client = new Redis(options as RedisAddress['connection']);
     client.on('error', (error) => {
       if (isSelectError(error)) client.disconnect(true);
     });

@@ -14,7 +14,8 @@ import { openBroker, type Broker } from '../../cli/fleet/broker.ts';
 import { HANDED_BACK, placeOf, queueOf } from '../../cli/fleet/messages.ts';
 import { Seal } from '../../cli/fleet/seal.ts';
 import { DeadlyTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
-import { hasPostgres, startPostgres, type BrokerServer } from './postgres.ts';
+import { describeIfPresent } from '../support/shared.ts';
+import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';
 
 const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc' } } };
 
@@ -77,7 +78,7 @@ function describeOutcomes(start: () => Promise<BrokerServer>): void {
 }
 
 describe('Redis', () => describeOutcomes(() => Redis.begin()));
-(hasPostgres ? describe : describe.skip)('PostgreSQL', () => describeOutcomes(startPostgres));
+describeIfPresent(INITDB, 'PostgreSQL', () => describeOutcomes(startPostgres));
 
 describe('a Redis database that does not exist', () => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-database-'));

@@ -1,9 +1,9 @@
 /** A temporary PostgreSQL server on loopback, for the tests that run against both brokers. */
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { freePort } from '../../bench/fleet/redis.ts';
 
 export interface BrokerServer {
@@ -11,7 +11,12 @@ export interface BrokerServer {
   kill(): Promise<void>;
 }
 
-export const hasPostgres = spawnSync('initdb', ['--version']).status === 0;
+/** The path of `initdb`, or its bare name if it is not on the search path. */
+export const INITDB: string =
+  (process.env['PATH'] ?? '')
+    .split(delimiter)
+    .map((folder) => join(folder, 'initdb'))
+    .find((path) => existsSync(path)) ?? 'initdb';
 
 /** PostgreSQL does not run as root. */
 const USER = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};

@@ -63,6 +63,7 @@ export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   chalk: ['cli/'],
   tinypool: ['cli/search/', 'cli/weak-points/', 'cli/commands/journey.ts', 'bench/survival.ts'],
   bullmq: ['cli/fleet/'],
+  ioredis: ['cli/fleet/'],
   yargs: ['cli/'],
   esbuild: ['cli/', 'bench/bundled.ts'],
   terser: ['cli/'],
