@@ -3,6 +3,7 @@ import { checkOptions, type OptionFields } from './base/options.ts';
 import { ConfigError, SimulationError } from './base/errors.ts';
 import { guarded, isNoFaultOfTheRun } from './base/guarded.ts';
 import type { Micros } from './base/time.ts';
+import { startUpVerdicts } from './check/start-up.ts';
 import { CheckBoard, type RunSpan } from './check/board.ts';
 import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from './check/applicability.ts';
 import type { FaultlessRun } from './check/check.ts';
@@ -134,6 +135,7 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
   const verdicts = withoutVacuousPasses(
     withoutFaults(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
     world,
+    planned[0]?.at,
   );
   const notApplicable = declared
     .map(({ name, id = name }) => ({ check: name, id }))
@@ -148,7 +150,7 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
     recoveries: clientRecoveries(board.view),
     isBaseline,
     notApplicable,
-    verdicts,
+    verdicts: [...verdicts, ...startUpVerdicts(world, planned[0]?.at)],
     engine,
     order,
     trace,

@@ -55,6 +55,7 @@ const SERVICE_CALL: OptionFields<ServiceCall> = {
   share: true,
   only: true,
   cached: true,
+  cachePrefix: true,
   routing: true,
 };
 

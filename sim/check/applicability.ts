@@ -1,4 +1,5 @@
 /** Decides which checks apply to a run, and keeps checks from passing in a run in which the system did nothing. */
+import type { Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
 import type { World } from '../world/world.ts';
 import type { Check } from './check.ts';
@@ -14,15 +15,20 @@ export const withoutUnmetCoverage = (verdicts: readonly Verdict[]): readonly Ver
   verdicts.filter(({ kind, status }) => kind !== 'sometimes' || status !== 'violated');
 
 /** Changes `held` to `undecided` if the system did no work: every invariant holds in a system that is down. */
-export function withoutVacuousPasses(verdicts: readonly Verdict[], world: World): readonly Verdict[] {
-  const why = whyIdle(world);
+export function withoutVacuousPasses(
+  verdicts: readonly Verdict[],
+  world: World,
+  firstFaultAt: Micros | undefined,
+): readonly Verdict[] {
+  const why = whyIdle(world, firstFaultAt);
   return why === undefined ? verdicts : verdicts.map((verdict) => undecidedIfHeld(verdict, `nothing to judge: ${why}`));
 }
 
-function whyIdle({ history, network, nodes }: World): string | undefined {
+function whyIdle({ history, network, nodes }: World, firstFaultAt: Micros | undefined): string | undefined {
   const requests = userRequests(history.operations);
   if (requests.some(({ outcome }) => outcome === 'ok')) return undefined;
   if (requests.length > 0) return `none of ${requests.length} requests succeeded`;
-  const isDown = nodes.some(({ status }) => status !== 'up');
+  // A node that works alone needs no messages, unless it is down from the start.
+  const isDown = nodes.some(({ status }) => status !== 'up') && (network.sent > 0 || firstFaultAt === 0);
   return isDown && network.delivered === 0 ? 'nodes are down and no message was delivered' : undefined;
 }
