@@ -89,7 +89,7 @@ export { World } from './world/world.ts';
 export type { Operation, Outcome } from './history/operation.ts';
 export { awaitedFrom } from './metrics/awaited-from.ts';
 export { clientGroups, clientNodeOf, userRequests } from './history/client-groups.ts';
-export type { ClientRecovery } from './client-recovery.ts';
+export type { ClientRecovery } from './check/client-recovery.ts';
 export type { Invocation } from './history/history.ts';
 export { TRACE_KINDS, type StatePatch, type TraceData, type TraceKind, type TraceOptions } from './trace/trace.ts';
 export { Digest, textDigest } from './trace/digest.ts';

@@ -2,7 +2,7 @@
 import type { Micros } from './base/time.ts';
 import type { Verdict, Status } from './check/verdict.ts';
 import type { Operation } from './history/operation.ts';
-import type { ClientRecovery } from './client-recovery.ts';
+import type { ClientRecovery } from './check/client-recovery.ts';
 import type { Sighting } from './faults/sightings.ts';
 import type { EngineStatistics } from './kernel/engine.ts';
 import type { NeverBegun } from './check/never-begun.ts';

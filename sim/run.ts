@@ -10,7 +10,7 @@ import type { FaultlessRun } from './check/check.ts';
 import { withoutFaults } from './check/unjudged.ts';
 import type { Verdict } from './check/verdict.ts';
 import { checksFrom } from './check/well-formed.ts';
-import { clientRecoveries, type ClientRecovery } from './client-recovery.ts';
+import { clientRecoveries, type ClientRecovery } from './check/client-recovery.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from './faults/fault.ts';
 import { Injector } from './faults/injector.ts';

@@ -4,6 +4,7 @@ import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/clie
 import type { Operation } from '../../sim/history/operation.ts';
 import { awaitedFrom } from '../../sim/metrics/awaited-from.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
+import { loadedInterval } from '../../sim/metrics/loaded-interval.ts';
 import type { RunResult } from '../../sim/result.ts';
 import { groupNodes } from './node-groups.ts';
 import { greatest, latencySummary, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
@@ -84,22 +85,6 @@ function fromHistory(operations: readonly Operation[], unsent: readonly NeverBeg
   const served = latency.count - operations.filter((one) => one.completedAt > until && one.outcome === 'ok').length;
   const queued = unsent.filter(({ every }) => every === 0).length;
   return { requests: countOutcomes(operations, queued), load, latency, served };
-}
-
-/** The interval runs from the first intended start to one mean gap after the last, so that n requests have n gaps. */
-function loadedInterval(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): TimeSpan {
-  let fromUs = end;
-  let last = greatest(unsent.map(({ first, every, count }) => first + every * (count - 1)));
-  for (const operation of operations) {
-    const at = Math.max(0, awaitedFrom(operation));
-    if (at < fromUs) fromUs = at;
-    if (at > last) last = at;
-  }
-  const gaps = operations.length + sum(unsent.map(({ count }) => count)) - 1;
-  // Requests that all start at one instant are a load until the last one completes.
-  const toUs =
-    last > fromUs ? last + Math.round((last - fromUs) / gaps) : greatest(operations.map((one) => one.completedAt));
-  return { fromUs, toUs: Math.min(end, toUs) };
 }
 
 /** Measures clients that keep no history (`record: false`). Their error codes are not known. */

@@ -14,7 +14,7 @@ export const SIM_LAYERS: readonly (readonly string[])[] = [
   ['check'],
   ['params.ts', 'project-config.ts', 'result.ts', 'version.ts'],
   ['scenario.ts'],
-  ['owed-recovery.ts', 'client-recovery.ts', 'expectation-outcome.ts'],
+  ['owed-recovery.ts', 'expectation-outcome.ts'],
   ['run.ts'],
   ['repro.ts', 'topology-of.ts'],
   ['search', 'experiment'],

@@ -1,9 +1,9 @@
 /** The recovery time of each client group, as the result of a run reports it. */
-import type { Micros } from './base/time.ts';
-import type { FaultlessRun, RunView } from './check/check.ts';
-import { answerableRequests } from './check/goodput.ts';
-import { measureRecovery, RECOVERY_SHARE, type Recovery } from './check/recovery-time.ts';
-import { clientGroups, clientNodeOf } from './history/client-groups.ts';
+import type { Micros } from '../base/time.ts';
+import type { FaultlessRun, RunView } from './check.ts';
+import { answerableRequests } from './goodput.ts';
+import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
+import { clientGroups, clientNodeOf } from '../history/client-groups.ts';
 
 export interface ClientRecovery {
   /** The client node. */
