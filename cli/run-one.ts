@@ -56,7 +56,7 @@ function runOne(
 ): RunEntry {
   const { params, faults, kind, out } = plan;
   const seed = seedOf(one, plan);
-  const options: RunOptions = { seed, params, ...(faults === undefined ? {} : { faults }) };
+  const options: RunOptions = { seed, params, ...(faults === undefined ? {} : { faults, baseline: true }) };
   // Tests hold the bundled ones to one digest, recorded or not; a user's own has to be run twice to know.
   const recorded = one.bundle === undefined ? pages?.runForPage(one, options, kind) : undefined;
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.

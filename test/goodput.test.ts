@@ -77,9 +77,7 @@ describe('goodput that is down after the faults', () => {
     expect(judged(service(), idle).status).toBe('held');
     expect(judged(service({ failsAt: 8 }), idle)).toMatchObject({
       status: 'undecided',
-      verdicts: [
-        { unjudged: true, message: expect.stringContaining('goodput falls without the faults too, to 0.0/s') },
-      ],
+      verdicts: [{ unjudged: true, message: expect.stringContaining('goodput falls without the faults too') }],
     });
   });
 

@@ -22,7 +22,7 @@ parts:
     checks tokens: no | yes # a store can refuse whoever comes too late
 
 faults:
-  - { pause: editors.1, at: 5s, for: 1500ms }
+  - { pause: editors.1, at: 4s, for: 1500ms }
   - { crash: keeper.2, at: 11s, for: 2s }
 
 promises:

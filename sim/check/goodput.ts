@@ -6,7 +6,7 @@
  */
 import { numberWithin } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { durationText, ms, parseDuration, type Duration, type Micros } from '../base/time.ts';
+import { durationText, ms, parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, FaultlessRun, RunView } from './check.ts';
@@ -109,22 +109,32 @@ function evaluate(view: RunView, target: Target): Verdict {
     const why = `the load ends less than ${durationText(within)} after the last fault, before goodput is back; make the run longer`;
     return nothingJudged({ name, kind: 'slo' }, why);
   }
-  return { ...violation(recovery, goal, from, target), measured };
+  const deadline = from + within;
+  const perSecond = (count: number): number => (count * s(1)) / Math.max(1, end - deadline);
+  const facts = {
+    before: baselineGoodput,
+    after: perSecond(successesFrom(requests, deadline)),
+    wanted: perSecond(wantedIn(requests, deadline, end)),
+  };
+  const sentence = violationText(recovery, goal, from, within);
+  const witness = { sentence, at: deadline, operations: [], facts };
+  return { ...base, status: 'violated', message: sentence, witness, measured };
 }
 
-function violation(
-  { status, time, observedUntil, baselineGoodput }: Exclude<Recovery, { status: 'not measured' }>,
+const successesFrom = (requests: readonly Operation[], from: Micros): number =>
+  requests.filter(({ outcome, completedAt }) => outcome === 'ok' && completedAt >= from).length;
+
+function violationText(
+  { status, time, observedUntil }: Exclude<Recovery, { status: 'not measured' }>,
   goal: string,
   from: Micros,
-  { name, within }: Target,
-): Verdict {
+  within: Micros,
+): string {
   const outcome =
     status === 'recovered'
       ? `it was back at ${goal} after ${roundedText(time)}`
       : `it was still below ${goal} when the load ended, after ${roundedText(observedUntil - from)}`;
-  const sentence = `goodput did not return within ${durationText(within)} after the last fault: ${outcome}`;
-  const witness = { sentence, at: from + within, operations: [], facts: { before: baselineGoodput } };
-  return { check: name, kind: 'slo', status: 'violated', message: sentence, witness };
+  return `goodput did not return within ${durationText(within)} after the last fault: ${outcome}`;
 }
 
 /** Returns an undecided verdict if goodput is as low in the run without faults, and undefined if the faults caused the violation. */
@@ -135,9 +145,8 @@ function unlessCausedByFaults(view: RunView, faultless: FaultlessRun, target: Ta
   const requests = answerableRequests(faultless);
   const anyway = measureRecovery({ requests, unsent: () => [], firstFaultAt, from, end, share });
   if (anyway.status === 'not measured' || (anyway.status === 'recovered' && anyway.time <= within)) return undefined;
-  const successes = (all: readonly Operation[]): number =>
-    all.filter(({ outcome, completedAt }) => outcome === 'ok' && completedAt >= from + within).length;
-  const [withFaults, without] = [successes(answerableRequests(view)), successes(requests)];
+  const withFaults = successesFrom(answerableRequests(view), from + within);
+  const without = successesFrom(requests, from + within);
   if (withFaults < share * without) return undefined;
   const why = `goodput falls without the faults too: ${without} requests succeed after the deadline, and ${withFaults} with the faults`;
   return nothingJudged({ name, kind: 'slo' }, why);

@@ -1,4 +1,5 @@
 /** One violation of one schedule, made small and explained: what a search shows for a failure. */
+import { isCheckNamed } from '../check/check-id.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Verdict } from '../check/verdict.ts';
 import { parseSchedule, scheduleJson } from '../faults/schedule.ts';
@@ -65,7 +66,7 @@ export function investigate(
   const keepsAll = (): boolean => minimiseRuns === 0 || stop?.() === true;
   const { minimised, table } = withoutNeedless(scenario, found, { ...judged, way }, keepsAll);
   const { trial, result, runs } = minimised;
-  const at = result?.verdicts.find(({ check }) => check === property)?.witness?.at;
+  const at = result?.verdicts.find((one) => isCheckNamed(one, property))?.witness?.at;
   const until = at === undefined || at <= 0 ? space.nemesis.topology.end : at;
   const instants = evenly(until, INSTANTS);
   const redrawn = { ...judged, instants, samples: futures, ...(stop === undefined ? {} : { stop }) };
@@ -89,7 +90,7 @@ function describe(
 ): Finding {
   const { trial, result, thrown, runs, steps, ended } = minimised;
   const way = result && wayOf(result, property);
-  const verdict: Verdict | undefined = result?.verdicts.find(({ check }) => check === property);
+  const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
   const at = verdict?.witness?.at;
   const left = new Set(trial.faults.map(({ id }) => id));
   const drawn = parseSchedule(outcome.schedule).filter(({ id }) => left.has(id));

@@ -2,6 +2,7 @@
  * In which way a check is violated. One check can be broken by different mistakes: an operation that took effect twice, and one that took none.
  * Minimising must not lead from the one to the other, and a search tells them apart.
  */
+import { isCheckNamed } from '../check/check-id.ts';
 import type { RunResult } from '../result.ts';
 
 /** Kinds of witnesses that one mistake leaves behind, depending on who looks when. */
@@ -9,7 +10,7 @@ const ALIKE: readonly string[] = ['stale-read', 'new-old-inversion', 'unexplaine
 
 /** '' when the check is not violated, or tells no ways apart. */
 export function wayOf({ verdicts, nodes }: Pick<RunResult, 'verdicts' | 'nodes'>, property: string): string {
-  const verdict = verdicts.find(({ check }) => check === property);
+  const verdict = verdicts.find((one) => isCheckNamed(one, property));
   const witness = verdict?.witness;
   if (verdict === undefined || witness === undefined) return '';
   const kind = witness.facts?.['kind'];

@@ -1,6 +1,6 @@
 /** What checking costs in a process of its own: memory, and CPU time with the start-up. The numbers are printed. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
@@ -86,7 +86,9 @@ test('one command checks the folder of labelled histories, and its CPU time is r
   for (const row of judged) {
     const file = row.split('  ')[0] as string;
     const isGood = file.includes('/etcd/') ? LINEARIZABLE_ETCD.includes(file.slice(-7, -4)) : /\/good\/|-ok/.test(file);
-    expect([file, row.startsWith('✓')]).toEqual([file, isGood]);
+    // A history without a successful operation is labelled linearizable, but is no evidence.
+    const mark = /[:"]ok\b/.test(readFileSync(file.slice(2), 'utf8')) ? (isGood ? '✓' : '✗') : '?';
+    expect([file, row[0]]).toEqual([file, mark]);
   }
   reportTiming('labelled histories, with start-up', milliseconds / pace(), 'ms of CPU', { max: 1_500 });
 });

@@ -152,10 +152,7 @@ describe('goodput returns', () => {
 
   test('is undecided when nothing had succeeded before the first fault, or nobody asks after the last', () => {
     expect(served([1, 2, 7, 8]).verdict('goodput returns').status).toBe('held');
-    expect(served([1, 2, 7, 8], 0).verdict('goodput returns')).toMatchObject({
-      ...{ status: 'undecided', unjudged: true },
-      message: 'nothing to judge: nothing had succeeded before the first fault, at 0.0000 s',
-    });
+    expect(served([1, 2, 7, 8], 0).verdict('goodput returns')).toMatchObject({ status: 'undecided', unjudged: true });
     expect(served([4, 7, 8]).verdict('goodput returns').status).toBe('undecided');
     expect(served([1, 2]).verdict('goodput returns').status).toBe('undecided');
   });

@@ -39,7 +39,7 @@ const told = async (): Promise<never> => {
 };
 
 test('a check of the author’s own is judged by its verdict', () => {
-  expect(runWith({}).verdicts).toEqual([held]);
+  expect(runWith({}).verdicts).toEqual([{ ...held, id: 'mine' }]);
 });
 
 describe('a promise is refused by the field that returned it:', () => {

@@ -123,9 +123,9 @@ test('the story of a crowd says that more ask than usual, and that the limiter t
 test('a broken promise says whom it harms, from when it is broken', () => {
   const text = example('two-editors');
   const [first] = outcomesIn(told(text, 'two-editors')) as [Outcome];
-  expect(storyAt(first, designOf(text), s(6))).toMatchObject({ isBad: false });
+  expect(storyAt(first, designOf(text), s(5))).toMatchObject({ isBad: false });
   expect(storyAt(first, designOf(text), s(8))).toMatchObject({
-    fare: 'Two have worked under one lock since 6.5 s.',
+    fare: 'Two have worked under one lock since 5.5 s.',
     isBad: true,
   });
 });

@@ -1,4 +1,5 @@
 /** A violation that an order has brought about: with as few deviations as will do, in words, and as a repro. */
+import { isCheckNamed } from '../../check/check-id.ts';
 import type { Repro } from '../../repro.ts';
 import { reproOf } from '../../repro.ts';
 import type { Scenario } from '../../scenario.ts';
@@ -115,7 +116,7 @@ function describe(
   errorText: ErrorText,
 ): OrderFinding {
   const { result, thrown } = outcome;
-  const verdict = result?.verdicts.find(({ check }) => check === property);
+  const verdict = result?.verdicts.find((one) => isCheckNamed(one, property));
   return {
     property,
     message: verdict?.message ?? (thrown && errorText(thrown)) ?? property,
