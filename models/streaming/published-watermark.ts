@@ -14,12 +14,30 @@ interface Pipeline {
 export function publishedWatermark(view: RunView, { sources, workers, sink }: Pipeline): Micros {
   const table = view.state<ResultSinkState>(sink);
   if (table === undefined) return 0;
-  // Workers that publish with their checkpoints deliver under their own name alone; the others add their incarnation.
-  const publishesAtOnce = [...table.had.keys()].some((sender) => !sender.endsWith(' '));
-  const watermarks = publishesAtOnce
+  const watermarks = publishesAtOnce(table)
     ? workers.map((worker) => deliveredBy(view.state<WindowWorkerState>(worker)))
     : sources.map((source) => watermarkAt(table.checkpoint, view.state<EventSourceState>(source)));
   return Math.min(...watermarks);
+}
+
+/** Workers that publish with their checkpoints deliver under their own name alone; the others add their incarnation. */
+const publishesAtOnce = ({ had }: ResultSinkState): boolean => [...had.keys()].some((sender) => !sender.endsWith(' '));
+
+/** Returns the earliest time of a logged event that the sink cannot know of yet. A late event is earlier than the published watermark. */
+export function earliestUnpublished(view: RunView, { sources, workers, sink }: Pipeline): Micros {
+  const table = view.state<ResultSinkState>(sink);
+  if (table === undefined) return 0;
+  const states = workers.map((worker) => view.state<WindowWorkerState>(worker));
+  let earliest = Infinity;
+  for (const [i, source] of sources.entries()) {
+    const log = view.state<EventSourceState>(source)?.log ?? [];
+    const published = publishesAtOnce(table)
+      ? Math.min(...states.map((state) => state?.inputs[i]?.position ?? 0))
+      : log.findLastIndex((entry) => entry.kind === 'barrier' && entry.checkpoint <= table.checkpoint) + 1;
+    for (const entry of log.slice(published))
+      if (entry.kind === 'event') earliest = Math.min(earliest, entry.event.time);
+  }
+  return earliest;
 }
 
 function deliveredBy(worker: WindowWorkerState | undefined): Micros {

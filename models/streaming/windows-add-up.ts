@@ -3,7 +3,7 @@ import { checkOptions, oneOf, parseDuration, s, viewIsFold, withPending } from '
 import type { Check, Duration, Micros, NodeRef, OptionFields, RunView } from '../../sim/index.ts';
 import type { EventSourceState } from './event-source.ts';
 import type { Aggregate } from './keyed-windows.ts';
-import { publishedWatermark } from './published-watermark.ts';
+import { earliestUnpublished, publishedWatermark } from './published-watermark.ts';
 import type { ResultSinkState } from './result-sink.ts';
 import { windowResults, type WindowResult } from './window-results.ts';
 import { windowsAt, type TimeWindow, type Windowing } from './windowing.ts';
@@ -55,7 +55,8 @@ export function windowsAddUp(options: WindowsAddUpOptions): Check {
       finish() {
         const complete = whole.begin(view).finish();
         if (complete.status !== 'violated') return complete;
-        const finalUntil = publishedWatermark(view, { sources, sink, workers }) - lateness;
+        const pipeline = { sources, sink, workers };
+        const finalUntil = Math.min(publishedWatermark(view, pipeline) - lateness, earliestUnpublished(view, pipeline));
         const verdict = compareWindows(options, finalUntil).begin(view).finish();
         if (verdict.status === 'violated') return verdict;
         const events = eventsOf(view, options);

@@ -16,7 +16,7 @@ import {
   type ResultSinkState,
   type WindowWorkerOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
 
 export interface AddedUp {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
@@ -96,11 +96,10 @@ export const addedUpChecks = (built: AddedUp): readonly Check[] => [
 /** The watermark of a source without events is as late as its clock, and one that is set back leaves the last windows open. */
 const KEEPS_TIME = COMES_BACK.filter((family) => family !== 'clock');
 
-/** Each node stands alone, and what is on its disk is all that there is. Over a narrow link events arrive until the end, and no source is ever idle. */
+/** Each node stands alone, and what is on its disk is all that there is. */
 export const addedUpNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {
-    families: OVER_CONNECTIONS,
     roles: { source: KEEPS_TIME, worker: COMES_BACK, sink: COMES_BACK, coordinator: COMES_BACK, client: STAYS_UP },
   },
 } as const;

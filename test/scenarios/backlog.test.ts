@@ -1,6 +1,6 @@
 /** Correct designs that end a run with a backlog hold, and report the backlog as pending. */
 import { expect, test } from '@jest/globals';
-import { nemesisOf, pause, run, s, trafficSpike, type Fault, type Scenario } from '../../sim/index.ts';
+import { bandwidth, nemesisOf, pause, run, s, trafficSpike, type Fault, type Scenario } from '../../sim/index.ts';
 import { restrictionsOf } from '../../sim/search/restrictions.ts';
 import { scenarios } from '../../scenarios/index.ts';
 
@@ -14,6 +14,11 @@ test.each<[string, readonly Fault[]]>([
   ['unbilled-order-outbox', [stalls('billing', 4), stalls('relay', 6)]],
   ['forgotten-order-taken-up', [stalls('shipping', 2)]],
   ['wrong-window-checkpoints', [stalls('worker1', 6)]],
+  // Events arrive after their windows have closed, until the run ends.
+  [
+    'wrong-window-checkpoints',
+    [bandwidth({ from: ['device1', 'device2'], to: '*', at: s(2), for: s(9), bytesPerSecond: 5_000 })],
+  ],
   ['garbled-chat-places', [stalls('delivery', 8), stalls('notices', 8)]],
 ])('%s reports its backlog as pending', (name, faults) => {
   const { verdicts } = run(named(name), { seed: 'backlog', faults });
