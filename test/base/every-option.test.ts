@@ -20,6 +20,9 @@ const READERS_OF_DATA = [
   ...[
     'advanceWatermark',
     'awaitedFrom',
+    'checkIdOf',
+    'clientNodeOf',
+    'withPending',
     'coordinatorView',
     'decodeSamples',
     'dynamoEntries',

@@ -21,7 +21,7 @@ test.each(['retry-storm', 'second'])('the storm outlives its trigger, the budget
 });
 
 test('without a slow database nobody notices how eagerly clients would retry', () => {
-  const { verdicts, metrics } = run(naive, { seed: 'quiet', faults: [] });
+  const { verdicts, metrics } = run(naive, { seed: 'quiet', faults: [], baseline: false });
   const failures = metrics.counters.filter((c) => (c.name === 'fail' || c.name === 'info') && c.scope.startsWith('c'));
   expect(failures.reduce((sum, c) => sum + c.value, 0)).toBe(0);
   expect(verdicts.find(({ check }) => check === 'an operation is retried')?.status).toBe('violated');
