@@ -22,7 +22,6 @@ const READERS_OF_DATA = [
     'awaitedFrom',
     'checkIdOf',
     'clientNodeOf',
-    'withPending',
     'coordinatorView',
     'decodeSamples',
     'dynamoEntries',
@@ -39,7 +38,7 @@ const READERS_OF_DATA = [
     'singleBlows',
     'snowflakeId',
   ],
-  ...['sumOfBalances', 'upcasting', 'valueIn', 'variationOf', 'windowResults', 'windowsAt'],
+  ...['sumOfBalances', 'upcasting', 'valueIn', 'variationOf', 'windowResults', 'windowsAt', 'withPending'],
 ];
 
 /** Where a field is missing, that is said first. */
