@@ -15,7 +15,7 @@ import {
 import { JOURNAL, type JournalRecord } from '../queue/queue-state.ts';
 import { pendingRequests, type BacklogSource } from './backlog.ts';
 import { queuedMessages } from './readings.ts';
-import { requestIdOf, scopedOperations, type RequestScope } from './request-scope.ts';
+import { explainEmptyScope, requestIdOf, scopedOperations, type RequestScope } from './request-scope.ts';
 
 export interface EffectsOnceOptions {
   readonly name: string;
@@ -40,9 +40,9 @@ const requestsIn = (view: RunView, scope: RequestScope, arrived: ReadonlySet<str
   scopedOperations(view.operations, scope, (id) => arrived.has(id)).map((op) => ({ ...op, f: REQUEST }));
 
 /** Returns `check` with a verdict that `evaluate` computes at the end of the run. */
-const atEnd = (check: Check, evaluate: (view: RunView) => Verdict): Check => ({
+const atEnd = (check: Check, scope: RequestScope, evaluate: (view: RunView) => Verdict): Check => ({
   ...check,
-  begin: (view) => ({ finish: () => evaluate(view) }),
+  begin: (view) => ({ finish: () => explainEmptyScope(evaluate(view), scope) }),
 });
 
 /** Checks that each successful request in `scope` has had exactly one effect, or is still pending, and that no request has had two. */
@@ -50,11 +50,15 @@ export function effectsOnce(options: EffectsOnceOptions): Check {
   checkOptions(options, EFFECTS_ONCE, 'effectsOnce');
   const { name, scope, effects, backlog = [] } = options;
   const check = takesEffectOnce({ name, f: REQUEST, effects, pending: (view) => pendingRequests(view, backlog) });
-  return atEnd({ ...check, promise: 'every successful request takes effect once, and no request twice' }, (view) => {
-    const arrived = new Set(effects(view));
-    const operations = requestsIn(view, scope, arrived);
-    return check.begin(withOperations(view, () => operations)).finish();
-  });
+  return atEnd(
+    { ...check, promise: 'every successful request takes effect once, and no request twice' },
+    scope,
+    (view) => {
+      const arrived = new Set(effects(view));
+      const operations = requestsIn(view, scope, arrived);
+      return check.begin(withOperations(view, () => operations)).finish();
+    },
+  );
 }
 
 export interface MessagesKeptOptions {
@@ -81,7 +85,7 @@ export function messagesKept(options: MessagesKeptOptions): Check {
   const { name, scope, queue, backlog = [] } = options;
   const common = { name, published: REQUEST, late: 'allowed' } as const;
   const unscoped = messageQueueDelivery({ ...common, contents: queuedMessages(queue) });
-  return atEnd(unscoped, (view) => {
+  return atEnd(unscoped, scope, (view) => {
     const held = queuedMessages(queue)(view);
     if (held === undefined) return unscoped.begin(view).finish();
     const journal = view.node(queue).disk?.log<JournalRecord>(JOURNAL) ?? [];

@@ -1,5 +1,12 @@
 /** Selects the operations that concern one component, so that one store's key or one queue's message is not taken for another's. */
-import { clientNodeOf, withOperations, type Check, type NodeRef, type Operation } from '../../sim/index.ts';
+import {
+  clientNodeOf,
+  withOperations,
+  type Check,
+  type NodeRef,
+  type Operation,
+  type Verdict,
+} from '../../sim/index.ts';
 
 /** The clients whose requests concern a component. */
 export interface RequestScope {
@@ -60,8 +67,18 @@ export function scopedOperations(
   });
 }
 
+/** If a check is undecided because its scope is empty, says what the design lacks. */
+export function explainEmptyScope(verdict: Verdict, { writers, possibleWriters, readers }: RequestScope): Verdict {
+  if (verdict.unjudged !== true || (readers ?? writers ?? possibleWriters) !== undefined) return verdict;
+  const why = 'no client sends these requests to the component; clients only read unless `reads` is below 100%';
+  return { ...verdict, message: `nothing to judge: ${why}` };
+}
+
 /** Returns a check that sees only the reads and writes in `scope`. */
 export const withinScope = (scope: RequestScope, check: Check): Check => ({
   ...check,
-  begin: (view) => check.begin(withOperations(view, (all) => scopedOperations(all, scope))),
+  begin(view) {
+    const run = check.begin(withOperations(view, (all) => scopedOperations(all, scope)));
+    return { ...run, finish: () => explainEmptyScope(run.finish(), scope) };
+  },
 });

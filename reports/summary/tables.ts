@@ -199,8 +199,16 @@ export function formatMeasurement({ metric, value, comparison, threshold, unit }
   return `${withUnits(metric)}: ${value === null ? (unit === 'us' ? 'not reached' : 'no value') : format(value)} (required ${comparison === '<=' ? '≤' : '≥'} ${format(threshold)})`;
 }
 
-/** Returns the measured value and the pending work of a check, as far as it has them. */
-export const checkFacts = ({ measured, pending = 0 }: Pick<Verdict, 'measured' | 'pending'>): readonly string[] => [
-  ...(measured === undefined ? [] : [formatMeasurement(measured)]),
+const measurementsOf = ({ measured, scopes }: Pick<Verdict, 'measured' | 'scopes'>): readonly string[] =>
+  scopes === undefined
+    ? [measured ?? []].flat().map(formatMeasurement)
+    : scopes.flatMap((one) => measurementsOf(one).map((text) => `${one.scope}: ${text}`));
+
+/** Returns the measured value of a check, or of each of its scopes, and its pending work. */
+export const checkFacts = ({
+  pending = 0,
+  ...verdict
+}: Pick<Verdict, 'measured' | 'pending' | 'scopes'>): readonly string[] => [
+  ...measurementsOf(verdict),
   ...(pending > 0 ? [`${grouped(pending)} still pending at the end`] : []),
 ];

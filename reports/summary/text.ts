@@ -78,11 +78,13 @@ export function checkLines({ verdicts, notApplicable = [] }: RunResult, paint: P
       `${INDENT}– ${shorten(printable(check), 2 * MAX_CHECK_WIDTH).padEnd(nameWidth)}  does not apply without faults`,
   );
   const evaluated = verdicts.flatMap((verdict) => {
-    const { check, status, message, witness, measured } = verdict;
-    const explanation = status === 'held' && measured !== undefined ? '' : withUnits(witness?.sentence ?? message);
+    const { check, status, message, witness, measured, scopes } = verdict;
+    // The message covers every scope, and the witness only one.
+    const reason = scopes === undefined ? (witness?.sentence ?? message) : message;
+    const explanation = status === 'held' && measured !== undefined ? '' : withUnits(reason);
     // A message may already give the pending count.
-    const facts = checkFacts(/\d+ .*pending/.test(explanation) ? { ...verdict, pending: 0 } : verdict).join('; ');
-    const lines = [...(measured === undefined ? [explanation, facts] : [facts, explanation])]
+    const facts = checkFacts(/\d+ .*pending/.test(explanation) ? { ...verdict, pending: 0 } : verdict);
+    const lines = (measured === undefined ? [explanation, ...facts] : [...facts, explanation])
       .filter((text) => text !== '')
       .flatMap((text) => wrap(printable(text), WIDTH - margin.length));
     const name = printable(check);

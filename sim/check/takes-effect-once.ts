@@ -59,7 +59,11 @@ export function takesEffectOnce(options: EffectsOptions): Check {
     if (asked === 0 && (view.operations.length > 0 || done === 0))
       return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
     if (books.fault === undefined) {
-      if (ok === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+      if (ok === 0)
+        return nothingJudged(
+          { name, kind: 'history' },
+          asked === 0 ? noneAnswered([f], []) : `no ${f} succeeded (${asked} sent)`,
+        );
       const message = `${asked} requested, ${ok} succeeded, ${done} took effect, none twice`;
       return withPending({ ...base, status: 'held', message }, { pending, done, isKnown: backlog !== undefined });
     }

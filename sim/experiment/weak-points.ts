@@ -68,7 +68,7 @@ export interface Damage extends Blow {
   /** Of so many. */
   readonly of: number;
   readonly takesDown: boolean;
-  /** The client groups that it takes down, if the scenario has several. */
+  /** The client groups that it takes down, if others are still served. */
   readonly downFor?: readonly string[];
   /** The recovery time of the slowest client group. `never`: it does not recover in this run. `unknown`: it cannot be measured. */
   readonly backAfter: Micros | 'never' | 'unknown';
@@ -168,7 +168,7 @@ export function damageOf(scenario: Scenario, blow: Blow, without: Unharmed): Dam
     lost: Math.max(0, of - left),
     of,
     takesDown: downFor.length > 0,
-    ...(names.length > 1 && downFor.length > 0 ? { downFor } : {}),
+    ...(downFor.length > 0 && downFor.length < names.length ? { downFor } : {}),
     backAfter: slowestRecovery(result, names),
     broke: violatedIn(result).filter((check) => !violated.includes(check)),
   };

@@ -13,6 +13,7 @@ import {
   weakPoints,
   withId,
 } from '../../sim/index.ts';
+import { checkFacts } from '../../reports/summary/tables.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
 const design = (parts, rest, length = '6s') => `question: Does it hold?\nrun: ${length}\nparts:${parts}\n${rest}`;
@@ -247,4 +248,12 @@ describe('check ids', () => {
     const repro = { ...reproOf(run(reworded, { seed: '1' })), violated: ['Latency SLO'] };
     expect(replay(reworded, repro).outcome).toBe('identical');
   });
+});
+
+test('the summary shows the measured value of each client group', () => {
+  const verdict = verdictOf(runDesign(design(TWO_GROUPS, 'promises: { latency: 95% within 200ms }')), 'latency');
+  expect(checkFacts(verdict)).toEqual([
+    expect.stringMatching(/^Web-Users.* 100 %/),
+    expect.stringMatching(/^batch.* 0 %/),
+  ]);
 });
