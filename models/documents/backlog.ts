@@ -7,10 +7,12 @@ import type { GroupCoordinatorState } from '../log/group-state.ts';
 import { leadingReplica } from '../log/log-readings.ts';
 import type { LogConsumerState } from '../log/partition-reader.ts';
 import { eventsIn } from '../outbox/outbox-event.ts';
+import type { Delivery, QueueState } from '../queue/queue-state.ts';
 import type { WebhookReceiverState } from '../webhooks/webhook-receiver.ts';
 import type { WebhookSenderState } from '../webhooks/webhook-sender.ts';
-import { queuedMessages, storedRows } from './readings.ts';
+import { storedRows } from './readings.ts';
 import { requestIdOf } from './request-scope.ts';
+import { FOREVER } from './special-values.ts';
 
 /** A place where accepted work can wait. */
 export type BacklogSource =
@@ -43,7 +45,7 @@ export function pendingRequests(view: RunView, sources: readonly BacklogSource[]
 function waitingIn(source: BacklogSource, view: RunView): Iterable<string> | undefined {
   switch (source.kind) {
     case 'queue':
-      return queuedMessages(source.node)(view)?.queued;
+      return deliverableMessages(source.node, view);
     case 'webhooks':
       return view.state<WebhookSenderState>(source.node)?.pending.keys();
     case 'endpoint':
@@ -57,6 +59,18 @@ function waitingIn(source: BacklogSource, view: RunView): Iterable<string> | und
     case 'processor':
       return unprocessedMessages(source, view);
   }
+}
+
+/** Returns the messages that a queue can still deliver. Without redelivery, a message whose job has failed stays in flight permanently. */
+export function deliverableMessages(queue: NodeRef, view: RunView): readonly string[] | undefined {
+  const state = view.state<QueueState>(queue);
+  if (state === undefined) return undefined;
+  const jobs = view.operations.filter(({ f, key }) => f === 'process' && key === queue.id);
+  const lastOutcomes = new Map(jobs.map(({ input, outcome }) => [input, outcome]));
+  const isAbandoned = ({ message, visibleAt }: Delivery): boolean =>
+    visibleAt >= FOREVER && ['fail', 'info'].includes(lastOutcomes.get(message.id) ?? '');
+  const inFlight = Object.values(state.inFlight).filter((delivery) => !isAbandoned(delivery));
+  return [...state.ready, ...inFlight.map(({ message }) => message)].map(({ id }) => id);
 }
 
 function unhandledEvents(source: BacklogSource & { kind: 'reactor' }, view: RunView): readonly string[] | undefined {

@@ -13,7 +13,7 @@ import {
   type Verdict,
 } from '../../sim/index.ts';
 import { JOURNAL, type JournalRecord } from '../queue/queue-state.ts';
-import { pendingRequests, type BacklogSource } from './backlog.ts';
+import { deliverableMessages, pendingRequests, type BacklogSource } from './backlog.ts';
 import { queuedMessages } from './readings.ts';
 import { explainEmptyScope, requestIdOf, scopedOperations, type RequestScope } from './request-scope.ts';
 
@@ -49,13 +49,14 @@ const atEnd = (check: Check, scope: RequestScope, evaluate: (view: RunView) => V
 export function effectsOnce(options: EffectsOnceOptions): Check {
   checkOptions(options, EFFECTS_ONCE, 'effectsOnce');
   const { name, scope, effects, backlog = [] } = options;
-  const check = takesEffectOnce({ name, f: REQUEST, effects, pending: (view) => pendingRequests(view, backlog) });
+  const common = { name, f: REQUEST, effects };
   return atEnd(
-    { ...check, promise: 'every successful request takes effect once, and no request twice' },
+    { ...takesEffectOnce(common), promise: 'every successful request takes effect once, and no request twice' },
     scope,
     (view) => {
       const arrived = new Set(effects(view));
       const operations = requestsIn(view, scope, arrived);
+      const check = takesEffectOnce({ ...common, pending: () => pendingRequests(view, backlog) });
       return check.begin(withOperations(view, () => operations)).finish();
     },
   );
@@ -95,13 +96,18 @@ export function messagesKept(options: MessagesKeptOptions): Check {
     const published = requestsIn(view, scope, arrived);
     const ids = new Set(published.map(({ input }) => String(input)));
     const upstream = pendingRequests(view, backlog);
-    const inTransit = upstream ?? [...ids].filter((id) => !arrived.has(id));
+    const inTransit = [...(upstream ?? ids)].filter((id) => !arrived.has(id));
+    const deliverable = requestIds(deliverableMessages(queue, view) ?? []);
+    // A job of unknown outcome excuses a missing message, but not one that the queue still holds and will never deliver.
+    const abandoned = new Set(queued);
+    for (const id of deliverable) abandoned.delete(id);
+    const jobs = jobsOf(view.operations, queue, ids).filter(({ input }) => !abandoned.has(String(input)));
     const contents = {
-      queued: [...queued, ...inTransit],
+      queued: [...deliverable, ...inTransit],
       dead: [...dead, ...deadLettered(view, backlog).filter((id) => !arrived.has(id))],
       finished,
     };
-    const operations = [...published, ...jobsOf(view.operations, queue, ids)];
+    const operations = [...published, ...jobs];
     const check = messageQueueDelivery({ ...common, contents: () => contents });
     const verdict = check.begin(withOperations(view, () => operations)).finish();
     if (upstream !== undefined) return verdict;

@@ -14,8 +14,17 @@ export function capacityText(load: string, probes: readonly Probe[], answer: Cap
   return [
     textTable(head, rows, 0),
     ...(narrow === undefined ? [] : [narrow]),
+    ...violatedChecksWarning(probes.find((probe) => probe.load === answer.highest)),
     capacityAnswer(load, probes, answer),
   ].join('\n\n');
+}
+
+/** The objectives can be met at a load at which one of the scenario's own checks, such as queue delay, fails. */
+function violatedChecksWarning(probe: Probe | undefined): readonly string[] {
+  if (probe === undefined || probe.answers.violated === 0) return [];
+  const { held, violated, undecided } = probe.answers;
+  const runs = `${violated} of ${held + violated + undecided} runs`;
+  return [`warning: at ${loadText(probe)} the objectives are met, but ${runs} violate a check of the scenario`];
 }
 
 export function capacityAnswer(load: string, probes: readonly Probe[], { highest, lowestMissed }: Capacity): string {

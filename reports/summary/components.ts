@@ -5,7 +5,7 @@ import type { LinkTraffic } from '../../sim/world/traffic.ts';
 import { countOutcomes } from './clients.ts';
 import { groupNodes, isControlRole } from './node-groups.ts';
 import { amountDuring, perSecond, sum } from './node-metrics.ts';
-import { meanQueueLength, resourcesOf, summariseQueues, type LoadedRun } from './resources.ts';
+import { meanQueueLength, resourcesOf, whileActive, summariseQueues, type LoadedRun } from './resources.ts';
 import type { ComponentSummary, InstanceSummary } from './summary-data.ts';
 
 /** With more components than this, numbered nodes such as `n1` and `n2` form one component. */
@@ -49,7 +49,12 @@ export function summariseComponents(
     const throughputs = throughputOf(nodes);
     const instances = nodes.map((node, i): InstanceSummary => {
       const throughput = throughputs === undefined ? {} : { throughputPerSecond: throughputs[i] ?? 0 };
-      return { node, ...throughput, resources: resourcesOf(node, run), meanQueueLength: meanQueueLength(node, run) };
+      return {
+        node,
+        ...throughput,
+        resources: resourcesOf(node, nodes.length > 1 ? whileActive(node, run) : run),
+        meanQueueLength: meanQueueLength(node, run),
+      };
     });
     const queue = summariseQueues(nodes, run);
     const lookups = metrics.total(nodes, 'hits', 'misses');
@@ -65,7 +70,7 @@ export function summariseComponents(
       role,
       instances,
       ...(throughputs === undefined ? {} : { throughputPerSecond: sum(throughputs) }),
-      ...busiestResource(instances),
+      ...busiestResource(role === 'replica' ? withoutStandbys(instances) : instances),
       ...(queue === undefined ? {} : { queue }),
       ...(lookups === 0 ? {} : { cacheHitRate: metrics.total(nodes, 'hits') / lookups }),
       ...(attemptsPerCall === undefined ? {} : { attemptsPerCall }),
@@ -139,4 +144,10 @@ function busiestResource(
   const rank = ({ resource, utilisation }: (typeof usages)[number]): number =>
     utilisation + (resource === 'cpu' ? CPU_PREFERENCE : 0);
   return usages.toSorted((a, b) => rank(b) - rank(a))[0] ?? {};
+}
+
+/** An idle standby would halve the utilisation of its primary. */
+function withoutStandbys(instances: readonly InstanceSummary[]): readonly InstanceSummary[] {
+  const working = instances.filter(({ resources }) => resources.some(({ utilisation }) => utilisation > 0));
+  return working.length === 0 ? instances : working;
 }

@@ -33,6 +33,22 @@ export function resourcesOf(node: string, { metrics, load, end }: LoadedRun): re
   });
 }
 
+/** An instance has joined or left if it was idle for this share of the load at its start or end, and active for as much. */
+const MIN_SHARE = 0.15;
+
+/** Narrows the loaded interval to the time in which an instance was in service, such as a primary before a failover. */
+export function whileActive(node: string, run: LoadedRun): LoadedRun {
+  const { metrics, load } = run;
+  const series = metrics.gauge(node, 'cpu.busy')?.series;
+  if (series === undefined) return run;
+  const { bucketUs, values } = series;
+  const least = MIN_SHARE * durationOf(load);
+  const [first, last] = [values.findIndex((busy) => busy > 0), values.findLastIndex((busy) => busy > 0)];
+  const fromUs = first * bucketUs - load.fromUs >= least ? first * bucketUs : load.fromUs;
+  const toUs = load.toUs - (last + 1) * bucketUs >= least ? (last + 1) * bucketUs : load.toUs;
+  return toUs - fromUs >= least ? { ...run, load: { fromUs, toUs } } : run;
+}
+
 function longestSaturation(
   { series }: NamedGauge,
   capacity: number,

@@ -79,10 +79,15 @@ export function measureRecovery(input: RecoveryInput): Recovery {
   const common = { observedUntil, baselineGoodput: baseline.successRate * baseline.rate * s(1) };
   const later = steps.slice(outage.last + 1).filter(({ success }) => success !== undefined);
   const lastFailure = steps[outage.last]?.at ?? from;
-  if (!isConfirmed(steps.slice(outage.first, outage.last + 1), later.length))
+  const afterPeak = steps.slice(outage.peakIndex + 1).filter(({ success }) => success !== undefined);
+  if (!isConfirmed(steps.slice(outage.first, outage.peakIndex + 1), afterPeak.length))
     return { status: 'not recovered', time: lastFailure - from, ...common };
   // Goodput is back when responses arrive again, which is later than `lastFailure` if the next ones were held up.
-  const firstResponse = later.reduce((first, { success }) => Math.min(first, success?.completedAt ?? first), Infinity);
+  const firstResponse = requests.reduce(
+    (first, { outcome, completedAt }) =>
+      outcome === 'ok' && completedAt >= lastFailure ? Math.min(first, completedAt) : first,
+    Infinity,
+  );
   const heldUp = Math.max(0, firstResponse - (later[0] as Step).at - baseline.longestLatency);
   return { status: 'recovered', time: lastFailure + heldUp - from, ...common };
 }
@@ -116,13 +121,15 @@ function baselineOf(requests: readonly Operation[], firstFaultAt: Micros): Basel
 interface Step {
   readonly at: Micros;
   readonly change: number;
+  /** The change of the number of slow requests that are in progress and will succeed. */
+  readonly slow?: number;
   /** The request that succeeded, if this step is a success. */
   readonly success?: Operation;
 }
 
 function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, baseline: Baseline): readonly Step[] {
   const { latencyAllowance, successRate } = baseline;
-  const demand: { readonly at: Micros; readonly success?: Operation }[] = [];
+  const demand: { readonly at: Micros; readonly success?: Operation; readonly slow?: number }[] = [];
   const lateSuccesses: Step[] = [];
   // Whether later requests succeed in time is unknown when the run ends.
   const isObservable = (at: Micros): boolean => at + latencyAllowance <= end;
@@ -135,19 +142,22 @@ function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, bas
     } else if (isOk && latencyOf(request) <= latencyAllowance) {
       if (at >= from) demand.push({ at, success: request });
     } else {
-      if (at >= from) demand.push({ at });
+      if (at >= from) demand.push({ at, slow: isOk ? 1 : 0 });
       const credited = request.completedAt - latencyAllowance;
-      if (isOk && credited >= from) lateSuccesses.push({ at: credited, change: -1, success: request });
+      if (isOk && credited >= from)
+        lateSuccesses.push({ at: credited, change: -1, success: request, slow: at >= from ? -1 : 0 });
     }
   }
   for (const { first, every, count } of unsent(latencyAllowance))
     for (let i = 0, at = first; i < count; i++, at += every) if (at >= from && isObservable(at)) demand.push({ at });
   demand.sort((a, b) => a.at - b.at);
-  const steps = demand.map(({ at, success }, i): Step => {
+  const steps = demand.map(({ at, success, slow = 0 }, i): Step => {
     const change = share * successRate * baselineFraction(demand, i, baseline);
-    return success === undefined ? { at, change } : { at, change: change - 1, success };
+    return success === undefined ? { at, change, slow } : { at, change: change - 1, success };
   });
-  return lateSuccesses.length === 0 ? steps : [...steps, ...lateSuccesses].sort((a, b) => a.at - b.at);
+  // Any backlog drains once the load has ended. That is no recovery.
+  const underLoad = lateSuccesses.filter(({ at }) => at <= (demand.at(-1)?.at ?? -1));
+  return underLoad.length === 0 ? steps : [...steps, ...underLoad].sort((a, b) => a.at - b.at);
 }
 
 /** Returns 1, or the baseline's fraction of the load around request `i` if that load is significantly higher: only baseline goodput is required. */
@@ -163,21 +173,30 @@ function baselineFraction(demand: readonly { readonly at: Micros }[], i: number,
   return Math.min(fractionIn(Math.max(0, i - RATE_NEIGHBOURS), i), fractionIn(i, Math.min(last, i + RATE_NEIGHBOURS)));
 }
 
-/** Returns the indices of the first and last step of the last significant rise of the deficit. `last` is -1 if there is none. */
-function lastOutage(steps: readonly Step[], noise: number, relapse: number): { first: number; last: number } {
+/** Returns the indices of the first and last step of the last significant rise of the deficit. `last` is the first step within noise of the peak, or -1 if there is no rise. */
+function lastOutage(
+  steps: readonly Step[],
+  noise: number,
+  relapse: number,
+): { first: number; last: number; peakIndex: number } {
   const deficits: number[] = [];
   let [deficit, peak, trough, troughIndex, first] = [0, 0, 0, -1, 0];
-  for (const [i, { change }] of steps.entries()) {
+  let [inProgress, noiseAtPeak, peakIndex] = [0, noise, -1];
+  for (const [i, { change, slow = 0 }] of steps.entries()) {
     deficits.push((deficit += change));
+    // A slow request is charged and credited at different times, so bursts of arrivals move the deficit too.
+    const bursts = BURST_ERRORS * Math.sqrt((inProgress += slow));
     if (deficit < trough) [trough, troughIndex] = [deficit, i];
-    if (deficit <= peak && deficit - trough < relapse - ROUNDING) continue;
+    if (deficit <= peak && deficit - trough < relapse + bursts - ROUNDING) continue;
     if (deficit <= peak) first = troughIndex + 1;
-    [peak, trough, troughIndex] = [deficit, deficit, i];
+    [peak, trough, troughIndex, peakIndex, noiseAtPeak] = [deficit, deficit, i, i, noise + bursts / 2];
   }
-  if (first === 0 && peak <= noise) return { first, last: -1 };
-  return { first, last: deficits.findIndex((value, i) => i >= first && value >= peak - noise) };
+  if (first === 0 && peak <= noiseAtPeak) return { first, last: -1, peakIndex: -1 };
+  return { first, peakIndex, last: deficits.findIndex((value, i) => i >= first && value >= peak - noiseAtPeak) };
 }
 
+/** The number of requests in progress varies by its square root. A rise must exceed this many times that. */
+const BURST_ERRORS = 4;
 const ROUNDING = 1e-9;
 
 /** Whether the successes after an outage are too many to be a lucky streak within it. */

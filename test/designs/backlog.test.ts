@@ -147,3 +147,16 @@ test('messages from an outbox, and from another queue, are not mistaken for lost
   expect(statuses(result)).toEqual({ 'messages (events)': 'held', 'messages (mails)': 'held' });
   expect(verdictOf(result, 'messages (events)').pending).toBeUndefined();
 });
+
+test.each([
+  ['never', 'violated'],
+  ['after 30s', 'held'],
+])('a message whose job failed, with redeliver: %s, makes the checks %s', (redeliver, status) => {
+  const [parts, charged] = SLOW_CONSUMERS['a queue'];
+  const text = design(
+    parts.replace('is: queue', `is: queue, redeliver: ${redeliver}`),
+    `${charged}, messages: never lost`,
+    '[{ crash: cards, at: 2s, for: 1s }]',
+  );
+  expect(statuses(runDesign(text))).toEqual({ payments: status, messages: status });
+});

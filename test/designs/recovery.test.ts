@@ -34,6 +34,20 @@ describe('a YAML design', () => {
     expect(Math.abs(timeOf(results[0]) - lastFailure)).toBeLessThan(s(1));
   });
 
+  test('counts slow responses as goodput while a backlog drains', () => {
+    const text = design({ run: '16s', faults: '[{ pause: api, at: 5s, for: 4s }]', users: 'rate: 25/s' }).replace(
+      '500ms',
+      'never',
+    );
+    const times = Array.from({ length: 12 }, (_, seed) => timeOf(runDesign(text, { seed: String(seed) })));
+    expect(times.filter((time) => time === null || time > ms(100))).toEqual([]);
+  });
+
+  test('does not recover if slow responses hide that capacity is below the baseline', () => {
+    const text = design({ run: '30s', faults: '[{ slow: api, by: 2x, at: 5s }]' }).replace('500ms', 'never');
+    expect(verdictOf(runDesign(text), 'recovery')).toMatchObject({ status: 'violated', measured: { value: null } });
+  });
+
   test('holds when the service is back at once', () => {
     const result = runDesign(design({ run: '20s', faults: '[{ crash: api, at: 5s, for: 2s }]' }));
     expect(result.status).toBe('held');

@@ -13,6 +13,7 @@ import {
   weakPoints,
   withId,
 } from '../../sim/index.ts';
+import { summariseRun } from '../../reports/index.ts';
 import { checkFacts } from '../../reports/summary/tables.ts';
 import { runDesign, scenarioFrom, statuses, verdictOf } from './run-design.ts';
 
@@ -256,4 +257,17 @@ test('the summary shows the measured value of each client group', () => {
     expect.stringMatching(/^Web-Users.* 100 %/),
     expect.stringMatching(/^batch.* 0 %/),
   ]);
+});
+
+test('the summary names the database as the bottleneck across a failover', () => {
+  const parts = `
+  users: { is: clients, rate: 100/s, calls: api }
+  api: { is: server, work: 5ms, calls: db }
+  db: { is: database, cores: 1, work: 7ms, replicas: "1, semi-sync" }`;
+  for (const faults of ['[]', '[{ crash: db.1, at: 8s }]']) {
+    const { bottleneck, components } = summariseRun(runDesign(design(parts, `faults: ${faults}`, '16s')));
+    expect(bottleneck.component).toBe('db');
+    // 100/s × 7 ms, within three standard errors of the 700 requests of each primary.
+    expect(Math.abs(components.find(({ name }) => name === 'db').utilisation - 0.7)).toBeLessThan(0.08);
+  }
 });

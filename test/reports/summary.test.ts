@@ -152,7 +152,9 @@ parts:
     const db = component(summary, 'db');
     expect([component(summary, 'api').instances.length, db.instances.length]).toEqual([2, 4]);
     expectNear(db.throughputPerSecond, users(summary).throughputPerSecond, 0.03);
-    expect(db.busiest?.utilisation).toBeGreaterThanOrEqual(2 * (db.utilisation ?? NaN));
+    // Two primaries share 100/s × 4 ms unevenly; the idle standbys do not count.
+    expectNear(db.utilisation, 0.2, 0.1);
+    expect(db.busiest?.utilisation).toBeGreaterThan(db.utilisation ?? NaN);
   });
 
   test('shows the delay of a message queue and the age of what still waits', () => {
