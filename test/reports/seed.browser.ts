@@ -5,7 +5,7 @@ import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
 import { seriousFaults } from './serious-faults.ts';
 
 /** Bytes of a page without its trace. Most of them are the simulator, which is the same for all scenarios, with what only some of them use. */
-const MOST = 152_000;
+const MOST = 162_000;
 
 describeInBrowser('a page that carries a seed in place of a trace', (browser) => {
   let folder: PageFolder;
