@@ -10,6 +10,7 @@ import { durationText, ms, parseDuration, s, type Duration, type Micros } from '
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, FaultlessRun, RunView } from './check.ts';
+import { withOperations } from './client-scope.ts';
 import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
 import { nothingJudged } from './unjudged.ts';
 import type { Verdict } from './verdict.ts';
@@ -137,7 +138,28 @@ function violationText(
   return `goodput did not return within ${durationText(within)} after the last fault: ${outcome}`;
 }
 
-/** Returns an undecided verdict if goodput is as low in the run without faults, and undefined if the faults caused the violation. */
+/** Returns a view without the requests that were sent from a second before until `after` a request that failed or stalled in `faultless`. */
+function withoutSharedOutages(view: RunView, faultless: readonly Operation[], after: Micros): RunView {
+  const troubled = faultless.filter(
+    ({ outcome, invokedAt, completedAt }) => outcome !== 'ok' || completedAt - invokedAt > s(1),
+  );
+  const outages: [from: Micros, to: Micros][] = [];
+  for (const { invokedAt, completedAt } of troubled) {
+    if (invokedAt < (view.firstFaultAt ?? 0)) continue;
+    const [last, to] = [outages.at(-1), Math.min(completedAt, view.end) + after];
+    if (last !== undefined && invokedAt - s(1) <= last[1]) last[1] = Math.max(last[1], to);
+    else outages.push([invokedAt - s(1), to]);
+  }
+  const start = startOf(view) ?? 0;
+  const isKept = ({ invokedAt }: Operation): boolean =>
+    invokedAt < start || !outages.some(([from, to]) => invokedAt >= from && invokedAt <= to);
+  return withOperations(view, (all) => all.filter(isKept));
+}
+
+/**
+ * Returns undefined if the faults caused the violation. An outage that the run without faults has too, such as a planned restart, is
+ * left out. If goodput stays as low in that run, the verdict is undecided.
+ */
 function unlessCausedByFaults(view: RunView, faultless: FaultlessRun, target: Target): Verdict | undefined {
   const { name, within, share } = target;
   const from = startOf(view) ?? 0;
@@ -145,6 +167,10 @@ function unlessCausedByFaults(view: RunView, faultless: FaultlessRun, target: Ta
   const requests = answerableRequests(faultless);
   const anyway = measureRecovery({ requests, unsent: () => [], firstFaultAt, from, end, share });
   if (anyway.status === 'not measured' || (anyway.status === 'recovered' && anyway.time <= within)) return undefined;
+  if (anyway.status === 'recovered') {
+    const otherwise = evaluate(withoutSharedOutages(view, requests, within), target);
+    if (otherwise.status !== 'undecided') return otherwise;
+  }
   const withFaults = successesFrom(answerableRequests(view), from + within);
   const without = successesFrom(requests, from + within);
   if (withFaults < share * without) return undefined;

@@ -90,6 +90,14 @@ promises: { recovery: within 3s }`);
     expect(runDesign(design({ run: '20s', faults, more: more('6s') })).status).toBe('held');
   });
 
+  test.each([
+    ['[{ crash: api, at: 4s, for: 1s }]', 'held'],
+    ['[{ pause: api, at: 4s, for: 2s }]', 'violated'],
+  ])('leaves out a later outage that a release causes without any fault: %s is %s', (faults, status) => {
+    const more = 'next: { is: release, of: api, at: 30s, starts: after 2s }';
+    expect(runDesign(design({ run: '45s', faults, more })).status).toBe(status);
+  });
+
   test('requires only the baseline goodput when the load grows', () => {
     const text = design({
       run: '30s',
