@@ -4,7 +4,7 @@ import type { BacklogSource } from './backlog.ts';
 import type { PartDesign } from './design.ts';
 import type { Models } from './models.ts';
 import type { RequestScope } from './request-scope.ts';
-import { componentName, type Routes } from './routes.ts';
+import { componentName, type Reach, type Routes } from './routes.ts';
 import { engineOf } from './site.ts';
 import { followed, topicOf, windowingOf } from './stream-parts.ts';
 import type { Objective } from './words.ts';
@@ -184,7 +184,12 @@ const reads: ComponentCheck = {
       database !== undefined
         ? parts.filter((one) => one.is === part.is && routes.callee(one, 'database') === database).map(componentName)
         : [part.is === 'projection' ? followed(part) : componentName(part)];
-    const reaches = (source: PartDesign) => entrances.map((entrance) => routes.reach(source, entrance));
+    // An outbox service keeps a command, and a write that arrives as a job, in a row of its own instead of under its key.
+    const waited = database !== undefined;
+    const reaches = (source: PartDesign): readonly Reach[] =>
+      waited && routes.sendsCommands(source)
+        ? []
+        : entrances.map((entrance) => routes.reach(source, entrance, { waited }));
     const readers = readersOf(subject);
     const sources = routes.writers.filter(
       (source) =>

@@ -86,8 +86,13 @@ export class Routes {
     return part.calls.map(({ to }) => this.named.get(to)).find((one) => one?.is === is);
   }
 
+  /** Whether the requests of `clients` are commands, which have an id, instead of reads and writes of keys. */
+  sendsCommands(clients: PartDesign): boolean {
+    return doesThings(clients, this.named);
+  }
+
   private readShare(clients: PartDesign): number {
-    return doesThings(clients, this.named) ? 0 : ((clients.values['reads'] as number | undefined) ?? 1);
+    return this.sendsCommands(clients) ? 0 : ((clients.values['reads'] as number | undefined) ?? 1);
   }
 
   private consumersOf(name: unknown): readonly PartDesign[] {

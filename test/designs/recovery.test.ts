@@ -95,7 +95,7 @@ promises: { recovery: within 3s }`);
     ['[{ pause: api, at: 4s, for: 2s }]', 'violated'],
   ])('leaves out a later outage that a release causes without any fault: %s is %s', (faults, status) => {
     const more = 'next: { is: release, of: api, at: 30s, starts: after 2s }';
-    expect(runDesign(design({ run: '45s', faults, more })).status).toBe(status);
+    expect(runDesign(design({ run: '45s', faults, more, within: '3s' })).status).toBe(status);
   });
 
   test('requires only the baseline goodput when the load grows', () => {

@@ -271,3 +271,15 @@ test('the summary names the database as the bottleneck across a failover', () =>
     expect(Math.abs(components.find(({ name }) => name === 'db').utilisation - 0.7)).toBeLessThan(0.08);
   }
 });
+
+test('a command to an outbox service is not a write of its key', () => {
+  const parts = `
+  editors: { is: clients, rate: 20/s, reads: 50%, keys: 2, calls: api }
+  api: { is: server, calls: { audit: { for: writes }, shop: {} } }
+  audit: { is: store }
+  buyers: { is: clients, rate: 20/s, keys: 2, calls: shop }
+  shop: { is: outbox service, tells: after commit, calls: [db, events] }
+  db: { is: database }
+  events: { is: queue }`;
+  expect(statuses(runDesign(design(parts, 'promises: { reads: never stale }')))).toEqual({ reads: 'held' });
+});
