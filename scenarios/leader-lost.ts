@@ -13,7 +13,8 @@ import { sharing } from './worlds/sharing.ts';
 const design = sharing({
   seed: 'leader-lost',
   duration: s(18),
-  recovery: s(3),
+  // A stream retransmits up to 3 s after a fault has healed, and a producer needs a moment more.
+  recovery: s(4),
   build: ({ world, duration }, own: Pick<LogClusterOptions, 'acks' | 'minInSync' | 'uncleanElection'>) =>
     logCluster({
       world,

@@ -26,7 +26,7 @@ export default [
     question:
       'A database is slow for five seconds: does it work for clients who still wait, if only they know for how long?',
     with: { deadlines: false },
-    expect: violates(WORK_IS_WANTED),
+    expect: violates(WORK_IS_WANTED, { also: ['goodput returns'] }),
   }),
   // The time that a client still has travels with its order through every hop. What has expired leaves the queue, and the newest is done first:
   // in order of arrival each would be begun just before it expires.
