@@ -85,7 +85,8 @@ function nearest(weight: number, replicas: number, mayAdd: boolean): CanaryCount
   for (const total of totals) {
     const rest = isPartial ? 1 : 0;
     for (let canary = total - rest; canary >= rest; canary--) {
-      const off = Math.abs((100 * canary) / total - weight);
+      // Divided last, so that rounding cannot break a tie.
+      const off = Math.abs(100 * canary - weight * total) / total;
       if (off >= distance) continue;
       distance = off;
       best = { stable: total - canary, canary };

@@ -57,6 +57,14 @@ describe('[A13c] servers of two versions are counted as Argo Rollouts counts the
     );
   });
 
+  test.each([
+    [3, 50, 2],
+    [6, 25, 2],
+    [15, 30, 5],
+  ])('of two equally near counts the canary gets the larger: %d replicas, %d %%', (replicas, weight, canary) => {
+    expect(canaryUpdate({ replicas, surge: 0, unavailable: 1 }).wanted(weight).canary).toBe(canary);
+  });
+
   test('a weight is per cent', () => {
     expect(() => canaryUpdate({ replicas: 2 }).wanted(101)).toThrow('0 to 100');
   });
