@@ -30,6 +30,7 @@ import {
   type PurgedProtocol,
   type PurgeSyncOptions,
 } from './purge-sync.ts';
+import { REQUEST_RULES_OPTIONS, RequestRules, type RequestRulesOptions } from './request-rules.ts';
 import {
   completed,
   freshFor,
@@ -48,7 +49,7 @@ export interface CdnCacheProtocol extends UpstreamProtocol, PurgedProtocol {
   purge(purge: Purge): { readonly met: number };
 }
 
-export interface CdnCacheOptions<S> extends HttpRulesOptions, UpstreamOptions {
+export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOptions, UpstreamOptions {
   /** Addresses that it holds, at least 1. */
   readonly capacity: number;
   readonly policy: EvictionPolicy<S>;
@@ -57,11 +58,18 @@ export interface CdnCacheOptions<S> extends HttpRulesOptions, UpstreamOptions {
   /** Asks whether a stale answer has changed, instead of fetching it anew. Default true. */
   readonly revalidates?: boolean;
   /**
-   * What becomes of a request for a part that it does not have: it fetches the `whole` page, or that part, which it keeps as one of several `pieces`. Default `whole`.
+   * What becomes of a request for a part that it does not have: it fetches the `whole` page, or that part, which it keeps as one of several `pieces`.
+   * With `ignore` the client always gets the whole page. Default `whole`.
    */
-  readonly ranges?: 'whole' | 'pieces';
+  readonly ranges?: 'whole' | 'pieces' | 'ignore';
   /** A change that went through it makes what is stored of that address void (RFC 9111, 4.4). Default true. */
   readonly invalidates?: boolean;
+  /** Also invalidates the URLs in the `Location` and `Content-Location` of the response to a change. Default true. */
+  readonly invalidatesLocations?: boolean;
+  /** A 304 updates the stored header fields (RFC 9111, 3.2). With false it only renews their freshness. Default true. */
+  readonly updatesHeaders?: boolean;
+  /** `staleIfError` also applies if no upstream responds at all. With false it applies only to server errors. Default true. */
+  readonly staleIfUnreachable?: boolean;
   /** Asks what it has missed. Default: it forgets what it is told to, and no more. */
   readonly purges?: PurgeSyncOptions;
   /** CPU work of a request. Default none. */
@@ -72,6 +80,7 @@ export interface CdnCacheOptions<S> extends HttpRulesOptions, UpstreamOptions {
 
 const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   ...HTTP_RULES_OPTIONS,
+  ...REQUEST_RULES_OPTIONS,
   ...UPSTREAM_OPTIONS,
   capacity: 'a whole number of at least 1',
   policy: 'an eviction policy, such as lru()',
@@ -79,6 +88,9 @@ const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   revalidates: true,
   ranges: true,
   invalidates: true,
+  invalidatesLocations: true,
+  updatesHeaders: true,
+  staleIfUnreachable: true,
   purges: true,
   service: true,
   role: true,
@@ -143,6 +155,8 @@ export function cdnCache<S>(options: CdnCacheOptions<S>): Actor<CdnCacheState<S>
 interface Fetched {
   readonly answer?: StoredResponse;
   readonly failure?: HttpResponse;
+  /** False if no stale response may replace the failure. */
+  readonly isCoverable?: boolean;
 }
 
 const fetchSignal = (fetch: number): string => `fetch ${fetch}`;
@@ -161,6 +175,7 @@ class CdnDesk<S> {
   readonly pages: StoredPages<S>;
   readonly sync: PurgeSync<CdnCacheState<S>> | undefined;
   private readonly rules: HttpRules;
+  private readonly requestRules: RequestRules;
   private readonly upstreams: Upstreams;
   private readonly service: Sampler | undefined;
   private readonly keepsPieces: boolean;
@@ -169,10 +184,11 @@ class CdnDesk<S> {
   constructor(options: CdnCacheOptions<S>) {
     this.options = options;
     this.rules = new HttpRules(options, 'cdnCache');
+    this.requestRules = new RequestRules(options, 'cdnCache');
     this.pages = new StoredPages(options.capacity, options.policy, this.rules.keep);
     this.upstreams = new Upstreams(options, 'cdnCache');
     this.sync = options.purges && new PurgeSync(options.purges, this.forget);
-    this.keepsPieces = oneOf(options.ranges ?? 'whole', ['whole', 'pieces'], 'cdnCache.ranges') === 'pieces';
+    this.keepsPieces = oneOf(options.ranges ?? 'whole', ['whole', 'pieces', 'ignore'], 'cdnCache.ranges') === 'pieces';
     this.service = options.service === undefined ? undefined : compile(options.service, 'cdnCache.service');
   }
 
@@ -196,14 +212,17 @@ class CdnDesk<S> {
       return yield* this.changed(
         [url],
         this.upstreams.change(request, ctx),
-        (response) => changedBy(url, response),
+        (response) =>
+          changedBy(url, response).filter((one) => one === url || this.options.invalidatesLocations !== false),
         ctx,
       );
     }
-    if (method !== 'GET' && method !== 'HEAD') return (yield* this.upstreams.get(request, ctx)) ?? NO_ANSWER;
     const asked = lowerCased(request.headers);
+    if (method !== 'GET' && method !== 'HEAD') return (yield* this.upstreams.get(request, ctx)) ?? NO_ANSWER;
+    if (this.requestRules.bypasses(asked))
+      return (yield* this.upstreams.get({ ...request, headers: asked }, ctx)) ?? NO_ANSWER;
     // Only GET has parts.
-    if (method === 'HEAD') delete asked['range'];
+    if (method === 'HEAD' || this.options.ranges === 'ignore') delete asked['range'];
     return answerTo(request, asked, yield* this.get({ ...request, method: 'GET', headers: asked }, ctx));
   }
 
@@ -240,12 +259,19 @@ class CdnDesk<S> {
       return this.served(stored, page, ctx);
     }
     ctx.count('misses');
+    if (this.requestRules.isCacheOnly(headers)) return NO_ANSWER;
     return (yield* this.join(request, now, ctx)) ?? (yield* this.fetch(request, stored, ctx));
   }
 
   /** Below 0: stale for so long. */
-  private freshFor(stored: StoredResponse, { purged }: HttpRequest, now: Micros, ctx: CdnContext<S>): Micros {
-    return Math.min(freshFor(stored, now), this.sync?.trustedFor(ctx.state, purged, now) ?? Infinity);
+  private freshFor(
+    stored: StoredResponse,
+    { purged, headers = {} }: HttpRequest,
+    now: Micros,
+    ctx: CdnContext<S>,
+  ): Micros {
+    const acceptable = this.requestRules.acceptableFor(headers, stored, freshFor(stored, now));
+    return Math.min(acceptable, this.sync?.trustedFor(ctx.state, purged, now) ?? Infinity);
   }
 
   /** What others have fetched meanwhile; undefined when that is not for this request. */
@@ -256,8 +282,8 @@ class CdnDesk<S> {
       const isAlone = this.options.collapses === false || (ctx.state.alone.get(url) ?? 0) > ctx.clock.monotonic;
       if (running === undefined || isAlone) return undefined;
       ctx.count('shared');
-      const { failure, answer } = (yield* ctx.wait(fetchSignal(running), LONGEST_FETCH)) as Fetched;
-      if (failure !== undefined) return this.covered(request, failure, ctx);
+      const { failure, isCoverable = true, answer } = (yield* ctx.wait(fetchSignal(running), LONGEST_FETCH)) as Fetched;
+      if (failure !== undefined) return isCoverable ? this.covered(request, failure, ctx) : failure;
       const page = answer && isFor(answer, headers) ? pageFrom(answer, headers) : undefined;
       if (answer === undefined || page === undefined) return undefined;
       // A slow answer may have been fresh when this request came, and not be so any more: that will do.
@@ -280,8 +306,12 @@ class CdnDesk<S> {
     const asking = { ...request, headers: asked, ...(purged === undefined ? {} : { purged }) };
     const answer = (yield* this.upstreams.get(asking, ctx)) ?? NO_ANSWER;
     if (answer.status === 304 && known !== undefined) ctx.count('revalidated');
-    const response = understood(answer, known);
-    const brought = this.stored(request, response, answer.status === 304 ? known : undefined, askedAt);
+    const confirmed = answer.status === 304 ? known : undefined;
+    const updated = understood(answer, known);
+    const isFrozen = confirmed !== undefined && this.options.updatesHeaders === false;
+    const response = isFrozen ? { ...updated, headers: confirmed.headers } : updated;
+    const renewed = this.stored(request, updated, confirmed, askedAt, ctx);
+    const brought = renewed && isFrozen ? { ...renewed, headers: confirmed.headers } : renewed;
     const isFailure = isServerError(response.status);
     const fresh = ctx.update((state) => {
       const now = ctx.clock.monotonic;
@@ -298,15 +328,21 @@ class CdnDesk<S> {
       return whole;
     });
     const isShared = fresh !== undefined && freshFor(fresh, askedAt) > 0;
-    const fetched: Fetched = isFailure ? { failure: response } : isShared ? { answer: fresh } : {};
+    const isCoverable = answer !== NO_ANSWER || this.options.staleIfUnreachable !== false;
+    const fetched: Fetched = isFailure
+      ? { failure: response, ...(isCoverable ? {} : { isCoverable }) }
+      : isShared
+        ? { answer: fresh }
+        : {};
     ctx.signal(fetchSignal(number), fetched);
-    if (isFailure) return this.covered(request, response, ctx);
+    if (isFailure) return isCoverable ? this.covered(request, response, ctx) : response;
     // The rest of a page came, or nothing new about a piece: the answer is what that and the cache have together.
     const isAnswer =
       response.status === 206
         ? asked['range'] === headers['range']
         : answer.status !== 304 || known?.pieces === undefined;
-    if (isAnswer) return response;
+    // Without a stored response, a second fetch would only repeat this one.
+    if (isAnswer || stored === undefined) return response;
     return (fresh && pageFrom(fresh, headers)) ?? (yield* this.fetch(request, undefined, ctx));
   }
 
@@ -322,12 +358,20 @@ class CdnDesk<S> {
     response: HttpResponse,
     confirmed: StoredResponse | undefined,
     askedAt: Micros,
+    ctx: CdnContext<S>,
   ): StoredResponse | undefined {
     const pieces = confirmed?.pieces ?? (this.keepsPieces ? piecesIn(response) : undefined);
     const { 'content-range': _, ...about } = response.headers;
     const page = pieces === undefined ? response : { status: 200, headers: about };
-    const terms = response.status === 416 ? undefined : this.rules.terms(request, page);
-    const kept = terms && storedResponse(request.headers ?? {}, page, terms, askedAt);
+    const terms = response.status === 416 ? undefined : this.rules.terms(request, page, ctx.clock.wall);
+    const kept =
+      terms &&
+      storedResponse(
+        request.headers ?? {},
+        { ...page, headers: this.rules.storedHeaders(page.headers) },
+        terms,
+        askedAt,
+      );
     return kept === undefined || pieces === undefined ? kept : { ...kept, pieces };
   }
 

@@ -1,18 +1,59 @@
 /**
  * How caches in use differ from the standard, or from each other where it leaves a choice: `cdnCache({ ...cdnProducts.varnish, upstreams, capacity, policy })`.
  *
- * From their manuals, and from what https://cache-tests.fyi found of them in 2025.
+ * Derived from the published results of Mark Nottingham's HTTP cache tests (github.com/http-tests/cache-tests, commit b55b8bd,
+ * BSD-3-Clause), so a preset describes the version and configuration that were tested there. A list of status codes has those that
+ * passed. CloudFront, and the default TTL, grace and keep of Varnish, are from the manuals. docs/models.md states the coverage.
  */
 import { hours, s } from '../../sim/index.ts';
 import type { CdnCacheOptions } from './cdn-cache.ts';
 
 export type CdnProduct = Omit<CdnCacheOptions<unknown>, 'capacity' | 'policy' | 'purges' | 'upstreams'>;
 
+/** The tests show that a stale response is served on errors, but not for how long. This value is an assumption. */
+const MAX_STALE = hours(7 * 24);
+
 export const cdnProducts = {
-  apache: { targeted: false, staleWhileRevalidate: false },
-  caddy: { revalidates: false, staleWhileRevalidate: false, staleIfError: false },
+  apache: {
+    targeted: false,
+    staleWhileRevalidate: false,
+    staleIfError: MAX_STALE,
+    staleIfUnreachable: false,
+    statuses: [200, 203, 301, 302, 303, 307, 308, 400, 404, 410, 500, 502, 503, 504],
+    heuristic: { statuses: [200, 203] },
+    apparentAge: true,
+    responsePragma: true,
+    overlooks: ['must-understand'],
+    requestDirectives: ['max-age', 'max-stale', 'min-fresh', 'no-cache', 'no-store', 'only-if-cached', 'pragma'],
+    bypassHeaders: ['authorization'],
+    invalidatesLocations: false,
+  },
+  caddy: {
+    revalidates: false,
+    staleWhileRevalidate: false,
+    staleIfError: false,
+    statuses: [200, 203, 204, 301, 404, 410],
+    heuristic: false,
+    apparentAge: true,
+    overlooks: ['must-understand'],
+    requestDirectives: ['min-fresh', 'no-cache'],
+    bypassHeaders: ['authorization'],
+    invalidatesLocations: false,
+    ranges: 'ignore',
+  },
   cloudFront: { targeted: false, defaultTtl: hours(24), errorTtl: s(10), attempts: 3, deadline: s(10) },
-  fastly: { targeted: false, staleIfError: false, invalidates: false, overlooks: ['no-store', 'no-cache'] },
+  fastly: {
+    targeted: false,
+    staleIfError: false,
+    invalidates: false,
+    overlooks: ['no-store', 'no-cache'],
+    statuses: [200, 203, 301, 302, 404, 410],
+    heuristic: false,
+    expiresFrom: 'clock',
+    setCookie: 'uncacheable',
+    storesDespite: ['authorization', 'vary-star'],
+    updatesHeaders: false,
+  },
   haproxy: {
     targeted: false,
     revalidates: false,
@@ -20,10 +61,54 @@ export const cdnProducts = {
     errorTtl: false,
     staleWhileRevalidate: false,
     staleIfError: false,
+    statuses: [200],
+    heuristic: { minTtl: s(60) },
+    expiresFrom: 'clock',
+    responsePragma: true,
+    overlooks: ['must-understand'],
+    requestDirectives: ['max-age', 'min-fresh', 'no-cache'],
+    invalidatesLocations: false,
+    ranges: 'ignore',
   },
-  nginx: { targeted: false, age: false, invalidates: false, staleWhileRevalidate: false },
-  squid: { targeted: false, errorTtl: false, staleWhileRevalidate: false },
-  trafficServer: { targeted: false, staleWhileRevalidate: false },
+  nginx: {
+    targeted: false,
+    age: false,
+    invalidates: false,
+    staleWhileRevalidate: false,
+    heuristic: false,
+    expiresFrom: 'clock',
+    setCookie: 'uncacheable',
+    storesNoCache: false,
+    storesDespite: ['authorization'],
+    overlooks: ['must-understand'],
+    updatesHeaders: false,
+  },
+  squid: {
+    targeted: false,
+    errorTtl: 0,
+    staleWhileRevalidate: false,
+    staleIfError: MAX_STALE,
+    statuses: [200, 203, 301, 302, 307, 308, 410],
+    heuristic: { fraction: 0.2 },
+    apparentAge: true,
+    expiresFrom: 'clock',
+    setCookie: 'strip',
+    overlooks: ['must-understand'],
+    requestDirectives: ['max-age', 'max-stale', 'min-fresh', 'no-cache', 'only-if-cached', 'pragma'],
+  },
+  trafficServer: {
+    targeted: false,
+    staleWhileRevalidate: false,
+    staleIfError: MAX_STALE,
+    heuristic: { statuses: [203, 410, 599] },
+    apparentAge: true,
+    responsePragma: true,
+    setCookie: 'strip',
+    storesDespite: ['authorization'],
+    overlooks: ['must-understand'],
+    requestDirectives: ['max-stale', 'min-fresh', 'only-if-cached'],
+    invalidatesLocations: false,
+  },
   varnish: {
     targeted: false,
     defaultTtl: s(120),
@@ -31,5 +116,10 @@ export const cdnProducts = {
     staleIfError: false,
     keep: 0,
     invalidates: false,
+    statuses: [200, 203, 204, 301, 302, 307, 404, 410],
+    setCookie: 'uncacheable',
+    storesNoCache: false,
+    overlooks: ['must-understand'],
+    bypassHeaders: ['authorization', 'cookie'],
   },
 } as const satisfies Readonly<Record<string, CdnProduct>>;

@@ -45,6 +45,8 @@ export function changedBy(url: string, { status, headers }: HttpResponse): reado
 
 /** Fields that are about one connection (RFC 9110, 7.6.1): they are neither kept nor passed on. */
 const OF_A_CONNECTION = ['connection', 'keep-alive', 'proxy-connection', 'te', 'transfer-encoding', 'upgrade'];
+/** Fields that are meant for one proxy (RFC 9111, 3.1). */
+const OF_A_PROXY = ['proxy-authenticate', 'proxy-authentication-info', 'proxy-authorization'];
 /** What a 304 says of them is about itself (RFC 9111, 3.2). */
 const OF_THE_BODY = ['content-encoding', 'content-length', 'content-range', 'content-type'];
 
@@ -58,10 +60,10 @@ const without = (headers: HttpHeaders, names: readonly string[]): HttpHeaders =>
 export function understood(answer: HttpResponse, stored: HttpResponse | undefined): HttpResponse {
   const lower = lowerCased(answer.headers);
   const named = listed(lower['connection']).map((name) => name.toLowerCase());
-  const headers = without(lower, [...OF_A_CONNECTION, ...named]);
+  const headers = without(lower, [...OF_A_CONNECTION, ...OF_A_PROXY, ...named]);
   if (answer.status !== 304 || stored === undefined) return { ...answer, headers };
   const { status, body } = stored;
-  return { status, headers: { ...without(stored.headers, ['age']), ...without(headers, OF_THE_BODY) }, body };
+  return { status, headers: { ...without(stored.headers, ['age', 'date']), ...without(headers, OF_THE_BODY) }, body };
 }
 
 /** By weak comparison. */

@@ -7,8 +7,9 @@ export { cdnCache, type CdnCacheOptions, type CdnCacheProtocol, type CdnCacheSta
 export { cdnProducts, type CdnProduct } from './cdn-products.ts';
 export { downloader, type DownloaderOptions, type DownloaderState } from './downloader.ts';
 export type { HttpHeaders, HttpProtocol, HttpRequest, HttpResponse } from './http-message.ts';
-export type { HttpRulesOptions } from './http-rules.ts';
+export type { HeuristicOptions, HttpRulesOptions } from './http-rules.ts';
 export type { PurgeLogProtocol, PurgeSyncOptions } from './purge-sync.ts';
+export type { RequestRulesOptions } from './request-rules.ts';
 export type { Purge, StoredResponse } from './stored-pages.ts';
 export type { UpstreamOptions, UpstreamProtocol } from './upstreams.ts';
 export { webOrigin, type WebOriginOptions, type WebOriginProtocol, type WebOriginState } from './web-origin.ts';

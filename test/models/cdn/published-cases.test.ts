@@ -26,7 +26,7 @@ const VERDICTS: Readonly<Record<string, boolean>> = {
 };
 
 /** Varnish was tested without its own grace, and kept what it can ask about: else no answer would ever be stale there. */
-const SET = { varnish: { staleWhileRevalidate: 0, keep: '60s' } } as const;
+const SET = { varnish: { defaultTtl: 0, staleWhileRevalidate: 0, keep: '60s' } } as const;
 
 describeIfPresent(path, '[A3a] published cases of HTTP caching', () => {
   test.each(cases().map(({ id, requests }) => [id, requests] as const))('%s', (_id, requests) => {
