@@ -5,7 +5,7 @@
  * lost. Who does not answer in time is `up == 0`, whether it is down or merely cut off from here. What is no longer told counts as gone at once, and an expression about it is
  * then neither true nor false but empty: an alert on errors stays silent when whoever made them has died. `absent` and `up` are for that.
  *
- * A crash forgets all samples and alerts.
+ * A crash forgets all samples and alerts. Unlike Prometheus, it does not restore `for` from `ALERTS_FOR_STATE`: the wait starts again.
  */
 import {
   CallError,
