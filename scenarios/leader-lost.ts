@@ -14,7 +14,7 @@ const design = sharing({
   seed: 'leader-lost',
   duration: s(18),
   // A stream retransmits up to 3 s after a fault has healed, and a producer needs a moment more.
-  recovery: s(4),
+  recovery: '3250ms',
   build: ({ world, duration }, own: Pick<LogClusterOptions, 'acks' | 'minInSync' | 'uncleanElection'>) =>
     logCluster({
       world,
