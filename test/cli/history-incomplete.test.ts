@@ -77,7 +77,7 @@ describe.each([
   const log = (...lines: readonly string[]): string => lines.map((line) => `${prefix}${line}`).join('\n');
   const register = (last: number): string =>
     [
-      'lein test my.db-test\n',
+      '# lein test my.db-test\n',
       log('0\t:invoke\t:write\t[1 5]', '0\t:ok\t:write\t[1 5]', ':nemesis\t:info\t:start\t"cut {n1'),
       log('1\t:invoke\t:cas\t[1 [5 6]]', '1\t:fail\t:cas\t[1 [5 6]]\tno leader (term 3]'),
       'java.net.ConnectException: refused\n\tat my.Client.open(Client.java:1)',
@@ -137,7 +137,7 @@ describe('a history with completions only', () => {
     ['a queue that invents a value', queue(2), undefined, 'fifo-queue violated'],
     [
       'keys in values',
-      ok(0, '[1 5]', ':write') + ok(0, '[2 6]', ':write') + ok(0, '[1 5]', ':read'),
+      ok(0, '[1 5]', ':write') + ok(0, '[2 6]', ':write') + ok(0, 'nil', ':read') + ok(0, '[1 5]', ':read'),
       'register',
       'register held',
     ],

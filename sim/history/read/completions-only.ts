@@ -8,12 +8,16 @@ const NEED_INPUT = ['write', 'put', 'cas', 'add', 'append', 'remove', 'enqueue',
 
 /** Inserts an invocation directly before each completion. Throws ConfigError if a completion does not determine its invocation. */
 export function withInvocations(completions: readonly RecordedEvent[], name: string): RecordedEvent[] {
-  const isKeyed = completions.every(({ key, value }) => key === '' && isPair(value));
+  const valued = completions.filter(({ value }) => (value ?? null) !== null);
+  const isKeyed =
+    valued.some(({ f }) => ASKING.includes(f)) && valued.every(({ key, value }) => key === '' && isPair(value));
   return completions.flatMap((completion): RecordedEvent[] => {
     const { f, value, line, type } = completion;
     // A failed operation had no effect, so its input is not required.
     const isUnknown = f === '' || (value === undefined && NEED_INPUT.includes(f));
     if (isUnknown && type === 'fail') return [];
+    // A read without a key and a result constrains nothing.
+    if (isKeyed && !isPair(value) && (f === 'read' || f === 'get')) return [];
     if (isUnknown)
       throw new ConfigError(placeOf(name, line), f, 'an invocation of it before, or its f and its input as the value');
     const asked = isKeyed && isPair(value) ? [value[0], null] : undefined;

@@ -24,7 +24,7 @@ function historyReader(format: HistoryFormat, name: string): HistoryReader {
 /** The format of a text by its first lines that are not blank; undefined if it is neither JSON nor EDN. */
 function formatOf(text: string): HistoryFormat | undefined {
   if (/^\[?\s*\{\s*["}]/.test(text)) return 'jsonl';
-  if (!/^[[({;#]/.test(text) || isLogLine(text)) return undefined;
+  if (!/^(?:[[({;]|#\S)/.test(text) || isLogLine(text)) return undefined;
   return /:f\s+:(?:get|put|append)\b/.test(text) ? 'kv' : 'edn';
 }
 
