@@ -43,6 +43,12 @@ export interface CardMerchantOptions {
   readonly soldWhen?: 'captured' | 'authorised';
   /** How settlement files are posted. Default `once`. */
   readonly files?: 'once' | 'as-they-come';
+  /**
+   * How to handle a request for an order that is still in progress: `reject` it as `under-way`, or `wait` for the outcome
+   * of the first request.
+   * @defaultValue `'reject'`
+   */
+  readonly concurrentDuplicates?: 'reject' | 'wait';
   /** How long the provider may take, above 0. Default 200 ms. */
   readonly deadline?: Duration;
 }
@@ -55,6 +61,7 @@ const OPTIONS: OptionFields<CardMerchantOptions> = {
   capturesAfter: true,
   soldWhen: true,
   files: true,
+  concurrentDuplicates: true,
   deadline: true,
 };
 
@@ -127,6 +134,7 @@ class CardTill {
   private readonly capturesAfter: Micros;
   private readonly trustsHold: boolean;
   private readonly postsOnce: boolean;
+  private readonly duplicatesWait: boolean;
   private readonly deadline: Micros;
 
   constructor({
@@ -137,6 +145,7 @@ class CardTill {
     capturesAfter = 0,
     soldWhen = 'captured',
     files = 'once',
+    concurrentDuplicates = 'reject',
     deadline,
   }: CardMerchantOptions) {
     this.provider = provider;
@@ -146,16 +155,18 @@ class CardTill {
     this.capturesAfter = parseDuration(capturesAfter, 'cardMerchant.capturesAfter');
     this.trustsHold = oneOf(soldWhen, ['captured', 'authorised'], 'cardMerchant.soldWhen') === 'authorised';
     this.postsOnce = oneOf(files, ['once', 'as-they-come'], 'cardMerchant.files') === 'once';
+    this.duplicatesWait =
+      oneOf(concurrentDuplicates, ['reject', 'wait'], 'cardMerchant.concurrentDuplicates') === 'wait';
     this.deadline = parsePeriod(deadline ?? '200ms', 'cardMerchant.deadline');
   }
 
   *sell(asked: Ask, ctx: MerchantContext): Flow<Answer> {
     const { operation = ownName(ctx) } = asked;
     const { open, over } = ctx.state;
-    const paid = over.get(operation);
-    if (paid === undefined) {
-      // Another attempt of the same order is at it.
-      if (open.has(operation)) throw reject('under-way', operation, undefined, false);
+    if (open.has(operation)) {
+      if (!this.duplicatesWait) throw reject('under-way', operation, undefined, false);
+      yield* ctx.wait(finished(operation));
+    } else if (!over.has(operation)) {
       yield* this.write(ctx, { kind: 'begun', order: operation });
       yield* this.collect(operation, ctx);
     }
@@ -243,7 +254,11 @@ class CardTill {
   private *write(ctx: MerchantContext, ...records: BookRecord[]): Flow {
     ctx.update((state) => JOURNAL.write(state, ctx, ...records));
     yield* JOURNAL.sync(ctx);
+    for (const record of records) if (record.kind === 'over') ctx.signal(finished(record.order));
   }
 }
+
+/** Names the signal that is raised when the outcome of an order is durable. */
+const finished = (order: string): string => `finished ${order}`;
 
 const PAUSE: Micros = 100_000;

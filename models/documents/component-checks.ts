@@ -150,6 +150,10 @@ const writes: ComponentCheck = {
         (source) => isChecked(subject, source) && waitsForStore(subject, source),
       ),
       workers: refsOf(subject, workersOf(subject)),
+      keyedById: refsOf(
+        subject,
+        clientsThatWrite(subject).filter((source) => subject.routes.reach(source, store, { keyed: true }) === 'never'),
+      ),
     });
     const groups = parts.filter((one) => componentName(one) === store).map((one) => nodesOf(subject, one.name));
     if (part.values['replicas'] !== undefined)

@@ -171,6 +171,7 @@ export const EVENT_PARTS: Readonly<Record<string, Builder>> = {
     node({
       actor: site.use.cardMerchant({
         provider: calledOf<CardProtocol>(part, 'card provider', site) as NodeRef<CardProtocol>,
+        concurrentDuplicates: 'wait',
         ...optional('deadline', valueOf<Micros>(part, 'timeout')),
       }),
     }),

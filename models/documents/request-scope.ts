@@ -18,6 +18,8 @@ export interface RequestScope {
   readonly readers?: readonly NodeRef[];
   /** Workers that write to it. When one of them completes a job, the write that caused the job has been acknowledged. */
   readonly workers?: readonly NodeRef[];
+  /** The writes of these nodes arrive as events, and are stored under their request id instead of their key. */
+  readonly keyedById?: readonly NodeRef[];
 }
 
 /** Returns the id of the client request behind an id. Reactors and repeated calls derive their ids from it: `users-7/billing/0`. */
@@ -50,6 +52,7 @@ export function scopedOperations(
   hasArrived: (id: string) => boolean = () => false,
 ): readonly Operation[] {
   const [writers, possibleWriters, readers] = [scope.writers, scope.possibleWriters, scope.readers].map(idsOf);
+  const keyedById = idsOf(scope.keyedById);
   const jobs = completedJobs(operations, idsOf(scope.workers));
   return operations.flatMap((op): Operation | [] => {
     const node = clientNodeOf(op);
@@ -59,7 +62,7 @@ export function scopedOperations(
     }
     const isCertain = writers?.has(node) === true;
     if (!isCertain && possibleWriters?.has(node) !== true) return [];
-    const write = { ...op, f: 'write' };
+    const write = keyedById.has(node) ? { ...op, f: 'write', key: String(op.input) } : { ...op, f: 'write' };
     const job = isCertain ? undefined : jobs.get(String(op.input));
     if (job !== undefined) return { ...write, outcome: 'ok', completed: job.completed, completedAt: job.completedAt };
     if (op.outcome === 'ok' && (isCertain || hasArrived(String(op.input)))) return write;

@@ -17,6 +17,16 @@ const onOne = (routes: readonly Reach[]): Reach =>
 /** The components that respond to a read with the last value written to its key. */
 const REGISTERS: readonly string[] = ['store', 'database', 'projection', 'event store', 'outbox service'];
 
+/** The components that publish an event of their own for a request. A consumer stores it under the request's id, not its key. */
+const REKEYING: readonly string[] = ['outbox service'];
+
+interface RouteFilter {
+  /** Counts only routes on which the source waits for the target. */
+  readonly waited?: boolean;
+  /** Counts only routes on which a write keeps its key. */
+  readonly keyed?: boolean;
+}
+
 /** Returns the name under which the design lists a component. Shards have the name of their store. */
 export const componentName = (part: PartDesign): string => part.of ?? part.name;
 
@@ -51,11 +61,12 @@ export class Routes {
     return this.parts.filter((part) => part.is === 'clients' && this.readShare(part) > 0);
   }
 
-  /** Whether the writes of `source` reach the component `target`. With `waited`, only routes on which the source waits for it count. */
-  reach(source: PartDesign, target: string, { waited = false }: { readonly waited?: boolean } = {}): Reach {
-    const key = `${waited} ${target}`;
+  /** Whether the writes of `source` reach the component `target`. */
+  reach(source: PartDesign, target: string, { waited = false, keyed = false }: RouteFilter = {}): Reach {
+    const ends = waited ? BUFFERS : keyed ? REKEYING : [];
+    const key = `${waited} ${keyed} ${target}`;
     let table = this.tables.get(key);
-    if (table === undefined) this.tables.set(key, (table = this.reachTable(target, waited)));
+    if (table === undefined) this.tables.set(key, (table = this.reachTable(target, ends)));
     return table.get(source) ?? 'never';
   }
 
@@ -100,13 +111,13 @@ export class Routes {
   }
 
   /** Iterates to a fixed point, because routes can form a cycle: a worker can feed its own queue. */
-  private reachTable(target: string, waited: boolean): ReadonlyMap<PartDesign, Reach> {
+  private reachTable(target: string, ends: readonly string[]): ReadonlyMap<PartDesign, Reach> {
     const table = new Map<PartDesign, Reach>();
     const from = (part: PartDesign): Reach => table.get(part) ?? 'never';
     for (let hasChanged = true; hasChanged;) {
       hasChanged = false;
       for (const part of this.parts.toReversed()) {
-        const isCutOff = waited && BUFFERS.includes(part.is);
+        const isCutOff = ends.includes(part.is);
         const reach = componentName(part) === target ? 'always' : isCutOff ? 'never' : this.onward(part, from);
         hasChanged ||= reach !== from(part);
         table.set(part, reach);

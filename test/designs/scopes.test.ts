@@ -283,3 +283,29 @@ test('a command to an outbox service is not a write of its key', () => {
   events: { is: queue }`;
   expect(statuses(runDesign(design(parts, 'promises: { reads: never stale }')))).toEqual({ reads: 'held' });
 });
+
+describe.each(['store', 'database', 'store, replicas: "1, sync"'])('writes that workers apply to a %s', (store) => {
+  test.each([
+    [
+      'an outbox',
+      'front: { is: outbox service, calls: [own, jobs] }, relay: { is: relay, calls: [own, jobs] }, own: { is: database }',
+    ],
+    [
+      'events sent after commit',
+      'front: { is: outbox service, tells: after commit, calls: [own, jobs] }, own: { is: database }',
+    ],
+    ['webhooks', 'front: { is: webhooks, calls: jobs }'],
+    ['an event store', 'front: { is: event store }, handler: { is: reactor, follows: front, calls: jobs }'],
+  ])('are not reported as lost when they come through %s', (_, front) => {
+    const parts = (other) => ` { ${other} ${front},
+  users: { is: clients, rate: 20/s, reads: 20%, keys: 20, calls: front },
+  jobs: { is: queue },
+  workers: { is: workers, takes from: jobs, calls: db },
+  db: { is: ${store} } }`;
+    for (const other of ['', 'admins: { is: clients, rate: 20/s, reads: 20%, keys: 20, calls: db },']) {
+      const { verdicts } = runDesign(design(parts(other), 'promises: { writes: never lost }'));
+      expect(verdicts.filter(({ status }) => status !== 'held')).toEqual([]);
+      expect(verdicts.length).toBeGreaterThan(0);
+    }
+  });
+});

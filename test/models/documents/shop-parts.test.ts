@@ -55,3 +55,17 @@ test('a projection that lags breaks the promise that reads are never stale', () 
   const lagging = 'view: { is: projection, follows: log, work: 80ms }\npromises: { reads: never stale }';
   expect(ran(VIEWED.with(2, lagging)).verdicts).toMatchObject([{ check: 'reads', status: 'violated' }]);
 });
+
+test('an order that reaches a card ledger twice at once is charged once, and both requests succeed', () => {
+  const { operations, traffic } = ran([
+    'a: { is: server, calls: { hooks: {}, books: {} } }',
+    'hooks: { is: webhooks, calls: books }',
+    'books: { is: card ledger, calls: cards }',
+    'cards: { is: card provider, work: 20ms, cores: 8 }',
+  ]);
+  const finished = operations.filter(({ outcome }) => outcome !== 'pending');
+  expect(new Set(finished.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
+  const { answered } = traffic.links.find(({ from, to }) => from === 'books' && to === 'cards');
+  // One authorisation and one capture per order.
+  expect(answered.reduce((sum, n) => sum + n, 0)).toBeLessThanOrEqual(2 * operations.length);
+});
