@@ -1,21 +1,31 @@
-export const SETUP = [
+const SETUP = [
   '<rootDir>/test/support/optimise-later.ts',
   '<rootDir>/test/support/property-seed.ts',
   '<rootDir>/test/support/plain-commands.ts',
 ];
 
-/**
- * Test files run in bare Node, two at a time, and share what they load: no modules are mocked and nothing is compiled in advance, so
- * Node must be started with test/runner/typescript.mjs, as package.json does. Its longer scripts also ask for a larger young
- * generation, in which most of what a run allocates dies uncopied.
- */
+/** The settings of each suite. A suite consists of the files `test/**\/*.<suite>.ts`; test/runner/jest.mjs selects it. */
+const SUITES = {
+  test: {},
+  manual: {},
+  browser: { passWithNoTests: true },
+  validate: { passWithNoTests: true, reporters: ['default', '<rootDir>/test/support/one-table.js'] },
+  fleet: { maxWorkers: 1 },
+  package: { setupFiles: SETUP, maxWorkers: 1 },
+  // One file at a time, so that the measurements do not disturb each other.
+  timed: { passWithNoTests: true, setupFiles: SETUP, maxWorkers: 1 },
+};
+const suite = process.env.ORRERY_SUITE ?? 'test';
+
+/** Test files run in plain Node and share the modules that they load. No module is mocked or compiled in advance. */
 /** @type {import('jest').Config} */
 export default {
   runner: 'jest-light-runner',
   testSequencer: '<rootDir>/test/runner/sequencer.mjs',
   roots: ['<rootDir>/test'],
-  testMatch: ['**/*.test.ts'],
+  testMatch: [`**/*.${suite}.ts`],
   setupFiles: [...SETUP, '<rootDir>/test/support/save-time.ts'],
-  // Jest would leave one of two cores idle.
+  // By default Jest leaves one of two cores idle.
   maxWorkers: 2,
+  ...SUITES[suite],
 };

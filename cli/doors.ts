@@ -14,22 +14,37 @@ export interface Door {
   readonly name: string;
   /** The room's path in the package, without its extension. */
   readonly room: string;
+  /** The path of its source file in the package. */
+  readonly source: string;
   readonly url: string;
 }
 
-const door = (name: string, room: string): Door => ({
+const door = (name: string, room: string, source = `${room}.ts`): Door => ({
   name,
   room,
+  source,
   url: pathToFileURL(inPackage(`dist/${room}.js`)).href,
 });
 
 const models = readdirSync(inPackage('models')).filter((room) => existsSync(inPackage(`models/${room}/index.ts`)));
 
+/** The subpaths of `orrery/models` that offer exports which have moved since their release. */
+const COMPATIBLE = ['applications', 'documents', 'parts'];
+
 export const DOORS: readonly Door[] = [
   door('orrery', 'sim/index'),
   ...['faults', 'check', 'search', 'experiment'].map((room) => door(`orrery/${room}`, `sim/${room}/index`)),
-  door('orrery/models', 'models/index'),
-  ...models.sort().map((room) => door(`orrery/models/${room}`, `models/${room}/index`)),
+  door('orrery/models', 'models/index', 'compat/models.ts'),
+  ...[...new Set([...models, ...COMPATIBLE])]
+    .sort()
+    .map((topic) =>
+      door(
+        `orrery/models/${topic}`,
+        `models/${topic}/index`,
+        COMPATIBLE.includes(topic) ? `compat/${topic}.ts` : undefined,
+      ),
+    ),
+  door('orrery/design', 'design/index'),
   door('orrery/scenarios', 'scenarios/index'),
   door('orrery/programs', 'programs/index'),
 ];

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { inPackage } from './in-package.ts';
 
 /** What benchmarks and builds are made of changes nothing that a command does. */
-const RUNS = /^(sim|models|scenarios|reports|programs|cli)\/.*\.(ts|css)$/;
+const RUNS = /^(sim|models|design|compat|scenarios|reports|programs|cli)\/.*\.(ts|css)$/;
 
 /**
  * The sources that differ from what was built, by their paths from the root. A new file counts when one of those that were there uses it, so

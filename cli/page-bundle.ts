@@ -64,7 +64,7 @@ self.orrery.serve(Object.values(scenario), self);`,
       // A user's code was bundled with the doors outside, by the address under which this process has loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
         const door = DOORS.find(({ url }) => url === path);
-        return door === undefined ? undefined : { path: inPackage(`${door.room}.ts`), sideEffects: false };
+        return door === undefined ? undefined : { path: inPackage(door.source), sideEffects: false };
       });
     },
   };

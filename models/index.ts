@@ -1,11 +1,12 @@
 /**
- * All models, room by room; each room has a door of its own, `orrery/models/raft`.
+ * All models. Each topic also has its own import path, such as `orrery/models/raft`.
  *
  * @module orrery/models
  */
 export * from './applications/index.ts';
 export * from './backup/index.ts';
 export * from './balancer/index.ts';
+export * from './base/index.ts';
 export * from './cache/index.ts';
 export * from './cassandra/index.ts';
 export * from './cdn/index.ts';
@@ -13,7 +14,6 @@ export * from './client/index.ts';
 export * from './crdt/index.ts';
 export * from './deployment/index.ts';
 export * from './dns/index.ts';
-export * from './documents/index.ts';
 export * from './dynamo/index.ts';
 export * from './engines/index.ts';
 export * from './estimates/index.ts';
@@ -28,8 +28,8 @@ export * from './membership/index.ts';
 export * from './monitoring/index.ts';
 export * from './multi-primary/index.ts';
 export * from './outbox/index.ts';
-export * from './parts/index.ts';
 export * from './paxos/index.ts';
+export * from './products/index.ts';
 export * from './queue/index.ts';
 export * from './raft/index.ts';
 export * from './realtime/index.ts';

@@ -1,14 +1,14 @@
 /** A new version that fails one request in five reaches the servers, with nothing else being wrong. */
 import { count, holds, ms, number, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   loadBalancer,
   openLoop,
   rollout,
   roundRobin,
   versionedServer,
-  type AskProtocol,
+  type ComponentProtocol,
   type BalancerPolicy,
   type DeployProtocol,
   type RolloutOptions,
@@ -51,11 +51,11 @@ const design = sharing({
   recovery: false,
   build({ world, duration, params }, own: Pick<RolloutOptions, 'canary'>): Released {
     const versions = { old: {}, new: { errorRate: params.errors } };
-    const servers = world.refs<AskProtocol & DeployProtocol>('s', 10);
+    const servers = world.refs<ComponentProtocol & DeployProtocol>('s', 10);
     for (const ref of servers)
       world.node(ref, { actor: versionedServer({ versions, version: 'old', startUp: ms(500) }) });
     const balancer = world.node('balancer', {
-      actor: loadBalancer<AskProtocol, unknown>({
+      actor: loadBalancer<ComponentProtocol, unknown>({
         backends: servers,
         policy: roundRobin() as BalancerPolicy<unknown>,
         deadline: ms(200),
@@ -65,7 +65,7 @@ const design = sharing({
     world.node('release', { actor: rollout({ servers, from: 'old', to: 'new', at: s(3), ...own }) });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...asks({ does: true }), target: balancer, workload, deadline: ms(400) }),
+      actor: client({ ...requestMix({ does: true }), target: balancer, workload, deadline: ms(400) }),
     });
     return { servers };
   },

@@ -1,6 +1,6 @@
 /** One slow leaf, the least essential of all services, exhausts every pool upstream. */
 import { count, holds, ms, s, slow, sometimes, span, violates } from '../sim/index.ts';
-import { bulkhead, circuitBreaker, errorRate, fallback, timeLimit } from '../models/index.ts';
+import { bulkhead, circuitBreaker, errorRate, fallback, timeoutPolicy } from '../models/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import { PAGES_COME, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
 
@@ -27,7 +27,7 @@ const contained = [
   circuitBreaker({ trip: errorRate({ size: 20, minimumCalls: 10 }), openFor: s(1), probes: 5 }),
   // However slow they are, they hold six threads at most.
   bulkhead({ limit: 6 }),
-  timeLimit({ after: ms(250) }),
+  timeoutPolicy({ after: ms(250) }),
 ];
 
 export default [

@@ -1,7 +1,15 @@
 /** Half of the people try a new version, and some of them get the old one again at the next click. */
 import { count, holds, ms, s, sometimes, violates, type Check, type Operation } from '../sim/index.ts';
-import { asks, client, openLoop, rollout, trafficCanary, trafficSplit, versionedServer } from '../models/index.ts';
-import type { Answer, Ask } from '../models/index.ts';
+import {
+  requestMix,
+  client,
+  openLoop,
+  rollout,
+  trafficCanary,
+  trafficSplit,
+  versionedServer,
+} from '../models/index.ts';
+import type { ComponentResponse, ComponentRequest } from '../models/index.ts';
 import { COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -52,15 +60,15 @@ const design = sharing({
     const options = { versions: { old: {}, new: {} }, version: 'old', startUp: ms(500) };
     const live = world.node('live', { actor: versionedServer(options) });
     const next = world.node('next', { actor: versionedServer({ ...options, spare: true }) });
-    const sessionOf = (_message: string, { operation = '' }: Ask): string => personOf(operation);
+    const sessionOf = (_message: string, { operation = '' }: ComponentRequest): string => personOf(operation);
     const pinned = isPinned ? { sessionOf: sessionOf as (message: string, payload: unknown) => string } : {};
     const split = world.node('split', { actor: trafficSplit({ sides: { live, next }, ...pinned }) });
     // The trial is judged after the run.
     const strategy = trafficCanary({ split, servers: [next], stepWeight: 50, maxWeight: 50, interval: '10m' });
     world.node('release', { actor: rollout({ servers: [live], from: 'old', to: 'new', at: s(2), strategy }) });
     const actor = client({
-      ...asks({ does: true, people }),
-      outcome: (reply) => ({ outcome: 'ok', output: (reply as Answer).by }),
+      ...requestMix({ does: true, people }),
+      outcome: (reply) => ({ outcome: 'ok', output: (reply as ComponentResponse).by }),
       target: split,
       workload: openLoop({ rate, until: duration - s(1) }),
       deadline: ms(500),

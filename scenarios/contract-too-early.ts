@@ -1,15 +1,5 @@
 /** A column is renamed while two versions of the program use the table, and one of them needs what is gone or reads what is not there yet. */
-import {
-  ANSWERED_IN_TIME,
-  answeredInTime,
-  count,
-  holds,
-  linearizable,
-  ms,
-  register,
-  s,
-  violates,
-} from '../sim/index.ts';
+import { ANSWERED_IN_TIME, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import { columnTable, rolling, schemaChange, type SchemaStep, type ServerVersion } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -50,7 +40,7 @@ const design = sharing({
   faults: () => [],
   checks: ({ servers }) => [
     linearizable(register()),
-    answeredInTime({ within: ms(500), share: 0.99, excuse: 'faults' }),
+    latencySlo({ within: ms(500), share: 0.99, excuse: 'faults' }),
     isReleased(servers),
   ],
   nemesis: {

@@ -1,13 +1,13 @@
 /** A new version is tried with copies of what customers ask, and what it does for a copy is done for real. */
-import { count, holds, ms, s, sometimes, takesEffectOnce, violates, type NodeRef, type RunView } from '../sim/index.ts';
+import { count, holds, ms, s, sometimes, exactlyOnce, violates, type NodeRef, type RunView } from '../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   openLoop,
   payments,
   serverNode,
   trafficSplit,
-  type Ask,
+  type ComponentRequest,
   type PaymentsState,
 } from '../models/index.ts';
 import { COMES_BACK, STAYS_UP } from './worlds/claims.ts';
@@ -37,20 +37,20 @@ const design = sharing({
       world.node(name, serverNode({ service: ms(2), calls: [{ target, deadline: ms(200) }] }));
     const sides = { live: version('old', ledger), next: version('new', trial) };
     // The new version names its charges in its own way, so no ledger takes one for a repetition of the old one's.
-    const copy = (_message: string, payload: unknown): Ask => {
-      const ask = payload as Ask;
+    const copy = (_message: string, payload: unknown): ComponentRequest => {
+      const ask = payload as ComponentRequest;
       return { ...ask, operation: `new/${ask.operation}` };
     };
     const split = world.node('split', { actor: trafficSplit({ sides, copy, mirror: 'next' }) });
     const workload = openLoop({ rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...asks({ does: true }), target: split, workload, deadline: ms(500) }),
+      actor: client({ ...requestMix({ does: true }), target: split, workload, deadline: ms(500) }),
     });
     return { ledger, split };
   },
   faults: () => [],
   checks: ({ ledger, split }) => [
-    takesEffectOnce({
+    exactlyOnce({
       name: CHARGED,
       f: 'do',
       effects(view: RunView) {

@@ -1,6 +1,13 @@
 /** Somebody counts requests by customer, and each customer is one series more in the memory of whoever watches. */
 import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
-import { asks, client, openLoop, scrapingMonitor, serverNode, type ScrapingMonitorOptions } from '../models/index.ts';
+import {
+  requestMix,
+  client,
+  openLoop,
+  scrapingMonitor,
+  serverNode,
+  type ScrapingMonitorOptions,
+} from '../models/index.ts';
 import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -33,7 +40,7 @@ const design = sharing({
       actor: scrapingMonitor({ jobs, rules: RULES, every: ms(250), memory: params.memory, ...own }),
     });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
-    const users = client({ ...asks({ keys: params.customers }), target: shop, workload, deadline: PATIENCE });
+    const users = client({ ...requestMix({ keys: params.customers }), target: shop, workload, deadline: PATIENCE });
     world.node('customers', { actor: users });
     return { watch };
   },

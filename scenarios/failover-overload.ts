@@ -1,5 +1,5 @@
 /** Two regions at sixty per cent each, and one of them has to do it all. */
-import { answeredInTime, count, crash, holds, ms, s, violates } from '../sim/index.ts';
+import { latencySlo, count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -13,7 +13,7 @@ const design = sharing({
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'workers' | 'queue' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(9) })],
-  checks: (built) => [answeredInTime({ within: ms(300), share: 0.8, name: SERVED }), somebodyMoves(built)],
+  checks: (built) => [latencySlo({ within: ms(300), share: 0.8, name: SERVED }), somebodyMoves(built)],
   // One region goes, once. Two workers serve five requests of six at best: over a longer outage, chance decides whether it is four of five.
   nemesis: {
     profiles: ['crashes', 'mixed'],

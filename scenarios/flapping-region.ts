@@ -1,5 +1,5 @@
 /** A region comes back and goes again, and everybody follows it each time. */
-import { answeredInTime, choice, count, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
+import { latencySlo, choice, count, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -17,7 +17,7 @@ const design = sharing({
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'failBack' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, connectedFor: ms(500), ...own }),
   faults: () => [crashLoop({ node: 'east', at: s(3), for: s(12), every: ms(2_400), down: ms(1_000) })],
-  checks: (built) => [answeredInTime({ within: ms(300), share: 0.9, name: SERVED }), somebodyMoves(built)],
+  checks: (built) => [latencySlo({ within: ms(300), share: 0.9, name: SERVED }), somebodyMoves(built)],
   // One region comes and goes, or only goes.
   nemesis: {
     profiles: ['crashes', 'mixed'],

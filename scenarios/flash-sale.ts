@@ -9,13 +9,13 @@ import {
   ms,
   s,
   sometimes,
-  takesEffectOnce,
+  exactlyOnce,
   trafficSpike,
   violates,
 } from '../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   flashSaleShop,
   openLoop,
@@ -49,12 +49,12 @@ function sale({ world, duration, params }: World, own: Omit<FlashSaleShopOptions
   const shop = flashSaleShop(world, { pieces, ...own });
   const until = duration - LAST_ORDER;
   const visitors = client({
-    ...asks({ keys: ['stock'], reads: 1, people: 1_000 }),
+    ...requestMix({ keys: ['stock'], reads: 1, people: 1_000 }),
     target: shop.gate,
     workload: openLoop({ rate: 2 * rate, until }),
   });
   const buyers = client({
-    ...asks({ does: true, people: 1_000 }),
+    ...requestMix({ does: true, people: 1_000 }),
     target: shop.gate,
     workload: openLoop({ rate, until }),
     // Nobody looks for longer at a page that does not answer: one clicks again.
@@ -91,7 +91,7 @@ const checks = (built: Sale): readonly Check[] => [
     },
     { roles: ['warehouse'] },
   ),
-  takesEffectOnce({
+  exactlyOnce({
     name: PAID_ONCE,
     f: 'do',
     effects: (view) => paidOrders(view, built)?.map(customerOf),

@@ -2,7 +2,7 @@
 import { crash, fullJitter, holds, noAcknowledgedWriteLost, number, s, sometimes, violates } from '../sim/index.ts';
 import type { Check, Fault, Micros, RunView, WorldBuilder } from '../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   liftDispatch,
   openLoop,
@@ -27,7 +27,7 @@ interface World {
 function building({ world, duration, params }: World, own: LiftDispatchOptions): LiftDispatch {
   const built = liftDispatch(world, { floors: FLOORS, ...own });
   const people = client({
-    ...asks({ does: true, keys: Array.from({ length: FLOORS }, (_, floor) => String(floor)) }),
+    ...requestMix({ does: true, keys: Array.from({ length: FLOORS }, (_, floor) => String(floor)) }),
     target: built.calls,
     workload: openLoop({ rate: params.rate, until: duration - LAST_CALL }),
     retry: fullJitter({ attempts: 5 }),

@@ -2,7 +2,7 @@
 import { converges, count, fullJitter, holds, hotKey, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, WorldBuilder } from '../sim/index.ts';
 import {
-  asks,
+  requestMix,
   callerIdentification,
   client,
   openLoop,
@@ -32,7 +32,7 @@ interface World {
 function calls({ world, duration, params }: World, own: CallerIdentificationOptions): HotNumber {
   const service = callerIdentification(world, own);
   const phones = client({
-    ...asks({ keys: NUMBERS, reads: 0.9 }),
+    ...requestMix({ keys: NUMBERS, reads: 0.9 }),
     target: service.front,
     workload: openLoop({ rate: params.rate, until: duration - LAST_CALL }),
     deadline: '500ms',

@@ -1,14 +1,7 @@
 /** An acknowledgement is lost, and the queue brings the order again when billing has forgotten its id. */
-import { holds, loss, s, sometimes, takesEffectOnce, violates, type Duration } from '../sim/index.ts';
-import {
-  client,
-  inboxWorker,
-  openLoop,
-  queuedMessages,
-  transactionalStore,
-  workQueue,
-  type QueueProtocol,
-} from '../models/index.ts';
+import { holds, loss, s, sometimes, exactlyOnce, violates, type Duration } from '../sim/index.ts';
+import { queuedMessages } from '../design/index.ts';
+import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -34,7 +27,7 @@ const design = sharing({
   },
   faults: ({ billing, queue }) => [loss({ from: billing, to: queue, at: '2m', for: '12m', probability: 0.4 })],
   checks: ({ bills, queue }) => [
-    takesEffectOnce({
+    exactlyOnce({
       name: BILLED_ONCE,
       f: 'order',
       effects: (view) => billsIn(view, bills),

@@ -1,5 +1,5 @@
 /** A new version leaks memory: it answers well for ten minutes, and then all servers that have it die at about the same time. */
-import { ANSWERED_IN_TIME, answeredInTime, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
+import { ANSWERED_IN_TIME, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
 import { regionByRegion, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -30,7 +30,7 @@ const design = sharing({
     return { servers };
   },
   faults: () => [badVersion({ at: 0, nodes: '*', version: 'new', diesAfter: 10 * MINUTE, down: MINUTE })],
-  checks: ({ servers }) => [answeredInTime({ within: ms(500), share: 0.99 }), isReleased(servers)],
+  checks: ({ servers }) => [latencySlo({ within: ms(500), share: 0.99 }), isReleased(servers)],
   // The version is bad from before its release to the end of the run: baking cannot catch one that turns bad after it has reached every region.
   // The analysis reads the servers' own counters, which show neither the errors that a bad-version fault injects nor late responses.
   nemesis: {

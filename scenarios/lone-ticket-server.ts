@@ -1,5 +1,5 @@
 /** The only server that gives out ids crashes. */
-import { ANSWERED_IN_TIME, answeredInTime, holds, number, s, violates } from '../sim/index.ts';
+import { ANSWERED_IN_TIME, latencySlo, holds, number, s, violates } from '../sim/index.ts';
 import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -11,7 +11,7 @@ const design = sharing({
   build: ({ world, params, duration }, own: { servers: 1 | 2 }) =>
     ticketIds({ world, duration, rate: params.rate, ...own }),
   faults: ticketFaults,
-  checks: () => [...ticketChecks(), answeredInTime({ within: '150ms', share: 0.95 })],
+  checks: () => [...ticketChecks(), latencySlo({ within: '150ms', share: 0.95 })],
   nemesis: ticketNemesis,
 });
 

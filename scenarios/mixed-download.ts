@@ -1,7 +1,7 @@
 /** A page changes while somebody loads it piece by piece. */
 import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check } from '../sim/index.ts';
-import { asks, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
-import type { AskProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
+import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
+import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
 import type { NodeRef } from '../sim/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -36,7 +36,7 @@ const design = sharing({
   build({ world, params, duration }, own: { checks: boolean }) {
     world.links({ transport: 'stream' });
     const database = world.node<KvStoreState, KvProtocol>('database', { actor: kvStore({ role: 'database' }) });
-    const target = database as NodeRef as NodeRef<AskProtocol>;
+    const target = database as NodeRef as NodeRef<ComponentProtocol>;
     const origin = world.node('origin', {
       actor: webOrigin({ target, headers: { 'cache-control': 'max-age=1' }, deadline: ms(300) }),
     });
@@ -49,7 +49,7 @@ const design = sharing({
         deadline: ms(300),
       }) as never,
     });
-    const own_ = asks({ keys: PAGES, reads: 0 });
+    const own_ = requestMix({ keys: PAGES, reads: 0 });
     world.node('editor', {
       actor: client({
         ...own_,
@@ -59,7 +59,7 @@ const design = sharing({
           const value = `${ctx.self.id}-${n} `.repeat(4);
           return { ...request, payload: { ...(request.payload as object), value } as never, input: value };
         },
-        target: origin as NodeRef as NodeRef<AskProtocol>,
+        target: origin as NodeRef as NodeRef<ComponentProtocol>,
         workload: openLoop({ rate: params.rate, until: duration - s(1) }),
         retry: fixedBackoff({ attempts: 2 }),
       }),

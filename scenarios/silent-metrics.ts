@@ -1,6 +1,6 @@
 /** A shop dies, and with it what it would have said about its errors. */
 import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
-import { asks, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
+import { requestMix, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
 import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -35,7 +35,9 @@ const design = sharing({
     const shop = world.node('shop', serverNode({ service: constant(ms(2)), errorRate: 0.01 }));
     const watch = world.node('watch', { actor: scrapingMonitor({ jobs: { shop: [shop] }, rules, every: ms(250) }) });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
-    world.node('customers', { actor: client({ ...asks({ keys: 20 }), target: shop, workload, deadline: PATIENCE }) });
+    world.node('customers', {
+      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: PATIENCE }),
+    });
     return { watch };
   },
   faults: () => [crash({ node: 'shop', at: s(4), for: s(4) })],

@@ -2,7 +2,7 @@
 import { count, holds, instantText, ms, s, violates } from '../sim/index.ts';
 import type { Check, Micros, NodeRef, NodeView, WorldBuilder } from '../sim/index.ts';
 import {
-  asks,
+  requestMix,
   blueGreen,
   client,
   loadBalancer,
@@ -12,7 +12,7 @@ import {
   steppedCanary,
   trafficSplit,
   versionedServer,
-  type AskProtocol,
+  type ComponentProtocol,
   type BalancerPolicy,
   type CanaryAnalysisOptions,
   type CanaryStep,
@@ -84,7 +84,7 @@ function side(world: WorldBuilder, name: string, spare: boolean) {
   for (const ref of servers)
     world.node(ref, { actor: versionedServer({ versions, version: 'old', startUp: s(2), spare }) });
   const balancer = world.node(`${name}-balancer`, {
-    actor: loadBalancer<AskProtocol, unknown>({
+    actor: loadBalancer<ComponentProtocol, unknown>({
       backends: servers,
       policy: roundRobin() as BalancerPolicy<unknown>,
       deadline: ms(200),
@@ -109,7 +109,7 @@ const design = sharing({
     const release = world.node('release', { actor: rollout({ ...plan, strategy: strategy(second) }) });
     const workload = openLoop({ rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...asks({ does: true }), target: split, workload, deadline: ms(500) }),
+      actor: client({ ...requestMix({ does: true }), target: split, workload, deadline: ms(500) }),
     });
     return { servers: [...live.servers, ...next.servers], release };
   },

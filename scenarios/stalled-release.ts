@@ -1,5 +1,5 @@
 /** A new version starts and never gets ready, and the old one has been stopped to make room for it. */
-import { ANSWERED_IN_TIME, answeredInTime, count, holds, ms, s, violates } from '../sim/index.ts';
+import { ANSWERED_IN_TIME, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
 import { recreate, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -28,7 +28,7 @@ const design = sharing({
     return { servers };
   },
   faults: () => [],
-  checks: ({ servers }) => [answeredInTime({ within: ms(500), share: 0.95, excuse: 'faults' }), isReleased(servers)],
+  checks: ({ servers }) => [latencySlo({ within: ms(500), share: 0.95, excuse: 'faults' }), isReleased(servers)],
   nemesis: { profiles: ['crashes', 'clocks', 'load'], limits: { ...RELEASE_LIMITS, spare: ['gate'] } },
 });
 

@@ -1,5 +1,5 @@
 /** A time-series store gets more than was measured: samples that are sent again, and a series for each value of a label. */
-import { always, fullJitter, holds, loss, ms, s, sometimes, takesEffectOnce, violates } from '../sim/index.ts';
+import { always, fullJitter, holds, loss, ms, s, sometimes, exactlyOnce, violates } from '../sim/index.ts';
 import type { Check, Micros, NodeRef, RunView } from '../sim/index.ts';
 import { client, openLoop, sampleRows, timeSeries, timeSeriesStore } from '../models/index.ts';
 import type {
@@ -41,7 +41,7 @@ function checks({ store }: { readonly store: NodeRef }): readonly Check[] {
   const held = (view: RunView): TimeSeriesState | undefined =>
     view.state<EngineStoreState<TimeSeriesState>>(store)?.engine;
   return [
-    takesEffectOnce({
+    exactlyOnce({
       name: ONCE,
       f: 'measure',
       effects(view) {

@@ -1,8 +1,8 @@
 /** A crowd is over the limit for a moment, and is told when to come back. */
-import { answeredInTime, count, fullJitter, holds, ms, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
+import { latencySlo, count, fullJitter, holds, ms, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
 import type { RetryPolicy } from '../sim/index.ts';
-import { asks, client, fixedWindow, heedingRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';
-import type { AskProtocol } from '../models/index.ts';
+import { requestMix, client, fixedWindow, respectRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';
+import type { ComponentProtocol } from '../models/index.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const SERVED = 'everybody is served in the end';
@@ -19,7 +19,7 @@ const design = sharing({
   build({ world, params, duration }, own: { retry: RetryPolicy }) {
     const service = world.node('service', serverNode({ servers: 8, service: ms(2) }));
     const gate = world.node('gate', {
-      actor: limiter<AskProtocol, unknown>({
+      actor: limiter<ComponentProtocol, unknown>({
         target: service,
         policy: fixedWindow({ limit: params.limit, window: s(1) }) as never,
       }),
@@ -28,7 +28,7 @@ const design = sharing({
     for (const ref of crowd)
       world.node(ref, {
         actor: client({
-          ...asks({ does: true }),
+          ...requestMix({ does: true }),
           target: gate,
           workload: openLoop({ rate: params.rate / 4, until: duration - s(6) }),
           deadline: ms(200),
@@ -39,7 +39,7 @@ const design = sharing({
   },
   faults: ({ crowd }) => [trafficSpike({ nodes: [...crowd], at: s(4), for: s(1), factor: 8 })],
   checks: ({ gate }) => [
-    answeredInTime({ within: s(5), share: 0.999, name: SERVED }),
+    latencySlo({ within: s(5), share: 0.999, name: SERVED }),
     sometimes('somebody is refused', ({ metrics }) => metrics.counter(gate.id, 'limited').value > 0, {
       roles: ['client'],
     }),
@@ -68,7 +68,7 @@ export default [
     name: 'unheeded-limit-retry-after',
     question:
       'A crowd is over the limit for a second: is everybody served who comes back when the refusal says (Retry-After)?',
-    with: { retry: heedingRetryAfter(BACKOFF) },
+    with: { retry: respectRetryAfter(BACKOFF) },
     expect: holds(),
   }),
 ];

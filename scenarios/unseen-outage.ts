@@ -12,7 +12,7 @@ import {
   type Fault,
   type NodeRef,
 } from '../sim/index.ts';
-import { asks, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
+import { requestMix, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
 import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
 import { sharing } from './worlds/sharing.ts';
 
@@ -34,7 +34,7 @@ const design = sharing({
     const watch = world.node(zone === 'east' ? 'watch' : 'lookout', { actor, zone });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...asks({ keys: 20 }), target: shop, workload, deadline: PATIENCE }),
+      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: PATIENCE }),
       zone: 'west',
     });
     return { watch };

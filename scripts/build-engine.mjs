@@ -5,16 +5,16 @@
  * The doors of single rooms (`orrery/models/raft`) hand on what the flat doors have. As entry points they would double the number of
  * chunks, and every start of the command line would pay for it.
  */
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { native } from './native-stdlib.mjs';
 import { ROOT, SHORT } from './sources.mjs';
 
+const MODELS = { in: 'compat/models.ts', out: 'models/index' };
 const PRODUCT = [
   'sim/index.ts',
   'sim/testing/index.ts',
-  'models/index.ts',
   'scenarios/index.ts',
   'reports/index.ts',
   'programs/index.ts',
@@ -39,16 +39,33 @@ const BENCH = [
 /** Loaded by those commands that need them, from the packages that users have installed. */
 const INSTALLED = ['esbuild', 'terser', 'tinypool', 'fast-check', 'expect', 'bullmq', 'ioredis', 'pg'];
 
-const roomDoors = () =>
-  ['sim', 'models']
-    .flatMap((flat) => readdirSync(join(ROOT, flat)).map((room) => `${flat}/${room}/index.ts`))
-    .filter((door) => existsSync(join(ROOT, door)) && !PRODUCT.includes(door));
+/** The subpaths that package.json lists by name, and one for each topic of the models. */
+function subpaths() {
+  const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+  const topics = readdirSync(join(ROOT, 'models')).map((topic) => [
+    `models/${topic}/index`,
+    `models/${topic}/index.ts`,
+  ]);
+  const listed = Object.values(exports)
+    .filter((target) => typeof target === 'object')
+    .map((target) => [
+      target.default.slice('./dist/'.length, -'.js'.length),
+      target['orrery-source'].slice('./'.length),
+    ]);
+  return [...new Map([...topics, ...listed])]
+    .map(([out, source]) => ({ in: source, out }))
+    .filter((entry) => existsSync(join(ROOT, entry.in)) && entry.in !== MODELS.in && !PRODUCT.includes(entry.in));
+}
 
-/** Of a door only the names are wanted, and those the files of its room say. */
+/** Only the exported names of a subpath are needed, so only the files of its own folder are read. */
 const OWN_FILES = {
   name: 'own-files',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /^[^./]|^\.\.\// }, ({ path, kind }) => ({ path, external: kind !== 'entry-point' })),
+    onResolve({ filter: /.*/ }, ({ path, kind, importer }) =>
+      kind === 'entry-point' || path.startsWith('./') || dirname(importer) === join(ROOT, 'compat')
+        ? undefined
+        : { path, external: true },
+    ),
 };
 
 /**
@@ -77,10 +94,10 @@ const COMMANDS_TOGETHER = {
 const TOGETHER = /cli[\\/](command-list|main|commands[\\/][\w-]+)\.ts$/;
 
 /** @param {string} folder */
-async function writeRoomDoors(folder) {
+async function writeSubpaths(folder) {
   const { metafile } = await build({
     absWorkingDir: ROOT,
-    entryPoints: roomDoors(),
+    entryPoints: subpaths(),
     outdir: folder,
     outbase: '.',
     bundle: true,
@@ -93,7 +110,8 @@ async function writeRoomDoors(folder) {
   for (const [path, { exports }] of Object.entries(metafile.outputs)) {
     const file = join(ROOT, path);
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, `export { ${exports.join(', ')} } from '../index.js';\n`);
+    const bundle = dirname(file) === join(folder, 'design') ? '../models/index.js' : '../index.js';
+    writeFileSync(file, `export { ${exports.join(', ')} } from '${bundle}';\n`);
   }
 }
 
@@ -137,14 +155,14 @@ export async function buildEngine(folder) {
   const [product, fileSystem] = await Promise.all([
     build({
       ...shared,
-      entryPoints: PRODUCT,
+      entryPoints: [...PRODUCT, MODELS],
       chunkNames: 'chunks/[name]-[hash]',
       metafile: true,
       plugins: [native, COMMANDS_TOGETHER],
     }),
     buildFileSystem(folder),
     build({ ...shared, entryPoints: BENCH, chunkNames: join('bench', 'chunks', '[name]-[hash]'), plugins: [native] }),
-    writeRoomDoors(folder),
+    writeSubpaths(folder),
   ]);
   return [product, fileSystem].flatMap(({ metafile }) => Object.keys(metafile.inputs));
 }

@@ -32,7 +32,7 @@ function buildTypes(folder) {
 
 /** For editors: made by what reads the documents. @param {string} folder */
 async function writeSchema(folder) {
-  const { documentSchema } = await import(pathToFileURL(join(folder, 'models/documents/index.js')).href);
+  const { documentSchema } = await import(pathToFileURL(join(folder, 'design/index.js')).href);
   writeFileSync(join(folder, 'design.schema.json'), `${JSON.stringify(documentSchema())}\n`);
 }
 

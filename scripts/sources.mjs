@@ -12,7 +12,7 @@ export const ROOT = fileURLToPath(new URL('..', import.meta.url));
  */
 export const SHORT = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 };
 
-const ROOMS = ['sim', 'models', 'scenarios', 'reports', 'programs', 'cli', 'bench', 'scripts'];
+const ROOMS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench', 'scripts'];
 const BESIDE = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 
 /** @returns {Record<string, string>} By path from the root, sorted. */

@@ -100,7 +100,7 @@ export { Metrics, type MetricsJson } from './metrics/metrics.ts';
 export { nearest } from './base/nearest.ts';
 export { numberWithin, shareOf, wholeNumber, type NumberRange } from './base/numbers.ts';
 export { oneOf } from './base/one-of.ts';
-export { checkOptions, type OptionFields } from './base/options.ts';
+export { checkOptions, renamedTo, type OptionFields, type RenamedOption } from './base/options.ts';
 export { withFunctions } from './base/with-functions.ts';
 
 // Scenarios and runs

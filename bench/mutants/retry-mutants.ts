@@ -12,7 +12,7 @@ export const RETRY_MUTANTS: readonly Mutant[] = [
     ...STORM,
     name: 'budget-never-spent',
     bug: 'Retries are looked up in the budget and never paid from it.',
-    file: 'models/client/retry-budget.ts',
+    file: 'models/resilience/retry-budget.ts',
     find: 'level >= TOKEN ? level - TOKEN : undefined',
     replace: 'level >= TOKEN ? level : undefined',
   },

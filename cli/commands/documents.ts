@@ -1,5 +1,5 @@
 /** `orrery explain`, a document as TypeScript, and `orrery import`, a first document out of what people have. */
-import { explained, designFromCompose } from '../../models/documents/index.ts';
+import { designToTypeScript, designFromCompose } from '../../design/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { readText } from '../files.ts';
@@ -13,7 +13,7 @@ export async function explainDocument(
 ): Promise<ExitCode> {
   if (!isDocument(document))
     throw new ConfigError('design', document, 'a document (.yaml): other scenarios are code already');
-  terminal.out(explained(await readDesign(document), readParamWords(param)).trimEnd());
+  terminal.out(designToTypeScript(await readDesign(document), readParamWords(param)).trimEnd());
   return ExitCode.asExpected;
 }
 

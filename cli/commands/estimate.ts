@@ -1,7 +1,7 @@
 /** `orrery estimate`: assumptions in, numbers out, each with its formula. */
 import { ConfigError } from '../../sim/index.ts';
 import { estimate, estimatedDesign, usualLatencies, type EstimateOptions } from '../../models/index.ts';
-import { dataOfYaml } from '../../models/parts/yaml-data.ts';
+import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { estimateText } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { experimentJson } from '../experiment/output.ts';

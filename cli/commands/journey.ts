@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
-import { paramsOf } from '../../models/documents/parameters.ts';
+import { paramsOf } from '../../design/parameters.ts';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
 import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';

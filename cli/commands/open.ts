@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigError } from '../../sim/index.ts';
-import { readDocument } from '../../models/documents/index.ts';
+import { readDocument } from '../../design/index.ts';
 import { counted } from '../../reports/quantity.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeWhole } from '../files.ts';

@@ -7,8 +7,8 @@ import {
   durationText,
   pairBlows,
   singleBlows,
-  unharmed,
-  type Blow,
+  baselineRun,
+  type InjectedFault,
   type Damage,
   type WeakPointsOptions,
 } from '../../sim/index.ts';
@@ -40,7 +40,7 @@ export async function findWeakPoints(
     ...(args.at === undefined ? {} : { at: args.at }),
     ...(args.for === undefined ? {} : { for: args.for }),
   };
-  const without = await inOwnTurn(() => unharmed(scenario, options));
+  const without = await inOwnTurn(() => baselineRun(scenario, options));
   const { seed } = without;
   const [at, length] = [without.at, without.for].map((time) => durationText(time));
   terminal.err(`seed ${seed} · ${scenario.name} · each blow from ${at} on for ${length}`);
@@ -48,7 +48,7 @@ export async function findWeakPoints(
     terminal.err(`violated without any blow, and so laid to none: ${without.violated.join(', ')}`);
   const pool = new StrikingPool(one, without, jobs);
   const damages: Damage[] = [];
-  const strikeAll = async (blows: readonly Blow[]): Promise<void> => {
+  const strikeAll = async (blows: readonly InjectedFault[]): Promise<void> => {
     const total = damages.length + blows.length;
     await Promise.all(
       blows.map(async (blow) => {

@@ -1,7 +1,7 @@
 /** A thread of `orrery journey`: one step after the other. Started by the pool. */
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
-import { machinesOf, scenarioOf, type Design, type PartMachines } from '../../models/documents/index.ts';
-import { ConfigError, endurance, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
+import { machinesOf, scenarioOf, type Design, type PartMachines } from '../../design/index.ts';
+import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
 import { mapOf, type JourneyStep } from '../../reports/index.ts';
 import { messageOf } from '../error-place.ts';
 import { awayFromTheHost } from '../host-guard.ts';
@@ -36,7 +36,7 @@ export default async function measure({ design, path, text, params, seed, crowd 
       params,
       counters: COUNTERS,
     };
-    const { calm, ...found } = await inOwnTurn(() => awayFromTheHost(() => endurance(scenario, options)));
+    const { calm, ...found } = await inOwnTurn(() => awayFromTheHost(() => measureAvailability(scenario, options)));
     const map = mapOf(calm);
     return {
       ...found,

@@ -5,7 +5,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
 import type { Plugin } from 'esbuild';
-import type { Design, Problem } from '../../models/documents/index.ts';
+import type { Design, Problem } from '../../design/index.ts';
 import { readText } from '../files.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 
@@ -24,7 +24,7 @@ export const documentName = (path: string): string =>
 /** Throws Exit with everything that is wrong, each with its place. `given`: the path as it is named in messages. */
 export async function readDesign(path: string, given = path): Promise<Design> {
   // Documents can name any model, and most commands have none to read.
-  const { readDocument } = await import('../../models/documents/index.ts');
+  const { readDocument } = await import('../../design/index.ts');
   const { design, problems: invalid } = readDocument(readText(path, 'document'), documentName(path));
   const problems = invalid.length > 0 ? invalid : missingModules(design, dirname(path));
   if (problems.length === 0) return design;

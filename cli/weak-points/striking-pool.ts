@@ -1,7 +1,7 @@
 /** The threads of `orrery weak-points`. */
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
-import type { Blow, Damage, Unharmed } from '../../sim/index.ts';
+import type { InjectedFault, Damage, Unharmed } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { inPackage } from '../in-package.ts';
 import type { LoadedScenario } from '../load-scenario.ts';
@@ -28,7 +28,7 @@ export class StrikingPool {
   }
 
   /** Throws Exit when the user's code breaks under the blow. */
-  async strike(blow: Blow): Promise<Damage> {
+  async strike(blow: InjectedFault): Promise<Damage> {
     const struck = (await this.pool.run(blow)) as Struck;
     if ('refused' in struck)
       throw new Exit(ExitCode.usage, `${blow.kind} ${blow.nodes.join(' + ')}: ${struck.refused}`);

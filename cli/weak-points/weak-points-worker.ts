@@ -1,7 +1,14 @@
 /** A thread of `orrery weak-points`: one blow after the other. Started by the pool. */
 import { Tinypool } from 'tinypool';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
-import { ConfigError, damageOf, SimulationError, type Blow, type Damage, type Unharmed } from '../../sim/index.ts';
+import {
+  ConfigError,
+  faultImpact,
+  SimulationError,
+  type InjectedFault,
+  type Damage,
+  type Unharmed,
+} from '../../sim/index.ts';
 import { messageOf } from '../error-place.ts';
 import { awayFromTheHost } from '../host-guard.ts';
 import { scenarioOfThread, type ScenarioSource } from '../scenario-of-thread.ts';
@@ -18,10 +25,10 @@ const scenario = scenarioOfThread(setting);
 // A failure is reported by the task that needs it.
 scenario.catch(() => undefined);
 
-export default async function strike(blow: Blow): Promise<Struck> {
+export default async function strike(blow: InjectedFault): Promise<Struck> {
   try {
     const loaded = await scenario;
-    return await inOwnTurn(() => awayFromTheHost(() => damageOf(loaded, blow, setting.without)));
+    return await inOwnTurn(() => awayFromTheHost(() => faultImpact(loaded, blow, setting.without)));
   } catch (error) {
     if (error instanceof ConfigError || error instanceof SimulationError) return { refused: messageOf(error) };
     throw error;

@@ -20,12 +20,12 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { inShare } from '../hashing/in-share.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol, SettlementFile, SettlementProtocol } from './card-provider.ts';
 import { emptyLedger, post, type Ledger, type LedgerEntry } from './ledger.ts';
-import { isFinalRefusal } from './until-answered.ts';
+import { isFinalRefusal } from '../base/retry-until-response.ts';
 
 export type OnSilence = 'same-payment' | 'new-payment' | 'no';
 
@@ -76,7 +76,7 @@ export interface CardMerchantState {
   broken: boolean;
 }
 
-export interface CardMerchantProtocol extends AskProtocol, SettlementProtocol {}
+export interface CardMerchantProtocol extends ComponentProtocol, SettlementProtocol {}
 
 type BookRecord =
   | { readonly kind: 'begun'; readonly order: string }
@@ -160,7 +160,7 @@ class CardTill {
     this.deadline = parsePeriod(deadline ?? '200ms', 'cardMerchant.deadline');
   }
 
-  *sell(asked: Ask, ctx: MerchantContext): Flow<Answer> {
+  *sell(asked: ComponentRequest, ctx: MerchantContext): Flow<ComponentResponse> {
     const { operation = ownName(ctx) } = asked;
     const { open, over } = ctx.state;
     if (open.has(operation)) {

@@ -10,11 +10,11 @@
 import { CallError, checkOptions, defineActor, oneOf, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol } from './card-provider.ts';
-import { untilAnswered } from './until-answered.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { WarehouseProtocol } from './warehouse.ts';
 
 export interface CheckoutOptions {
@@ -23,7 +23,7 @@ export interface CheckoutOptions {
   /** When goods are set aside for a customer. Default `reserve`. */
   readonly goods?: 'reserve' | 'look-first';
   /** Where it looks first: whoever answers a read with how many there are. Default: the warehouse. */
-  readonly shownBy?: NodeRef<AskProtocol>;
+  readonly shownBy?: NodeRef<ComponentProtocol>;
   /** What is one order: all requests of the same name, or each request. Then who asks again orders again. Default `name`. */
   readonly oneOrder?: 'name' | 'request';
   /** Is told how each order ends: `bought`, or `refused` with the reason, in the order's stream. Default: nobody. */
@@ -71,10 +71,10 @@ const PAUSE: Micros = 50_000;
 const LONGEST_PAUSE: Micros = 1_000_000;
 
 /** The actor. Throws ConfigError. */
-export function checkout(options: CheckoutOptions): Actor<CheckoutState, AskProtocol> {
+export function checkout(options: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'checkout');
   const desk = new CheckoutDesk(options);
-  return defineActor<CheckoutState, AskProtocol>({
+  return defineActor<CheckoutState, ComponentProtocol>({
     role: 'checkout',
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
@@ -105,7 +105,7 @@ const JOURNAL = new Journal<CheckoutState, Noted>(
 class CheckoutDesk {
   private readonly warehouse: NodeRef<WarehouseProtocol>;
   private readonly provider: NodeRef<CardProtocol>;
-  private readonly shownBy: NodeRef<AskProtocol> | undefined;
+  private readonly shownBy: NodeRef<ComponentProtocol> | undefined;
   private readonly events: NodeRef<EventStoreProtocol> | undefined;
   private readonly reserves: boolean;
   private readonly knowsNames: boolean;
@@ -122,7 +122,7 @@ class CheckoutDesk {
     this.deadline = parsePeriod(deadline ?? '200ms', 'checkout.deadline');
   }
 
-  *buy(asked: Ask, ctx: CheckoutContext): Flow<Answer> {
+  *buy(asked: ComponentRequest, ctx: CheckoutContext): Flow<ComponentResponse> {
     const { operation = ownName(ctx) } = asked;
     const { open, over } = ctx.state;
     const order = this.knowsNames ? operation : `${operation}#${open.size + over.size + 1}`;
@@ -205,7 +205,7 @@ class CheckoutDesk {
     payload: object,
     ctx: CheckoutContext,
   ): Flow<string | undefined> {
-    return untilAnswered(ctx, target, message, payload, this.deadline, LONGEST_PAUSE);
+    return retryUntilResponse(ctx, target, message, payload, this.deadline, LONGEST_PAUSE);
   }
 
   private *write(noted: Noted, ctx: CheckoutContext): Flow {

@@ -4,7 +4,7 @@
  */
 import { checkOptions, compile, constant, defineActor, ms } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 
@@ -24,7 +24,7 @@ export interface Sending {
   readonly of: string;
 }
 
-export interface CourierProtocol extends AskProtocol {
+export interface CourierProtocol extends ComponentProtocol {
   send(request: Sending): void;
 }
 

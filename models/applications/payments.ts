@@ -22,8 +22,8 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, DiskView, Distribution, Duration, Flow, Micros } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface PaymentsOptions {
   /** Whether keys are looked at, and what becomes of them in a crash. Default `durable`. */
@@ -57,7 +57,7 @@ export interface Receipt {
 }
 
 /** Asked by `ask`, every operation that does not read is a payment of 1, under its own name as the key. */
-export interface PaymentsProtocol extends AskProtocol {
+export interface PaymentsProtocol extends ComponentProtocol {
   charge(payment: Payment): Receipt;
 }
 
@@ -116,7 +116,7 @@ export function payments(options: PaymentsOptions = {}): Actor<PaymentsState, Pa
     },
     flows: { charge: pay },
     doors: {
-      *ask({ op, operation, key }: Ask, ctx): Flow<Answer> {
+      *ask({ op, operation, key }: ComponentRequest, ctx): Flow<ComponentResponse> {
         if (op === 'read') return { by: ctx.self.id };
         const order = operation ?? key ?? '';
         yield* pay({ order, amount: 1, ...(operation === undefined ? {} : { key: operation }) }, ctx);

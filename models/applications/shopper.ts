@@ -26,8 +26,8 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../client/one-at-a-time.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { oneAtATime } from '../base/one-at-a-time.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
 
 export interface ShopperState {

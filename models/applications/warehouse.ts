@@ -9,7 +9,7 @@
  */
 import { checkOptions, defineActor, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 
@@ -27,7 +27,7 @@ export interface Ordered {
   readonly order: string;
 }
 
-export interface WarehouseProtocol extends AskProtocol {
+export interface WarehouseProtocol extends ComponentProtocol {
   look(request: Record<never, never>): { readonly free: number };
   /** Refused as `sold-out`. */
   reserve(request: Ordered): void;
@@ -109,7 +109,7 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
       take: ({ order }, ctx) => perform(ctx, ({ sold }) => (sold.has(order) ? undefined : { kind: 'take', order })),
     },
     doors: {
-      *ask(asked: Ask, ctx): Flow<Answer> {
+      *ask(asked: ComponentRequest, ctx): Flow<ComponentResponse> {
         const { op, operation: order = ownName(ctx) } = asked;
         const by = ctx.self.id;
         yield* perform(ctx, ({ free, reserved, sold }) => {

@@ -14,9 +14,9 @@ export {
 } from './drill-checks.ts';
 export {
   LOSS_WITHIN,
-  lossWithin,
+  meetsRpo,
   RETURN_WITHIN,
-  returnWithin,
+  meetsRto,
   type LossWithinOptions,
   type ReturnWithinOptions,
 } from './objectives.ts';
@@ -30,3 +30,4 @@ export {
 export type { ArchiveProtocol, ProtectedStoreProtocol, SourceProtocol } from './protocol.ts';
 export type { ProxyState } from './service-record.ts';
 export type { ProtectedStoreState } from './store-state.ts';
+export * from './deprecated.ts';

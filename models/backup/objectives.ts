@@ -76,10 +76,10 @@ const violated = (check: string, sentence: string, at: Micros, facts: Readonly<R
  * Whenever another store came into service, the acknowledged writes that it lacks were made within the objective. Undecided when no
  * store was replaced.
  */
-export function lossWithin(options: LossWithinOptions): Check {
-  checkOptions(options, LOSS_WITHIN_OPTIONS, 'lossWithin');
+export function meetsRpo(options: LossWithinOptions): Check {
+  checkOptions(options, LOSS_WITHIN_OPTIONS, 'meetsRpo');
   const { proxy, name = LOSS_WITHIN } = options;
-  const objective = parseDuration(options.objective, 'lossWithin.objective');
+  const objective = parseDuration(options.objective, 'meetsRpo.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
     if (state === undefined) return unjudged(name, `${proxy.id} is down at the end`);
@@ -117,11 +117,11 @@ export function lossWithin(options: LossWithinOptions): Check {
 }
 
 /** No outage is longer than the objective, one that lasts to the end of the run included. Undecided when nobody was ever served. */
-export function returnWithin(options: ReturnWithinOptions): Check {
-  checkOptions(options, RETURN_WITHIN_OPTIONS, 'returnWithin');
+export function meetsRto(options: ReturnWithinOptions): Check {
+  checkOptions(options, RETURN_WITHIN_OPTIONS, 'meetsRto');
   const { proxy, excuse, name = RETURN_WITHIN } = options;
-  if (excuse !== undefined) oneOf(excuse, ['faults'], 'returnWithin.excuse');
-  const objective = parseDuration(options.objective, 'returnWithin.objective');
+  if (excuse !== undefined) oneOf(excuse, ['faults'], 'meetsRto.excuse');
+  const objective = parseDuration(options.objective, 'meetsRto.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
     if (state === undefined) return unjudged(name, `${proxy.id} is down at the end`);

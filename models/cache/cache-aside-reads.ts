@@ -1,7 +1,7 @@
 /** How an application reads with a cache beside the store. */
 import { parseDuration, parsePeriod, reject } from '../../sim/index.ts';
 import type { Flow, Micros, Waitable } from '../../sim/index.ts';
-import type { Inner } from '../parts/inner-context.ts';
+import type { Inner } from '../base/inner-context.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import type { AsideDesk, AsideState } from './aside.ts';
 import type { LookedUp } from './cache-server.ts';

@@ -1,7 +1,7 @@
 /** How an application writes with a cache beside the store. */
 import { CallError } from '../../sim/index.ts';
 import type { Flow, Waitable } from '../../sim/index.ts';
-import type { Inner } from '../parts/inner-context.ts';
+import type { Inner } from '../base/inner-context.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import type { AsideDesk, AsideState } from './aside.ts';
 import type { CacheServerRef } from './cache-tier.ts';

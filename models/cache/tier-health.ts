@@ -1,7 +1,7 @@
 /** Which cache servers an application takes to be away, from what its own calls have met. */
 import { CallError } from '../../sim/index.ts';
 import type { Flow, Micros, Op } from '../../sim/index.ts';
-import type { Inner } from '../parts/inner-context.ts';
+import type { Inner } from '../base/inner-context.ts';
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
 export interface ServerHealth {

@@ -28,7 +28,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef, Sampler } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
 import { DirtyKeys, type Dirty, type DirtyState } from './dirty-keys.ts';

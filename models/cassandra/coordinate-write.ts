@@ -5,7 +5,7 @@
  * not for one that has been away longer than the hint window, which is left to repair. Hints do not count, except at the level ANY.
  */
 import { CallError, copyOf, reject, type Flow, type Micros } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { keep } from '../storage/cell-tables.ts';
 import { durable } from '../storage/commit-log.ts';
 import { ownersOf, serving } from '../dynamo/dynamo-state.ts';

@@ -27,8 +27,8 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../client/one-at-a-time.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { oneAtATime } from '../base/one-at-a-time.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import type { CassandraProtocol } from './cassandra-protocol.ts';
 import { READ_LEVELS, WRITE_LEVELS, type ConsistencyLevel } from './consistency-level.ts';
 

@@ -6,7 +6,7 @@
  * Ages are by the wall clocks of two nodes, the one that took the write and the one that purges: gc_grace has to be well above
  * what clocks differ by, and above the time that a message may be on its way.
  */
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { entryOf, handedOver, OWN, ownEntries } from '../storage/cell-tables.ts';
 import type { CassandraSettings } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';

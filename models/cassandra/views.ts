@@ -10,7 +10,7 @@ import { gather } from '../dynamo/gather.ts';
 import { ownersOf, serving } from '../dynamo/dynamo-state.ts';
 import { PARTITION_END } from '../dynamo/preference-list.ts';
 import { consult, entryOf, keep, keepDurably, OWN, ownEntries } from '../storage/cell-tables.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { CassandraProtocol, FoundRow, ViewRead } from './cassandra-protocol.ts';
 import type { CassandraSettings, RowView } from './cassandra-settings.ts';
 import type { CassandraContext, CassandraState } from './cassandra-state.ts';

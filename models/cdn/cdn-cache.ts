@@ -11,7 +11,7 @@
 import { checkOptions, compile, defineActor, oneOf, reject, s } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import type { EvictionPolicy } from '../cache/policy.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { piecesIn } from './byte-ranges.ts';
 import { answerTo, askingAgain, askingForPiece, changedBy, understood } from './http-conditions.ts';
 import {
@@ -193,7 +193,7 @@ class CdnDesk<S> {
   }
 
   /** Asked by key as any other part: `k1` is at `/k1`. */
-  *ask(ask: Ask, ctx: CdnContext<S>): Flow<Answer> {
+  *ask(ask: ComponentRequest, ctx: CdnContext<S>): Flow<ComponentResponse> {
     let url = `/${ask.key ?? ''}`;
     if (ask.op !== 'read') return yield* this.changed([url], this.upstreams.ask(ask, ctx), () => [url], ctx);
     for (let redirects = 0; ; redirects++) {

@@ -1,11 +1,11 @@
 /** Where a CDN's cache gets what it does not have: from a cache behind it or from the origin, and from a second origin when the first one fails. */
 import { CallError, ConfigError, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { isSafe, isServerError, type HttpProtocol, type HttpRequest, type HttpResponse } from './http-message.ts';
 
 /** Caches and origins. */
-export type UpstreamProtocol = HttpProtocol & AskProtocol;
+export type UpstreamProtocol = HttpProtocol & ComponentProtocol;
 
 export interface UpstreamOptions {
   /** At least one: each request tries the first one first, and the others only if it changes nothing. */
@@ -63,7 +63,7 @@ export class Upstreams {
   readonly change = <S>(request: HttpRequest, ctx: Context<S>): Flow<HttpResponse> =>
     this.request(this.nodes[0] as NodeRef<UpstreamProtocol>, request, ctx, ({ definite }) => definite);
 
-  readonly ask = <S>(ask: Ask, ctx: Context<S>): Flow<Answer> =>
+  readonly ask = <S>(ask: ComponentRequest, ctx: Context<S>): Flow<ComponentResponse> =>
     this.send(this.nodes[0] as NodeRef<UpstreamProtocol>, 'ask', ask, ctx, ({ definite }) => definite);
 
   private *request<S>(
@@ -73,7 +73,7 @@ export class Upstreams {
     isRepeatable: (error: CallError) => boolean,
   ): Flow<HttpResponse> {
     if (!this.asks) return yield* this.send<S, HttpResponse>(node, 'request', request, ctx, isRepeatable);
-    const { value } = yield* this.send<S, Answer>(node, 'ask', askOf(request), ctx, isRepeatable);
+    const { value } = yield* this.send<S, ComponentResponse>(node, 'ask', askOf(request), ctx, isRepeatable);
     return { status: 200, headers: {}, ...(value === undefined ? {} : { body: value }) };
   }
 
@@ -97,7 +97,7 @@ export class Upstreams {
 }
 
 /** `/k1` is what is stored as `k1`. */
-function askOf({ method, url, body, headers = {} }: HttpRequest): Ask {
+function askOf({ method, url, body, headers = {} }: HttpRequest): ComponentRequest {
   const key = url.slice(1);
   if (isSafe(method)) return { op: 'read', key };
   const operation = headers['idempotency-key'];

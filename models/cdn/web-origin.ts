@@ -18,10 +18,10 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { untilAnswered } from '../applications/until-answered.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
 import { canonicalJson } from '../../sim/index.ts';
 import { InvalidationFeed, type FeedOptions, type FeedState } from '../cache/invalidation-feed.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { httpDate } from './http-date.ts';
 import { answerTo } from './http-conditions.ts';
 import { isSafe, lowerCased, type HttpHeaders, type HttpRequest, type HttpResponse } from './http-message.ts';
@@ -33,7 +33,7 @@ export type WebOriginProtocol = UpstreamProtocol & PurgeLogProtocol;
 
 export interface WebOriginOptions {
   /** Where its pages are kept. */
-  readonly target: NodeRef<AskProtocol>;
+  readonly target: NodeRef<ComponentProtocol>;
   /** What its answers say, such as `{ 'cache-control': 'max-age=60', 'surrogate-key': 'news' }`. Default nothing. */
   readonly headers?: HttpHeaders;
   /** A field of the request by which pages differ, such as `cookie`: they are stored as `k1@ann`. It is up to `headers` to say so. Default none. */
@@ -88,7 +88,7 @@ const FOR_EVER = 'public, max-age=31536000, immutable';
 /** Holds options only. */
 class OriginDesk {
   readonly feed: InvalidationFeed<Purge>;
-  private readonly target: NodeRef<AskProtocol>;
+  private readonly target: NodeRef<ComponentProtocol>;
   private readonly headers: HttpHeaders;
   private readonly variesBy: string | undefined;
   private readonly isVersioned: boolean;
@@ -107,7 +107,7 @@ class OriginDesk {
     this.deadline = parsePeriod(deadline, 'webOrigin.deadline');
   }
 
-  *ask(ask: Ask, ctx: OriginContext): Flow<Answer> {
+  *ask(ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> {
     if (this.service !== undefined) yield* ctx.work(this.service.sample(ctx.random));
     ctx.count('requests');
     return ask.op === 'read' ? yield* this.pass(ask, ctx) : yield* this.write(`/${ask.key ?? ''}`, ask, ctx);
@@ -148,10 +148,10 @@ class OriginDesk {
     return { status: 302, headers: { date, 'cache-control': 'no-store', location: `${path}?v=${version}` } };
   }
 
-  private readonly pass = (ask: Ask, ctx: OriginContext): Flow<Answer> =>
-    ctx.call(this.target, 'ask', ask, { deadline: this.deadline }) as unknown as Flow<Answer>;
+  private readonly pass = (ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> =>
+    ctx.call(this.target, 'ask', ask, { deadline: this.deadline }) as unknown as Flow<ComponentResponse>;
 
-  private *write(url: string, ask: Ask, ctx: OriginContext): Flow<Answer> {
+  private *write(url: string, ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> {
     ctx.count('writes');
     try {
       return yield* this.pass(ask, ctx);
@@ -164,9 +164,10 @@ class OriginDesk {
   }
 
   /** A write with a name is settled by repeating it. Of anything else a read can only tell that the store is back. */
-  private *purgeAgain(url: string, ask: Ask, ctx: OriginContext): Flow {
-    const again: Ask = ask.op === 'write' && ask.operation !== undefined ? ask : { op: 'read', key: ask.key ?? '' };
-    yield* untilAnswered(ctx, this.target, 'ask', again, this.deadline, this.deadline);
+  private *purgeAgain(url: string, ask: ComponentRequest, ctx: OriginContext): Flow {
+    const again: ComponentRequest =
+      ask.op === 'write' && ask.operation !== undefined ? ask : { op: 'read', key: ask.key ?? '' };
+    yield* retryUntilResponse(ctx, this.target, 'ask', again, this.deadline, this.deadline);
     ctx.update(({ feed }) => this.feed.publish(feed, { url }, ctx));
   }
 }

@@ -40,7 +40,7 @@ import { ROUTINGS, chooseTarget, learnTarget, PREFERRED, preferringCall, type Ro
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import type { CallScope, Policy } from '../resilience/policy.ts';
 import { targetedCall } from '../resilience/targeted-call.ts';
-import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
+import { retryBudget, type RetryBudgetOptions } from '../resilience/retry-budget.ts';
 import type { Workload } from './workload.ts';
 
 /** What an operation sends, and how the history names it. */

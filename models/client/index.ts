@@ -4,7 +4,7 @@
  * @module orrery/models/client
  */
 export type { AnyArrivals, ArrivalProcess, Arriving } from './arrivals.ts';
-export { asks, type Asks, type AsksOptions } from './asks.ts';
+export { requestMix, type Asks, type RequestMixOptions } from './request-mix.ts';
 export { bursts, type Phase } from './bursts.ts';
 export type { ClientState, Intended } from './client-state.ts';
 export {
@@ -28,7 +28,8 @@ export {
   type RateShape,
 } from './rate-shape.ts';
 export { parseRecording, replayed, type Recorded, type ReplayOptions } from './replayed.ts';
-export { retryBudget, type RetryBudget, type RetryBudgetOptions } from './retry-budget.ts';
+export { retryBudget, type RetryBudget, type RetryBudgetOptions } from '../resilience/retry-budget.ts';
 export type { Routing } from './routing.ts';
 export { closedLoop, openLoop, type ClosedLoopOptions, type OpenLoopOptions, type Workload } from './workload.ts';
 export { zipf, type Zipf } from './zipf.ts';
+export * from './deprecated.ts';

@@ -10,7 +10,7 @@ import {
   wholeNumber,
 } from '../../sim/index.ts';
 import type { Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import { untilAnswered } from '../applications/until-answered.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { CalledOff } from './called-off.ts';
 import { checkKnown, PAUSE } from './fleet.ts';
 import type { CanaryOptions, RolloutContext, RolloutOptions, RolloutState } from './rollout.ts';
@@ -102,7 +102,7 @@ export class InPlace {
 
   /** Until it is done: a server that is away gets it when it is back. */
   private *deploy(server: NodeRef<DeployProtocol>, version: string, ctx: RolloutContext): Flow {
-    checkKnown(yield* untilAnswered(ctx, server, 'deploy', { version }, PAUSE), version, server);
+    checkKnown(yield* retryUntilResponse(ctx, server, 'deploy', { version }, PAUSE), version, server);
   }
 
   /** Asks until each report is as it is to be; false when that takes too long. */

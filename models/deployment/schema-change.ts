@@ -7,7 +7,7 @@
  */
 import { CallError, checkOptions, ConfigError, defineActor, parseDuration } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
-import { untilAnswered } from '../applications/until-answered.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import { Fleet, PAUSE, type VersionedRef } from './fleet.ts';
 import { keepTrying, lastKept } from './kept-value.ts';
@@ -96,8 +96,8 @@ function* changeTable(
   step: Exclude<SchemaStep, { release: string }>,
   ctx: Context<SchemaChangeState>,
 ): Flow<boolean> {
-  if ('add' in step) yield* untilAnswered(ctx, table, 'addColumn', { column: step.add }, PAUSE);
-  else if ('drop' in step) yield* untilAnswered(ctx, table, 'dropColumn', { column: step.drop }, PAUSE);
+  if ('add' in step) yield* retryUntilResponse(ctx, table, 'addColumn', { column: step.add }, PAUSE);
+  else if ('drop' in step) yield* retryUntilResponse(ctx, table, 'dropColumn', { column: step.drop }, PAUSE);
   else {
     for (let left = 1; left > 0;) {
       try {

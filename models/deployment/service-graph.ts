@@ -21,7 +21,7 @@ import { ConfigError, checkOptions, nearest, oneOf, wholeNumber, type OptionFiel
 import type { NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { PROPAGATIONS, SERVER_OPTIONS, type DownstreamCall, type ServerOptions } from '../server/server-options.ts';
 import { serverNode } from '../server/server.ts';
-import type { ServiceProtocol } from '../server/service-protocol.ts';
+import type { ServiceProtocol } from '../base/service-protocol.ts';
 
 /** A call of one service to another. */
 export interface ServiceCall extends Omit<DownstreamCall, 'target' | 'message' | 'payload'> {

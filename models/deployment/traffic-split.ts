@@ -19,7 +19,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import type { Answers } from './canary-analysis.ts';
 import { keep, lastKept } from './kept-value.ts';
 
@@ -82,7 +82,7 @@ const FILE = 'route';
 const ABOUT = 'a function of a message and its payload';
 
 /** The actor. Counters: forwarded, mirrored. Throws ConfigError. */
-export function trafficSplit<P = AskProtocol>(
+export function trafficSplit<P = ComponentProtocol>(
   options: TrafficSplitOptions,
 ): Actor<TrafficSplitState, TrafficSplitProtocol & P> {
   checkOptions(options, OPTIONS, 'trafficSplit');

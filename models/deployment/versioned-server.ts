@@ -22,7 +22,7 @@ import {
   shareOf,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guarded } from '../server/server-state.ts';
@@ -154,11 +154,11 @@ const LONG = s(1_000_000);
 /** The actor. Counters: served, errors, and with `grace` cut-off. Throws ConfigError. */
 export function versionedServer(
   options: VersionedServerOptions,
-): Actor<VersionedServerState, AskProtocol & DeployProtocol> {
+): Actor<VersionedServerState, ComponentProtocol & DeployProtocol> {
   checkOptions(options, OPTIONS, 'versionedServer');
   const desk = new VersionDesk(options);
   const { initial } = desk;
-  return defineActor<VersionedServerState, AskProtocol & DeployProtocol>({
+  return defineActor<VersionedServerState, ComponentProtocol & DeployProtocol>({
     role: 'server',
     versions: [desk.first, ...[...desk.versions.keys()].filter((name) => name !== desk.first)],
     upkeep: ['health', 'report', 'deploy', 'stop'],
@@ -279,7 +279,7 @@ class VersionDesk {
     return 1 + left * (this.warmUp.factor - 1);
   }
 
-  *answer(ask: Ask, ctx: ServerContext): Flow<Answer> {
+  *answer(ask: ComponentRequest, ctx: ServerContext): Flow<ComponentResponse> {
     if (!ctx.state.isReady) throw reject('not-ready', ctx.state.version);
     const { version } = ctx.state;
     const running = this.running(ctx.state);
@@ -298,7 +298,7 @@ class VersionDesk {
   }
 
   /** What there is to say, or how it has failed. */
-  private *does(ask: Ask, running: RunningVersion, ctx: ServerContext): Flow<Done | CallError> {
+  private *does(ask: ComponentRequest, running: RunningVersion, ctx: ServerContext): Flow<Done | CallError> {
     const isFlagged = running.flagged !== undefined && this.flags?.isOn(running.flagged.flag, ctx) === true;
     const { errorRate, service } = isFlagged ? (running.flagged as Behaviour) : running;
     const work = Math.round(service.sample(ctx.random) * this.slowness(ctx));
@@ -307,10 +307,10 @@ class VersionDesk {
     return yield* this.table === undefined ? this.asksOthers(ask, ctx) : useColumns(this.table, ask, running, ctx);
   }
 
-  private *asksOthers(payload: Ask, ctx: ServerContext): Flow<Done | CallError> {
+  private *asksOthers(payload: ComponentRequest, ctx: ServerContext): Flow<Done | CallError> {
     try {
       const made = this.downstream.make({ payload, expires: Infinity, asked: true }, ctx);
-      const { value } = (made === undefined ? {} : ((yield* made) ?? {})) as Partial<Answer>;
+      const { value } = (made === undefined ? {} : ((yield* made) ?? {})) as Partial<ComponentResponse>;
       return value === undefined ? undefined : { value };
     } catch (error) {
       if (error instanceof CallError) return error;
@@ -319,7 +319,7 @@ class VersionDesk {
   }
 }
 
-type Done = Pick<Answer, 'value'> | undefined;
+type Done = Pick<ComponentResponse, 'value'> | undefined;
 
 type RunningVersion = ReturnType<typeof versionsOf> extends ReadonlyMap<string, infer V> ? V : never;
 
@@ -377,7 +377,7 @@ function* cutOff(version: string, grace: Micros, ctx: ServerContext): Flow<never
 /** What was read, nothing, or how it failed. */
 function* useColumns(
   table: NodeRef<ColumnTableProtocol>,
-  { op, key = '', value = '' }: Ask,
+  { op, key = '', value = '' }: ComponentRequest,
   { reads, writes }: Pick<RunningVersion, 'reads' | 'writes'>,
   ctx: ServerContext,
 ): Flow<Done | CallError> {

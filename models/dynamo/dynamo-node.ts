@@ -24,7 +24,7 @@ import {
   type DiskView,
   type Flow,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { comparingSteps, compareWith } from './anti-entropy.ts';
 import { othersIn, peerAt, rounds } from './background.ts';
 import { consult, keepDurably, knownCell, OWN } from '../storage/cell-tables.ts';

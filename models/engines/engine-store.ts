@@ -31,7 +31,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { ScanProtocol } from './scan-protocol.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
 import { isNew, memoryFrom, noteAsked, type Memory } from '../storage/remembered.ts';
@@ -135,7 +135,7 @@ export const EMPTY_DISK: Pick<EngineDisk, 'read' | 'log' | 'damage'> = {
  */
 export function engineStore<S extends EngineState>(
   options: EngineStoreOptions<S>,
-): Actor<EngineStoreState<S>, KvProtocol & AskProtocol & ScanProtocol> {
+): Actor<EngineStoreState<S>, KvProtocol & ComponentProtocol & ScanProtocol> {
   checkOptions(options, ENGINE_STORE_OPTIONS, 'engineStore');
   const { engine } = options;
   const store = new Served(options);
@@ -149,7 +149,7 @@ export function engineStore<S extends EngineState>(
       return { ...unasked, engine: { ...state, refused: error.message } };
     }
   };
-  return defineActor<EngineStoreState<S>, KvProtocol & AskProtocol & ScanProtocol>({
+  return defineActor<EngineStoreState<S>, KvProtocol & ComponentProtocol & ScanProtocol>({
     role: options.role ?? 'store',
     init: () => fresh(EMPTY_DISK),
     recover: fresh,
@@ -326,7 +326,7 @@ export class Served<S extends EngineState> {
   }
 
   /** What takes effect leaves its name beside its value. */
-  *ask(asked: Ask, ctx: StoreContext<S>): Flow<Answer> {
+  *ask(asked: ComponentRequest, ctx: StoreContext<S>): Flow<ComponentResponse> {
     const { op, operation = '', token } = asked;
     const { key = operation, value = operation } = asked;
     const by = ctx.self.id;

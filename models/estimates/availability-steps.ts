@@ -1,5 +1,5 @@
 /** The availability of parts as steps of an estimate: as if they failed independently, with what they share, and as a run of such a system had it. */
-import { downtimeAYear, enoughOf, inSeries } from './availability.ts';
+import { downtimeAYear, enoughOf, serialAvailability } from './availability.ts';
 import type { EstimateStep } from './estimate.ts';
 import { measuredAvailability, type MeasuredAvailability } from './measured-availability.ts';
 import type { Cause, Part, PartsAndCauses } from './parts.ts';
@@ -49,7 +49,7 @@ function availableTogether({ parts, causes }: PartsAndCauses): number {
   for (let away = 0; away < 1 << causes.length; away++) {
     const isAway = (index: number): boolean => (away & (1 << index)) !== 0;
     const chance = causes.reduce((product, { share }, i) => product * (isAway(i) ? 1 - share : share), 1);
-    if (chance > 0) sum += chance * inSeries(availabilities.map((availability) => availability(away)));
+    if (chance > 0) sum += chance * serialAvailability(availabilities.map((availability) => availability(away)));
   }
   return Math.min(1, sum);
 }
@@ -66,7 +66,7 @@ export function availabilitySteps(system: PartsAndCauses, measurement: Measureme
     ...(had === undefined ? {} : { measured: { value: had, text: shareText(had) } }),
   });
   const shares = partsWith(system, (cause) => cause.share);
-  const independent = inSeries(shares);
+  const independent = serialAvailability(shares);
   const whole = causes.length === 0 ? independent : availableTogether(system);
   return [
     ...causes.map((cause, i) =>

@@ -6,8 +6,8 @@ import { checkOptions, numberWithin, shareOf, wholeNumber, type OptionFields } f
 import { YEAR } from './quantities.ts';
 
 /** Of parts that are all needed. */
-export const inSeries = (shares: readonly number[]): number =>
-  shares.reduce((product, share, i) => product * shareOf(share, `inSeries[${i}]`), 1);
+export const serialAvailability = (shares: readonly number[]): number =>
+  shares.reduce((product, share, i) => product * shareOf(share, `serialAvailability[${i}]`), 1);
 
 export interface RedundantOptions {
   /** Of one of them. */
@@ -24,12 +24,12 @@ const REDUNDANT_OPTIONS: OptionFields<RedundantOptions> = {
 };
 
 /** Of several alike, so many of which are needed: the binomial law. */
-export function redundant(options: RedundantOptions): number {
-  checkOptions(options, REDUNDANT_OPTIONS, 'redundant');
+export function redundantAvailability(options: RedundantOptions): number {
+  checkOptions(options, REDUNDANT_OPTIONS, 'redundantAvailability');
   const { share, count, needed = 1 } = options;
-  shareOf(share, 'redundant.share');
-  wholeNumber(count, 'redundant.count', { most: 1_000 });
-  wholeNumber(needed, 'redundant.needed', { most: count });
+  shareOf(share, 'redundantAvailability.share');
+  wholeNumber(count, 'redundantAvailability.count', { most: 1_000 });
+  wholeNumber(needed, 'redundantAvailability.needed', { most: count });
   return enoughOf(
     Array.from({ length: count }, () => share),
     needed,

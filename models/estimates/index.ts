@@ -5,8 +5,8 @@
  */
 export {
   downtimeAYear,
-  inSeries,
-  redundant,
+  serialAvailability,
+  redundantAvailability,
   repaired,
   type RedundantOptions,
   type RepairedOptions,
@@ -23,3 +23,4 @@ export { estimatedDesign } from './estimated-design.ts';
 export { usualLatencies } from './latencies.ts';
 export type { EstimatedCause, EstimatedPart } from './parts.ts';
 export type { Quantity } from './quantities.ts';
+export * from './deprecated.ts';

@@ -33,7 +33,7 @@ import type {
   Payload,
   Sampler,
 } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { Fold } from './fold.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
 import { seal } from './sealed.ts';
@@ -52,7 +52,7 @@ export interface CommandServerOptions<V, C> extends Fold<V> {
   /** Seals what events tell of persons. */
   readonly keys?: NodeRef<KeyStoreProtocol>;
   /** What another part commands by `ask`; the stream is its key. Default: it is refused. */
-  readonly commandOf?: (asked: Ask) => C;
+  readonly commandOf?: (asked: ComponentRequest) => C;
   /** What becomes of a decision when somebody else has appended meanwhile. Default `decide-again`. */
   readonly conflicts?: 'decide-again' | 'append-again';
   /** What a command is that comes again under its name. Default `known`: it has had its events. */
@@ -85,7 +85,7 @@ const OPTIONS: OptionFields<CommandServerOptions<unknown, unknown>> = {
   role: true,
 };
 
-export interface CommandProtocol<C> extends AskProtocol {
+export interface CommandProtocol<C> extends ComponentProtocol {
   /** `operation` names the command for ever: all attempts have the same. Answers with its last event, by whose position it can be found in a view. */
   command(payload: { readonly stream: string; readonly operation: string; readonly command: C }): Done;
 }
@@ -146,7 +146,7 @@ class CommandDesk<V, C> {
     this.deadline = parsePeriod(options.deadline ?? ms(200), 'commandServer.deadline');
   }
 
-  *ask(asked: Ask, ctx: ServerContext<V>): Flow<Answer> {
+  *ask(asked: ComponentRequest, ctx: ServerContext<V>): Flow<ComponentResponse> {
     const { commandOf } = this.options;
     const { op, operation, key = operation } = asked;
     if (commandOf === undefined || op === 'read' || operation === undefined || key === undefined)

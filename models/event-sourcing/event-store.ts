@@ -12,8 +12,8 @@
  */
 import { checkOptions, compile, copyOf, defineActor, exponential, ms, oneOf, reject } from '../../sim/index.ts';
 import type { Actor, CallError, Context, Distribution, Flow, OptionFields, Payload, Sampler } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
 import { logSynced } from '../storage/log-file.ts';
 import { judgeAppend, whyNotExpected } from './expected-version.ts';
@@ -144,7 +144,10 @@ class AppendDesk {
     this.open = compile(open, 'eventStore.open');
   }
 
-  *ask({ op, operation = '', key = operation, value = operation }: Ask, ctx: StoreContext): Flow<Answer> {
+  *ask(
+    { op, operation = '', key = operation, value = operation }: ComponentRequest,
+    ctx: StoreContext,
+  ): Flow<ComponentResponse> {
     const by = ctx.self.id;
     if (op !== 'read') {
       yield* this.append({ stream: key, events: [{ id: operation, type: ASKED, data: value }] }, ctx);

@@ -6,7 +6,7 @@
  */
 import { checkOptions, defineActor, reject } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface KeyStoreOptions {
   /** Default `keys`. */

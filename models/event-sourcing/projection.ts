@@ -38,8 +38,8 @@ import type {
   Payload,
   Sampler,
 } from '../../sim/index.ts';
-import type { Answer, AskProtocol } from '../parts/ask.ts';
-import { untilSignalled } from '../replication/until-signal.ts';
+import type { ComponentResponse, ComponentProtocol } from '../base/component-request.ts';
+import { untilSignalled } from '../base/wait-for-signal.ts';
 import { fresh, isAsFar, take, type Course, type Rebuilt } from './course.ts';
 import type { Fold } from './fold.ts';
 import { hasFollowed, type Followed } from './followed.ts';
@@ -97,7 +97,7 @@ export interface ProjectionState<V> extends Course<V> {
   beside?: Rebuilt<V>;
 }
 
-export interface ProjectionProtocol extends AskProtocol {
+export interface ProjectionProtocol extends ComponentProtocol {
   /**
    * What the view says of a key. With `position` it has the event there, such as the one that the asker has just written; refused with `not-yet` when
    * that takes longer than `wait`, 0 unless given.
@@ -131,7 +131,7 @@ export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionSt
     phase: ({ beside }) => (beside === undefined ? 'projection' : 'rebuilding'),
     doors: {
       rebuild: (_asked, ctx) => projector.rebuild(ctx),
-      *ask({ op, key = '' }, ctx): Flow<Answer> {
+      *ask({ op, key = '' }, ctx): Flow<ComponentResponse> {
         if (op !== 'read') throw reject('read-only', `${ctx.self.id} is a view: it changes by events only`);
         const { value } = yield* projector.look({ key }, ctx);
         return { by: ctx.self.id, value };

@@ -7,7 +7,7 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
-import type { Ask } from '../parts/ask.ts';
+import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guarded } from '../server/server-state.ts';
@@ -53,7 +53,7 @@ export class Errands {
     return function* ({ id, stream, data }, ctx) {
       yield* ctx.work(service.sample(ctx.random));
       const value = typeof data === 'string' || typeof data === 'number' ? { value: data } : {};
-      const payload: Ask = { op: 'do', operation: id, key: stream, ...value };
+      const payload: ComponentRequest = { op: 'do', operation: id, key: stream, ...value };
       const made = downstream.make({ payload, expires: Infinity, asked: true }, ctx);
       if (made !== undefined) yield* made;
       return appends === undefined ? [] : [{ type: appends }];

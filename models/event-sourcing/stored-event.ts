@@ -1,6 +1,6 @@
 /** Events, and what is said to the store that keeps them. */
 import type { Micros } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import type { ExpectedVersion } from './expected-version.ts';
 import type { Personal } from './sealed.ts';
 
@@ -40,7 +40,7 @@ export interface Appended {
 }
 
 /** What is asked by `ask` is an event `asked`, under the operation's name, in the stream of its key; a read gives what the last of those told. */
-export interface EventStoreProtocol extends AskProtocol {
+export interface EventStoreProtocol extends ComponentProtocol {
   /** All events or none. Refused with `wrong-version` and the version in `detail`, -1 for no stream. `expected` is `any` unless given. */
   append(payload: {
     readonly stream: string;

@@ -19,7 +19,7 @@ import {
   type Duration,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { MACHINES } from './snowflake.ts';
 
 export interface MachineLease {

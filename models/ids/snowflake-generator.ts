@@ -26,7 +26,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { STARTS_AT, type IdProtocol } from './id-protocol.ts';
 import type { MachineLease, MachineRegistryProtocol } from './machine-registry.ts';
 import { MACHINES, skipTo, snowflakeId, stepSnowflake, TWITTER_EPOCH, type SnowflakeClock } from './snowflake.ts';

@@ -16,7 +16,7 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { INCREMENT_OPTIONS, checkedIncrement, nextInSequence, type IncrementOptions } from './auto-increment.ts';
 import type { IdProtocol } from './id-protocol.ts';
 

@@ -35,7 +35,7 @@ import {
   type ReplicaState,
 } from '../replication/replica-state.ts';
 import { appendCommand } from '../replication/replicated-log.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import type { CommitRecord, FollowedFrom, TransactionalStoreProtocol } from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';

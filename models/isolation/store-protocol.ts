@@ -1,5 +1,5 @@
 /** What clients of a transactional store say to it. */
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import type { RowDelete, RowInsert, RowRead, RowWrite } from './statement.ts';
 import type { Rows } from './transaction-table.ts';
 
@@ -40,7 +40,7 @@ export interface RowsAnswer {
  * A statement may wait for locks. One whose transaction was aborted is rejected as `aborted`, with the rule in the detail: nothing of the
  * transaction has taken effect.
  */
-export interface TransactionalStoreProtocol extends AskProtocol {
+export interface TransactionalStoreProtocol extends ComponentProtocol {
   /** `age`: of the first attempt, when a transaction is tried again; without it the transaction is the youngest. */
   begin(payload: { readonly age?: number }): { readonly transaction: string; readonly age: number };
   read(payload: Asked<RowRead>): RowsAnswer;

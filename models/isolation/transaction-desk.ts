@@ -1,8 +1,8 @@
 /** Runs the transactions of a store's clients: sessions, connections, CPU time and lock waits. A `CommitLog` makes the commits durable. */
 import { CallError, compile, copyOf, parsePeriod, reject, wholeNumber } from '../../sim/index.ts';
 import type { Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import { postgres, type IsolationRules } from './levels.ts';
 import type { RowStatement } from './statement.ts';
 import type { InTransaction, RowsAnswer } from './store-protocol.ts';
@@ -228,7 +228,10 @@ export class TransactionDesk {
   }
 
   /** A transaction of its own, tried again when it is aborted. An operation's name is a row beside what it writes. */
-  *ask({ op, operation = '', key = operation, value = operation }: Ask, ctx: StoreContext): Flow<Answer> {
+  *ask(
+    { op, operation = '', key = operation, value = operation }: ComponentRequest,
+    ctx: StoreContext,
+  ): Flow<ComponentResponse> {
     const by = ctx.self.id;
     const name = `operation ${operation}`;
     for (let attempt = 1, age: number | undefined; ; attempt++) {

@@ -9,9 +9,9 @@
  */
 import { checkOptions, copyOf, defineActor, oneOf, reject } from '../../sim/index.ts';
 import type { Actor, Flow, OptionFields } from '../../sim/index.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import { logSynced } from '../storage/log-file.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
 import type { CommitRecord, FollowedFrom, TransactionalStoreProtocol } from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';

@@ -20,7 +20,7 @@ import {
   type Duration,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface LeaseServiceProtocol {
   /**

@@ -9,7 +9,7 @@
  * twice (as duplicate requests are in Raft, §8). Without fencing it does whatever it is told, as often as it is told.
  */
 import { checkOptions, defineActor, reject, type Actor, type Context, type OptionFields } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface ProtectedResourceProtocol {
   load(access: Access): { readonly version: number };

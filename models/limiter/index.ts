@@ -47,5 +47,6 @@ export { slidingWindowLog, type SlidingWindowLogState } from './sliding-window-l
 export { syncedLimiter, type SyncedLimiterOptions, type SyncedLimiterState } from './synced-limiter.ts';
 export { tokenBucket, type TokenBucketOptions, type TokenBucketState } from './token-bucket.ts';
 export type { WindowOptions } from './window-options.ts';
-export { heedingRetryAfter } from './retry-after.ts';
+export { respectRetryAfter } from './retry-after.ts';
 export type { RuleUpdateOptions } from './rule-updates.ts';
+export * from './deprecated.ts';

@@ -10,9 +10,9 @@ function toldBy({ code, detail }: CallError): Micros {
   return code === 'rate-limited' ? ((detail as Partial<RateLimited> | undefined)?.retryAfter ?? 0) : 0;
 }
 
-/** `heedingRetryAfter(fullJitter({ attempts: 8 }))`. What will never pass is not tried again. Throws ConfigError. */
-export function heedingRetryAfter(policy: RetryPolicy): RetryPolicy {
-  withFunctions(policy, ['delay'], 'heedingRetryAfter', 'a retry policy, such as fullJitter({ attempts: 8 })');
+/** `respectRetryAfter(fullJitter({ attempts: 8 }))`. What will never pass is not tried again. Throws ConfigError. */
+export function respectRetryAfter(policy: RetryPolicy): RetryPolicy {
+  withFunctions(policy, ['delay'], 'respectRetryAfter', 'a retry policy, such as fullJitter({ attempts: 8 })');
   return {
     attempts: policy.attempts,
     retryable: (error) => toldBy(error) < NEVER && policy.retryable?.(error) !== false,

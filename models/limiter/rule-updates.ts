@@ -4,11 +4,11 @@
  */
 import { CallError, checkOptions, ConfigError, parsePeriod, s } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 
 export interface RuleUpdateOptions {
   /** A store with the text of the rules, as `parseLimitRules` reads it. */
-  readonly from: NodeRef<AskProtocol>;
+  readonly from: NodeRef<ComponentProtocol>;
   /** Its key there. Default `limits`. */
   readonly key?: string;
   /** Between two looks, above 0. Default 10 s. */

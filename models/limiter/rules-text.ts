@@ -1,7 +1,7 @@
 /** Reads rules from YAML: what is wrong is said with its path, its value and what was expected there. */
 import * as v from 'valibot';
 import { ConfigError } from '../../sim/index.ts';
-import { dataOfYaml } from '../parts/yaml-data.ts';
+import { dataOfYaml } from '../base/yaml-data.ts';
 
 const UNITS = ['second', 'minute', 'hour', 'day'] as const;
 export type RuleUnit = (typeof UNITS)[number];

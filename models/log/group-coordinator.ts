@@ -27,7 +27,7 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { Assignor } from './assignors/assignor.ts';
 import { rangeAssignor } from './assignors/range.ts';
 import {

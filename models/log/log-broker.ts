@@ -29,7 +29,7 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ClusterMetadata, PartitionMetadata } from './cluster-metadata.ts';
 import { adopt, shrunk } from './in-sync-replicas.ts';
 import { following } from './log-follower.ts';

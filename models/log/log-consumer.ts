@@ -22,7 +22,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import type { EffectStoreProtocol } from '../queue/effect-store.ts';
 import { belonging, committed, owns, type MemberSettings } from './group-member.ts';
 import type { LogRecord } from './log-record.ts';

@@ -1,6 +1,6 @@
 /** What the leader of a partition does: appends what producers send, and gives it to followers and consumers. */
 import { CallError, copyOf, reject, type Flow } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { PartitionMetadata } from './cluster-metadata.ts';
 import { advance, changeInSync, grown, noteFetch } from './in-sync-replicas.ts';
 import type { Fetched, FetchRequest, ProduceRequest, ReplicaFetch } from './log-protocol.ts';

@@ -21,7 +21,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import { belonging, committed, owns, type MemberSettings } from './group-member.ts';
 import { DEADLINE, IdempotentWriter, insist, type NewMessage } from './idempotent-writer.ts';
 import type { LogRecord } from './log-record.ts';

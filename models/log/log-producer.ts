@@ -30,7 +30,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { Acks } from './log-protocol.ts';
 import type { LogMessage } from './log-record.ts';

@@ -6,7 +6,7 @@
 import { checkOptions, ConfigError, defineActor, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
 import { nobodyKnown, type Brokers, type KnowsLeaders } from './partition-leaders.ts';
@@ -26,7 +26,7 @@ const OPTIONS: OptionFields<LogPublisherOptions> = {
 };
 
 /** A message has the name of its operation as its id. Counter: published. Throws ConfigError. */
-export function logPublisher(options: LogPublisherOptions): Actor<KnowsLeaders, AskProtocol> {
+export function logPublisher(options: LogPublisherOptions): Actor<KnowsLeaders, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'logPublisher');
   const { brokers, partitions } = options;
   for (const field of ['brokers', 'partitions'] as const)
@@ -36,7 +36,7 @@ export function logPublisher(options: LogPublisherOptions): Actor<KnowsLeaders, 
     yield* ctx.sleep(timeout);
     throw reject('delivery-timeout', `${partition} has not acknowledged the message`, undefined, false);
   }
-  return defineActor<KnowsLeaders, AskProtocol>({
+  return defineActor<KnowsLeaders, ComponentProtocol>({
     role: 'publisher',
     init: nobodyKnown,
     flows: {

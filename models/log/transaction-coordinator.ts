@@ -26,7 +26,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import { nameOf, type TransactionName, type TransactionOutcome } from './partition-transactions.ts';
 import { decide, ending, endOf, type MarkerSettings } from './transaction-end.ts';
 import {

@@ -1,7 +1,7 @@
 /** What a transaction coordinator knows of its transactional ids, and how it keeps that on disk. */
 import { byName, reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import { LogFile } from '../storage/log-file.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { nobodyKnown, type KnowsLeaders } from './partition-leaders.ts';
 import type { TransactionOutcome } from './partition-transactions.ts';
 

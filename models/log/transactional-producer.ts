@@ -25,7 +25,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import { LogTransaction, newInstance, type TransactionParties } from './log-transaction.ts';
 import { nobodyKnown, type KnowsLeaders } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';

@@ -20,7 +20,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import { evaluated, type AlertRule, type AlertState } from './alert.ts';
 import { alarmFigures, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
 import { failedShare, withProbe, type ProbeMark } from './probe-record.ts';
@@ -41,7 +41,7 @@ export interface AlertProtocol {
 
 export interface MonitorOptions {
   /** Asked in turn. */
-  readonly targets: readonly NodeRef<AskProtocol>[];
+  readonly targets: readonly NodeRef<ComponentProtocol>[];
   /** `burnRateAlert(…)`, `failingAlert(…)`. */
   readonly alerts: readonly AlertRule[];
   /** Between two questions, above 0. Default 1 s. */
@@ -91,7 +91,7 @@ export function monitor(options: MonitorOptions): Actor<MonitorState, Record<nev
   const longest = Math.max(0, ...alerts.map(({ window }) => window));
 
   function* probe(n: number, ctx: Context<MonitorState>): Flow {
-    const target = targets[n % targets.length] as NodeRef<AskProtocol>;
+    const target = targets[n % targets.length] as NodeRef<ComponentProtocol>;
     let isFailed = false;
     try {
       yield* ctx.call(target, 'ask', { op: 'read', key: 'probe' }, { deadline });

@@ -12,7 +12,7 @@
  *         for: 2s
  */
 import { checkOptions, ConfigError, type Micros, type OptionFields } from '../../sim/index.ts';
-import { dataOfYaml } from '../parts/yaml-data.ts';
+import { dataOfYaml } from '../base/yaml-data.ts';
 import { labelTemplate, type LabelTemplate } from './label-template.ts';
 import { DURATION, prometheusDuration } from './promql/duration.ts';
 import { kindOf, type Expression } from './promql/expression.ts';

@@ -1,6 +1,6 @@
 /** A multi-primary node's keys: taking in an edit or what another node has, writing it down, reading it back after a crash. */
 import { copyOf, type Context, type DiskView, byName } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { advanced, includes, joined, type VersionVector } from '../versioning/version-vector.ts';
 import type { ConflictPolicy, SentEdit } from './conflict-policy.ts';
 import type { Cell, MultiPrimarySettings } from './settings.ts';

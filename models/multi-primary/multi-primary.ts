@@ -23,10 +23,10 @@ import {
   type Flow,
   type NodeRef,
 } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
-import { nextLife } from '../storage/next-life.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { nextLife } from '../base/next-incarnation.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ReadRequest, UpdateReply } from '../replication/command.ts';
 import { includes, type VersionVector } from '../versioning/version-vector.ts';
 import {
@@ -86,7 +86,11 @@ export function multiPrimary(options: MultiPrimaryOptions): Actor<MultiPrimarySt
 const flushed = (ctx: MultiPrimaryContext): Flow => syncOrStop(ctx, (state) => void (state.broken = true));
 
 /** An operation is a session of its own, so that one node makes it once, however often it is asked. */
-function* onAsk(asked: Ask, settings: MultiPrimarySettings, ctx: MultiPrimaryContext): Flow<Answer> {
+function* onAsk(
+  asked: ComponentRequest,
+  settings: MultiPrimarySettings,
+  ctx: MultiPrimaryContext,
+): Flow<ComponentResponse> {
   const by = ctx.self.id;
   const { op, operation = ownName(ctx) } = asked;
   const { key = operation, value = operation } = asked;

@@ -12,8 +12,8 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
-import { eachOnce } from '../replication/each-once.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
+import { eachOnce } from '../base/each-once.ts';
 import type { Change, ReadRequest, UpdateReply } from '../replication/command.ts';
 import type { VersionVector } from '../versioning/version-vector.ts';
 import type { ConflictPolicy, Reading, SentEdit } from './conflict-policy.ts';
@@ -34,7 +34,7 @@ export interface Replicated {
   readonly cell: Cell;
 }
 
-export interface MultiPrimaryProtocol extends AskProtocol {
+export interface MultiPrimaryProtocol extends ComponentProtocol {
   read(request: ReadRequest): Reading;
   edit(edit: SentEdit): UpdateReply;
   replicate(message: Replicated): void;

@@ -34,7 +34,7 @@ import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '..
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { Delivered } from '../queue/queue-state.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import type { OutboxEvent } from './outbox-event.ts';
 
 export interface InboxWorkerOptions {

@@ -4,11 +4,12 @@
  * @module orrery/models/outbox
  */
 export {
-  announcingServer,
+  outboxService,
   type Announcing,
   type AnnouncingServerOptions,
   type AnnouncingServerState,
-} from './announcing-server.ts';
+} from './outbox-service.ts';
 export { inboxWorker, type InboxWorkerOptions, type InboxWorkerState } from './inbox-worker.ts';
 export type { OutboxEvent } from './outbox-event.ts';
 export { outboxRelay, type OutboxRelayOptions, type OutboxRelayState } from './outbox-relay.ts';
+export * from './deprecated.ts';

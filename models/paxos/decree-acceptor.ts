@@ -1,6 +1,6 @@
 /** The acceptor of single-decree Paxos ("Paxos made simple", §2.2 and §2.5), and what it keeps on its disk. */
 import { reject, type DiskView, type Flow, byName } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst, readTwin, writeTwin } from '../storage/twin-record.ts';
 import { NO_BALLOT } from './ballots.ts';
 import {

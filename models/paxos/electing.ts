@@ -6,7 +6,7 @@
  * and who gives way to whom are for progress alone; with a handful of leaders at a time nothing wrong is chosen.
  */
 import type { Flow } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { mayPromise, reportsFrom } from './accepting.ts';
 import { ballotAbove } from './ballots.ts';

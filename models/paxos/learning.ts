@@ -1,6 +1,6 @@
 /** The learner: what is chosen, applied in order, and fetched from others where it is missing ("Paxos made simple", §2.3, §3). */
 import { copyOf, type Flow } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { apply, restored, textOf, type MachineInput } from '../replication/session-machine.ts';
 import type { CatchUp, Chosen, Proposal, SnapshotCopy } from './multi-paxos-protocol.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext, type Snapshot } from './multi-paxos-state.ts';

@@ -17,7 +17,7 @@
  * Simplified: the group's members are fixed; a snapshot is taken in one step and sent in one message; the leader has no lease.
  */
 import { checkOptions, defineActor, type Actor } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { servedByLeader } from '../replication/passing-on.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { otherLeader } from '../replication/must-lead.ts';

@@ -3,7 +3,7 @@ import { copyOf, reject, type Flow } from '../../sim/index.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from '../replication/command.ts';
 import { answerTo, isApplied, sessionName, type MachineInput } from '../replication/session-machine.ts';
 import type { SessionOpened } from '../replication/session-store.ts';
-import { untilSignalled } from '../replication/until-signal.ts';
+import { untilSignalled } from '../base/wait-for-signal.ts';
 import { mustLead } from '../replication/must-lead.ts';
 import { heartbeatAll, propose, roundDone } from './leading.ts';
 import { PROGRESS, type MultiPaxosState, type PaxosContext } from './multi-paxos-state.ts';

@@ -15,9 +15,9 @@
  * - Snapshots: two places in turn; the journal files that one replaces go when it is durable.
  */
 import type { DiskView, Flow } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst, readTwin, writeTwin } from '../storage/twin-record.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { latestSnapshot, writeInTurn } from '../replication/snapshot-places.ts';
 import {
   PROGRESS,

@@ -6,7 +6,7 @@
  * together, across crashes and slow consumers; what each keeps to itself cannot. Without `once` every request is an effect.
  */
 import { defineActor, reject, type Actor, type Context, type Flow, byName } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface Effect {
   /** The message's id. */

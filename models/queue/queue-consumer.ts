@@ -28,8 +28,8 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import { inShare } from '../hashing/in-share.ts';
-import { nextLife } from '../storage/next-life.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { nextLife } from '../base/next-incarnation.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { EffectStoreProtocol } from './effect-store.ts';
 import type { Delivered } from './queue-state.ts';
 import type { QueueProtocol } from './work-queue.ts';

@@ -24,11 +24,11 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { LockClient, type HeldLock, type LockUse } from '../lease/lock-client.ts';
-import type { Ask } from '../parts/ask.ts';
+import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guard } from '../server/server-state.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import type { MessageBody, QueueProtocol } from './work-queue.ts';
 
 export interface QueueWorkerOptions {
@@ -223,7 +223,7 @@ class Worker {
     yield* this.call({ ...job.body, op: 'do', operation: job.id }, ctx);
   }
 
-  private *call(payload: Ask, ctx: WorkerContext): Flow {
+  private *call(payload: ComponentRequest, ctx: WorkerContext): Flow {
     const calls = this.downstream.make({ payload, expires: Infinity, asked: true }, ctx);
     if (calls !== undefined) yield* calls;
   }

@@ -41,9 +41,9 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { QueueDelay } from './queue-delay.ts';
 import {
   emptyQueue,
@@ -60,7 +60,7 @@ import {
   type QueueState,
 } from './queue-state.ts';
 
-export interface QueueProtocol extends AskProtocol {
+export interface QueueProtocol extends ComponentProtocol {
   /**
    * Refused with `queue-full`, and with `group-priority` for a message with both. Publishing an id again is acknowledged and changes
    * nothing.
@@ -75,7 +75,7 @@ export interface QueueProtocol extends AskProtocol {
 }
 
 /** What of an `ask` is left for the workers. */
-export type MessageBody = Pick<Ask, 'op' | 'key' | 'value'>;
+export type MessageBody = Pick<ComponentRequest, 'op' | 'key' | 'value'>;
 
 export interface PublishRequest {
   readonly id: string;
@@ -261,7 +261,7 @@ function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext
 }
 
 /** What only reads leaves no work. The urgent ones come first, where the highest priority is 0 and goes down from there. */
-function* ask(asked: Ask, settings: Settings, ctx: QueueContext): Flow<Answer> {
+function* ask(asked: ComponentRequest, settings: Settings, ctx: QueueContext): Flow<ComponentResponse> {
   const { op, operation = ownName(ctx), key, value, priority = 0 } = asked;
   if (op === 'read') return { by: ctx.self.id };
   const body: MessageBody = {

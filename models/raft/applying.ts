@@ -1,7 +1,7 @@
 /** Applying what is committed, and compacting the log that it came from (paper §5.3, §7). */
 import { entryAt, lastIndex, termAt, type LogEntry } from './raft-log.ts';
 import type { Flow } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { apply, textOf } from '../replication/session-machine.ts';
 import type { Configuration } from './configuration.ts';
 import type { RaftContext, RaftState, Snapshot } from './raft-state.ts';

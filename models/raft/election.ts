@@ -1,6 +1,6 @@
 /** Leader election (paper §5.2, §5.4.1), with pre-vote (dissertation §9.6) and loyalty to a living leader (§4.2.3, §6.2). */
 import type { Flow } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { isQuorum, isVoter, membersOf } from './configuration.ts';
 import { appendAsLeader, advanceCommit } from './leading.ts';

@@ -1,6 +1,6 @@
 /** A leader's log: it only appends (Leader Append-Only, paper §5.3), and commits what a quorum has on its disks (§5.3, §5.4.2). */
 import type { Flow } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { commitTo } from './applying.ts';
 import { isJoint, isVoter, reachedByQuorum } from './configuration.ts';
 import { lastIndex, lastTerm, termAt, type Content } from './raft-log.ts';

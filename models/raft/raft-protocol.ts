@@ -1,11 +1,11 @@
 /** What Raft servers say to each other, and what clients and operators may ask of them. */
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import type { SessionKvProtocol } from '../replication/session-store.ts';
 import type { Configuration } from './configuration.ts';
 import type { LogEntry } from './raft-log.ts';
 
 /** What a server says that does not lead: `not-leader` (detail: `{ primary: string }`, '' for unknown). */
-export interface RaftProtocol extends SessionKvProtocol, AskProtocol {
+export interface RaftProtocol extends SessionKvProtocol, ComponentProtocol {
   /** Changes the group's members and waits until that is done. */
   reconfigure(request: Reconfiguration): { readonly index: number };
   /** Hands the leadership to another voter (dissertation §3.10). */

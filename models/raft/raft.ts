@@ -18,9 +18,9 @@
  * configuration's first version is known to all from the start.
  */
 import { checkOptions, defineActor, type Actor, type Flow } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { answered, type OwnOperations } from '../replication/ask-group.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { servedByLeader } from '../replication/passing-on.ts';
 import { awaitLeader } from '../replication/election-timing.ts';
 import { otherLeader } from '../replication/must-lead.ts';
@@ -37,7 +37,7 @@ import { open, update } from './requests.ts';
 import { RAFT_OPTIONS, raftSettings, type RaftOptions, type RaftSettings } from './settings.ts';
 import { transfer } from './transfer.ts';
 
-function ask(asked: Ask, settings: RaftSettings, ctx: RaftContext): Flow<Answer> {
+function ask(asked: ComponentRequest, settings: RaftSettings, ctx: RaftContext): Flow<ComponentResponse> {
   const own: OwnOperations = {
     read: (request) => read(request, settings, ctx),
     update: (command) => update(command, settings, ctx),

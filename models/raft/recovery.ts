@@ -1,6 +1,6 @@
 /** The state that a crash left on the disk (paper §5.1). */
 import type { DiskView } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { restored } from '../replication/session-machine.ts';
 import { lastIndex, lastPlace, upToDate } from './raft-log.ts';
 import { freshState, type RaftContext, type RaftState } from './raft-state.ts';

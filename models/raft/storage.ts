@@ -14,9 +14,9 @@
  * - Snapshots: two places in turn; the log that one replaces goes when it is durable.
  */
 import type { DiskView, Flow } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { copyToWriteFirst as firstCopyOf, readTwin, writeTwin } from '../storage/twin-record.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { latestSnapshot, writeInTurn } from '../replication/snapshot-places.ts';
 import { entryAt, lastIndex, lastPlace, termAt, upToDate, type LogEntry, type RaftLog } from './raft-log.ts';
 import type { Place } from './raft-protocol.ts';

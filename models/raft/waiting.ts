@@ -1,6 +1,6 @@
 /** How requests wait on a leader. */
 import { reject, type Flow } from '../../sim/index.ts';
-import { untilSignalled } from '../replication/until-signal.ts';
+import { untilSignalled } from '../base/wait-for-signal.ts';
 import type { RaftContext, RaftState } from './raft-state.ts';
 import { PROGRESS } from './roles.ts';
 import type { RaftSettings } from './settings.ts';

@@ -36,7 +36,7 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
 import type { Channels } from './live-messages.ts';
 import type { DeviceProtocol, LiveEvent, PushGatewayProtocol } from './push-gateway.ts';

@@ -7,7 +7,7 @@
  */
 import { checkOptions, copyOf, defineActor, parsePeriod, reject, s } from '../../sim/index.ts';
 import type { Actor, Duration, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import { isOn, type Channels } from './live-messages.ts';
 
 export interface HeldConnection {
@@ -17,7 +17,7 @@ export interface HeldConnection {
   readonly channel: Channels;
 }
 
-export interface ConnectionDirectoryProtocol extends AskProtocol {
+export interface ConnectionDirectoryProtocol extends ComponentProtocol {
   /** They are there, or still there. */
   holds(report: { readonly gateway: NodeRef; readonly connections: readonly HeldConnection[] }): void;
   /** It has ended. */

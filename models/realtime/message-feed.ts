@@ -4,7 +4,7 @@
  */
 import { checkOptions, defineActor, reject, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 import { addTo, noMessages, since, type LiveMessage, type PollProtocol, type Tail } from './live-messages.ts';
@@ -27,7 +27,7 @@ export interface MessageFeedState {
   broken: boolean;
 }
 
-export type MessageFeedProtocol = AskProtocol & PollProtocol;
+export type MessageFeedProtocol = ComponentProtocol & PollProtocol;
 
 /** The actor: `do` posts a message to the channel that is its key. Counters: posted. Throws ConfigError. */
 export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeedState, MessageFeedProtocol> {
@@ -46,7 +46,7 @@ export function messageFeed(options: MessageFeedOptions = {}): Actor<MessageFeed
       addTo(durable, { ...(tail.messages.shift() as LiveMessage) }, remembers);
   };
 
-  function* post(asked: Ask, ctx: Context<MessageFeedState>): Flow<Answer> {
+  function* post(asked: ComponentRequest, ctx: Context<MessageFeedState>): Flow<ComponentResponse> {
     const { op, key = '', operation = ownName(ctx) } = asked;
     if (op !== 'do') throw reject('not-a-message', 'a feed is asked to do something: to deliver it');
     // What others write while this one waits for the disk is not on it yet.

@@ -1,6 +1,6 @@
 /** Answers to those who ask for messages: at once, or when there are some. */
 import type { Context, Flow } from '../../sim/index.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import type { PollRequest, Polled } from './live-messages.ts';
 
 /** Looks again whenever the node signals `message`, until there is something to tell, or the time is over. */

@@ -33,7 +33,7 @@ import type {
   OptionFields,
   Sampler,
 } from '../../sim/index.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import type { ConnectionDirectoryProtocol } from './directory.ts';
 import {
   addTo,

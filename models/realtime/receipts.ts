@@ -6,14 +6,14 @@
  */
 import { checkOptions, compile, ms, withFunctions } from '../../sim/index.ts';
 import type { Context, Distribution, Flow, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
-import { untilAnswered } from '../applications/until-answered.ts';
-import type { Ask, AskProtocol } from '../parts/ask.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
+import type { ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 
 export interface ReceiptOptions {
-  readonly to: NodeRef<AskProtocol>;
+  readonly to: NodeRef<ComponentProtocol>;
   /** The receipt for a message, given its name. */
-  readonly of: (message: string) => Ask;
+  readonly of: (message: string) => ComponentRequest;
   /** How long after it was heard: the time until somebody reads it. Default none. */
   readonly after?: Distribution;
 }
@@ -50,7 +50,7 @@ export class Receipts {
       told += heard.length;
       // What comes meanwhile is for the next time.
       if (this.after !== undefined) yield* ctx.sleep(this.after.sample(ctx.random));
-      for (const message of last.values()) yield* untilAnswered(ctx, to, 'ask', of(message), DEADLINE);
+      for (const message of last.values()) yield* retryUntilResponse(ctx, to, 'ask', of(message), DEADLINE);
     }
   }
 }

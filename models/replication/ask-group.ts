@@ -1,6 +1,6 @@
 /** How a replicated store answers `ask`: with its own reads and updates. */
 import type { Context, Flow } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
 
 export interface OwnOperations {
@@ -13,7 +13,7 @@ export const ownName = <S>(ctx: Context<S>): string =>
   `${ctx.self.id}@${ctx.clock.monotonic}/${ctx.random.int(2 ** 32)}`;
 
 /** What takes effect leaves its name under its key. */
-export function* answered<S>(asked: Ask, own: OwnOperations, ctx: Context<S>): Flow<Answer> {
+export function* answered<S>(asked: ComponentRequest, own: OwnOperations, ctx: Context<S>): Flow<ComponentResponse> {
   const by = ctx.self.id;
   const { op, operation = ownName(ctx) } = asked;
   const { key = operation, value = operation } = asked;

@@ -1,6 +1,6 @@
 /** Who becomes primary: by silence (naive), or by the votes of a majority. */
 import { reject, type Flow } from '../../sim/index.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { advanceCommit, appendToAll, unknownProgress } from './log-shipping.ts';
 import { peerNamed, type ReplicaSettings, type Vote, type VoteRequest } from './replica-protocol.ts';
 import { awaitPrimary, becomeReplica, followTerm, holdsLease, onDisk, PROGRESS } from './replica-role.ts';

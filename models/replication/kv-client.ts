@@ -26,8 +26,8 @@ import {
   type OptionFields,
   type QuorumUsed,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../client/one-at-a-time.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { oneAtATime } from '../base/one-at-a-time.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import type { Change, StoredValue } from './command.ts';
 
 export interface KvClientState {

@@ -33,7 +33,7 @@ import {
   type Flow,
   type Sampler,
 } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { answered, type OwnOperations } from './ask-group.ts';
 import type { Command, ReadReply, ReadRequest, UpdateReply } from './command.ts';
 import { ownEntriesDurable } from './election.ts';
@@ -152,7 +152,7 @@ function* serve(service: Sampler, settings: ReplicaSettings, ctx: ReplicaContext
   yield* ctx.work(service.sample(ctx.random));
 }
 
-function ask(asked: Ask, settings: ReplicaSettings, ctx: ReplicaContext): Flow<Answer> {
+function ask(asked: ComponentRequest, settings: ReplicaSettings, ctx: ReplicaContext): Flow<ComponentResponse> {
   const own: OwnOperations = {
     read: (request) => read(request, settings, ctx),
     update: (command) => update(command, settings, ctx),

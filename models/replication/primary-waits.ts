@@ -5,7 +5,7 @@ import { reachedBy } from './reached-by.ts';
 import type { ReplicaSettings } from './replica-protocol.ts';
 import { holdsLease, PROGRESS } from './replica-role.ts';
 import type { ReplicaContext, ReplicaState } from './replica-state.ts';
-import { untilSignalled } from './until-signal.ts';
+import { untilSignalled } from '../base/wait-for-signal.ts';
 
 export const otherPrimary = ({ role, primary }: ReplicaState): string => (role === 'primary' ? '' : primary);
 

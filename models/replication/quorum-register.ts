@@ -16,7 +16,7 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { StoredValue } from './command.ts';
 
 /** When a value was written, as its writer sees it: ordered by counter, then by writer. */

@@ -13,9 +13,9 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import type { Command, ReplicatedKvProtocol } from './command.ts';
-import { eachOnce } from './each-once.ts';
+import { eachOnce } from '../base/each-once.ts';
 import type { LogEntry } from './replica-state.ts';
 
 /** The messages between the nodes of a group, and from its operator. */
@@ -34,7 +34,7 @@ export interface ReplicationProtocol {
   confirmMembers(request: { readonly term: number; readonly version: number }): void;
 }
 
-export interface ReplicaProtocol extends ReplicationProtocol, ReplicatedKvProtocol, AskProtocol {
+export interface ReplicaProtocol extends ReplicationProtocol, ReplicatedKvProtocol, ComponentProtocol {
   /** From a former primary: updates that it had from this index on, and the present one lacks (lost-tail.ts). */
   takeBack(request: { readonly since: number; readonly commands: readonly Command[] }): void;
 }

@@ -1,6 +1,6 @@
 /** How a replica changes its role, and how long it waits before it wants to. */
 import type { Flow, Micros } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ReplicaSettings } from './replica-protocol.ts';
 import { enterTerm, type ReplicaContext, type ReplicaState } from './replica-state.ts';
 import { termAt } from './replicated-log.ts';

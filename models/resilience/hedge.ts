@@ -16,7 +16,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Duration, Flow, Micros } from '../../sim/index.ts';
-import { retryBudget, type RetryBudgetOptions } from '../client/retry-budget.ts';
+import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import { latencyQuantile, noteLatency, type LatencyBuckets } from './latency-quantile.ts';
 import { expired, type Attempt, type CallScope, type Policy, type PolicyHost } from './policy.ts';
 

@@ -17,8 +17,9 @@ export { lastGoodAnswer, type LastGoodAnswerOptions, type LastGoodState } from '
 export { loadShedder, type LoadShedderOptions } from './load-shedder.ts';
 export { nextAddress, type NextAddressOptions } from './next-address.ts';
 export type { Attempt, CallScope, Ending as CallEnding, Policy, PolicyContext, PolicyHost } from './policy.ts';
-export { retryAround, type RetryAroundOptions, type RetryState } from './retry-around.ts';
+export { retryPolicy, type RetryAroundOptions, type RetryState } from './retry-policy.ts';
 export { sidecar, type SidecarOptions, type SidecarState } from './sidecar.ts';
 export { tiedRequests, type TiedRequestsOptions } from './tied-requests.ts';
-export { timeLimit, type TimeLimitOptions } from './time-limit.ts';
+export { timeoutPolicy, type TimeLimitOptions } from './timeout-policy.ts';
 export type { Probed, TripRule } from './trip-rule.ts';
+export * from './deprecated.ts';

@@ -1,12 +1,12 @@
 /** Which of a server's requests make a call further down. */
 import { checkOptions, ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import type { Ask } from '../parts/ask.ts';
-import type { ServiceRequest } from './service-protocol.ts';
+import type { ComponentRequest } from '../base/component-request.ts';
+import type { ServiceRequest } from '../base/service-protocol.ts';
 
 export interface CallFilter {
   /** What they ask for; a `request` reads. Default: anything. */
-  readonly ops?: readonly Ask['op'][];
+  readonly ops?: readonly ComponentRequest['op'][];
   /** Keys are spread over `of` places, and it is about those of place `nth` (0, 1, …). Default: all keys. */
   readonly shard?: { readonly nth: number; readonly of: number };
 }
@@ -16,7 +16,7 @@ const SHARD_OPTIONS: OptionFields<{ nth: number; of: number }> = {
   nth: 'a whole number from 0 on',
   of: 'how many places there are',
 };
-const OPS: readonly Ask['op'][] = ['read', 'write', 'do'];
+const OPS: readonly ComponentRequest['op'][] = ['read', 'write', 'do'];
 
 /** Throws ConfigError. */
 export function callFilter(options: CallFilter, where: string): (request: ServiceRequest) => boolean {
@@ -30,7 +30,7 @@ export function callFilter(options: CallFilter, where: string): (request: Servic
     wholeNumber(shard.nth, `${where}.shard.nth`, { least: 0, most: shard.of - 1 });
   }
   return ({ key = '', ...request }) => {
-    const { op = 'read' } = request as Partial<Ask>;
+    const { op = 'read' } = request as Partial<ComponentRequest>;
     return (ops?.includes(op) ?? true) && (shard === undefined || murmur3(key) % shard.of === shard.nth);
   };
 }

@@ -3,8 +3,8 @@ import { CallError, ConfigError, checkOptions, oneOf, parseDuration, shareOf } f
 import type { CallOptions, Context, Flow, Micros, NodeRef, Op, Waitable } from '../../sim/index.ts';
 import { ASIDE_OPTIONS, Aside, type AsideState } from '../cache/aside.ts';
 import { preferringCall, ROUTINGS, type Preference } from '../client/routing.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
-import { innerContext } from '../parts/inner-context.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
+import { innerContext } from '../base/inner-context.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import type { CallScope } from '../resilience/policy.ts';
 import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts';
@@ -12,7 +12,7 @@ import type { KvFound } from '../storage/kv-protocol.ts';
 import { callFilter } from './call-filter.ts';
 import { CALL_OPTIONS, PROPAGATIONS, type DownstreamCall } from './server-options.ts';
 import type { Guard, Guarded } from './server-state.ts';
-import type { ServiceRequest } from './service-protocol.ts';
+import type { ServiceRequest } from '../base/service-protocol.ts';
 
 /** A request whose own work is done. */
 export interface Served {
@@ -185,7 +185,7 @@ export class Downstream<S extends Guarded> {
     { payload }: Served,
     ctx: Context<S>,
   ): Flow<unknown> {
-    const { key, op = 'read', value } = payload as Partial<Ask>;
+    const { key, op = 'read', value } = payload as Partial<ComponentRequest>;
     if (key === undefined || op === 'do') return yield* ask();
     const at = chain?.policies.length ?? 0;
     const inner = innerContext(ctx, (state: S) => (guardOf(state).states[place] as PolicyStates)[at] as AsideState);
@@ -204,7 +204,7 @@ const messageOf = ({ message }: Call, { asked }: Served): string => message ?? (
 function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object): unknown {
   const payload: unknown = typeof given === 'function' ? given(own) : given;
   if (!asked) return payload ?? own;
-  const { operation } = own as Partial<Ask>;
+  const { operation } = own as Partial<ComponentRequest>;
   const named = nth > 0 && operation !== undefined ? { operation: `${operation}/${nth}` } : {};
   return payload === undefined && nth === 0 ? own : { ...own, ...named, ...(payload as object) };
 }
@@ -241,7 +241,7 @@ function* lastOf(made: Op<unknown[]>): Flow<unknown> {
 
 /** What a store answers to `ask`, as a cache keeps it. */
 function* foundIn(asked: Waitable<unknown>): Flow<KvFound> {
-  const { value } = ((yield* asked) ?? {}) as Partial<Answer>;
+  const { value } = ((yield* asked) ?? {}) as Partial<ComponentResponse>;
   return value === undefined || value === null ? { found: false } : { found: true, value };
 }
 

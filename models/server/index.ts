@@ -28,4 +28,4 @@ export { relativeCapacity, type Scalability } from './scalability.ts';
 export type { DownstreamCall, ServerOptions } from './server-options.ts';
 export type { ServerState } from './server-state.ts';
 export { server, serverNode } from './server.ts';
-export type { ServiceProtocol, ServiceReply, ServiceRequest } from './service-protocol.ts';
+export type { ServiceProtocol, ServiceReply, ServiceRequest } from '../base/service-protocol.ts';

@@ -12,7 +12,7 @@ import { firstComeFirstServed } from './disciplines/first-come-first-served.ts';
 import { SharedProcessor } from './shared-processor.ts';
 import type { ServerSettings } from './server-options.ts';
 import type { RequestNames, ServerState } from './server-state.ts';
-import type { ServiceProtocol, ServiceRequest } from './service-protocol.ts';
+import type { ServiceProtocol, ServiceRequest } from '../base/service-protocol.ts';
 
 type ServerContext = Context<ServerState>;
 

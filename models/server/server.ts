@@ -12,18 +12,18 @@
  */
 import { CallError, checkOptions, defineActor, reject } from '../../sim/index.ts';
 import type { Actor, Context, Flow, Micros, NodeOptions, Sampler } from '../../sim/index.ts';
-import type { Answer, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentProtocol } from '../base/component-request.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import { Downstream } from './downstream.ts';
 import { RequestQueue, type Job } from './request-queue.ts';
 import { SERVER_OPTIONS, settingsOf, type ServerOptions, type ServerSettings } from './server-options.ts';
 import type { Guard, ServerState } from './server-state.ts';
-import type { ServiceProtocol, ServiceRequest } from './service-protocol.ts';
+import type { ServiceProtocol, ServiceRequest } from '../base/service-protocol.ts';
 
-export type { ServiceProtocol } from './service-protocol.ts';
+export type { ServiceProtocol } from '../base/service-protocol.ts';
 
 /** Servers are asked in two ways; only `ask` brings answers back from further down. */
-export interface ServerProtocol extends ServiceProtocol, AskProtocol {}
+export interface ServerProtocol extends ServiceProtocol, ComponentProtocol {}
 
 type ServerContext = Context<ServerState>;
 
@@ -59,8 +59,8 @@ export function server(options: ServerOptions = {}): Actor<ServerState, ServerPr
 const admitted = (state: ServerState): PolicyStates => (state.guard as Guard).states[0] as PolicyStates;
 
 /** What was read further down is passed on. */
-function answered(by: string, answer: unknown): Answer {
-  const { value } = (answer ?? {}) as Partial<Answer>;
+function answered(by: string, answer: unknown): ComponentResponse {
+  const { value } = (answer ?? {}) as Partial<ComponentResponse>;
   return value === undefined ? { by } : { by, value };
 }
 
@@ -101,7 +101,7 @@ class ServiceDesk {
   }
 
   /** `asked`: it came as `ask`, and is answered with what the last required call answered. */
-  *request(payload: ServiceRequest, asked: boolean, ctx: ServerContext): Flow<Answer> {
+  *request(payload: ServiceRequest, asked: boolean, ctx: ServerContext): Flow<ComponentResponse> {
     const expires = payload.within === undefined ? Infinity : ctx.clock.monotonic + payload.within;
     if (ctx.state.inFlight >= this.maxInFlight) {
       ctx.count('shed');

@@ -24,9 +24,9 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
-import { eachOnce } from '../replication/each-once.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
+import { eachOnce } from '../base/each-once.ts';
 import { advanced, includes, knows, type VersionVector } from '../versioning/version-vector.ts';
 import type { Accepted, AcceptedWrite, SessionServerProtocol } from './session-protocol.ts';
 

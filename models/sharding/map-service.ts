@@ -19,7 +19,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, DiskView, Flow, Micros, NodeRef } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { MapProtocol, ShardProtocol } from './shard-protocol.ts';
 import { divided, moved, shardNamed, type Sharding, type ShardMap } from './sharding.ts';
 

@@ -23,7 +23,7 @@ import {
   byName,
 } from '../../sim/index.ts';
 import type { Actor, Duration, Flow, Micros } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { changed } from '../replication/changed.ts';
 import type { Command, StoredValue } from '../replication/command.ts';
 import type { Addressed, Copied, Entries, Entry, Handover, Released, ShardProtocol } from './shard-protocol.ts';

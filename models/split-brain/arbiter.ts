@@ -9,7 +9,7 @@
  */
 import { checkOptions, defineActor, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface ArbiterProtocol {
   /** Refused with `other-side`, `stopped`. */

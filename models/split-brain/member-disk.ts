@@ -4,7 +4,7 @@
  */
 import { CallError, copyOf, type DiskView, byName } from '../../sim/index.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { Flow } from '../../sim/index.ts';
 import type { MemberContext, MemberState, Sets, View } from './member-state.ts';
 

@@ -20,7 +20,7 @@ import {
   byName,
 } from '../../sim/index.ts';
 import type { Command, ReadReply, UpdateReply } from '../replication/command.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { addElement, cutDamagedTail, readMember, synced, writeMeta, written } from './member-disk.ts';
 import {
   MEMBER_OPTIONS,

@@ -7,7 +7,7 @@
  * Cells are merged, so any subset of the unsynced records that a crash keeps gives tables that this node may have had.
  */
 import { CallError, copyOf, reject, type DiskView, type Flow, byName } from '../../sim/index.ts';
-import { syncOrStop } from './sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { lookUp } from './sorted-table.ts';
 import type { Versioning } from '../versioning/versioning.ts';
 import type { CellSettings, CellContext, CellState, Entries, Entry, Recovered, Unsynced } from './cell-state.ts';

@@ -24,4 +24,4 @@ export {
   type Run,
   type SortedTable,
 } from './sorted-table.ts';
-export { syncOrStop } from './sync-or-stop.ts';
+export { syncOrStop } from '../base/sync-or-stop.ts';

@@ -7,7 +7,7 @@
 import { reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import type { LogFile } from './log-file.ts';
 import { numberedFile } from './numbered-log.ts';
-import { syncOrStop } from './sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface JournalledState {
   /** Its disk has failed to sync: it accepts nothing until it is restarted. */

@@ -30,7 +30,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, DiskView, Distribution, Flow, Sampler } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { isNew, memoryFrom, noteAsked, recordOf, type Memory, type MemoryRecord } from './remembered.ts';
 import type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
 
@@ -55,7 +55,7 @@ const KV_STORE_OPTIONS: OptionFields<KvStoreOptions> = {
   role: true,
 };
 
-export interface KvStoreProtocol extends KvProtocol, AskProtocol {}
+export interface KvStoreProtocol extends KvProtocol, ComponentProtocol {}
 
 export interface KvStoreState {
   values: Map<string, KvValue>;
@@ -155,7 +155,7 @@ class KvTable {
   }
 
   /** What takes effect leaves its name under its key. */
-  *ask(asked: Ask, ctx: StoreContext): Flow<Answer> {
+  *ask(asked: ComponentRequest, ctx: StoreContext): Flow<ComponentResponse> {
     const { op, operation = '', token } = asked;
     const { key = operation, value = operation } = asked;
     const by = ctx.self.id;

@@ -7,7 +7,7 @@
  * 4. What recovery leaves out is cut off before anything is appended. Otherwise it would hide new records, or come back behind them.
  */
 import { reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
-import { syncOrStop } from './sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 /** Whether no record is missing between `before` and `record`. The first record has none before it. */
 type Follows<R> = (record: R, before: R | undefined) => boolean;

@@ -1,7 +1,7 @@
 /** What a store remembers of those who ask it by name: the last operations, and the highest token of each key. */
 import { reject } from '../../sim/index.ts';
 import type { Context } from '../../sim/index.ts';
-import type { Ask } from '../parts/ask.ts';
+import type { ComponentRequest } from '../base/component-request.ts';
 
 export interface Memory {
   /** Names of operations that have written, the oldest first. */
@@ -49,7 +49,7 @@ export function noteAsked(
 /** False for an operation that has written already. With `fencing` it refuses what comes under an earlier holder's lock. */
 export function isNew(
   memory: Memory | undefined,
-  { operation, token }: Ask,
+  { operation, token }: ComponentRequest,
   { key, fencing }: { readonly key: string; readonly fencing: boolean },
   ctx: Pick<Context, 'note'>,
 ): boolean {

@@ -15,7 +15,7 @@ import {
   reject,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
-import type { Answer, Ask } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';
 import type { EventSourceProtocol, StreamEntry } from './stream-protocol.ts';
@@ -94,7 +94,7 @@ function* record(event: TimedEvent, ctx: SourceContext): Flow {
 }
 
 /** Each request but a read is an event of value 1, which happens when it arrives. */
-function* ask(asked: Ask, ctx: SourceContext): Flow<Answer> {
+function* ask(asked: ComponentRequest, ctx: SourceContext): Flow<ComponentResponse> {
   if (asked.op === 'read') return { by: ctx.self.id };
   const { operation: id = ownName(ctx), key = '' } = asked;
   yield* record({ id, key, time: ctx.clock.wall, value: 1 }, ctx);

@@ -1,6 +1,6 @@
 /** What sources, workers and sink of a stream say to each other. */
 import type { Micros } from '../../sim/index.ts';
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 import type { WindowAnswer } from './keyed-windows.ts';
 import type { TimedEvent } from './timed-event.ts';
 
@@ -13,7 +13,7 @@ export type StreamEntry =
   | { readonly kind: 'watermark'; readonly time: Micros }
   | { readonly kind: 'barrier'; readonly checkpoint: number };
 
-export interface EventSourceProtocol extends AskProtocol {
+export interface EventSourceProtocol extends ComponentProtocol {
   /** An answer means that the source has it for good. An event that comes again is known by its id. */
   record(event: TimedEvent): void;
   /** At most `most` entries from place `from` on. */

@@ -36,7 +36,7 @@ import type {
   Sampler,
 } from '../../sim/index.ts';
 import { fnv1a } from '../hashing/fnv1a.ts';
-import { nextLife } from '../storage/next-life.ts';
+import { nextLife } from '../base/next-incarnation.ts';
 import { matchPattern, nothingBegun, takeForPattern, type EventPattern, type PatternState } from './event-pattern.ts';
 import {
   advanceWatermark,

@@ -8,8 +8,8 @@ import {
   type DiskView,
   type Flow,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { AccountChange, CommitOutcome } from './commit-protocol.ts';
 import { noteLately, type Lately } from './lately.ts';
 import { DECISIONS } from './participant-state.ts';

@@ -1,6 +1,6 @@
 /** Voting and ending, as participants of two and of three phases do it: what is told is on disk before it is told. */
 import { copyOf, type Flow } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { CommitOutcome, Proposal } from './commit-protocol.ts';
 import {
   admit,

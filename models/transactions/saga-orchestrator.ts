@@ -29,8 +29,8 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import { attempt } from './attempt.ts';
 import type { SagaStepProtocol } from './saga-participant.ts';
 

@@ -15,7 +15,7 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface SagaStepProtocol {
   /** `refused`: it has not been done, and will not be. */

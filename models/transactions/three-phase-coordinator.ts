@@ -18,7 +18,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import { attempt } from './attempt.ts';
 import type {
   AccountChange,

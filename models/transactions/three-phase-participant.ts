@@ -25,7 +25,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { CommitOutcome, Standing, StandingProtocol, ThreePhaseProtocol } from './commit-protocol.ts';
 import { attempt } from './attempt.ts';
 import {

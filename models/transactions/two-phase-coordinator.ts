@@ -26,7 +26,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { syncOrStop } from '../storage/sync-or-stop.ts';
+import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { AccountChange, Committed, CoordinatorProtocol, ParticipantProtocol } from './commit-protocol.ts';
 import {
   beginTransaction,

@@ -1,5 +1,5 @@
 /** What a sender of webhooks says to an endpoint. */
-import type { AskProtocol } from '../parts/ask.ts';
+import type { ComponentProtocol } from '../base/component-request.ts';
 
 export interface WebhookCall {
   /** The same in every attempt: by it the receiver knows a repeat. */
@@ -12,7 +12,7 @@ export interface WebhookCall {
 }
 
 /** What is asked by `ask` is an event under the operation's name, and signed when it comes. */
-export interface WebhookProtocol extends AskProtocol {
+export interface WebhookProtocol extends ComponentProtocol {
   /** An answer means that the receiver has it. Refused as `too-old`. */
   deliver(call: WebhookCall): void;
 }

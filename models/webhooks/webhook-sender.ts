@@ -20,11 +20,11 @@ import {
   wholeNumber,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields, RetryPolicy } from '../../sim/index.ts';
-import type { Answer, Ask, AskProtocol } from '../parts/ask.ts';
+import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
-import { signalWithin } from '../replication/until-signal.ts';
+import { signalWithin } from '../base/wait-for-signal.ts';
 import { Journal } from '../storage/journal.ts';
-import { unlessDiskFull } from '../storage/unless-disk-full.ts';
+import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { WebhookProtocol } from './webhook-protocol.ts';
 
 export interface WebhookSenderOptions {
@@ -89,10 +89,10 @@ type SenderContext = Context<WebhookSenderState>;
 const AT_ONCE = 8;
 
 /** Counters: delivered, failures, given-up. Throws ConfigError. */
-export function webhookSender(options: WebhookSenderOptions): Actor<WebhookSenderState, AskProtocol> {
+export function webhookSender(options: WebhookSenderOptions): Actor<WebhookSenderState, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'webhookSender');
   const sender = new Sender(options);
-  return defineActor<WebhookSenderState, AskProtocol>({
+  return defineActor<WebhookSenderState, ComponentProtocol>({
     role: 'sender',
     init: JOURNAL.initial,
     recover: JOURNAL.recover,
@@ -150,7 +150,7 @@ class Sender {
 
   readonly isOff = (failures: number): boolean => failures >= this.offAfter;
 
-  *accept(asked: Ask, ctx: SenderContext): Flow<Answer> {
+  *accept(asked: ComponentRequest, ctx: SenderContext): Flow<ComponentResponse> {
     const { op, operation = ownName(ctx), value } = asked;
     const { key = operation } = asked;
     if (op === 'read') return { by: ctx.self.id };

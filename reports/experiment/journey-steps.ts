@@ -1,5 +1,5 @@
 /** What a step of a journey is good for, held against the steps before it. */
-import type { Endurance, FaultTrial } from '../../sim/experiment/endurance.ts';
+import type { Endurance, FaultTrial } from '../../sim/experiment/measure-availability.ts';
 import type { MapData } from '../map/map-data.ts';
 
 /** A design that a system grows through. */

@@ -1,5 +1,5 @@
 /** The page of a system's weak points: plain HTML, no script. */
-import type { BlowKind } from '../../sim/experiment/blows.ts';
+import type { BlowKind } from '../../sim/experiment/injected-faults.ts';
 import type { Damage } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';

@@ -1,5 +1,5 @@
 /** The text of a document as lines of markup: keys, remarks, what is wrong, and which lines are meant. */
-import type { Problem } from '../../models/documents/index.ts';
+import type { Problem } from '../../design/index.ts';
 import { Markup } from '../markup.ts';
 
 /** First and last line, from 1. */

@@ -1,6 +1,6 @@
 /** The workbench: the text is the only truth; everything else shows what became of it. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import { embedded } from '../page/embedded.ts';
 import { Editor } from './editor.ts';
 import { fill, say, the } from './elements.ts';

@@ -1,6 +1,6 @@
 /** The map with a button over each box, and what a reader can do to the part that is selected. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import { nodeAt, partAt } from '../map/at-instant.ts';
 import { mapFigure } from '../map/figure.ts';
 import { type Frame, frameOf } from '../map/frame.ts';

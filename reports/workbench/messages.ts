@@ -1,6 +1,6 @@
 /** What the page asks of its worker, and what the worker tells. Plain data: it crosses from thread to thread. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design, Problem } from '../../models/documents/index.ts';
+import type { Design, Problem } from '../../design/index.ts';
 import type { MapData } from '../map/map-data.ts';
 
 export interface Document {

@@ -1,5 +1,5 @@
 /** Which part of the document a box of the map is. */
-import type { Design, PartDesign } from '../../models/documents/index.ts';
+import type { Design, PartDesign } from '../../design/index.ts';
 import type { MapData, MapPart } from '../map/map-data.ts';
 
 export const partOf = ({ parts }: Design, { nodes }: MapPart): PartDesign | undefined =>

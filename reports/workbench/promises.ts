@@ -1,5 +1,5 @@
 /** What was promised, what was measured, and whether it held: for each variant. */
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import type { MapData } from '../map/map-data.ts';
 import { html, isolated, type Markup } from '../markup.ts';
 import type { Kept, Outcome } from './messages.ts';

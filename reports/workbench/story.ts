@@ -1,6 +1,6 @@
 /** What goes on at one instant, for somebody who has never seen the system: what is broken, how its users fare, and why. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import { faultsAt, linkAt, nodeAt, STILL } from '../map/at-instant.ts';
 import { around } from '../map/bins.ts';
 import type { MapLink } from '../map/links.ts';

@@ -1,6 +1,6 @@
 /** Time: the chart, the instant in it, and the player. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import { fill, say, the } from './elements.ts';
 import type { Outcome } from './messages.ts';
 import { HEIGHT, instantAt, LEFT, RIGHT, timelineOf, valuesAt } from './timeline.ts';

@@ -1,7 +1,7 @@
 /** Answers and latency over time, with the faults as bands. Drawn once for a run and a width: what stands at an instant is the page's to move. */
-import { isNamed } from '../../models/documents/check-form.ts';
+import { isNamed } from '../../design/check-form.ts';
 import type { Micros } from '../../sim/base/time.ts';
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import { around } from '../map/bins.ts';
 import type { MapData, MapFault } from '../map/map-data.ts';
 import { html, type Markup } from '../markup.ts';

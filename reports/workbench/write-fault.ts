@@ -1,5 +1,5 @@
 /** Writes faults into the text of a document, which stays as its author wrote it otherwise. */
-import type { Design } from '../../models/documents/index.ts';
+import type { Design } from '../../design/index.ts';
 import type { FoundFault } from './messages.ts';
 
 /** The characters from `from` up to `until` become `text`. */

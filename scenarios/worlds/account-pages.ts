@@ -2,7 +2,13 @@
 import { KeyedDraws, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { cdnCache, client, kvStore, lru, openLoop, webOrigin } from '../../models/index.ts';
-import type { AskProtocol, CdnCacheProtocol, HttpHeaders, HttpProtocol, HttpResponse } from '../../models/index.ts';
+import type {
+  ComponentProtocol,
+  CdnCacheProtocol,
+  HttpHeaders,
+  HttpProtocol,
+  HttpResponse,
+} from '../../models/index.ts';
 
 export interface AccountPages {
   readonly edge: NodeRef<CdnCacheProtocol>;
@@ -23,7 +29,7 @@ const READERS = ['ann', 'bob', 'eve'];
 export function accountPages({ world, duration, rate, headers }: AccountPagesOptions): AccountPages {
   world.links({ transport: 'stream' });
   const database = world.node('database', { actor: kvStore({ role: 'database' }) });
-  const target = database as NodeRef as NodeRef<AskProtocol>;
+  const target = database as NodeRef as NodeRef<ComponentProtocol>;
   const origin = world.node('origin', { actor: webOrigin({ target, headers, variesBy: 'cookie' }) });
   const edge = world.node('edge', {
     actor: cdnCache({ upstreams: [origin], capacity: 100, policy: lru(), deadline: ms(500) }),

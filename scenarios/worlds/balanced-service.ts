@@ -3,7 +3,7 @@
  * is asked for 30. What differs between the scenarios is what the balancers do about a server that is dead or slow, and what
  * clients can do about a balancer that is.
  */
-import { always, answeredInTime, exponential, fixedBackoff, ms, noRequestLost, s, sometimes } from '../../sim/index.ts';
+import { always, latencySlo, exponential, fixedBackoff, ms, noRequestLost, s, sometimes } from '../../sim/index.ts';
 import type { Actor, Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, loadBalancer, openLoop, serverNode, virtualAddress } from '../../models/index.ts';
 import type { BalancerPolicy, LoadBalancerOptions, LoadBalancerState, ServiceProtocol } from '../../models/index.ts';
@@ -119,7 +119,7 @@ export const availabilityChecks = ({ balancers, clients }: BalancedService, with
 
 /** That answers are quick although a server is not, and that one was not. */
 export const latencyChecks = ({ clients, balancers }: BalancedService): readonly Check[] => [
-  answeredInTime({ within: IN_TIME, share: 0.97 }),
+  latencySlo({ within: IN_TIME, share: 0.97 }),
   bookkeeping(balancers),
   sometimes(
     'an answer is late',

@@ -1,19 +1,19 @@
 /** A shop that takes orders, and a billing department that hears of them over a queue; each has a database of its own. */
 import { crash, defineActor, eachHasOne, fullJitter, linkDelay, ms, reject, s, sometimes } from '../../sim/index.ts';
 import type { Actor, Check, Context, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
+import { queuedMessages } from '../../design/index.ts';
 import {
-  announcingServer,
-  asks,
+  outboxService,
+  requestMix,
   client,
   inboxWorker,
   openLoop,
   outboxRelay,
-  queuedMessages,
   transact,
   transactionalStore,
   workQueue,
   type Announcing,
-  type AskProtocol,
+  type ComponentProtocol,
   type OutboxRelayOptions,
   type TransactionalStoreProtocol,
   type TransactionalStoreState,
@@ -22,7 +22,7 @@ import { billStopwatch } from './bill-stopwatch.ts';
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
 
 export interface BilledOrders {
-  readonly shop: NodeRef<AskProtocol>;
+  readonly shop: NodeRef<ComponentProtocol>;
   readonly orders: NodeRef<TransactionalStoreProtocol>;
   readonly bills: NodeRef<TransactionalStoreProtocol>;
   readonly queue: NodeRef;
@@ -70,15 +70,15 @@ export function billedOrders({
   // An event that is given up is an order without a bill.
   const queue = world.node('queue', { actor: workQueue({ maxAttempts: Infinity, visibilityTimeout: '500ms' }) });
   const own = announce === 'outbox' ? { announce } : { announce, queue };
-  const shop = world.node('shop', { actor: announcingServer({ store: orders, maxInFlight: MOST_ORDERS, ...own }) });
+  const shop = world.node('shop', { actor: outboxService({ store: orders, maxInFlight: MOST_ORDERS, ...own }) });
   if (announce === 'outbox') world.node('relay', { actor: outboxRelay({ store: orders, queue, reads }) });
   // Ten times the usual orders for four seconds are to be billed before the run ends.
   const billing = world.node('billing', {
     cpu: { servers: 4 },
     actor: inboxWorker({ queue, store: bills, inbox, atOnce: 8, ...(keepFor === undefined ? {} : { keepFor }) }),
   });
-  const customers = client<AskProtocol>({
-    ...asks({ does: true, keys: 1_000 }),
+  const customers = client<ComponentProtocol>({
+    ...requestMix({ does: true, keys: 1_000 }),
     target: shop,
     workload: openLoop({ rate, until: duration - LAST_ORDER }),
     deadline: ms(300),

@@ -1,8 +1,8 @@
 /** A service that tells a shop of parcels by webhook. What differs is how long it tries, and when the shop answers. */
-import { constant, crash, equalJitter, ms, s, sometimes, takesEffectOnce } from '../../sim/index.ts';
+import { constant, crash, equalJitter, ms, s, sometimes, exactlyOnce } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   openLoop,
   webhookReceiver,
@@ -36,7 +36,7 @@ export function calledBack({ world, duration, rate, attempts, ...own }: CalledBa
   const sender = world.node('sender', { actor: webhookSender({ endpoint: shop, deadline: ms(200), retry }) });
   const workload = openLoop({ rate, until: duration - LAST_EVENT });
   world.node('parcels', {
-    actor: client({ ...asks({ does: true, keys: 20 }), target: sender, workload, deadline: s(1) }),
+    actor: client({ ...requestMix({ does: true, keys: 20 }), target: sender, workload, deadline: s(1) }),
   });
   return { shop, sender };
 }
@@ -56,7 +56,7 @@ function pendingEvents(view: RunView, { shop, sender }: CalledBack): string[] | 
 }
 
 export const calledBackChecks = (built: CalledBack): readonly Check[] => [
-  takesEffectOnce({
+  exactlyOnce({
     f: 'do',
     name: HEARD_ONCE,
     effects: (view) => view.state<WebhookReceiverState>(built.shop)?.effects,

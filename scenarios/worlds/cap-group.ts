@@ -3,7 +3,7 @@
  * partition that leaves two nodes on one side. What differs is what a node does that cannot reach the others: refuse, or answer by itself.
  */
 import {
-  answeredInTime,
+  latencySlo,
   converges,
   exponential,
   linearizable,
@@ -119,7 +119,7 @@ export function capChecks(group: CapGroup): readonly Check[] {
   if (group.mode === 'available')
     return [
       linearizable(register()),
-      answeredInTime({ name: EVERY_REQUEST_ANSWERED, within: ms(80), share: 1 }),
+      latencySlo({ name: EVERY_REQUEST_ANSWERED, within: ms(80), share: 1 }),
       converges({ within: s(2), states: (view) => cellsOf(view, group) }),
       onSmallerSide('the smaller side is served', 'ok'),
     ];

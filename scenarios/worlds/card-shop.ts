@@ -2,7 +2,7 @@
 import { always, crash, eachHasOne, loss, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   cardMerchant,
   cardProvider,
   client,
@@ -42,7 +42,9 @@ export function cardShop({ world, duration, rate, holdFor = s(7 * 86_400), ...ow
   });
   world.node(merchant, { actor: cardMerchant({ provider, returns: 0.05, ...own }) });
   const workload = openLoop({ rate, until: duration - LAST_ORDER });
-  world.node('customers', { actor: client({ ...asks({ does: true }), target: merchant, workload, deadline: s(1) }) });
+  world.node('customers', {
+    actor: client({ ...requestMix({ does: true }), target: merchant, workload, deadline: s(1) }),
+  });
   return { merchant, provider };
 }
 

@@ -5,7 +5,7 @@ import {
   chat,
   client,
   openLoop,
-  type AskProtocol,
+  type ComponentProtocol,
   type Chat,
   type ChatCommand,
   type ChatOptions,
@@ -60,7 +60,7 @@ export function chatGroup({ world, duration, rate, ...own }: ChatGroupOptions): 
   });
   for (const who of ['ann', 'bob'])
     world.node(`${who}-writes`, {
-      actor: client<AskProtocol>({
+      actor: client<ComponentProtocol>({
         target: built.uploads,
         deadline: ms(300),
         retry: RETRY,

@@ -13,7 +13,7 @@ import {
   eventStore,
   openLoop,
   reactor,
-  untilAnswered,
+  retryUntilResponse,
   warehouse,
   type AmountRequest,
   type CardProtocol,
@@ -85,7 +85,7 @@ const asked = <P, M extends keyof P & string>(
   target: NodeRef<P>,
   message: M,
   payload: object,
-): Flow<string | undefined> => untilAnswered(ctx, target, message, payload, PATIENCE);
+): Flow<string | undefined> => retryUntilResponse(ctx, target, message, payload, PATIENCE);
 
 /** Goes on whether the request was done or not. */
 function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: AmountRequest): Flow {

@@ -4,9 +4,9 @@
  */
 import { boundedStaleness, exponential, fixedBackoff, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Distribution, Duration, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
-import { asks, cdnCache, client, kvStore, lru, openLoop, ramp, webOrigin } from '../../models/index.ts';
+import { requestMix, cdnCache, client, kvStore, lru, openLoop, ramp, webOrigin } from '../../models/index.ts';
 import type {
-  AskProtocol,
+  ComponentProtocol,
   CdnCacheOptions,
   CdnCacheProtocol,
   HttpHeaders,
@@ -76,7 +76,7 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
   const database = world.node<KvStoreState, KvProtocol>('database', { actor: kvStore({ role: 'database' }) });
   const headers: HttpHeaders = { 'cache-control': control };
   const told = purges === undefined ? {} : { purges: { subscribers: edges } };
-  const target = database as NodeRef as NodeRef<AskProtocol>;
+  const target = database as NodeRef as NodeRef<ComponentProtocol>;
   const origin = webOrigin({ target, headers, service, versioned, deadline: ms(300), ...told });
   for (const ref of origins) world.node(ref, { actor: origin, cpu: { servers: 4 } });
   const synced = purges === 'synced' ? { purges: { log: origins[0] as NodeRef<WebOriginProtocol>, trust: TRUST } } : {};
@@ -87,8 +87,8 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
   for (const ref of edges) world.node(ref, { actor: cdnCache({ ...own, upstreams }) });
   world.node('editors', {
     actor: client({
-      ...asks({ keys: pages, reads: 0 }),
-      target: origins[0] as NodeRef<AskProtocol>,
+      ...requestMix({ keys: pages, reads: 0 }),
+      target: origins[0] as NodeRef<ComponentProtocol>,
       workload: openLoop({ rate: 8, until: editedFor }),
       role: 'editor',
     }),
@@ -105,8 +105,8 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
     const workload = openLoop({ rate: load, from: FIRST_READ, until: duration - s(1) });
     const known = options.fallsBack === true ? [edges[i], origins[0]] : [edges[i]];
     const reader = client({
-      ...asks({ keys: pages, reads: 1 }),
-      target: known as NodeRef<AskProtocol>[],
+      ...requestMix({ keys: pages, reads: 1 }),
+      target: known as NodeRef<ComponentProtocol>[],
       routing: 'in-order',
       workload,
       deadline: PATIENCE,

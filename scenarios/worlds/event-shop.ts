@@ -2,14 +2,14 @@
 import { crash, fullJitter, ms, s, sometimes, viewIsFold } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   commandServer,
   eventStore,
   eventsOf,
   openLoop,
   projection,
-  type AskProtocol,
+  type ComponentProtocol,
   type EventStoreState,
   type Fold,
   type ProjectionOptions,
@@ -52,8 +52,8 @@ export function eventShop({ world, duration, rate, ...own }: EventShopOptions): 
   const tills = ['till1', 'till2'].map((name) => world.node(name, { actor: sells, cpu: { queue: 100 } }));
   const look = (sales: Sales, thing: string): number => sales.get(thing) ?? 0;
   const report = world.node('report', { actor: projection({ ...SALES, store, look, ...own }) });
-  const customers = client<AskProtocol>({
-    ...asks({ does: true, keys: 20 }),
+  const customers = client<ComponentProtocol>({
+    ...requestMix({ does: true, keys: 20 }),
     target: tills,
     workload: openLoop({ rate, until: duration - LAST_SALE }),
     deadline: ms(300),

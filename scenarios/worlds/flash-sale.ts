@@ -2,7 +2,7 @@
 import { always, constant, crash, eachHasOne, ms, s, slow, sometimes } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   cardProvider,
   checkout,
   client,
@@ -39,7 +39,7 @@ export function flashSale({ world, duration, rate, pieces, goods = 'reserve' }: 
   const provider = world.node('provider', { actor: cardProvider({ declines: 0.05, service: constant(ms(2)) }) });
   const shop = world.node('shop', { actor: checkout({ warehouse: stock, provider, goods, deadline: ms(500) }) });
   const workload = openLoop({ rate, until: duration - LAST_ORDER });
-  world.node('customers', { actor: client({ ...asks({ does: true }), target: shop, workload, deadline: s(3) }) });
+  world.node('customers', { actor: client({ ...requestMix({ does: true }), target: shop, workload, deadline: s(3) }) });
   return { stock, provider, shop, pieces };
 }
 

@@ -5,7 +5,7 @@
 import { defineActor, erlang, fixedBackoff, ms, parseDuration, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Flow, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   healthChecker,
   latencyRouting,
@@ -17,8 +17,8 @@ import {
   serverNode,
 } from '../../models/index.ts';
 import type {
-  Answer,
-  AskProtocol,
+  ComponentResponse,
+  ComponentProtocol,
   CheckedProtocol,
   FailBackOptions,
   NameServerProtocol,
@@ -89,7 +89,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
     const own = resolver({ servers: [names], holds: i === 0 ? holds : 0, deadline: ms(200) });
     const asked = world.node<never, ResolverProtocol>(`${region}-resolver`, { actor: own as never });
     for (let user = 1; user <= USERS; user++) {
-      const known = namedAddress<AskProtocol>({
+      const known = namedAddress<ComponentProtocol>({
         name: 'shop',
         resolver: asked,
         region,
@@ -98,9 +98,9 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
       });
       const target = world.node(`${region}-machine-${user}`, { actor: known });
       const actor = client({
-        ...asks({ does: true }),
+        ...requestMix({ does: true }),
         // Which site has done it.
-        outcome: (reply) => ({ outcome: 'ok', output: (reply as Answer).by }),
+        outcome: (reply) => ({ outcome: 'ok', output: (reply as ComponentResponse).by }),
         target,
         workload: openLoop({ rate: rate / REGIONS.length / USERS, until: duration - s(1) }),
         deadline: PATIENCE,

@@ -1,7 +1,15 @@
 /** A channel on which things are posted, two gateways, and devices that want to hear of everything at once. What differs is how they listen, and how they come back. */
 import { fixedBackoff, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
-import { asks, client, connectionDirectory, device, messageFeed, openLoop, pushGateway } from '../../models/index.ts';
+import {
+  requestMix,
+  client,
+  connectionDirectory,
+  device,
+  messageFeed,
+  openLoop,
+  pushGateway,
+} from '../../models/index.ts';
 import type {
   ConnectionDirectoryOptions,
   DeviceOptions,
@@ -52,7 +60,7 @@ export function liveChannel({ world, duration, rate, quiet, ...options }: LiveCh
   const until = duration - Number(quiet);
   world.node('author', {
     actor: client({
-      ...asks({ does: true, keys: ['news'] }),
+      ...requestMix({ does: true, keys: ['news'] }),
       target: feed,
       workload: openLoop({ rate, from: s(1), until }),
       deadline: ms(300),

@@ -1,6 +1,6 @@
 /** One more service of a shop: it tells the customer's phone how far an order has come. */
 import { ms, type Check, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
-import { courier, eventsOf, reactor, untilAnswered } from '../../models/index.ts';
+import { courier, eventsOf, reactor, retryUntilResponse } from '../../models/index.ts';
 import type { CourierState, EventStoreProtocol, EventStoreState, Reaction, StoredEvent } from '../../models/index.ts';
 import { atEnd } from './at-end.ts';
 
@@ -8,7 +8,7 @@ import { atEnd } from './at-end.ts';
 export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProtocol>, inOrder: boolean): NodeRef {
   const phones = world.node('phones', { actor: courier({ role: 'phones' }) });
   const tell: Reaction = function* ({ id, stream: of }, ctx) {
-    yield* untilAnswered(ctx, phones, 'send', { id, of }, ms(300));
+    yield* retryUntilResponse(ctx, phones, 'send', { id, of }, ms(300));
     return [];
   };
   const reactions = { ordered: tell, paid: tell, shipped: tell, 'paid-back': tell };

@@ -2,7 +2,7 @@
 import { ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   limiter,
   loadBalancer,
@@ -12,8 +12,8 @@ import {
   versionedServer,
 } from '../../models/index.ts';
 import type {
-  AskProtocol,
-  AsksOptions,
+  ComponentProtocol,
+  RequestMixOptions,
   BalancerPolicy,
   DeployProtocol,
   VersionedServerOptions,
@@ -21,7 +21,7 @@ import type {
 } from '../../models/index.ts';
 import { COMES_BACK, STAYS_UP } from './claims.ts';
 
-export type Server = NodeRef<AskProtocol & DeployProtocol>;
+export type Server = NodeRef<ComponentProtocol & DeployProtocol>;
 
 export interface ReleasedServiceOptions {
   readonly world: WorldBuilder;
@@ -39,19 +39,19 @@ export interface ReleasedServiceOptions {
   /** Requests a second that `gate` lets in. Default: there is no gate. */
   readonly admits?: number;
   /** What customers ask for. Default: things to do. */
-  readonly asks?: AsksOptions;
+  readonly asks?: RequestMixOptions;
 }
 
 /** They begin with the version `old`. Places s1, s2, …, `balancer` and `customers`. */
 export function releasedService(options: ReleasedServiceOptions): readonly Server[] {
   const { world, duration, server, spare = 0, rate, probes = ms(100) } = options;
-  const servers = world.refs<AskProtocol & DeployProtocol>('s', options.servers);
+  const servers = world.refs<ComponentProtocol & DeployProtocol>('s', options.servers);
   for (const [i, ref] of servers.entries()) {
     const isSpare = i >= options.servers - spare;
     world.node(ref, { actor: versionedServer({ ...server, version: 'old', spare: isSpare }) });
   }
   const balancer = world.node('balancer', {
-    actor: loadBalancer<AskProtocol, unknown>({
+    actor: loadBalancer<ComponentProtocol, unknown>({
       backends: servers,
       policy: roundRobin() as BalancerPolicy<unknown>,
       deadline: ms(200),
@@ -66,7 +66,7 @@ export function releasedService(options: ReleasedServiceOptions): readonly Serve
       : limiter({ target: balancer, policy: tokenBucket({ rate: admits, burst: Math.ceil(admits / 10) }) });
   const target = gate === undefined ? balancer : world.node('gate', { actor: gate });
   const workload = openLoop({ rate, until: duration - s(1) });
-  const what = asks(options.asks ?? { does: true });
+  const what = requestMix(options.asks ?? { does: true });
   world.node('customers', { actor: client({ ...what, target, workload, deadline: ms(500) }) });
   return servers;
 }

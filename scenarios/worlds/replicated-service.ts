@@ -2,7 +2,7 @@
  * Five replicas that can each do what any other can, and a proxy that asks them in turn. One of them becomes slow: not dead, so that no health
  * check minds. What differs between the scenarios is what the proxy does when an answer takes long.
  */
-import { answeredInTime, exponential, ms, s, sometimes } from '../../sim/index.ts';
+import { latencySlo, exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, serverNode, sidecar } from '../../models/index.ts';
 import type { Policy, ServiceProtocol } from '../../models/index.ts';
@@ -47,7 +47,7 @@ const works = (view: RunView, replicas: readonly NodeRef[]): boolean =>
   replicas.every(({ id }) => view.metrics.counter(id, 'served').value > 0);
 
 export const replicatedServiceChecks = ({ replicas }: ReplicatedService): readonly Check[] => [
-  answeredInTime({ name: ANSWERS_ARE_QUICK, share: 0.99, within: ms(100) }),
+  latencySlo({ name: ANSWERS_ARE_QUICK, share: 0.99, within: ms(100) }),
   sometimes('every replica has answered', (view) => works(view, replicas), { roles: ['replica'] }),
 ];
 

@@ -2,7 +2,7 @@
  * A service whose load steps up to two and a half times what it was at ten seconds, and down again at twenty, on a pool that scales with it.
  * What differs between the scenarios is how soon the pool looks, and how full it keeps its replicas until then.
  */
-import { answeredInTime, exponential, immediateRetry, ms, s, sometimes } from '../../sim/index.ts';
+import { latencySlo, exponential, immediateRetry, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { autoscaledPool, client, openLoop, serverNode } from '../../models/index.ts';
 import type { AutoscaledPoolOptions, AutoscaledPoolState, ServiceProtocol } from '../../models/index.ts';
@@ -52,7 +52,7 @@ export function scaledService({ world, duration, rate, min, ...scaling }: Scaled
 export const KEPT_THROUGH_THE_STEP = 'the objective is kept through the step';
 
 export const scaledServiceChecks = ({ pool, min }: ScaledService): readonly Check[] => [
-  answeredInTime({ name: KEPT_THROUGH_THE_STEP, share: 0.95, within: ms(500) }),
+  latencySlo({ name: KEPT_THROUGH_THE_STEP, share: 0.95, within: ms(500) }),
   sometimes('the pool has grown', (view) => (view.state<AutoscaledPoolState>(pool)?.wanted ?? 0) > min, {
     roles: ['pool'],
   }),

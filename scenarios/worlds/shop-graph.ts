@@ -3,7 +3,7 @@
  * has a thread for each request in progress, and holds it while it waits. What differs between the scenarios is what the shop does
  * while reviews do not come.
  */
-import { answeredInTime, exponential, ms, s, sometimes } from '../../sim/index.ts';
+import { latencySlo, exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, serviceGraph } from '../../models/index.ts';
 import type { ServerState, ServiceCall, ServiceProtocol } from '../../models/index.ts';
@@ -56,7 +56,7 @@ export const PAGES_COME = 'pages come in time';
 
 /** Pages come, with reviews or without; and reviews were asked for, so that the run says something. */
 export const shopChecks = ({ ratings }: Shop): readonly Check[] => [
-  answeredInTime({ name: PAGES_COME, share: 0.95, within: PATIENCE }),
+  latencySlo({ name: PAGES_COME, share: 0.95, within: PATIENCE }),
   sometimes('every thread of ratings is taken', (view) => (view.state<ServerState>(ratings)?.busy ?? 0) >= 8, {
     roles: ['ratings'],
   }),

@@ -2,7 +2,7 @@
  * Customers who pay, and try again when no answer comes. What differs between the scenarios is whether the server can tell a second attempt
  * from a second payment.
  */
-import { fullJitter, ms, s, sometimes, takesEffectOnce } from '../../sim/index.ts';
+import { fullJitter, ms, s, sometimes, exactlyOnce } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, payments } from '../../models/index.ts';
 import type { PaymentsOptions, PaymentsProtocol, PaymentsState } from '../../models/index.ts';
@@ -46,7 +46,7 @@ const total = (view: RunView, customers: readonly NodeRef[], counter: string): n
   customers.reduce((sum, { id }) => sum + view.metrics.counter(id, counter).value, 0);
 
 export const tillChecks = (built: Till): readonly Check[] => [
-  takesEffectOnce({
+  exactlyOnce({
     f: 'charge',
     name: CHARGED_ONCE,
     idOf: ({ key }) => key,

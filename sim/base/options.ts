@@ -16,32 +16,70 @@ type Expected<V> = [V] extends [(...args: never[]) => unknown]
     ? `a list ${string}`
     : `${string} ${string}`;
 
-/** All options of a type: `true` for what may be left out, and what was expected for what may not. */
+/** Marks a deprecated option name in a table of options. */
+export interface RenamedOption {
+  readonly renamedTo: string;
+}
+
+/** Declares a deprecated option name: `checkOptions` moves its value to the option `name`. */
+export const renamedTo = (name: string): RenamedOption => ({ renamedTo: name });
+
+/**
+ * Lists all options of a type: `true` for an optional one, a description of the expected value for a required one, and
+ * `renamedTo(…)` for a deprecated name. A required option with a deprecated name is optional in its type, so that either name compiles.
+ */
 export type OptionFields<T> = {
-  readonly [K in KeyOf<T>]: K extends keyof T ? ({} extends Pick<T, K> ? true : Expected<T[K]>) : true;
+  readonly [K in KeyOf<T>]: K extends keyof T
+    ? {} extends Pick<T, K>
+      ? true | RenamedOption | Expected<NonNullable<T[K]>>
+      : Expected<T[K]>
+    : true;
 };
 
-/** Throws ConfigError naming `where` and the field, unless `given` has only known fields, and all that are required. */
-export function checkOptions(given: unknown, known: Readonly<Record<string, string | true>>, where: string): void {
+/**
+ * Validates an options object and returns it with deprecated names replaced by the current ones.
+ * @throws ConfigError if a field is unknown, a required field is missing, or an option is given under both of its names.
+ */
+export function checkOptions<T>(
+  given: T,
+  known: Readonly<Record<string, string | true | RenamedOption>>,
+  where: string,
+): T {
+  const current = (): string[] => Object.keys(known).filter((field) => typeof known[field] !== 'object');
   if (given !== undefined && (typeof given !== 'object' || given === null)) {
-    throw new ConfigError(where, given, `an object with the fields ${Object.keys(known).join(', ')}`);
+    throw new ConfigError(where, given, `an object with the fields ${current().join(', ')}`);
   }
-  const options = (given ?? {}) as Readonly<Record<string, unknown>>;
+  let options = (given ?? {}) as Readonly<Record<string, unknown>>;
   // A large world asks this of a hundred thousand nodes: no list is made unless something is wrong.
   for (const field in options) {
-    if (Object.hasOwn(options, field) && !Object.hasOwn(known, field)) {
-      refuseUnknownFields(options, Object.keys(known), where);
-    }
+    if (!Object.hasOwn(options, field)) continue;
+    if (!Object.hasOwn(known, field)) refuseUnknownFields({ [field]: options[field] }, current(), where);
+    const entry = known[field];
+    if (typeof entry === 'object') options = withCurrentName(options, field, entry.renamedTo, where);
   }
   for (const field in known) {
-    const expected = known[field] as string | true;
-    if (expected !== true && !fits(options[field], expected)) {
+    const expected = known[field];
+    if (typeof expected === 'string' && !fits(options[field], expected)) {
       throw new ConfigError(`${where}.${field}`, options[field], expected);
     }
   }
   if (given === undefined) {
-    throw new ConfigError(where, given, `an object with some of the fields ${Object.keys(known).join(', ')}`);
+    throw new ConfigError(where, given, `an object with some of the fields ${current().join(', ')}`);
   }
+  return options as T;
+}
+
+function withCurrentName(
+  options: Readonly<Record<string, unknown>>,
+  old: string,
+  name: string,
+  where: string,
+): Readonly<Record<string, unknown>> {
+  const { [old]: value, ...others } = options;
+  if (value === undefined) return others;
+  if (others[name] !== undefined)
+    throw new ConfigError(`${where}.${old}`, value, `only \`${name}\`, which replaces \`${old}\``);
+  return { ...others, [name]: value };
 }
 
 function fits(value: unknown, expected: string): boolean {

@@ -5,7 +5,7 @@ import type { Verdict } from './verdict.ts';
 
 /**
  * Gives a check a stable id. To reword a title without breaking stored repros, pass the old title as the id.
- * @example withId('no-double-charge', takesEffectOnce({ name: 'each order is charged once', f: 'pay', effects }))
+ * @example withId('no-double-charge', exactlyOnce({ name: 'each order is charged once', f: 'pay', effects }))
  */
 export function withId(id: string, check: Check): Check {
   if (typeof id !== 'string' || id === '') throw new ConfigError('withId', id, 'a non-empty string');

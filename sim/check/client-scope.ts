@@ -43,7 +43,7 @@ const idsOf = (clients: readonly (NodeRef | string)[], where: string): readonly 
 
 /**
  * Restricts a check to the operations of these clients, taken together.
- * @example forClients([users], answeredInTime({ within: '200ms' }))
+ * @example forClients([users], latencySlo({ within: '200ms' }))
  */
 export function forClients(clients: readonly (NodeRef | string)[], check: Check): Check {
   const ids = new Set(idsOf(clients, 'forClients'));
@@ -60,7 +60,7 @@ export function forClients(clients: readonly (NodeRef | string)[], check: Check)
 
 /**
  * Evaluates a check for each of these clients separately, so that a large healthy group cannot hide a small failing one.
- * @example forEachClient([users, admins], answeredInTime({ within: '200ms' }))
+ * @example forEachClient([users, admins], latencySlo({ within: '200ms' }))
  */
 export function forEachClient(clients: readonly (NodeRef | string)[], check: Check): Check {
   return forEachScope(Object.fromEntries(idsOf(clients, 'forEachClient').map((id) => [id, forClients([id], check)])));

@@ -3,7 +3,7 @@
  *
  * @module orrery/check
  */
-export { ANSWERED_IN_TIME, answeredInTime, type AnsweredInTimeOptions } from './answered-in-time.ts';
+export { ANSWERED_IN_TIME, latencySlo, type AnsweredInTimeOptions } from './latency-slo.ts';
 export type { Answer, Check, CheckRun, NodeView, RunView } from './check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';
@@ -138,7 +138,7 @@ export {
 } from './specification.ts';
 export { always, eventually, sometimes, type EventuallyOptions, type StateCheckOptions } from './states.ts';
 export { eachHasOne, type EachHasOneOptions } from './each-has-one.ts';
-export { takesEffectOnce, type EffectsOptions } from './takes-effect-once.ts';
+export { exactlyOnce, type EffectsOptions } from './exactly-once.ts';
 export { checkTransactions, type Anomaly, type IsolationResult } from './transactions/check-transactions.ts';
 export {
   isolation,
@@ -156,3 +156,4 @@ export { checkIdOf, isCheckNamed, withId } from './check-id.ts';
 export { filterClients, forClients, forEachClient, forEachScope, withOperations } from './client-scope.ts';
 export { RECOVERY_SHARE } from './recovery-time.ts';
 export { withPending, type PendingWork } from './pending.ts';
+export * from './deprecated.ts';

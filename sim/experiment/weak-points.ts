@@ -16,7 +16,7 @@ import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';
 import type { Scenario } from '../scenario.ts';
 import { topologyOf } from '../topology-of.ts';
-import { blowsAt, faultsOf, sharedBlows, type Blow } from './blows.ts';
+import { blowsAt, faultsOf, sharedBlows, type InjectedFault } from './injected-faults.ts';
 
 export interface WeakPointsOptions {
   /** Default: the scenario's. */
@@ -62,7 +62,7 @@ export interface Unharmed {
   readonly violated: readonly string[];
 }
 
-export interface Damage extends Blow {
+export interface Damage extends InjectedFault {
   /** Answers fewer than without the blow, from then on. */
   readonly lost: number;
   /** Of so many. */
@@ -80,7 +80,7 @@ export interface Damage extends Blow {
 const NEXT_TO_NOBODY = 0.1;
 
 /** Runs the scenario without its faults. Throws ConfigError when it has nobody who asks for anything. */
-export function unharmed(scenario: Scenario, options: WeakPointsOptions = {}): Unharmed {
+export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {}): Unharmed {
   checkOptions(options, WEAK_POINTS_OPTIONS, 'weakPoints');
   const { seed = scenario.seed, params = {}, shared = {} } = options;
   const { end, nodes } = topologyOf(scenario, params);
@@ -133,7 +133,7 @@ const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
 
 /** Each part in turn, and each thing that parts share. */
-export function singleBlows(scenario: Scenario, { params, clients, shared }: Unharmed): readonly Blow[] {
+export function singleBlows(scenario: Scenario, { params, clients, shared }: Unharmed): readonly InjectedFault[] {
   const { nodes } = topologyOf(scenario, params);
   const parts = nodes.filter(({ id }) => !clients.includes(id));
   return [
@@ -144,7 +144,7 @@ export function singleBlows(scenario: Scenario, { params, clients, shared }: Unh
 }
 
 /** Each pair of parts of which neither takes the service down by itself. */
-export function pairBlows(singles: readonly Damage[]): readonly Blow[] {
+export function pairBlows(singles: readonly Damage[]): readonly InjectedFault[] {
   const alone = singles.filter(({ shared }) => shared === undefined);
   const weak = new Set(alone.flatMap(({ nodes, takesDown }) => (takesDown ? nodes : [])));
   // Sorted, since threads end their runs in any order.
@@ -153,7 +153,7 @@ export function pairBlows(singles: readonly Damage[]): readonly Blow[] {
 }
 
 /** Strikes once, and says what became of it. */
-export function damageOf(scenario: Scenario, blow: Blow, without: Unharmed): Damage {
+export function faultImpact(scenario: Scenario, blow: InjectedFault, without: Unharmed): Damage {
   const { seed, params, at, for: length, end, violated } = without;
   const result = run(scenario, { seed, params, faults: schedule(faultsOf(blow, { at, for: length })) });
   const names = Object.keys(without.groups);
@@ -202,8 +202,8 @@ export const bySeverity = (a: Damage, b: Damage): number =>
 
 /** All blows one after the other, the worst first. */
 export function weakPoints(scenario: Scenario, options: WeakPointsOptions = {}): readonly Damage[] {
-  const without = unharmed(scenario, options);
-  const singles = singleBlows(scenario, without).map((blow) => damageOf(scenario, blow, without));
-  const pairs = pairBlows(singles).map((blow) => damageOf(scenario, blow, without));
+  const without = baselineRun(scenario, options);
+  const singles = singleBlows(scenario, without).map((blow) => faultImpact(scenario, blow, without));
+  const pairs = pairBlows(singles).map((blow) => faultImpact(scenario, blow, without));
   return [...singles, ...pairs].sort(bySeverity);
 }

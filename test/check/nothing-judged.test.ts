@@ -30,7 +30,7 @@ import {
   serializable,
   sometimes,
   stronglyConverges,
-  takesEffectOnce,
+  exactlyOnce,
   type Check,
   type Scenario,
   type Verdict,
@@ -56,7 +56,7 @@ describe('a check that finds nothing to judge is undecided', () => {
     [boundedStaleness({ within: '1s' }), 'no read or cas was answered'],
     [boundedStaleness({ versions: 1 }), 'no read or cas was answered'],
     [noAcknowledgedWriteLost({ survivors }), 'no write was answered'],
-    [takesEffectOnce({ f: 'charge', effects: survivors }), 'no charge was answered'],
+    [exactlyOnce({ f: 'charge', effects: survivors }), 'no charge was answered'],
     [messageQueueDelivery({ contents: () => ({ queued: [], dead: [] }) }), 'no publish was answered'],
     [messageOrder(), 'no message was published and processed'],
     [generatedIds(), 'no generate was answered'],
@@ -78,7 +78,7 @@ describe('a check that finds nothing to judge is undecided', () => {
   });
 
   test('also where what took effect has names that it does not know', () => {
-    expect(over(takesEffectOnce({ f: 'charge', effects: () => ['0'] }), ['pay']).status).toBe('undecided');
+    expect(over(exactlyOnce({ f: 'charge', effects: () => ['0'] }), ['pay']).status).toBe('undecided');
     expect(over(noAcknowledgedWriteLost({ survivors: () => [0] }), ['put']).status).toBe('undecided');
   });
 

@@ -9,7 +9,7 @@ import {
   oneLeaderPerTerm,
   quorumIntersection,
   eachHasOne,
-  takesEffectOnce,
+  exactlyOnce,
   viewIsFold,
   type Check,
   type NodeView,
@@ -294,7 +294,7 @@ describe('no acknowledged message is lost', () => {
 });
 
 describe('operations take effect once', () => {
-  const check = (effects: readonly string[] | undefined) => takesEffectOnce({ f: 'pay', effects: () => effects });
+  const check = (effects: readonly string[] | undefined) => exactlyOnce({ f: 'pay', effects: () => effects });
   const paid = (id: number, order: string, outcome: Outcome = 'ok') => operation(id, 'pay', order, outcome);
 
   test('is held when each that ended ok has one effect, and those of unknown outcome one or none', () => {

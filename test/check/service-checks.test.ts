@@ -1,7 +1,7 @@
 /** What clients are owed as a service: that nothing is lost, and that answers come in time. */
 import { describe, expect, test } from '@jest/globals';
 import {
-  answeredInTime,
+  latencySlo,
   goodputReturns,
   ms,
   noRequestLost,
@@ -98,7 +98,7 @@ describe('no request is lost', () => {
 
 describe('answered in time', () => {
   const judged = (latencies: readonly (readonly [number, Outcome])[], share?: number) => {
-    const run = new Stage([answeredInTime({ within: ms(100), ...(share === undefined ? {} : { share }) })], {
+    const run = new Stage([latencySlo({ within: ms(100), ...(share === undefined ? {} : { share }) })], {
       end: s(10),
     });
     latencies.forEach(([latency, outcome], i) => request(run, s(1) + i, s(1) + i + latency, outcome));
@@ -121,10 +121,10 @@ describe('answered in time', () => {
   });
 
   test('a request that is not yet due is not judged; undecided without any', () => {
-    const run = new Stage([answeredInTime({ within: ms(100) })], { end: s(10) });
+    const run = new Stage([latencySlo({ within: ms(100) })], { end: s(10) });
     request(run, s(10) - ms(99), s(10), 'pending');
     expect(run.verdict('requests are answered in time').status).toBe('undecided');
-    expect(() => answeredInTime({ within: ms(100), share: 0 })).toThrow('answeredInTime.share');
+    expect(() => latencySlo({ within: ms(100), share: 0 })).toThrow('latencySlo.share');
   });
 });
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { configurationIn } from '../../cli/project/configuration.ts';
-import { dataOfYaml } from '../../models/parts/yaml-data.ts';
+import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { attempt } from '../support/attempt-command.ts';
 

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { changedParams } from '../../cli/command-text.ts';
 import { readGridWords } from '../../cli/experiment/grid-words.ts';
 import { ConfigError, readParams } from '../../sim/index.ts';
-import { scenarioIn } from '../models/documents/small-designs.ts';
+import { scenarioIn } from '../design/small-designs.ts';
 import { attempt } from '../support/attempt-command.ts';
 
 const DESIGN = `question: x

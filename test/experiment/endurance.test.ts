@@ -1,7 +1,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { machinesOf, readDocument, scenarioOf } from '../../models/index.ts';
-import { endurance, type Endurance } from '../../sim/index.ts';
+import { machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { measureAvailability, type Endurance } from '../../sim/index.ts';
 
 const FOLDER = 'examples/journey';
 
@@ -13,7 +13,7 @@ function enduranceOf(step: string, change = (text: string): string => text): End
     .replace('run: 8s', 'run: 5s');
   const { design, problems } = readDocument(change(text), step);
   expect(problems).toEqual([]);
-  return endurance(scenarioOf(design), { machines: machinesOf(design), sites: [], seed: '1' });
+  return measureAvailability(scenarioOf(design), { machines: machinesOf(design), sites: [], seed: '1' });
 }
 
 test.each([

@@ -1,7 +1,7 @@
 /** Availability that is put together from forced failures, against runs in which machines fail at random all the time. */
 import { expect, test } from '@jest/globals';
-import { machinesOf, readDocument, scenarioOf } from '../../models/index.ts';
-import { crash, endurance, RandomStream, run, s, schedule, type Fault } from '../../sim/index.ts';
+import { machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { crash, measureAvailability, RandomStream, run, s, schedule, type Fault } from '../../sim/index.ts';
 
 /** Up for 90 s and down for 10 s; the database for 190 s and 10 s. */
 const design = (length: string) =>
@@ -35,7 +35,11 @@ function failuresOf(seed: string, node: string, up: number): Fault[] {
 
 test(`forced failures give the availability of ${SEEDS} runs of ${LENGTH} s with random ones`, () => {
   const short = design('5s');
-  const { availability } = endurance(scenarioOf(short), { machines: machinesOf(short), sites: [], seed: '1' });
+  const { availability } = measureAvailability(scenarioOf(short), {
+    machines: machinesOf(short),
+    sites: [],
+    seed: '1',
+  });
   expect(availability).toBeCloseTo((1 - 0.1 * 0.1) * 0.95, 6);
   const long = scenarioOf(design(`${LENGTH}s`));
   const shares = Array.from({ length: SEEDS }, (_, k) => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import {
-  answeredInTime,
+  latencySlo,
   capacity,
   compareDesigns,
   defineScenario,
@@ -341,7 +341,7 @@ describe('a service that stops for two seconds', () => {
         return {};
       },
       faults: () => [pause({ node: 'sv', at: s(4), for: s(2) })],
-      checks: () => [answeredInTime({ within: '500ms', share: 0.97 })],
+      checks: () => [latencySlo({ within: '500ms', share: 0.97 })],
       expect: holds(),
     });
 
@@ -378,7 +378,7 @@ describe('a service that is dead for 20 of 30 seconds', () => {
         return {};
       },
       faults: () => [crash({ node: 'sv', at: s(10), restart: false })],
-      checks: () => [answeredInTime({ within: '100ms', ...(excuse === undefined ? {} : { excuse }) })],
+      checks: () => [latencySlo({ within: '100ms', ...(excuse === undefined ? {} : { excuse }) })],
       expect: holds(),
     });
 
@@ -404,6 +404,6 @@ describe('a service that is dead for 20 of 30 seconds', () => {
 
   test.each(loads)('is excused for %s when the objective says so', (_name, load) => {
     expect(run(dead(load, '1s', 'faults'), { seed: 'dead' }).status).toBe('held');
-    expect(() => answeredInTime({ within: 0, excuse: 'fault' as never })).toThrow('did you mean "faults"?');
+    expect(() => latencySlo({ within: 0, excuse: 'fault' as never })).toThrow('did you mean "faults"?');
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import {
-  damageOf,
+  faultImpact,
   defineActor,
   defineScenario,
   holds,
@@ -8,7 +8,7 @@ import {
   pairBlows,
   s,
   singleBlows,
-  unharmed,
+  baselineRun,
   weakPoints,
   type NodeRef,
   type Scenario,
@@ -37,21 +37,21 @@ describe('weak points', () => {
 
   test('a certificate that both of them have is one again', () => {
     const scenario = named('lone-balancer-pair');
-    const without = unharmed(scenario, {
+    const without = baselineRun(scenario, {
       params: { redundancy: 'both-known' },
       shared: { certificate: ['lb1', 'lb2'] },
     });
     const blows = singleBlows(scenario, without).filter(({ shared }) => shared?.is === 'named');
-    const down = blows.filter((blow) => damageOf(scenario, blow, without).takesDown);
+    const down = blows.filter((blow) => faultImpact(scenario, blow, without).takesDown);
     expect(down.map(({ kind }) => kind)).toEqual(['kill', 'pause', 'cut off']);
-    expect(() => unharmed(scenario, { shared: { certificate: ['lb3'] } })).toThrow('weakPoints.shared.certificate');
+    expect(() => baselineRun(scenario, { shared: { certificate: ['lb3'] } })).toThrow('weakPoints.shared.certificate');
   });
 
   test('the one zone that holds all parts is one, when clients are elsewhere', () => {
     const scenario = named('unseen-outage');
-    const without = unharmed(scenario);
+    const without = baselineRun(scenario);
     const blows = singleBlows(scenario, without).filter(({ shared }) => shared?.is === 'zone');
-    expect(blows.map((blow) => damageOf(scenario, blow, without).takesDown)).toEqual([true, true, false, true]);
+    expect(blows.map((blow) => faultImpact(scenario, blow, without).takesDown)).toEqual([true, true, false, true]);
   });
 
   test('a pair gets each kind of blow, in whichever order its parts were struck', () => {
@@ -69,16 +69,16 @@ describe('weak points', () => {
   });
 
   test('a part that records its own work is no client', () => {
-    expect(unharmed(named('forgotten-call-kept')).clients).toEqual(['people']);
+    expect(baselineRun(named('forgotten-call-kept')).clients).toEqual(['people']);
   });
 
   test('the time to return is unknown when nobody asks after the blow', () => {
     const scenario = named('gap-between-polls-connection');
-    expect(damageOf(scenario, { kind: 'kill', nodes: ['g1'] }, unharmed(scenario)).backAfter).toBe('unknown');
+    expect(faultImpact(scenario, { kind: 'kill', nodes: ['g1'] }, baselineRun(scenario)).backAfter).toBe('unknown');
   });
 
   test('a scenario whose clients get no answers has none to name', () => {
-    expect(() => unharmed(named('lone-balancer'), { at: '9s', for: '2s' })).toThrow('over before the run');
+    expect(() => baselineRun(named('lone-balancer'), { at: '9s', for: '2s' })).toThrow('over before the run');
     const silent = defineScenario({
       ...named('lone-balancer'),
       name: 'silent',
@@ -86,7 +86,7 @@ describe('weak points', () => {
       checks: () => [],
       expect: holds(),
     });
-    expect(() => unharmed(silent)).toThrow('one whose clients are answered');
+    expect(() => baselineRun(silent)).toThrow('one whose clients are answered');
   });
 });
 
@@ -182,10 +182,10 @@ describe('[J2a] killing each part in turn agrees with the cut points of the grap
     // Both ends of the way count among them.
     const to = Math.max(...expected);
     const scenario = flooding(edges, 0, to);
-    const without = unharmed(scenario);
+    const without = baselineRun(scenario);
     const down = singleBlows(scenario, without)
       .filter(({ kind, shared }) => kind === 'kill' && shared === undefined)
-      .filter((blow) => damageOf(scenario, blow, without).takesDown)
+      .filter((blow) => faultImpact(scenario, blow, without).takesDown)
       .map(({ nodes }) => Number(nodes[0]?.slice(1)));
     expect(down.sort((a, b) => a - b)).toEqual(expected);
     expect(expected).toEqual([...new Set(edges.flat())].filter((n) => isCut(edges, 0, to, n)).sort((a, b) => a - b));

@@ -6,7 +6,7 @@ import { Trace } from '../../sim/trace/trace.ts';
 import { crash, restart } from '../../sim/world/lifecycle.ts';
 import { World } from '../../sim/world/world.ts';
 import {
-  asks,
+  requestMix,
   cache,
   cacheServer,
   cardProvider,
@@ -32,7 +32,7 @@ import {
   warehouse,
 } from '../../models/index.ts';
 import type {
-  AskProtocol,
+  ComponentProtocol,
   CacheProtocol,
   CheckoutState,
   DeviceState,
@@ -238,7 +238,7 @@ describe('whole products', () => {
         }),
       }),
     });
-    const says = (_ctx: unknown, n: number): RequestOf<AskProtocol> => {
+    const says = (_ctx: unknown, n: number): RequestOf<ComponentProtocol> => {
       const operation = `ann-${n}`;
       return {
         message: 'ask',
@@ -248,7 +248,7 @@ describe('whole products', () => {
       };
     };
     const workload = openLoop({ rate: 20, from: s(1), until: s(5) });
-    world.node('ann', { actor: client<AskProtocol>({ target, workload, operation: says }) });
+    world.node('ann', { actor: client<ComponentProtocol>({ target, workload, operation: says }) });
     drive(world, s(8));
     const said = world.history.operations.filter(({ f, outcome }) => f === 'say' && outcome === 'ok');
     expect(said.length).toBeGreaterThan(30);
@@ -262,12 +262,12 @@ describe('whole products', () => {
   test('who is matched can talk, and nobody else hears it', () => {
     const world = new World({ seed: 'match' });
     const { talks } = matching(world, { people: ['ann', 'bob', 'cy'], phone: { likes: 1 } });
-    const says = (_ctx: unknown, n: number): RequestOf<AskProtocol> => ({
+    const says = (_ctx: unknown, n: number): RequestOf<ComponentProtocol> => ({
       message: 'ask',
       payload: { op: 'do', key: 'ann+bob', value: 'ann', operation: `hello-${n}` },
     });
     const workload = openLoop({ rate: 5, from: s(5), until: s(7) });
-    world.node('ann', { actor: client<AskProtocol>({ target: talks.uploads, workload, operation: says }) });
+    world.node('ann', { actor: client<ComponentProtocol>({ target: talks.uploads, workload, operation: says }) });
     drive(world, s(9));
     const heard = ['ann1', 'bob1', 'cy1'].map((id) =>
       (world.named(id).state as DeviceState).heard.map((copy) => placeOf(copy).chat).sort(),
@@ -351,7 +351,7 @@ describe('in front of servers', () => {
 type Effects = (state: never) => readonly string[];
 
 interface Back {
-  readonly node: NodeRef<AskProtocol>;
+  readonly node: NodeRef<ComponentProtocol>;
   readonly effects: Effects;
 }
 
@@ -392,12 +392,16 @@ test.each(Object.entries(BACKS))(
     const kept = world.node('cache', { actor: cacheServer({ capacity: 10, policy: lru() }) });
     const calls = [{ target: node as NodeRef, deadline: ms(300), cached: { tier: singleCache(kept) } }];
     const backends = ['s1', 's2'].map((name) => world.node(name, serverNode({ calls })));
-    const balancer = loadBalancer<AskProtocol, object>({ backends, policy: leastConnections(), idempotent: ['ask'] });
+    const balancer = loadBalancer<ComponentProtocol, object>({
+      backends,
+      policy: leastConnections(),
+      idempotent: ['ask'],
+    });
     const front = world.node('balancer', { actor: balancer });
     const target = world.node('limiter', { actor: limiter({ target: front, policy: tokenBucket({ rate: 500 }) }) });
     const retry = fixedBackoff({ attempts: 4, base: ms(50) });
     const workload = openLoop({ gap: '20ms', operations: 100 });
-    world.node('client', { actor: client({ ...asks({ does: true }), target, workload, retry }) });
+    world.node('client', { actor: client({ ...requestMix({ does: true }), target, workload, retry }) });
     drive(world, s(20));
     const done = effects(world.named('back').state as never);
     const ok = world.history.operations.filter(({ outcome }) => outcome === 'ok').map(({ input }) => input);

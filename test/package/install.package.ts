@@ -87,7 +87,20 @@ test('the package is what runs and what it is made of, in at most 5 MB', () => {
   const listed = command(scratch, 'tar', '-tzf', tarball).trim().split('\n');
   const folders = new Set(listed.map((path) => path.split('/')[1]));
   expect([...folders].sort()).toEqual(
-    ['CHANGELOG.md', 'LICENSE', 'README.md', 'dist', 'examples', 'models', 'package.json', 'scenarios', 'sim'].sort(),
+    [
+      'CHANGELOG.md',
+      'LICENSE',
+      'README.md',
+      'compat',
+      'design',
+      'dist',
+      'docs',
+      'examples',
+      'models',
+      'package.json',
+      'scenarios',
+      'sim',
+    ].sort(),
   );
   expect(readFileSync(tarball).length).toBeLessThan(5_000_000);
 });

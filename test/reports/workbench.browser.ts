@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { readNamed, workbenchOf } from '../../cli/workbench.ts';
-import { readDocument, scenarioOf } from '../../models/documents/index.ts';
+import { readDocument, scenarioOf } from '../../design/index.ts';
 import { addressOf } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { readDocument, scenarioOf, type Design } from '../../models/documents/index.ts';
+import { readDocument, scenarioOf, type Design } from '../../design/index.ts';
 import { ejectionsOf } from '../../reports/map/ejections.ts';
 import { highlighted } from '../../reports/workbench/highlight.ts';
 import type { FoundFault, Outcome, Told } from '../../reports/workbench/messages.ts';

@@ -1,5 +1,5 @@
 /** Runs a YAML design that is given as a string. */
-import { readDocument, scenarioOf } from '../../models/index.ts';
+import { readDocument, scenarioOf } from '../../design/index.ts';
 import { run, type RunOptions, type RunResult } from '../../sim/index.ts';
 
 /** Counts traffic by default, as `orrery run` does. Throws if the design is invalid. */

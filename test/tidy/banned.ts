@@ -1,11 +1,11 @@
 /** Rule: where determinism counts, nothing reads the host: its clock, timers, randomness, locale, maths library or promises. */
 import type { Finding, Rule } from './finding.ts';
 import type { SourceModule } from './module.ts';
-import { isProduct, roomOf } from './rooms.ts';
+import { isProduct, roomOf } from './layers.ts';
 import { type GlobalUse, globalUses } from './scopes.ts';
 import { type AstNode, isFunction, isNode, nameOf, walk } from './syntax.ts';
 
-const DETERMINISTIC_ROOMS: readonly string[] = ['sim', 'models', 'scenarios'];
+const DETERMINISTIC_ROOMS: readonly string[] = ['sim', 'models', 'design', 'scenarios'];
 
 const TIME = 'virtual time only; take the time from the context';
 const TIMER = 'virtual timers only';

@@ -6,7 +6,7 @@
  */
 import type { Finding, Rule } from './finding.ts';
 import type { Export, SourceModule } from './module.ts';
-import { DOORS, ENTRIES, isProduct } from './rooms.ts';
+import { DOORS, ENTRIES, isProduct } from './layers.ts';
 
 export const deadExports: Rule = (modules) => {
   const used = usedNames(modules);

@@ -1,7 +1,7 @@
 /** Rule: imports point down the list of rooms, through the doors, and outside packages stay where they belong. */
 import type { Finding, Rule } from './finding.ts';
 import type { Import, SourceModule } from './module.ts';
-import { liesIn, isProduct, MAY_IMPORT, MAY_IMPORT_TYPES, NODE_ROOMS, PACKAGES, roomOf, SIM_LAYERS } from './rooms.ts';
+import { liesIn, isProduct, MAY_IMPORT, MAY_IMPORT_TYPES, NODE_ROOMS, PACKAGES, roomOf, SIM_LAYERS } from './layers.ts';
 
 export const directions: Rule = (modules) =>
   modules
@@ -10,7 +10,7 @@ export const directions: Rule = (modules) =>
 
 function placeOf(module: SourceModule): Finding[] {
   if (roomOf(module.path) !== 'sim' || layerOf(module.path) >= 0) return [];
-  const advice = `is in no known room of sim/: move it into one, or add its layer to SIM_LAYERS in test/tidy/rooms.ts`;
+  const advice = `is in no known room of sim/: move it into one, or add its layer to SIM_LAYERS in test/tidy/layers.ts`;
   return [{ path: module.path, line: 1, rule: 'direction', advice }];
 }
 
@@ -43,7 +43,7 @@ function insideSim(from: string, target: string): string | undefined {
   const [fromLayer, targetLayer] = [layerOf(from), layerOf(target)];
   if (fromPart === targetPart || fromLayer < 0 || targetLayer < 0 || targetLayer < fromLayer) return undefined;
   const relation = fromLayer === targetLayer ? 'a stranger on the same layer' : 'a higher layer';
-  return `sim/${fromPart} imports ${target}, ${relation}: move the shared piece to a lower layer (SIM_LAYERS in test/tidy/rooms.ts)`;
+  return `sim/${fromPart} imports ${target}, ${relation}: move the shared piece to a lower layer (SIM_LAYERS in test/tidy/layers.ts)`;
 }
 
 function packageAdvice(from: string, item: Import): string | undefined {
@@ -55,8 +55,8 @@ function packageAdvice(from: string, item: Import): string | undefined {
   const name = specifier.split('/')[0] ?? specifier;
   const allowed = PACKAGES[name];
   if (allowed === undefined) {
-    return `imports the package ${specifier}: give the reason in docs/architecture.md and add it to PACKAGES in test/tidy/rooms.ts (Node's own modules are written node:…)`;
+    return `imports the package ${specifier}: give the reason in docs/architecture.md and add it to PACKAGES in test/tidy/layers.ts (Node's own modules are written node:…)`;
   }
   if (liesIn(from, allowed)) return undefined;
-  return `imports the package ${name}: only ${allowed.join(', ')} may (PACKAGES in test/tidy/rooms.ts)`;
+  return `imports the package ${name}: only ${allowed.join(', ')} may (PACKAGES in test/tidy/layers.ts)`;
 }

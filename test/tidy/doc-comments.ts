@@ -4,7 +4,7 @@
  * `kind` needs none: its value says it.
  */
 import type { Finding, Rule } from './finding.ts';
-import { DOCUMENTED, liesIn } from './rooms.ts';
+import { DOCUMENTED, liesIn } from './layers.ts';
 import { type AstNode, isNode, nameOf, walk } from './syntax.ts';
 
 export const docComments: Rule = (modules) =>

@@ -1,6 +1,6 @@
 /** Rules: no notes to self, no tests that are switched off, no path that leads out of the repository. */
 import type { Finding, Rule } from './finding.ts';
-import { isProduct } from './rooms.ts';
+import { isProduct } from './layers.ts';
 import { type AstNode, nameOf, textOf, walk } from './syntax.ts';
 
 export const notesToSelf: Rule = (modules) =>

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseModule, type SourceModule } from './module.ts';
-import { ROOMS } from './rooms.ts';
+import { ROOMS } from './layers.ts';
 
 /** Every TypeScript file of the product and of its tests, sorted by path. */
 export function readSourceTree(root: string): readonly SourceModule[] {

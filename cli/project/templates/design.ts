@@ -13,7 +13,7 @@ const actorText = (types: Types): string => `/**
  * the hasty shop confirms at once, the careful shop first waits for its disk.
  * Both crash in the fourth second. \`orrery run\` shows which of them forgets.
  */
-import { crash, defineActor, defineScenario, holds, ms, s, takesEffectOnce, violates } from 'orrery';
+import { crash, defineActor, defineScenario, holds, ms, s, exactlyOnce, violates } from 'orrery';
 import { client, closedLoop } from 'orrery/models';
 ${types(`
 /** The messages that a shop takes, and what it answers. */
@@ -76,7 +76,7 @@ const scenarioText = (
     },
     faults: ({ node }) => [crash({ node, at: s(3.5), for: ms(500) })],
     checks: ({ node }) => [
-      takesEffectOnce({
+      exactlyOnce({
         name: 'confirmed orders are kept',
         f: 'order',
         effects: (view) => view.state${types('<Orders>')}(node)?.ids,

@@ -1,6 +1,6 @@
 /** What strategies do with a traffic split: a second set of servers gets the new version, and then requests. */
 import { CallError, ConfigError, type Flow, type NodeRef, type OptionFields } from '../../../sim/index.ts';
-import { untilAnswered } from '../../applications/until-answered.ts';
+import { retryUntilResponse } from '../../base/retry-until-response.ts';
 import type { Answers } from '../canary-analysis.ts';
 import { PAUSE, type VersionedRef } from '../fleet.ts';
 import type { TrafficRoute, TrafficSplitProtocol } from '../traffic-split.ts';
@@ -65,7 +65,7 @@ export class Traffic {
   }
 
   *divide({ fleet }: Release, route: TrafficRoute): Flow {
-    const refusal = yield* untilAnswered(fleet.ctx, this.split, 'divide', route, PAUSE);
+    const refusal = yield* retryUntilResponse(fleet.ctx, this.split, 'divide', route, PAUSE);
     if (refusal !== undefined) throw new ConfigError('rollout.strategy', route, `sides of ${this.split.id}`);
   }
 

@@ -1,5 +1,5 @@
 /** Reads a document, runs it, looks for what breaks it. Whoever has no more use for an answer ends the worker. */
-import { readDocument, scenarioOf } from '../../../models/documents/index.ts';
+import { readDocument, scenarioOf } from '../../../design/index.ts';
 import type { Ask, Told } from '../messages.ts';
 import { hunt } from './hunt.ts';
 import { outcomeOf } from './observe.ts';

@@ -1,5 +1,5 @@
 /** The runs that a document asks for: its first values, and each other value by itself. */
-import type { Design } from '../../../models/documents/index.ts';
+import type { Design } from '../../../design/index.ts';
 
 export interface Choice {
   readonly title: string;

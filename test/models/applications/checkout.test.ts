@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, crash, defineScenario, holds, linkDelay, ms, run, s, uniform } from '../../../sim/index.ts';
-import { asks, cardProvider, checkout, client, eventStore, openLoop, warehouse } from '../../../models/index.ts';
+import { requestMix, cardProvider, checkout, client, eventStore, openLoop, warehouse } from '../../../models/index.ts';
 
 /** How many are sold when so many customers order one piece each, about at the same time. */
 function sold(goods, { stock: pieces, customers, seed }) {
@@ -19,7 +19,7 @@ function sold(goods, { stock: pieces, customers, seed }) {
         const target = world.node('shop', { actor: checkout({ warehouse: stock, provider, goods }) });
         const workload = openLoop({ gap: constant(s(1)), until: s(1.5) });
         for (const ref of world.refs('c', customers))
-          world.node(ref, { actor: client({ ...asks({ does: true }), target, workload }) });
+          world.node(ref, { actor: client({ ...requestMix({ does: true }), target, workload }) });
         return {};
       },
       checks: () => [
@@ -78,7 +78,7 @@ test('an order ends as others have been told, although it could end better after
         const reserve = () => ({ message: 'reserve', payload: { order: 'other' }, f: 'reserve' });
         const once = (from) => openLoop({ gap: constant(ms(1)), from, operations: 1 });
         world.node('other', { actor: client({ operation: reserve, target: stock, workload: once(0) }) });
-        world.node('ann', { actor: client({ ...asks({ does: true }), target: till, workload: once(ms(500)) }) });
+        world.node('ann', { actor: client({ ...requestMix({ does: true }), target: till, workload: once(ms(500)) }) });
       },
       // The event is stored, the till dies before it hears of that, and the piece is free again when it is back.
       faults: () => [

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { defineScenario, holds, run, s } from '../../../sim/index.ts';
-import { asks, client, flashSaleShop, openLoop, warehouse } from '../../../models/index.ts';
+import { requestMix, client, flashSaleShop, openLoop, warehouse } from '../../../models/index.ts';
 
 const counted = ({ metrics }, node, name) =>
   metrics.counters.find((counter) => counter.scope === node && counter.name === name)?.value ?? 0;
@@ -16,7 +16,7 @@ const rush = (people, options) =>
       build({ world }) {
         const { gate } = flashSaleShop(world, { pieces: 1_000, ...options });
         const workload = openLoop({ gap: '5ms', operations: 200 });
-        const buyers = client({ ...asks({ does: true, people }), target: gate, workload, deadline: '5s' });
+        const buyers = client({ ...requestMix({ does: true, people }), target: gate, workload, deadline: '5s' });
         world.node('buyers', { actor: buyers });
       },
       checks: () => [],

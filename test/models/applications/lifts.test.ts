@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { crash, defineScenario, holds, run, s } from '../../../sim/index.ts';
-import { asks, client, floorsInOrder, liftDispatch, openLoop } from '../../../models/index.ts';
+import { requestMix, client, floorsInOrder, liftDispatch, openLoop } from '../../../models/index.ts';
 
 const FLOORS = 10;
 
@@ -57,7 +57,7 @@ function stops(order, floors, faults = [], options = {}) {
         payload: { op: 'do', key: String(floors[n]), operation: `call-${n}` },
       });
       const workload = openLoop({ gap: '1ms', operations: floors.length });
-      world.node('people', { actor: client({ ...asks(), operation, target: calls, workload }) });
+      world.node('people', { actor: client({ ...requestMix(), operation, target: calls, workload }) });
     },
     faults: () => faults,
     checks: () => [],

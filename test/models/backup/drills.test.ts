@@ -1,13 +1,7 @@
 /** Drills: who has not tried to restore a backup does not know that it can be. */
 import { expect, test } from '@jest/globals';
 import { crash, linearizable, ms, register, run, s, type Check, type RunResult } from '../../../sim/index.ts';
-import {
-  backupsRestorable,
-  drillsPass,
-  lossWithin,
-  returnWithin,
-  type BackupServerOptions,
-} from '../../../models/index.ts';
+import { backupsRestorable, drillsPass, meetsRpo, meetsRto, type BackupServerOptions } from '../../../models/index.ts';
 import unreadBackup from '../../../scenarios/unread-backup.ts';
 import { designOf } from '../../support/design.ts';
 import { service, type Service, type ServiceOptions } from './service.ts';
@@ -54,8 +48,8 @@ test('a drill finds copies that a loss of power has damaged, and takes a full on
         proxy: { planned: [{ at: s(7), old: 'off' }] },
         faults: [crash({ node: 'backup', at: s(3.5), for: ms(100) })],
         checks: ({ backup, proxy }) => [
-          lossWithin({ proxy, objective: ms(500) }),
-          returnWithin({ proxy, objective: s(2) }),
+          meetsRpo({ proxy, objective: ms(500) }),
+          meetsRto({ proxy, objective: s(2) }),
           ...(drills === undefined ? [] : [backupsRestorable({ backup })]),
         ],
       }),

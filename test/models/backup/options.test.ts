@@ -1,7 +1,7 @@
 /** Options that make no sense are refused by name. */
 import { expect, test } from '@jest/globals';
 import type { NodeRef } from '../../../sim/index.ts';
-import { backupServer, drillsPass, lossWithin, protectedStore, recoveryProxy } from '../../../models/index.ts';
+import { backupServer, drillsPass, meetsRpo, protectedStore, recoveryProxy } from '../../../models/index.ts';
 
 const node = (id: string): NodeRef<never> => ({ id, index: 0 });
 const source = node('proxy');
@@ -18,7 +18,7 @@ test.each([
     () => recoveryProxy({ stores: [node('s1'), node('s2')], planned: [{ at: '1s', old: 'of' as 'off' }] }),
     /^recoveryProxy.planned\[0\].old: got "of", expected one of drained, off, on/,
   ],
-  [() => lossWithin({ proxy: source } as never), /^lossWithin.objective: got undefined, expected a duration/],
+  [() => meetsRpo({ proxy: source } as never), /^meetsRpo.objective: got undefined, expected a duration/],
   [
     () => drillsPass({ backup: node('b'), proxy: source, stores: [], checks: [] }),
     /^drillsPass.checks: .* at least one check/,

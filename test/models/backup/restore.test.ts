@@ -14,7 +14,7 @@ import {
   type RunResult,
   type RunView,
 } from '../../../sim/index.ts';
-import { lossWithin, returnWithin, type ProtectedStoreState, type ProxyState } from '../../../models/index.ts';
+import { meetsRpo, meetsRto, type ProtectedStoreState, type ProxyState } from '../../../models/index.ts';
 import { service, type Service, type ServiceOptions } from './service.ts';
 
 /** Shows the end of a run to a test. */
@@ -65,8 +65,8 @@ const burnt = [destroy({ node: 's1', at: s(5) })];
 
 test('a store that is lost comes back from its copy and the log, and the checks say what that cost', () => {
   const checks = ({ proxy }: Service): Check[] => [
-    lossWithin({ proxy, objective: ms(250) }),
-    returnWithin({ proxy, objective: s(2) }),
+    meetsRpo({ proxy, objective: ms(250) }),
+    meetsRto({ proxy, objective: s(2) }),
   ];
   expect(verdictsOf(endOf({ faults: burnt, checks }))).toEqual([
     'held: 7 acknowledged writes of 168ms are lost with the store that was replaced at 6.5117 s',
@@ -76,15 +76,15 @@ test('a store that is lost comes back from its copy and the log, and the checks 
 
 test('objectives that were missed are violated', () => {
   const checks = ({ proxy }: Service): Check[] => [
-    lossWithin({ proxy, objective: ms(50) }),
-    returnWithin({ proxy, objective: s(1) }),
+    meetsRpo({ proxy, objective: ms(50) }),
+    meetsRto({ proxy, objective: s(1) }),
   ];
   const verdicts = verdictsOf(endOf({ faults: burnt, checks }));
   expect(verdicts.map((text) => text.split(':')[0])).toEqual(['violated', 'violated']);
 });
 
 test('a run in which no store was replaced says nothing of losses', () => {
-  const end = endOf({ checks: ({ proxy }) => [lossWithin({ proxy, objective: ms(50) })] });
+  const end = endOf({ checks: ({ proxy }) => [meetsRpo({ proxy, objective: ms(50) })] });
   expect(verdictsOf(end)).toEqual(['undecided: nothing to judge: no store was replaced']);
 });
 

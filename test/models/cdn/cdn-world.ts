@@ -2,7 +2,7 @@
 import { constant, ms, s, type Distribution, type NodeRef } from '../../../sim/index.ts';
 import { cdnCache, kvStore, lru, webOrigin } from '../../../models/index.ts';
 import type {
-  AskProtocol,
+  ComponentProtocol,
   CdnCacheOptions,
   CdnCacheProtocol,
   HttpHeaders,
@@ -42,7 +42,7 @@ export function cdnWorld(options: CdnWorldOptions = {}): CdnWorld {
   world.links({ latency: constant(ms(1)), transport: 'stream' });
   const refs = world.refs<CdnCacheProtocol>('e', edges);
   const store = world.node('store', { actor: kvStore({ fsync: 'never' }) });
-  const target = store as NodeRef as NodeRef<AskProtocol>;
+  const target = store as NodeRef as NodeRef<ComponentProtocol>;
   const { service = 0, synced = false } = options;
   const origin = world.node('origin', {
     actor: webOrigin({

@@ -1,7 +1,7 @@
 /** Two tiers of caches against their closed forms: what reaches an origin, and how much an edge serves; and tiers that are full. */
 import { describe, test } from '@jest/globals';
 import { RandomStream, s } from '../../../sim/index.ts';
-import { asks, client, lru, openLoop, zipf, type Zipf } from '../../../models/index.ts';
+import { requestMix, client, lru, openLoop, zipf, type Zipf } from '../../../models/index.ts';
 import { StoredPages, storedResponse } from '../../../models/cdn/stored-pages.ts';
 import { drive } from '../../support/bare-world.ts';
 import { judge, seedsFor } from '../oracle-table.ts';
@@ -20,7 +20,7 @@ function tiers(edges: number, load: number, shield: boolean, seed: string, times
   const cdn = cdnWorld({ edges, shield, seed, headers: { 'cache-control': `max-age=${TTL}` } });
   for (const [i, target] of cdn.edges.entries()) {
     const workload = openLoop({ rate: load / TTL });
-    cdn.world.node(`r${i}`, { actor: client({ ...asks({ reads: 1 }), target, workload, record: false }) });
+    cdn.world.node(`r${i}`, { actor: client({ ...requestMix({ reads: 1 }), target, workload, record: false }) });
   }
   drive(cdn.world, s(times * TTL));
   const total = (name: string): number => cdn.edges.reduce((sum, { id }) => sum + cdn.count(id, name), 0);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, ms, run, s } from '../../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   openLoop,
   rollingUpdate,
@@ -82,7 +82,9 @@ function ended(versions, own = {}) {
   const release = rollout({ servers, from: 'old', to: 'new', at: s(1), patience: s(3), ...own });
   world.node('release', { actor: release });
   const workload = openLoop({ rate: 200 });
-  world.node('users', { actor: client({ ...asks({ does: true }), target: servers, workload, deadline: ms(100) }) });
+  world.node('users', {
+    actor: client({ ...requestMix({ does: true }), target: servers, workload, deadline: ms(100) }),
+  });
   drive(world, s(12));
   const { stage } = world.named('release').state as RolloutState;
   return [stage, ...servers.map(({ id }) => world.named(id).state.version)];
@@ -126,7 +128,9 @@ test('a version that fails 2 % of its requests is stopped as often as the binomi
     const canary = { requests: 100, failures: 0.01 };
     one.node('release', { actor: rollout({ servers: [server], from: 'old', to: 'new', at: ms(10), canary }) });
     const workload = openLoop({ rate: 20 });
-    one.node('users', { actor: client({ ...asks({ does: true }), target: server, workload, deadline: ms(100) }) });
+    one.node('users', {
+      actor: client({ ...requestMix({ does: true }), target: server, workload, deadline: ms(100) }),
+    });
     drive(one, s(8));
     stopped += Number((one.named('release').state as RolloutState).stage === 'taken back');
   }

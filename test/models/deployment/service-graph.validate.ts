@@ -4,7 +4,7 @@ import { constant, exponential, immediateRetry, mixture, ms, s } from '../../../
 import { runUntil } from '../../../sim/kernel/engine.ts';
 import { limitsFrom } from '../../../sim/kernel/limits.ts';
 import { World } from '../../../sim/world/world.ts';
-import { client, openLoop, retryAround, serviceGraph, type ServiceGraph } from '../../../models/index.ts';
+import { client, openLoop, retryPolicy, serviceGraph, type ServiceGraph } from '../../../models/index.ts';
 import { judge, seedsFor } from '../oracle-table.ts';
 
 const SEEDS = 10;
@@ -96,7 +96,7 @@ describe('[K4] availability', () => {
     [2, 0.01, 1e-4],
     [3, 0.1, 1e-3],
   ])('%d in parallel, each failing with %d', (k, p, published) => {
-    const policies = [retryAround({ backoff: immediateRetry({ attempts: k }) })];
+    const policies = [retryPolicy({ backoff: immediateRetry({ attempts: k }) })];
     const graph = {
       front: { ...instant, calls: [{ to: 'leaf', policies }] },
       leaf: { ...instant, replicas: k, errorRate: p },

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import {
-  asks,
+  requestMix,
   client,
   openLoop,
   recreate,
@@ -155,7 +155,7 @@ describe('a canary in steps', () => {
     const release = releasing({ strategy, spare: 2, versions: { old: {}, new: { errorRate } } });
     const workload = openLoop({ gap: constant(ms(50)) });
     const target = release.servers;
-    release.world.node('users', { actor: client({ ...asks({ does: true }), target, workload, deadline: s(1) }) });
+    release.world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
     drive(release.world, s(130));
     return [release.count('old'), release.count('new'), release.stage()];
   };
@@ -204,7 +204,7 @@ describe('region by region', () => {
     const strategy = regionByRegion({ regions, bake: s(20), analysis: { interval: s(5) } });
     world.node('release', { actor: rollout({ servers: refs, from: 'old', to: 'new', at: s(1), strategy }) });
     const workload = openLoop({ gap: constant(ms(20)) });
-    world.node('users', { actor: client({ ...asks({ does: true }), target: refs, workload, deadline: s(1) }) });
+    world.node('users', { actor: client({ ...requestMix({ does: true }), target: refs, workload, deadline: s(1) }) });
     return seconds.map((second) => {
       drive(world, s(second));
       const has = refs.filter(({ id }) => world.named(id).state.version === 'new').length;
@@ -257,7 +257,7 @@ describe('a server that gets another version', () => {
     const strategy = recreate();
     world.node('release', { actor: rollout({ servers: [target], from: 'old', to: 'new', at: s(1), strategy }) });
     const workload = openLoop({ gap: constant(ms(10)), until: s(3) });
-    world.node('users', { actor: client({ ...asks({ does: true }), target, workload, deadline: s(1) }) });
+    world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
     drive(world, s(5));
     const of = (node: string, name: string) => world.metrics.counter(node, name).value;
     return { cutOff: of('s', 'cut-off'), unknown: of('users', 'info') };
@@ -281,7 +281,7 @@ test('a server that has just been started is slow, and counts what is late as a 
   const strategy = recreate();
   world.node('release', { actor: rollout({ servers: [target], from: 'old', to: 'new', at: 0, strategy }) });
   const workload = openLoop({ gap: constant(ms(100)), from: s(1), until: s(19) });
-  world.node('users', { actor: client({ ...asks({ does: true }), target, workload, deadline: s(1) }) });
+  world.node('users', { actor: client({ ...requestMix({ does: true }), target, workload, deadline: s(1) }) });
   drive(world, s(20));
   const { served, failed } = world.named('s').state;
   // 25 ms at first and 5 ms after ten seconds: 15 ms half-way.

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import {
-  asks,
+  requestMix,
   blueGreen,
   client,
   loadBalancer,
@@ -13,14 +13,14 @@ import {
   trafficCanary,
   trafficSplit,
   versionedServer,
-  type Answer,
-  type Ask,
+  type ComponentResponse,
+  type ComponentRequest,
   type RolloutState,
   type TrafficSplitState,
 } from '../../../models/index.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
-const userOf = (_message: string, ask: Ask) => (ask.operation as string).split('-')[0] as string;
+const userOf = (_message: string, ask: ComponentRequest) => (ask.operation as string).split('-')[0] as string;
 
 /** Two sides of three servers each behind a split, and ten users with ten requests a second each. */
 function service(versions, options = {}, isSpare = true) {
@@ -37,7 +37,7 @@ function service(versions, options = {}, isSpare = true) {
   const split = world.node('split', { actor: trafficSplit({ sides, ...options }) });
   for (let i = 1; i <= 10; i++) {
     const workload = openLoop({ gap: ms(100) });
-    world.node(`u${i}`, { actor: client({ ...asks({ does: true }), target: split, workload, deadline: s(1) }) });
+    world.node(`u${i}`, { actor: client({ ...requestMix({ does: true }), target: split, workload, deadline: s(1) }) });
   }
   const versionsOf = ({ servers }) => servers.map(({ id }) => world.named(id).state.version);
   const sum = (name: string, of = 10) =>
@@ -160,7 +160,7 @@ describe('[A13d] a canary that gets a growing share of the requests', () => {
   });
 
   test('[A13f] is for testers only, for as many checks as it is told', () => {
-    const isTester = (message: string, ask: Ask) => userOf(message, ask) === 'u10';
+    const isTester = (message: string, ask: ComponentRequest) => userOf(message, ask) === 'u10';
     const { stages, world, sum } = released(canary({ iterations: 2, threshold: 9 }), BAD, [30, 100], { isTester });
     expect(stages[0]).toEqual(['rolling', 'old', 'new']);
     expect(sum('fail', 9)).toBe(0);
@@ -178,7 +178,7 @@ describe('a traffic split', () => {
         yield* ctx.call(split, 'divide', { weights: { live: 100 - weight, next: weight } });
         for (let n = 0; n < 100; n++) {
           const answer = yield* ctx.forward(split, 'ask', { op: 'do', operation: `u${n % 10}-${n}` });
-          seen[n % 10]?.push((answer as Answer).by.slice(0, 4));
+          seen[n % 10]?.push((answer as ComponentResponse).by.slice(0, 4));
         }
       }
     });

@@ -4,7 +4,7 @@ import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import { World } from '../../../sim/world/world.ts';
 import {
   engineStore,
-  type AskProtocol,
+  type ComponentProtocol,
   type EngineState,
   type EngineStoreOptions,
   type EngineStoreState,
@@ -15,13 +15,13 @@ import {
 import { drive, runner } from '../../support/bare-world.ts';
 import { ENGINES } from './engines.ts';
 
-type Store = NodeRef<KvProtocol & AskProtocol & ScanProtocol>;
+type Store = NodeRef<KvProtocol & ComponentProtocol & ScanProtocol>;
 type Body = (store: Store, ctx: Context<string[]>, log: (line: unknown) => void) => Flow<unknown>;
 
 const bench = (options: EngineStoreOptions<EngineState>, body: Body, seed = 'engine'): World => {
   const world = new World({ seed });
   world.links({ latency: constant(ms(1)) });
-  const store = world.node<EngineStoreState, KvProtocol & AskProtocol & ScanProtocol>('store', {
+  const store = world.node<EngineStoreState, KvProtocol & ComponentProtocol & ScanProtocol>('store', {
     actor: engineStore(options),
     disk: { fsync: constant(us(500)) },
   });

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { run } from '../../../sim/index.ts';
-import { estimatedDesign, readDocument, scenarioOf } from '../../../models/index.ts';
+import { readDocument, scenarioOf } from '../../../design/index.ts';
+import { estimatedDesign } from '../../../models/index.ts';
 
 const designOf = (writes, server) => readDocument(estimatedDesign({ items: [{ writes }], peak: 1, server }), 'peak');
 

@@ -4,8 +4,8 @@ import {
   downtimeAYear,
   estimate,
   estimatedLoad,
-  inSeries,
-  redundant,
+  serialAvailability,
+  redundantAvailability,
   repaired,
   usualLatencies,
   type EstimateOptions,
@@ -16,12 +16,17 @@ const valueOf = (name: string, options: EstimateOptions): number =>
 
 describe('availability', () => {
   test('[J4a] parts in series and spare ones come to the published shares', () => {
-    const web = redundant({ share: 0.99, count: 3 });
-    const whole = inSeries([redundant({ share: 0.999, count: 2 }), web, redundant({ share: 0.995, count: 2 }), 0.999]);
+    const web = redundantAvailability({ share: 0.99, count: 3 });
+    const whole = serialAvailability([
+      redundantAvailability({ share: 0.999, count: 2 }),
+      web,
+      redundantAvailability({ share: 0.995, count: 2 }),
+      0.999,
+    ]);
     expect(whole).toBeCloseTo(0.998973, 6);
     expect(downtimeAYear(whole) / 60).toBeCloseTo(540, 0);
-    expect(inSeries([0.999, 0.99, 0.995, 0.999])).toBeCloseTo(0.983081, 6);
-    expect(redundant({ share: 0.99, count: 3, needed: 2 })).toBeCloseTo(0.999702, 6);
+    expect(serialAvailability([0.999, 0.99, 0.995, 0.999])).toBeCloseTo(0.983081, 6);
+    expect(redundantAvailability({ share: 0.99, count: 3, needed: 2 })).toBeCloseTo(0.999702, 6);
     expect(repaired({ mtbf: 1_000, mttr: 1 })).toBeCloseTo(0.999001, 6);
   });
 
@@ -30,9 +35,11 @@ describe('availability', () => {
     fc.assert(
       fc.property(share, fc.integer({ min: 1, max: 30 }), fc.nat(29), (one, count, fewer) => {
         const needed = Math.max(1, count - fewer);
-        const here = redundant({ share: one, count, needed });
-        expect(redundant({ share: one, count: count + 1, needed })).toBeGreaterThanOrEqual(here - 1e-12);
-        expect(redundant({ share: one, count: count + 1, needed: needed + 1 })).toBeLessThanOrEqual(here + 1e-12);
+        const here = redundantAvailability({ share: one, count, needed });
+        expect(redundantAvailability({ share: one, count: count + 1, needed })).toBeGreaterThanOrEqual(here - 1e-12);
+        expect(redundantAvailability({ share: one, count: count + 1, needed: needed + 1 })).toBeLessThanOrEqual(
+          here + 1e-12,
+        );
       }),
     );
   });
@@ -49,7 +56,10 @@ describe('a run of the parts', () => {
     const web = { name: 'web', mtbf: '100 h', mttr: '2 h', count: 3, needed: 2 };
     const store = { name: 'store', availability: '99.5 %', count: 2 };
     const parts = [web, store, { name: 'login', availability: '99.9 %' }];
-    expectClose(measuredOf('web: available', { parts }), redundant({ share: 100 / 102, count: 3, needed: 2 }));
+    expectClose(
+      measuredOf('web: available', { parts }),
+      redundantAvailability({ share: 100 / 102, count: 3, needed: 2 }),
+    );
     expectClose(measuredOf('available', { parts }), valueOf('available', { parts }));
   });
 
@@ -180,7 +190,7 @@ describe('an estimate', () => {
 
 test('no number of spare parts is more than always available', () => {
   for (const share of [0.9, 0.99, 0.999, 0.9999])
-    for (let count = 1; count <= 20; count++) expect(redundant({ share, count })).toBeLessThanOrEqual(1);
+    for (let count = 1; count <= 20; count++) expect(redundantAvailability({ share, count })).toBeLessThanOrEqual(1);
 });
 
 test('a part that is repaired at once cannot be away', () => {

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { NEVER, decorrelatedJitter, fixedBackoff, ms, RandomStream, reject, s } from '../../../sim/index.ts';
 import type { CallError, RetryPolicy } from '../../../sim/index.ts';
 import { retrying } from '../../../sim/world/retry.ts';
-import { heedingRetryAfter } from '../../../models/index.ts';
+import { respectRetryAfter } from '../../../models/index.ts';
 
 const random = new RandomStream('retry-after', 'test');
 const limited = (retryAfter: number) => reject('rate-limited', 'over the limit', { retryAfter });
@@ -22,20 +22,20 @@ function waits(policy: RetryPolicy, error: CallError): readonly number[] {
 }
 
 test('who is refused waits for as long as the refusal says, and for as long as the policy says on top', () => {
-  const policy = heedingRetryAfter(fixedBackoff({ attempts: 4, base: ms(50) }));
+  const policy = respectRetryAfter(fixedBackoff({ attempts: 4, base: ms(50) }));
   expect(policy.attempts).toBe(4);
   expect(waits(policy, limited(s(2)))).toEqual(Array(3).fill(s(2) + ms(50)));
   expect(waits(policy, reject('busy'))).toEqual(Array(3).fill(ms(50)));
 });
 
 test('what a refusal says does not make the waits of the policy longer', () => {
-  const policy = heedingRetryAfter(decorrelatedJitter({ attempts: 4, base: ms(50), cap: s(60) }));
+  const policy = respectRetryAfter(decorrelatedJitter({ attempts: 4, base: ms(50), cap: s(60) }));
   // At most three times as long as the one before it: 150, 450, 1350 ms.
   expect(Math.max(...waits(policy, limited(s(10))))).toBeLessThanOrEqual(s(10) + ms(1_350));
 });
 
 test('what will never pass is not tried again, nor what the policy gives up', () => {
-  const isRefused = (code: string) => heedingRetryAfter(fixedBackoff({ retryable: (error) => error.code !== code }));
+  const isRefused = (code: string) => respectRetryAfter(fixedBackoff({ retryable: (error) => error.code !== code }));
   expect([limited(NEVER), limited(1), reject('busy')].map((error) => isRefused('busy').retryable?.(error))).toEqual([
     false,
     true,

@@ -7,7 +7,7 @@ import {
   parseLimitRules,
   ruleLimiter,
   serverNode,
-  type AskProtocol,
+  type ComponentProtocol,
 } from '../../../models/index.ts';
 import { World } from '../../../sim/world/world.ts';
 import { drive, runner } from '../../support/bare-world.ts';
@@ -25,10 +25,10 @@ function refusals(texts: Readonly<Record<number, string>>, until: number) {
   const world = new World({ seed: 'rules' });
   world.links({ latency: constant(ms(1)) });
   const target = world.node('service', serverNode({ servers: 8, service: ms(1) }));
-  const from = world.node('store', { actor: kvStore() }) as NodeRef as NodeRef<AskProtocol>;
+  const from = world.node('store', { actor: kvStore() }) as NodeRef as NodeRef<ComponentProtocol>;
   const gates = Array.from({ length: 5 }, (_, i) =>
     world.node(`g${i}`, {
-      actor: ruleLimiter<AskProtocol>({
+      actor: ruleLimiter<ComponentProtocol>({
         target,
         rules: parseLimitRules(refusing('ann')),
         descriptorsOf: (_message, payload) => [[{ key: 'user', value: (payload as { readonly key: string }).key }]],
@@ -83,10 +83,10 @@ test('are read once, although gateways that share them do not know the same', ()
   const gentle = (limit: number): string => refusing('ann').replace('unit: 0', `unit: ${limit}`);
   const world = new World({ seed: 'shared' });
   const target = world.node('service', serverNode());
-  const from = world.node('store', { actor: kvStore() }) as NodeRef as NodeRef<AskProtocol>;
+  const from = world.node('store', { actor: kvStore() }) as NodeRef as NodeRef<ComponentProtocol>;
   const descriptorsOf = () => [[{ key: 'user', value: 'ann' }]];
   const rules = parseLimitRules(gentle(100));
-  const actor = ruleLimiter<AskProtocol>({ target, rules, descriptorsOf, policyOf, updates: { from } } as never);
+  const actor = ruleLimiter<ComponentProtocol>({ target, rules, descriptorsOf, policyOf, updates: { from } } as never);
   const gates = ['g1', 'g2', 'g3'].map((name) => world.node(name, { actor }));
   const asker = runner(function* (ctx): Flow {
     for (let i = 0; i < 300; i++) {

@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { constant, crash, defineActor, defineScenario, exponential, holds, ms, run, s } from '../../../sim/index.ts';
 import {
-  announcingServer,
-  asks,
+  outboxService,
+  requestMix,
   client,
   inboxWorker,
   isolationState,
@@ -69,11 +69,11 @@ function orders(reads, faults, relays = ['relay']) {
       build({ world }) {
         const store = world.node('store', { actor: transactionalStore({ changeFeed: reads === 'log' }) });
         const queue = world.node('queue', { actor: workQueue({ maxAttempts: Infinity }) });
-        const shop = world.node('shop', { actor: announcingServer({ store }) });
+        const shop = world.node('shop', { actor: outboxService({ store }) });
         for (const relay of relays) world.node(relay, { actor: outboxRelay({ store, queue, reads, batch: 5 }) });
         world.node('reader', { actor: reader(queue) });
         const workload = openLoop({ rate: 50, until: s(3) });
-        world.node('ann', { actor: client({ ...asks({ does: true, keys: 3 }), target: shop, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ does: true, keys: 3 }), target: shop, workload }) });
         return {};
       },
       faults: () => faults,
@@ -136,14 +136,14 @@ test('a service is read as it was written, and a write that comes again is the s
       recovery: false,
       build({ world }) {
         const store = world.node('store', { actor: transactionalStore() });
-        const target = world.node('notes', { actor: announcingServer({ store }) });
+        const target = world.node('notes', { actor: outboxService({ store }) });
         const asked = ['read', 'write a', 'write b', 'write a', 'read'].map((text) => text.split(' '));
         const operation = (_ctx, n) => {
           const [op, value] = asked[n];
           return { message: 'ask', payload: { op, key: 'k', value, operation: value }, f: op };
         };
         const workload = openLoop({ gap: '100ms', operations: asked.length });
-        world.node('ann', { actor: client({ ...asks(), operation, target, workload }) });
+        world.node('ann', { actor: client({ ...requestMix(), operation, target, workload }) });
         return {};
       },
       checks: () => [],
@@ -163,9 +163,9 @@ test('a service that has its hands full refuses what comes, and does the rest', 
       recovery: false,
       build({ world }) {
         const store = world.node('store', { actor: transactionalStore() });
-        const target = world.node('shop', { actor: announcingServer({ store, service: '20ms', maxInFlight: 3 }) });
+        const target = world.node('shop', { actor: outboxService({ store, service: '20ms', maxInFlight: 3 }) });
         const workload = openLoop({ gap: '100us', operations: 10 });
-        world.node('ann', { actor: client({ ...asks({ does: true }), target, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ does: true }), target, workload }) });
         return {};
       },
       checks: () => [],

@@ -1,7 +1,7 @@
 /** Three designs as a user writes them: parts in a row, and no adapter between them. */
 import { describe, expect, test } from '@jest/globals';
 import {
-  answeredInTime,
+  latencySlo,
   crash,
   defineScenario,
   exponential,
@@ -13,10 +13,10 @@ import {
   run,
   s,
   slow,
-  takesEffectOnce,
+  exactlyOnce,
 } from '../../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   cacheServer,
   client,
   failoverOperator,
@@ -69,7 +69,7 @@ const shop = (cached) =>
       const nginx = world.node('nginx', { actor: loadBalancer({ backends: api, policy: leastConnections() }) });
       world.node('shoppers', {
         actor: client({
-          ...asks({ keys: 50, reads: 0.8 }),
+          ...requestMix({ keys: 50, reads: 0.8 }),
           target: nginx,
           retry: fullJitter({ attempts: 3 }),
           workload: openLoop({ from: '1s', rate: 100, until: '18s' }),
@@ -78,7 +78,7 @@ const shop = (cached) =>
       return {};
     },
     faults: () => [crash({ node: 'postgres.1', at: '6s', for: '6s' })],
-    checks: () => [linearizable(register()), answeredInTime({ within: '250ms', share: 0.9 })],
+    checks: () => [linearizable(register()), latencySlo({ within: '250ms', share: 0.9 })],
   });
 
 describe('parts that plug together', () => {
@@ -113,13 +113,17 @@ describe('parts that plug together', () => {
             actor: queueWorker({ queue: orders, atOnce: 5, calls: [{ target: provider, deadline: '3s' }] }),
           });
         world.node('shop', {
-          actor: client({ ...asks({ does: true }), target: orders, workload: openLoop({ rate: 5, until: '30s' }) }),
+          actor: client({
+            ...requestMix({ does: true }),
+            target: orders,
+            workload: openLoop({ rate: 5, until: '30s' }),
+          }),
         });
         return { provider };
       },
       faults: () => [slow({ node: 'provider', at: '10s', for: '10s', delay: '8s' })],
       checks: ({ provider }) => [
-        takesEffectOnce({
+        exactlyOnce({
           name: 'charged once',
           f: 'do',
           effects: (view) => [...view.state(provider).charged].flatMap(([order, n]) => Array(n).fill(order)),

@@ -1,7 +1,7 @@
 /** A feed, gateways and devices, driven by hand. */
 import { constant, us, type NodeRef } from '../../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   connectionDirectory,
   device,
@@ -50,7 +50,7 @@ export function liveWorld(options: LiveWorldOptions = {}) {
   const receipts = receipt === undefined ? [] : [{ to: world.node('marks', { actor: kvStore() }), ...receipt }];
   const ear = device({ gateways: refs, channel: 'news', receipts, ...options.device });
   for (const ref of ears) world.node(ref, { actor: ear });
-  const operation = asks({ does: true, keys: ['news'] });
+  const operation = requestMix({ does: true, keys: ['news'] });
   world.node('author', { actor: client({ ...operation, target: feed, workload: openLoop({ rate }) }) });
   return {
     world,

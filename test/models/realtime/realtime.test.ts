@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s, type Flow, type NodeRef } from '../../../sim/index.ts';
-import { connectionDirectory, type Answer, type KvStoreState } from '../../../models/index.ts';
+import { connectionDirectory, type ComponentResponse, type KvStoreState } from '../../../models/index.ts';
 import { crash, pause, restart } from '../../../sim/world/lifecycle.ts';
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 import { liveWorld } from './live-world.ts';
@@ -148,7 +148,7 @@ test('a directory says where devices are, also when their gateway has died, and 
           const found = (yield* ctx.forward(directory, 'where', { device })) as NodeRef[];
           places.push(found.map(({ id }) => id).join('+'));
         }
-        const { value } = (yield* ctx.forward(directory, 'ask', { op: 'read', key: 'd1' })) as Answer;
+        const { value } = (yield* ctx.forward(directory, 'ask', { op: 'read', key: 'd1' })) as ComponentResponse;
         const present = (yield* ctx.forward(directory, 'present', { channel: 'news' })) as string[];
         shown.push(`${places.join(' ')} ${String(value)} ${present.length}`);
       }

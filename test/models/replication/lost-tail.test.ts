@@ -12,7 +12,7 @@ import {
   type RunView,
 } from '../../../sim/index.ts';
 import {
-  asks,
+  requestMix,
   client,
   failoverOperator,
   nextAddress,
@@ -52,7 +52,7 @@ const named = defineScenario({
     for (const node of nodes) world.node(node, { actor });
     world.node('operator', { actor: failoverOperator({ nodes, choose: 'rank', answers: 1 }) });
     const writer = client({
-      ...asks({ keys: 3, reads: 0 }),
+      ...requestMix({ keys: 3, reads: 0 }),
       target: nodes,
       routing: 'sticky',
       policies: [nextAddress({ addresses: 3 }) as Policy],

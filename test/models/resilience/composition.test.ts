@@ -16,10 +16,10 @@ import {
   limiter,
   loadBalancer,
   openLoop,
-  retryAround,
+  retryPolicy,
   serverNode,
   sidecar,
-  timeLimit,
+  timeoutPolicy,
   tokenBucket,
   type KvProtocol,
   type Policy,
@@ -30,8 +30,8 @@ import {
 import { drive } from '../../support/bare-world.ts';
 
 const policies = (): Policy[] => [
-  timeLimit({ after: '150ms' }),
-  retryAround({ backoff: fullJitter({ attempts: 3, base: ms(5) }), budget: {} }),
+  timeoutPolicy({ after: '150ms' }),
+  retryPolicy({ backoff: fullJitter({ attempts: 3, base: ms(5) }), budget: {} }),
   circuitBreaker({ openFor: '100ms', probes: 2 }),
   bulkhead({ limit: 50, queue: 10 }),
 ];
@@ -122,7 +122,7 @@ describe('around the calls of a server and of a client', () => {
     const around = [
       fallback({ answer: () => ({ by: 'nobody' }) }),
       circuitBreaker({ openFor: '200ms', probes: 1 }),
-      timeLimit({ after: '50ms' }),
+      timeoutPolicy({ after: '50ms' }),
     ];
     const target = world.node('server', serverNode({ servers: 4, calls: [{ target: database, policies: around }] }));
     world.node('client', { actor: load(target) });

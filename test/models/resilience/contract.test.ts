@@ -17,11 +17,11 @@ import {
   lastGoodAnswer,
   loadShedder,
   openLoop,
-  retryAround,
+  retryPolicy,
   serverNode,
   sidecar,
   tiedRequests,
-  timeLimit,
+  timeoutPolicy,
   type Policy,
   type ServiceProtocol,
   type SidecarState,
@@ -30,8 +30,8 @@ import { drive } from '../../support/bare-world.ts';
 import { befall } from '../../support/incident.ts';
 
 const POLICIES: Readonly<Record<string, () => readonly Policy[]>> = {
-  'time limit': () => [timeLimit({ after: '60ms' })],
-  retries: () => [retryAround({ backoff: fullJitter({ attempts: 3, base: ms(5) }), budget: {} })],
+  'time limit': () => [timeoutPolicy({ after: '60ms' })],
+  retries: () => [retryPolicy({ backoff: fullJitter({ attempts: 3, base: ms(5) }), budget: {} })],
   breaker: () => [circuitBreaker({ openFor: '100ms', probes: 2 })],
   'breaker by rate': () => [
     circuitBreaker({ trip: errorRate({ window: 'time', size: 2, minimumCalls: 5 }), openFor: '100ms', probes: 2 }),
@@ -48,10 +48,10 @@ const POLICIES: Readonly<Record<string, () => readonly Policy[]>> = {
   'last good answer': () => [lastGoodAnswer()],
   'all of them': () => [
     fallback({ answer: () => ({ by: 'nobody' }) }),
-    timeLimit({ after: '80ms' }),
+    timeoutPolicy({ after: '80ms' }),
     loadShedder({ limit: 20 }),
     adaptiveThrottle({ window: '1s' }),
-    retryAround({ backoff: fullJitter({ attempts: 3, base: ms(5) }), budget: {} }),
+    retryPolicy({ backoff: fullJitter({ attempts: 3, base: ms(5) }), budget: {} }),
     circuitBreaker({ openFor: '100ms', probes: 2 }),
     hedge({ after: '20ms' }),
     bulkhead({ limit: 10, queue: 3 }),

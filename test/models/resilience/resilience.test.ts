@@ -18,11 +18,11 @@ import {
   loadShedder,
   openLoop,
   rejectionProbability,
-  retryAround,
+  retryPolicy,
   serverNode,
   sidecar,
   tiedRequests,
-  timeLimit,
+  timeoutPolicy,
   type CircuitBreakerState,
   type Policy,
   type ServiceProtocol,
@@ -120,8 +120,8 @@ const words = (lines: readonly string[]): string[] => lines.map((line) => line.s
 
 describe('a time limit', () => {
   test('ends the call, with all that stands inside, and sends along what is left', () => {
-    const retry = retryAround({ backoff: fixedBackoff({ attempts: 9, base: ms(20) }) });
-    const { lines, seen, count } = bench([timeLimit({ after: '50ms' }), retry], [{ at: 0 }], () => ({
+    const retry = retryPolicy({ backoff: fixedBackoff({ attempts: 9, base: ms(20) }) });
+    const { lines, seen, count } = bench([timeoutPolicy({ after: '50ms' }), retry], [{ at: 0 }], () => ({
       takes: 5,
       fails: true,
     }));
@@ -131,14 +131,16 @@ describe('a time limit', () => {
   });
 
   test('a slow answer is a timeout at its very end', () => {
-    expect(bench([timeLimit({ after: '50ms' })], [{ at: 0 }], () => ({ takes: 500 })).lines).toEqual(['0 timeout 52']);
+    expect(bench([timeoutPolicy({ after: '50ms' })], [{ at: 0 }], () => ({ takes: 500 })).lines).toEqual([
+      '0 timeout 52',
+    ]);
   });
 });
 
 describe('retries around a call', () => {
   test('wait as the backoff says, go to the next target, and stop at their number', () => {
     const { lines, seen } = bench(
-      [retryAround({ backoff: fixedBackoff({ attempts: 3, base: ms(5) }) })],
+      [retryPolicy({ backoff: fixedBackoff({ attempts: 3, base: ms(5) }) })],
       [{ at: 0 }],
       () => ({ fails: true }),
       { callees: 2 },
@@ -149,7 +151,7 @@ describe('retries around a call', () => {
 
   test('are at most what the budget can pay', () => {
     const { count } = bench(
-      [retryAround({ backoff: fixedBackoff({ attempts: 3, base: 0, cap: 0 }), budget: { share: 0.1, initial: 2 } })],
+      [retryPolicy({ backoff: fixedBackoff({ attempts: 3, base: 0, cap: 0 }), budget: { share: 0.1, initial: 2 } })],
       every(1, 100),
       () => ({ takes: 0, fails: true }),
     );
@@ -449,7 +451,7 @@ test('options that make no sense are named', () => {
     'breaker.trip: got "errorRate", expected a rule',
   );
   expect(() => bulkhead({ limit: '5' as never })).toThrow('bulkhead.limit: got "5", expected a whole number');
-  expect(() => retryAround({} as never)).toThrow('retry.backoff: got undefined, expected a retry policy');
+  expect(() => retryPolicy({} as never)).toThrow('retry.backoff: got undefined, expected a retry policy');
   expect(() => adaptiveThrottle({ multiplier: 0.5 })).toThrow('throttle.multiplier');
   expect(() => loadShedder({ limit: 5, shares: [0.5, 1] })).toThrow('shedder.shares');
   expect(() => sidecar({ targets: [], policies: [] })).toThrow('sidecar.targets');

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { constant, defineScenario, fsyncFail, holds, ms, run, s } from '../../../sim/index.ts';
-import { asks, client, eventStore, openLoop, transactionalStore } from '../../../models/index.ts';
+import { requestMix, client, eventStore, openLoop, transactionalStore } from '../../../models/index.ts';
 import { numberedFile } from '../../../models/storage/numbered-log.ts';
 
 test.each([
@@ -25,7 +25,7 @@ test.each(STORES)(
       build({ world }) {
         const target = world.node('db', { actor: store(), disk: { fsync: constant(ms(100)) } });
         const workload = openLoop({ gap: '10ms', operations: 2 });
-        world.node('ann', { actor: client({ ...asks({ reads: 0, keys: 100 }), target, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ reads: 0, keys: 100 }), target, workload }) });
         return {};
       },
       faults: () => [fsyncFail({ node: 'db', at: ms(50), for: ms(100) })],

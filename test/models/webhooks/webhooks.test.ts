@@ -11,7 +11,7 @@ import {
   run,
   s,
 } from '../../../sim/index.ts';
-import { asks, client, openLoop, webhookReceiver, webhookSender } from '../../../models/index.ts';
+import { requestMix, client, openLoop, webhookReceiver, webhookSender } from '../../../models/index.ts';
 
 /** How sender and receiver stand at the end, and what they have counted. */
 function delivered({ sender = {}, receiver = {}, faults = [], rate = 20 }) {
@@ -28,7 +28,7 @@ function delivered({ sender = {}, receiver = {}, faults = [], rate = 20 }) {
         const actor = webhookSender({ endpoint: shop, deadline: ms(100), retry, ...sender });
         const target = world.node('sender', { actor });
         const workload = openLoop({ rate, until: s(5) });
-        world.node('ann', { actor: client({ ...asks({ does: true, keys: 2 }), target, workload }) });
+        world.node('ann', { actor: client({ ...requestMix({ does: true, keys: 2 }), target, workload }) });
         return {};
       },
       faults: () => faults,

@@ -1,0 +1,9 @@
+/** Deprecated aliases of renamed exports. They keep code that was written for an earlier release working. */
+export {
+  /** @deprecated Use `serialAvailability`. */
+  serialAvailability as inSeries,
+} from './availability.ts';
+export {
+  /** @deprecated Use `redundantAvailability`. */
+  redundantAvailability as redundant,
+} from './availability.ts';

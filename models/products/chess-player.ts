@@ -1,0 +1,69 @@
+/** A player: waits for the other one's move, thinks, and sends his own until the server has answered, however often his connection breaks. */
+import { CallError, checkOptions, compile, defineActor, exponential, ms, oneOf } from '../../sim/index.ts';
+import type { Actor, Context, Distribution, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
+import type { ChessProtocol } from './chess-server.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
+
+export interface ChessPlayerOptions {
+  readonly server: NodeRef<ChessProtocol>;
+  /** The name of the game: both players say the same. */
+  readonly game: string;
+  readonly plays: 'white' | 'black';
+  /** Before each move. Default exponential with mean 3 s. */
+  readonly thinks?: Distribution;
+}
+
+const OPTIONS: OptionFields<ChessPlayerOptions> = {
+  server: 'the node of a chess server',
+  game: 'the name of a game',
+  plays: 'white or black',
+  thinks: true,
+};
+
+const PATIENCE = ms(300);
+const PAUSE = ms(50);
+
+/** The actor. Records each move as an operation `move`. Throws ConfigError. */
+export function chessPlayer(options: ChessPlayerOptions): Actor<Record<never, never>, Record<never, never>> {
+  checkOptions(options, OPTIONS, 'chessPlayer');
+  const { server, game, plays, thinks = exponential({ mean: ms(3_000) }) } = options;
+  const first = oneOf(plays, ['white', 'black'], 'chessPlayer.plays') === 'white' ? 0 : 1;
+  const thinking = compile(thinks, 'chessPlayer.thinks');
+
+  /** Waits until so many moves are made, and says how many are. Undefined: the game is over. */
+  function* movesMade(move: number, ctx: Context): Flow<number | undefined> {
+    for (;;) {
+      try {
+        const seen = yield* ctx.call(server, 'awaitMove', { game, move }, { deadline: ms(1_000) + PATIENCE });
+        if (seen.isOver) return undefined;
+        if (seen.moves >= move) return seen.moves;
+      } catch (error) {
+        if (!(error instanceof CallError)) throw error;
+        yield* ctx.sleep(PAUSE);
+      }
+    }
+  }
+
+  function* playsOn(ctx: Context): Flow {
+    for (let move = first; ;) {
+      const made = yield* movesMade(move, ctx);
+      if (made === undefined) return;
+      if (made > move) {
+        // He has been away, and has forgotten what he has played.
+        move = made + Number(made % 2 !== first);
+        continue;
+      }
+      yield* ctx.sleep(thinking.sample(ctx.random));
+      const operation = ctx.invoked({ f: 'move', key: game, input: move });
+      const refused = yield* retryUntilResponse(ctx, server, 'play', { game, move }, PATIENCE);
+      ctx.completed(operation, refused === undefined ? 'ok' : 'fail', refused);
+      move += 2;
+    }
+  }
+
+  return defineActor<Record<never, never>, Record<never, never>>({
+    role: 'client',
+    init: () => ({}),
+    start: (_state, ctx) => void ctx.spawn(playsOn(ctx as Context)),
+  });
+}

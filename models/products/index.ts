@@ -1,0 +1,30 @@
+/**
+ * Complete products built from the other models: chat, matching, a flash sale, caller ID, chess and lifts.
+ *
+ * @module orrery/models/products
+ */
+export {
+  callerIdentification,
+  type CallerIdentification,
+  type CallerIdentificationOptions,
+} from './caller-identification.ts';
+export { chat, type Chat, type ChatOptions } from './chat.ts';
+export { placeOf } from './chat-delivery.ts';
+export { CHATS, markOf, type ChatCommand, type Mark, type Said } from './chat-events.ts';
+export { tickOf, type ChatHistory, type ShownMessage } from './chat-history.ts';
+export { chessClub, type ChessClub, type ChessClubOptions } from './chess-club.ts';
+export { chessPlayer, type ChessPlayerOptions } from './chess-player.ts';
+export {
+  chessServer,
+  type ChessGame,
+  type ChessMove,
+  type ChessProtocol,
+  type ChessServerOptions,
+  type ChessState,
+} from './chess-server.ts';
+export { flashSaleShop, type FlashSaleShop, type FlashSaleShopOptions } from './flash-sale-shop.ts';
+export { floorsInOrder, lift, type LiftOptions, type LiftOrder, type LiftState } from './lift.ts';
+export { liftDispatch, type LiftDispatch, type LiftDispatchOptions } from './lift-dispatch.ts';
+export { matching, type Matching, type MatchingOptions } from './matching.ts';
+export { pairOf, PAIRS, type SwipeCommand } from './pair-events.ts';
+export { swiper, type SwiperOptions, type SwiperState } from './swiper.ts';

@@ -1,0 +1,76 @@
+/**
+ * Retries around a call: as the retry policy says, within the budget, and only while there is time left to wait.
+ *
+ * With a budget retries are at most a share of the calls in the long run (retry-budget.ts). Without one, r attempts in each of k
+ * layers make r^k calls of one at the bottom.
+ */
+import { CallError, checkOptions, withFunctions, type OptionFields } from '../../sim/index.ts';
+import type { Micros, RetryPolicy } from '../../sim/index.ts';
+import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
+import type { Policy } from './policy.ts';
+
+export interface RetryAroundOptions {
+  /** Attempts, waits, and what is worth another attempt: `fullJitter({ attempts: 3 })`. */
+  readonly backoff: RetryPolicy;
+  /** Limits the retries to a share of the calls. Default: no limit. */
+  readonly budget?: RetryBudgetOptions;
+  /** Default `retry`. */
+  readonly name?: string;
+}
+
+const RETRY_AROUND_OPTIONS: OptionFields<RetryAroundOptions> = {
+  backoff: 'a retry policy, such as fullJitter({ attempts: 3 })',
+  budget: true,
+  name: true,
+};
+
+export interface RetryState {
+  /** Thousandths of a token. */
+  budget: number;
+}
+
+/**
+ * Counters: `<name>`, retries; `<name> budget-exhausted`; `retry.calls` and `retry.retries`, the totals of all retry policies of the node.
+ * Throws ConfigError.
+ */
+export function retryPolicy(options: RetryAroundOptions): Policy<RetryState> {
+  checkOptions(options, RETRY_AROUND_OPTIONS, 'retry');
+  const { backoff, name = 'retry' } = options;
+  withFunctions(backoff, ['delay'], `${name}.backoff`, 'a retry policy, such as fullJitter({ attempts: 3 })');
+  const budget = options.budget && retryBudget(options.budget);
+  return {
+    name,
+    init: () => ({ budget: budget?.initial ?? 0 }),
+    *around(call, scope, { ctx, update, named }) {
+      if (budget !== undefined) update((state) => (state.budget = budget.deposit(state.budget)));
+      ctx.count('retry.calls');
+      let [wait, pause]: [Micros, Micros] = [0, 0];
+      for (let n = 1; ; n++) {
+        try {
+          return yield* call({ ...scope, attempt: scope.attempt + n - 1 });
+        } catch (error) {
+          if (!(error instanceof CallError) || n >= backoff.attempts || backoff.retryable?.(error) === false)
+            throw error;
+          if (ctx.clock.monotonic >= scope.expires) throw error;
+          const paid = budget === undefined || update((state) => withdrawn(state, budget.withdraw(state.budget)));
+          if (!paid) {
+            ctx.count(named('budget-exhausted'));
+            throw error;
+          }
+          wait = backoff.delay(n, wait, ctx.random);
+          pause = wait + (backoff.told?.(error) ?? 0);
+          if (ctx.clock.monotonic + pause >= scope.expires) throw error;
+        }
+        ctx.count(named(''));
+        ctx.count('retry.retries');
+        if (pause > 0) yield* ctx.sleep(pause);
+      }
+    },
+  };
+}
+
+function withdrawn(state: RetryState, level: number | undefined): boolean {
+  if (level === undefined) return false;
+  state.budget = level;
+  return true;
+}

@@ -1,0 +1,229 @@
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { ConfigError, run, SimulationError } from '../../sim/index.ts';
+import { designToTypeScript, machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { paramNames } from '../../design/field-address.ts';
+import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
+
+const designWith = (parts: string, rest = ''): string =>
+  `question: x\nrun: 5s\nparts:\n  users: { is: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
+const withoutPlaces = (source: string) => ({ ...designIn(source), places: undefined });
+
+describe('anchors, aliases and merge keys', () => {
+  test('work in every section', () => {
+    const aliased = `question: x
+x-defaults: { a: &small { cores: 2, work: 2ms }, b: &large { cores: 8, copies: 2 | 3 }, c: &type server }
+run: &long 5s
+parts:
+  users: { is: clients, rate: 5/s, calls: { &name api: &quick { timeout: 100ms } } }
+  *name : &api { <<: [*small, *large], is: *type, work: 3ms, calls: &calls { db: *quick } }
+  twin: *api
+  third: { cores: 1, <<: *api }
+  fourth: { is: server, calls: { <<: *calls, third: { <<: *quick, retries: 1 } } }
+  db: { is: store }
+faults:
+  - &crash { crash: *name, at: 2s, for: *long }
+  - { <<: *crash, at: 3s }
+promises: { <<: { &check latency: 99% within 1s } }
+expect: { broken: [*check] }
+`;
+    const api = 'copies: 2 | 3, work: 3ms, calls: { db: { timeout: 100ms } }';
+    const plain = `question: x
+run: 5s
+parts:
+  users: { is: clients, rate: 5/s, calls: { api: { timeout: 100ms } } }
+  api: { is: server, cores: 2, ${api} }
+  twin: { is: server, cores: 2, ${api} }
+  third: { is: server, cores: 1, ${api} }
+  fourth: { is: server, calls: { db: { timeout: 100ms }, third: { timeout: 100ms, retries: 1 } } }
+  db: { is: store }
+faults: [{ crash: api, at: 2s, for: 5s }, { crash: api, at: 3s, for: 5s }]
+promises: { latency: 99% within 1s }
+expect: { broken: [latency] }
+`;
+    expect(withoutPlaces(aliased)).toEqual(withoutPlaces(plain));
+  });
+
+  test.each([
+    ['an unknown alias', 'api: { is: server, work: *usual }', '5:28'],
+    ['an alias before its anchor', 'api: *later\n  b: &later { is: server }', '5:8'],
+    ['an alias inside its anchor', 'api: &self { is: server, calls: *self }', '5:35'],
+    ['a merge of a scalar', 'api: { is: &type server, <<: *type }', '5:28'],
+    ['a duplicate key', 'api: { is: server }\n  api: { is: store }', '6:3'],
+    ['an alias of the wrong type', 'api: { is: &type server, cores: *type }', '5:35 parts.api.cores'],
+  ])('%s is reported at its position', (_what, parts, place) => {
+    expect(problemPlaces(designWith(parts))).toEqual([place]);
+  });
+
+  const levels = (count: number, next: (previous: string) => string): string =>
+    Array.from({ length: count }, (_, i) => `x-${i}: &a${i} ${i === 0 ? '{ a: 1 }' : next(`*a${i - 1}`)}`).join('\n');
+
+  test.each([
+    ['an alias bomb', levels(30, (alias) => `[${Array(9).fill(alias).join(', ')}]`)],
+    ['a merge bomb', levels(30, (alias) => `{ <<: [${Array(9).fill(alias).join(', ')}] }`)],
+    ['nesting through aliases', levels(500, (alias) => `[${alias}]`)],
+    ['nested brackets', `x-a: ${'['.repeat(50_000)}${']'.repeat(50_000)}`],
+    ['nested dashes', `x-a:\n  ${'- '.repeat(50_000)}a`],
+    ['nested indentation', Array.from({ length: 200 }, (_, i) => `${' '.repeat(i)}x-a:`).join('\n')],
+    ['a huge file', `# ${'a'.repeat(1_000_000)}`],
+  ])('%s is rejected with one error', (_what, rest) => {
+    expect(problemPlaces(designWith('api: { is: server }', rest))).toHaveLength(1);
+  });
+});
+
+describe('limits', () => {
+  test.each([
+    ['api: { is: server, copies: 10001 }', '5:30 parts.api.copies'],
+    ['api: { is: server, copies: 1 | 99999999 }', '5:30 parts.api.copies'],
+    ['api: { is: server, work: exponential 1250000h }', '5:28 parts.api.work'],
+    ['api: { is: server, cores: 1000001 }', '5:29 parts.api.cores'],
+    ['api: { is: store, replicas: "999999999, sync" }', '5:31 parts.api.replicas'],
+    ['api: { is: log, partitions: 1000000 }', '5:31 parts.api.partitions'],
+    ['api: { is: lock service, copies: 999 }', '5:36 parts.api.copies'],
+    ['api: { is: queue }\n  w: { is: workers, at once: 1000000 }', '6:30 parts.w.at once'],
+    ['api: { is: queue }\n  w: { is: workers, copies: 1000, at once: 1000 }', '6:35 parts.w.at once'],
+    ['api: { is: server, calls: d }\n  d: { is: store, shards: 1000, replicas: "99, async" }', '6:19 parts.d.shards'],
+    ['api: { is: server, copies: 5000, calls: b }\n  b: { is: server, copies: 5000 }', '5:43 parts.api.calls.b'],
+    ['api: { is: server }\n  b: { is: clients, rate: 1/s | 9000000/s, calls: api }', '6:21 parts.b.rate'],
+    [`api: { is: server }\n  b: { is: clients, rate: ${'9'.repeat(400)}/s, calls: api }`, '6:27 parts.b.rate'],
+    ['api: { is: balancer, probes: every 1us, calls: b }\n  b: { is: server, copies: 9 }', '5:24 parts.api.probes'],
+    ['api: { is: stream }\n  w: { is: windows, follows: api, size: 1h, slides: 1ms }', '6:45 parts.w.slides'],
+    ['api: { is: server }\nfaults: [{ traffic spike: users, by: 999999x, at: 2s }]', '6:34 faults.0.by'],
+    [`api: { is: server }\nfaults: [&f { traffic spike: users, by: 100x, at: 2s }, *f, *f]`, '6:37 faults.2.by'],
+  ])('%s is rejected at its line', (parts, place) => {
+    expect(problemPlaces(designWith(parts))).toEqual([place]);
+  });
+
+  test('thousands of copies with sessions and a fault on each take linear time', () => {
+    const parts = 'api: { is: server, copies: 3000, sessions: in memory }';
+    const scenario = scenarioIn(designWith(parts, 'faults: [{ crash: api, at: 2s, for: 1s }]'));
+    const { faults } = run(scenario, { seed: '1' });
+    expect(faults.filter(({ struck }) => struck.length === 2)).toHaveLength(3000);
+  });
+
+  test('a trillion keys run', () => {
+    const scenario = scenarioIn(designWith('api: { is: server }').replace('20/s', '20/s, keys: 1000000000000'));
+    const ranks = run(scenario, { seed: '1' }).operations.map(({ key }) => Number(String(key).slice(1)));
+    expect(ranks.every((rank) => Number.isInteger(rank) && rank >= 1 && rank <= 1e12)).toBe(true);
+    expect(Math.max(...ranks)).toBeGreaterThan(1e10);
+  });
+});
+
+describe('`uses`', () => {
+  const using = (file: string): string => designWith('api: { is: own }', `uses: { own: ${JSON.stringify(file)} }`);
+
+  test.each([
+    'data:text/javascript,export default 1',
+    'DATA:text/javascript,//a.js',
+    ' data:text/javascript,//a.js',
+    'https://example.invalid/part.js',
+    '//example.invalid/part.js',
+    'file:///part.js',
+    'node:fs',
+    'yaml',
+    '@scope/part',
+    '#internal',
+    '',
+  ])('rejects %j', (file) => {
+    expect(problemPlaces(using(file))).toEqual(['6:9 uses.own']);
+  });
+
+  test.each([
+    ['./part.ts', './part.ts'],
+    ['../lib/part', '../lib/part'],
+    ['/opt/part.js', '/opt/part.js'],
+    ['lib/part.ts', './lib/part.ts'],
+  ])('reads %s as a file', (file, path) => {
+    expect(designIn(using(file)).uses).toEqual({ own: path });
+  });
+});
+
+describe('no input causes an internal error', () => {
+  const HOSTILE = [
+    ...['', '~', 'none', 'never', 'unlimited', 'default', 'yes', '0', '1', '2', '-1', '1.5', '1e99', '.inf', '.nan'],
+    ...['0ms', '1us', '0.5us', '999h', '1250000h', '0/s', '0.000001/s', '0%', '100%', '0.0001x', '1000000x', '1 | 1'],
+    ...[
+      'none | 1',
+      '1s | none',
+      'constructor',
+      '__proto__',
+      'toString',
+      '"*"',
+      '*nowhere',
+      '&a []',
+      '{}',
+      '[[]]',
+      '[~]',
+    ],
+    ...[
+      '{ toString: 1 }',
+      '[{ valueOf: 1, toString: 1 }]',
+      '{ [a]: b }',
+      '!!binary aGk=',
+      '!!set { a }',
+      '!!omap [a: 1]',
+    ],
+    ...[
+      'users',
+      'api',
+      'db',
+      'db.1',
+      'orders',
+      'jobs',
+      '[api, api]',
+      '[db, db]',
+      'store',
+      'server',
+      'queue',
+      '"1, sync"',
+    ],
+  ];
+  const RUNS = Number(process.env['ORRERY_MUTATIONS'] ?? 150);
+
+  /** Bad input may be rejected, and a run may reach a limit. Nothing else may be thrown. */
+  function tolerate(act: () => unknown): void {
+    try {
+      act();
+    } catch (error) {
+      const isLimit = error instanceof SimulationError && /^max-|livelock/.test(error.rule);
+      if (!(error instanceof ConfigError) && !isLimit) throw error;
+    }
+  }
+
+  function useInEveryWay(source: string, params: Record<string, string> = {}): void {
+    const { design, problems } = readDocument(source, 'design');
+    for (const { line, column } of problems) expect(Math.min(line, column)).toBeGreaterThanOrEqual(1);
+    if (problems.length > 0) return;
+    const carried = JSON.parse(JSON.stringify(design));
+    tolerate(() => run(scenarioOf(carried), { seed: '1', params, limits: { maxEvents: 5_000 } }));
+    tolerate(() => (designToTypeScript(design, params), machinesOf(design, params)));
+  }
+
+  const sources = fc.constantFrom(...Object.values(SMALL_DESIGNS));
+  const hostile = fc.constantFrom(...HOSTILE);
+  const choices = fc.array(fc.tuple(fc.noBias(fc.nat()), fc.noBias(hostile)), { minLength: 1, maxLength: 2 });
+
+  test('when keys and values of a design are replaced', () => {
+    fc.assert(
+      fc.property(sources, choices, (original, edits) => {
+        const source = edits.reduce((text, [nth, replacement]) => {
+          const tokens = [...text.matchAll(/"[^"]*"|[\w%/.][\w%/. >-]*[\w%/.]|\w/g)];
+          const { index, 0: token } = tokens[nth % tokens.length] as RegExpExecArray;
+          return text.slice(0, index) + replacement + text.slice(index + token.length);
+        }, original);
+        useInEveryWay(source);
+      }),
+      { numRuns: 3 * RUNS },
+    );
+  });
+
+  test('when any field is given any value', () => {
+    fc.assert(
+      fc.property(sources, choices, (source, edits) => {
+        const names = paramNames(designIn(source));
+        useInEveryWay(source, Object.fromEntries(edits.map(([nth, value]) => [names[nth % names.length], value])));
+      }),
+      { numRuns: 2 * RUNS },
+    );
+  });
+});

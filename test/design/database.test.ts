@@ -1,0 +1,120 @@
+/** A `database` has limited capacity, and its replicas work for every component that uses it. */
+import { describe, expect, test } from '@jest/globals';
+import { s, type RunResult } from '../../sim/index.ts';
+import { counterOf, problemPaths, requestsBetween, runDesign, statusesOf, successRate } from './run-design.ts';
+
+const direct = (fields: string, rate: number, reads = 50): readonly string[] => [
+  `users: { is: clients, rate: ${rate}/s, reads: ${reads}%, keys: 1000, calls: db }`,
+  `db: { is: database${fields} }`,
+];
+
+describe('capacity', () => {
+  test('a database with default settings that is 100 times slower violates a latency SLO', () => {
+    const design = { parts: direct('', 100), promises: ['latency: 99% within 50ms'] };
+    expect(statusesOf(runDesign(design))).toEqual(['held']);
+    expect(statusesOf(runDesign({ ...design, faults: ['slow: db, by: 100x, at: 2s, for: 1s'] }))).toEqual(['violated']);
+  });
+
+  test.each(['connections', 'max connections'])('%s rejects the share of requests that Erlang B predicts', (field) => {
+    // Two Erlangs offered to two connections: B = 2 / (1 + 2 + 2).
+    const result = runDesign({ parts: direct(`, work: 10ms, ${field}: 2`, 200, 100), seconds: 12 });
+    expect(1 - successRate(result)).toBeCloseTo(0.4, 1);
+    const failed = requestsBetween(result).filter(({ outcome }) => outcome === 'fail');
+    expect(counterOf(result, 'db', 'too-many-connections')).toBe(failed.length);
+  });
+
+  test('unlimited connections queue for the CPU instead', () => {
+    const faults = ['slow: db, by: 100x, at: 2s, for: 500ms'];
+    expect(successRate(runDesign({ parts: direct('', 400), faults }))).toBeLessThan(1);
+    expect(successRate(runDesign({ parts: direct(', connections: unlimited', 400), faults }))).toBe(1);
+  });
+
+  test('connections cannot be given under both names', () => {
+    expect(problemPaths({ parts: direct(', connections: 5, max connections: 6', 1) })).toEqual([
+      'parts.db.max connections',
+    ]);
+  });
+
+  test.each(['pause: db', 'slow: db, by: 500x', 'clog: shop -> db', 'partition: [[shop], [db]]'])(
+    'transactions that time out during %s give their connections back',
+    (fault) => {
+      const parts = [
+        'users: { is: clients, rate: 100/s, reads: 50%, calls: shop }',
+        'shop: { is: outbox service, tells: after commit, calls: [db, events] }',
+        'db: { is: database, connections: 10 }',
+        'events: { is: queue }',
+      ];
+      const result = runDesign({ parts, faults: [`${fault}, at: 1500ms, for: 1s`], seconds: 6 });
+      expect(successRate(result, 1.6, 2.2)).toBe(0);
+      expect(successRate(result, 4)).toBe(1);
+    },
+  );
+});
+
+describe('replicas', () => {
+  const pipeline = (replicas: string, reads: string): readonly string[] => [
+    'users: { is: clients, rate: 20/s, reads: 0%, until: 5s, calls: shop }',
+    'shop: { is: outbox service, calls: orders }',
+    `orders: { is: database, replicas: '${replicas}' }`,
+    `relay: { is: relay, reads: ${reads}, calls: [orders, events] }`,
+    'events: { is: queue, redeliver: after 400ms, give up: after 20 deliveries }',
+    'billing: { is: workers, takes from: events, inbox: yes, calls: bills }',
+    `bills: { is: database, replicas: '${replicas}' }`,
+  ];
+  const succeeded = (result: RunResult, f: string): ReadonlySet<unknown> =>
+    new Set(result.operations.flatMap((one) => (one.f === f && one.outcome === 'ok' ? [one.input] : [])));
+
+  test.each([
+    ['1, sync', 'table', 'crash'],
+    ['1, sync', 'log', 'crash'],
+    ['2, semi-sync', 'log', 'isolate'],
+    ['1, async', 'table', 'isolate'],
+  ])(
+    'an outbox pipeline with replicas %s and a relay that reads the %s survives %s of its primaries',
+    (replicas, reads, fault) => {
+      const faults = [`${fault}: orders.1, at: 2s`, `${fault}: bills.1, at: 3s`];
+      const result = runDesign({
+        parts: pipeline(replicas, reads),
+        faults,
+        seconds: 8,
+        promises: ['effects: once each'],
+      });
+      expect(statusesOf(result)).toEqual(['held']);
+      expect(successRate(result, 3.5)).toBe(1);
+      const [ordered, billed] = [succeeded(result, 'do'), succeeded(result, 'process')];
+      expect(ordered.size).toBeGreaterThan(30);
+      expect([...ordered].filter((order) => !billed.has(order))).toEqual([]);
+    },
+  );
+
+  test('a relay cannot follow the log of a database with asynchronous replicas', () => {
+    expect(problemPaths({ parts: pipeline('1, async', 'log') })).toEqual(['parts.relay.reads']);
+  });
+
+  test.each([
+    ["'1, async', lag: 300ms", 'violated'],
+    ["'1, sync'", 'held'],
+  ])('with replicas %s, the checks for lost writes and stale reads after a failover are %s', (replicas, status) => {
+    const parts = [
+      'writers: { is: clients, rate: 50/s, reads: 0%, keys: 3, until: 2s, calls: db }',
+      'readers: { is: clients, rate: 20/s, keys: 3, calls: db }',
+      `db: { is: database, replicas: ${replicas} }`,
+    ];
+    const result = runDesign({
+      parts,
+      faults: ['crash: db.1, at: 2s'],
+      promises: ['writes: never lost', 'reads: never stale'],
+    });
+    expect(statusesOf(result)).toEqual([status]);
+  });
+
+  test('a page reader lists the rows of the new primary', () => {
+    const parts = [...direct(", replicas: '1, sync'", 10, 0), 'browser: { is: page reader, lists: db }'];
+    const result = runDesign({ parts, faults: ['isolate: db.1, at: 2s'], promises: ['pages: each row once'] });
+    const lists = result.operations.filter(
+      ({ f, outcome, invokedAt }) => f === 'browse' && outcome === 'ok' && invokedAt > s(3),
+    );
+    expect(lists.length).toBeGreaterThan(5);
+    expect(statusesOf(result)).toEqual(['held']);
+  });
+});

@@ -1,0 +1,33 @@
+import { expect, test } from '@jest/globals';
+import { run } from '../../sim/index.ts';
+import { readDocument, scenarioOf } from '../../design/index.ts';
+
+function scheduleOf(fault: string): readonly Record<string, unknown>[] {
+  const { design, problems } = readDocument(
+    `question: x
+run: 3s
+parts:
+  users: { is: clients, rate: 5/s, calls: api }
+  api: { is: server }
+faults: [${fault}]
+`,
+    'design',
+  );
+  expect(problems).toEqual([]);
+  return run(scenarioOf(design), { seed: '1' }).schedule;
+}
+
+test.each(['crash: api', 'slow: api, by: 2x', 'slow: api, by: 5ms', 'clock offset: api, by: 1s'])(
+  '`stays` reaches the fault { %s }',
+  (fault) => {
+    expect(scheduleOf(`{ ${fault}, at: 2s, stays: yes }`)[0]).toMatchObject({ stays: true });
+    expect(scheduleOf(`{ ${fault}, at: 2s, stays: no }`)[0]).not.toHaveProperty('stays');
+  },
+);
+
+test('a bad version keeps `dies after` when it also has `by`', () => {
+  expect(scheduleOf('{ bad version: api, errors: 1%, by: 2x, dies after: 300ms, at: 2s }')[0]).toMatchObject({
+    factor: 2,
+    diesAfter: '300ms',
+  });
+});

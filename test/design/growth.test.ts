@@ -1,0 +1,91 @@
+/** What a site grows by: shards, a content delivery network, sessions, somebody who watches. */
+import { expect, test } from '@jest/globals';
+import { crash, run, s, schedule, type RunResult } from '../../sim/index.ts';
+import { machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+
+const CLIENTS = 'users: { is: clients, rate: 100/s, reads: 50%, keys: 40, calls: first }';
+
+function ran(parts: readonly string[], more: readonly string[] = [], dead: readonly string[] = []): RunResult {
+  const source = ['question: x', 'run: 5s', 'parts:', ...[CLIENTS, ...parts].map((part) => `  ${part}`), ...more];
+  const { design, problems } = readDocument(source.join('\n'), 'growth');
+  expect(problems).toEqual([]);
+  const faults = schedule(dead.map((node) => crash({ node, at: s(2), for: s(2) })));
+  return run(scenarioOf(design), { seed: '1', faults });
+}
+
+const total = ({ metrics }: RunResult, name: string): number =>
+  metrics.counters.reduce((sum, one) => (one.name === name ? sum + one.value : sum), 0);
+
+test('a store with shards keeps what it acknowledges, and without one of them serves the keys of the other', () => {
+  const parts = ['first: { is: server, calls: data }', 'data: { is: store, shards: 2 }'];
+  const promises = ['promises:', '  writes: never lost', '  reads: never stale'];
+  const { status, verdicts } = ran(parts, promises);
+  expect(status).toBe('held');
+  expect(verdicts.map(({ check }) => check)).toEqual(expect.arrayContaining(['writes', 'reads']));
+  const during = ran(parts, [], ['data-1']).operations.filter(({ invokedAt }) => invokedAt > s(2) && invokedAt < s(4));
+  const keysOf = (ok: boolean): Set<unknown> =>
+    new Set(during.flatMap(({ key, outcome }) => ((outcome === 'ok') === ok ? [key] : [])));
+  expect(keysOf(true).size).toBeGreaterThan(5);
+  expect(keysOf(false).size).toBeGreaterThan(5);
+  expect([...keysOf(true)].filter((key) => keysOf(false).has(key))).toEqual([]);
+});
+
+test('a content delivery network asks the site once for what many want', () => {
+  const result = ran([
+    'first: { is: cdn, expires: 1s, calls: site }',
+    'site: { is: server, calls: data }',
+    'data: { is: store }',
+  ]);
+  expect(result.operations.every(({ outcome }) => outcome === 'ok')).toBe(true);
+  expect(total(result, 'hits')).toBeGreaterThan(20);
+  const reads = result.operations.filter(({ f }) => f === 'read').length;
+  expect(total(result, 'fetches')).toBe(reads - total(result, 'hits') - total(result, 'shared'));
+});
+
+test('who has a session in the memory of a server that goes is logged out', () => {
+  const loggedOut = (sessions: string): number =>
+    total(
+      ran(
+        ['first: { is: balancer, calls: web }', `web: { is: server, copies: 2, sessions: ${sessions} }`],
+        [],
+        ['web.1'],
+      ),
+      'logged-out',
+    );
+  expect(loggedOut('in memory')).toBeGreaterThan(5);
+  expect(loggedOut('shared')).toBe(0);
+});
+
+test('a server that was restarted has nobody’s session any more', () => {
+  const result = ran(['first: { is: balancer, calls: web }', 'web: { is: server, sessions: in memory }'], [], ['web']);
+  const asked = new Set(result.operations.flatMap(({ key, invokedAt }) => (invokedAt > s(4) ? [key] : [])));
+  expect(total(result, 'logged-out')).toBeGreaterThanOrEqual(asked.size - 1);
+});
+
+test('machines of two regions are in different places, whatever their zones are called', () => {
+  const parts = ['a: { is: server, region: east }', 'b: { is: server, region: west, zones: [x, y], copies: 2 }'];
+  const { design } = readDocument(`question: x\nparts:\n  ${CLIENTS}\n  ${parts.join('\n  ')}\n`, 'x');
+  expect(machinesOf(design).map(({ zones }) => zones)).toEqual([['east/'], ['west/x', 'west/y']]);
+});
+
+test('a call for writes is not made by reads', () => {
+  const { operations, metrics } = ran([
+    'first: { is: server, calls: { post: { for: writes } } }',
+    'post: { is: server }',
+  ]);
+  const served = metrics.counters.find(({ scope, name }) => scope === 'post' && name === 'served')?.value;
+  expect(served).toBe(operations.filter(({ f }) => f === 'write').length);
+});
+
+test('a monitor wakes somebody when the site is away, and nobody else', () => {
+  const parts = ['first: { is: server }', 'watch: { is: monitor, probes: every 200ms, calls: first }'];
+  expect(total(ran(parts), 'alerts')).toBe(0);
+  expect(total(ran(parts, [], ['first']), 'alerts')).toBe(1);
+});
+
+test('clients cannot tell which shard has a key', () => {
+  const source = `question: x\nparts:\n  ${CLIENTS}\n  first: { is: store, shards: 2 }\n`;
+  expect(readDocument(source, 'x').problems.map(({ message }) => message)).toEqual([
+    'clients: cannot tell which shard has a key: put a server before first',
+  ]);
+});

@@ -1,0 +1,270 @@
+import { describe, expect, test } from '@jest/globals';
+import {
+  capacity,
+  ConfigError,
+  parseObjective,
+  parseRepro,
+  placesOf,
+  readParams,
+  replay,
+  reproOf,
+  run,
+  type Capacity,
+  type CapacityOptions,
+  type Probe,
+} from '../../sim/index.ts';
+import { defineComponent, designToTypeScript, machinesOf, scenarioOf } from '../../design/index.ts';
+import { serverNode } from '../../models/index.ts';
+import { designIn, scenarioIn } from './small-designs.ts';
+
+const SHOP = `question: x
+run: 4s
+parts:
+  users: { is: clients, rate: 20/s, reads: 50%, calls: web shop }
+  web shop: { is: server, copies: 2, cores: 1 | 2, calls: db }
+  db: { is: store }
+  spare: { is: store }
+  hot: { is: cache }
+faults:
+  - { slow: web shop.1, by: 10x, at: 2s, for: 1s }
+promises: { latency: 99% within 5ms }
+expect: { broken: [latency] }
+`;
+const shop = scenarioIn(SHOP);
+
+function errorOf(params: Record<string, unknown>): ConfigError {
+  try {
+    readParams(shop.params, params);
+  } catch (error) {
+    if (error instanceof ConfigError) return error;
+    throw error;
+  }
+  throw new Error('the parameters were accepted');
+}
+
+describe('any field is a parameter', () => {
+  test.each([
+    ['users.rate', '70/s', 'rate: 20/s', 'rate: 70/s'],
+    ['users.rate', '[10/s, 50/s from 2s]', 'rate: 20/s', 'rate: [10/s, 50/s from 2s]'],
+    ['users.rate', ['10/s', '50/s from 2s'], 'rate: 20/s', 'rate: [10/s, 50/s from 2s]'],
+    ['web-shop.copies', 3, 'copies: 2', 'copies: 3'],
+    ['web-shop.work', 'exponential 3ms', 'copies: 2', 'copies: 2, work: exponential 3ms'],
+    ['web-shop.zones', 'east,west', 'copies: 2', 'copies: 2, zones: [east, west]'],
+    ['web-shop.db.cached-in', 'hot', 'calls: db', 'calls: { db: { cached in: hot } }'],
+    ['web-shop.calls', 'spare', 'calls: db', 'calls: spare'],
+    ['db.replicas', '1, sync', 'db: { is: store', 'db: { is: store, replicas: "1, sync"'],
+    ['faults.0.by', '20ms', 'by: 10x', 'by: 20ms'],
+    ['faults.0.slow', 'web shop', 'web shop.1', 'web shop'],
+    ['faults', 'none', /faults:\n.*\n/, ''],
+    ['network.latency', '3ms', 'promises:', 'network: { latency: 3ms }\npromises:'],
+    ['promises.latency', '50% within 1s', '99% within 5ms', '50% within 1s'],
+    ['promises.writes', 'never lost', '5ms }', '5ms, writes: never lost }'],
+    ['run', '5s', 'run: 4s', 'run: 5s'],
+  ])('%s=%s gives the same run as the edited file', (name, value, from, to) => {
+    const outcome = ({ digest, verdicts, engine }) => ({ digest, verdicts, reached: engine.reached });
+    const given = outcome(run(shop, { seed: '1', params: { [name]: value } }));
+    expect(given).toEqual(outcome(run(scenarioIn(SHOP.replace(from, to)), { seed: '1' })));
+    expect(given).not.toEqual(outcome(run(shop, { seed: '1' })));
+  });
+
+  test('only variants are declared, and results list only what was given besides', () => {
+    expect(Object.keys(shop.params)).toEqual(['web-shop.cores']);
+    expect(readParams(shop.params)).toEqual({ 'web-shop.cores': '1' });
+    expect(readParams(shop.params, { 'web-shop.cores': 8, 'parts.web shop.calls.db.Timeout': '2s' })).toEqual({
+      'web-shop.cores': '8',
+      'web-shop.db.timeout': '2s',
+    });
+  });
+
+  test('a repro keeps it', () => {
+    const result = run(shop, { seed: '1', params: { 'users.rate': '30/s', run: '3500ms' } });
+    expect(replay(shop, parseRepro(JSON.parse(JSON.stringify(reproOf(result))))).outcome).toBe('identical');
+  });
+
+  test('`explain` and the machine count follow it', () => {
+    const design = designIn(SHOP);
+    expect(designToTypeScript(design, { run: '9s', 'users.rate': '33/s' })).toMatch(/duration: '9s'[^]*rate: 33/);
+    expect(machinesOf(design, { 'web-shop.copies': '5' })[0]?.nodes).toHaveLength(5);
+  });
+
+  test('so is an option of a custom component', () => {
+    const source = SHOP.replace('spare: { is: store }', 'spare: { is: own, with: { errorRate: 0, tag: a } }');
+    const seen: unknown[] = [];
+    const own = defineComponent(({ options }) => (seen.push(options), serverNode({})));
+    const scenario = scenarioOf(designIn(`${source}uses: { own: ./own.ts }`), { own });
+    run(scenario, { seed: '1', params: { 'spare.with.errorRate': '0.5' } });
+    expect(seen).toEqual([{ errorRate: 0.5, tag: 'a' }]);
+  });
+
+  test('a fault on the first copy still applies when one copy is left', () => {
+    expect(run(shop, { seed: '1', params: { 'web-shop.copies': 1 } }).schedule).toMatchObject([{ node: 'web shop' }]);
+  });
+
+  test('`expect` binds only the design as written', () => {
+    const expectation = (params) => shop.expect(readParams(shop.params, params));
+    expect(expectation({ 'users.rate': '20 /s', run: '4000ms' })).toMatchObject({ checks: ['latency'], also: [] });
+    expect(expectation({ 'faults.0.by': 'none' })).toMatchObject({ checks: [], also: ['latency'] });
+  });
+});
+
+describe('the target of a check for one client group', () => {
+  const groups = (latency: string) =>
+    scenarioIn(`question: x
+run: 3s
+parts:
+  users: { is: clients, rate: 20/s, calls: api }
+  batch: { is: clients, rate: 20/s, calls: slow }
+  api: { is: server }
+  slow: { is: server, cores: 9, work: 100ms }
+promises: { latency: ${latency} }
+`);
+  const statuses = (latency: string, params = {}) =>
+    Object.fromEntries(
+      run(groups(latency), { seed: '1', params }).verdicts.map(({ check, status }) => [check, status]),
+    );
+
+  test('may have variants', () => {
+    const latency = '{ users: 99% within 50ms, batch: none | 99% within 50ms }';
+    expect(statuses(latency)).toEqual({ 'latency (users)': 'held' });
+    expect(statuses(latency, { 'promises.latency.batch': '99% within 50ms' })).toEqual({
+      'latency (users)': 'held',
+      'latency (batch)': 'violated',
+    });
+  });
+
+  test('is a parameter that leaves the targets of other groups', () => {
+    expect(statuses('99% within 1us', { 'promises.latency.batch': '99% within 1s' })).toEqual({
+      'latency (users)': 'violated',
+      'latency (batch)': 'held',
+    });
+    expect(statuses('99% within 1us', { 'promises.latency': '{ batch: 99% within 1s }' })).toEqual({
+      'latency (batch)': 'held',
+    });
+  });
+});
+
+describe('a parameter is validated like the file', () => {
+  test.each([
+    ['users.rte', 'users.rate'],
+    ['user.rate', 'users.rate'],
+    ['rate', 'users.rate'],
+    ['web-shop.db.timout', 'web-shop.db.timeout'],
+    ['faults.1.by', 'faults.0.by'],
+    ['network.latncy', 'network.latency'],
+  ])('%s suggests %s', (name, suggestion) => {
+    expect(errorOf({ [name]: '1' }).expected).toContain(`did you mean ${suggestion}?`);
+  });
+
+  test.each([
+    ['users.rate', '70'],
+    ['users.rate', ''],
+    ['users.rate', '[1/s'],
+    ['web-shop.cores', '1 | 2'],
+    ['web-shop.copies', '1000000'],
+    ['web-shop.spare.timeout', '1s'],
+    ['db.checks-tokens', 'constructor'],
+    ['__proto__', '1'],
+    ['db.constructor', '1'],
+  ])('%s=%s is rejected under its name', (name, value) => {
+    expect(errorOf({ [name]: value }).field).toBe(`params.${name}`);
+  });
+
+  test.each([
+    [{ 'db.lag': '5ms' }, 'parts.db.lag'],
+    [{ 'db.engine': 'lsm', 'db.replicas': '1, sync' }, 'parts.db.engine'],
+    [{ 'web-shop.db.cached-in': 'spare' }, 'parts.web shop.calls.db.cached in'],
+    [{ 'web-shop.calls': 'web shop' }, 'parts.web shop.calls.web shop'],
+    [{ run: '2s' }, 'faults.0.at'],
+    [{ 'faults.0.slow': 'web shop.2', 'web-shop.copies': '1' }, 'faults.0.slow'],
+    [{ 'promises.payments': 'charged once' }, 'promises.payments'],
+    [{ 'users.rate': '100000/s', run: '1h' }, 'parts.users.rate'],
+  ])('%j is inconsistent at %s', (params, path) => {
+    expect(errorOf(params).expected).toContain(`\n  ${path}: `);
+  });
+
+  test('two spellings of one name are rejected', () => {
+    expect(errorOf({ 'users.rate': '1/s', 'parts.users.rate': '2/s' }).field).toBe('params.parts.users.rate');
+  });
+
+  test('a sweep checks all its combinations first', () => {
+    expect(placesOf(shop, { grid: { 'checks.latency': ['none'], 'db.cores': [1, 2] } })).toEqual([
+      { 'promises.latency': 'none', 'db.cores': '1' },
+      { 'promises.latency': 'none', 'db.cores': '2' },
+    ]);
+    expect(() => placesOf(shop, { grid: { run: ['4s', '1s'] } })).toThrow(ConfigError);
+  });
+});
+
+describe('the capacity of a design', () => {
+  const queue = scenarioIn(`question: x
+run: 12s
+parts:
+  users: { is: clients, rate: 20/s, calls: api }
+  api: { is: server, work: exponential 10ms }
+`);
+  function search(
+    options: Partial<CapacityOptions>,
+    slo: string,
+    scenario = queue,
+  ): { probes: Probe[]; answer: Capacity } {
+    const steps = capacity(scenario, { seed: '1', load: 'users.rate', objectives: [parseObjective(slo)], ...options });
+    const probes: Probe[] = [];
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done === true) return { probes, answer: step.value };
+      probes.push(step.value);
+    }
+  }
+
+  // M/M/1: the mean latency is 1 / (μ − λ), plus about 0.5 ms on the network.
+  test('is found above the written rate, with more runs close to the limit', () => {
+    const { probes, answer } = search({ precision: 0.1, maxReplications: 20 }, 'latency.mean <= 20.5ms');
+    expect(answer.unit).toBe('/s');
+    expect(answer.highest).toBeGreaterThanOrEqual(42);
+    expect(answer.highest).toBeLessThanOrEqual(52);
+    expect(probes[0]).toMatchObject({ load: 20, value: '20/s', figures: { 'latency.mean': { n: 5 } } });
+    expect(probes.at(-1)?.figures['latency.mean']?.n).toBe(20);
+  });
+
+  test('is found below the written service time, which stays exponential', () => {
+    const { probes, answer } = search({ load: 'api.work', precision: 0.1 }, 'latency.mean <= 5ms');
+    expect(answer.highest).toBeGreaterThan(3_500);
+    expect(answer.highest).toBeLessThan(4_500);
+    expect(probes.map(({ value }) => value).slice(0, 3)).toEqual(
+      ['10ms', '5ms', '2.5ms'].map((time) => `exponential ${time}`),
+    );
+  });
+
+  test('counts failed requests as late', () => {
+    const options = { params: { 'users.api.timeout': '100ms' }, replications: 1, precision: 0.2 };
+    expect(search(options, 'latency.p99 <= 200ms').answer.lowestMissed).toBeLessThanOrEqual(80);
+  });
+
+  test('holds for every client group, unless the objective names one', () => {
+    const groups = scenarioIn(`question: x
+run: 6s
+parts:
+  users: { is: clients, rate: 40/s, calls: api }
+  batch: { is: clients, rate: 5/s, calls: reports }
+  api: { is: server, work: 10ms }
+  reports: { is: server, cores: 9, work: 300ms }
+`);
+    const highest = (slo: string) => search({ replications: 1, precision: 0.2 }, slo, groups).answer.highest;
+    expect(highest('latency.p50 <= 50ms')).toBeUndefined();
+    expect(highest('users/latency.p50 <= 50ms')).toBeGreaterThanOrEqual(80);
+  });
+
+  test('stays within bounds that have units, and counts in integers', () => {
+    expect(search({ from: '60/min', to: '5/s', replications: 1 }, 'ok >= 1').probes.map(({ load }) => load)).toEqual([
+      1, 5,
+    ]);
+    const { answer } = search({ load: 'users.api.retries', from: 0, to: '3', replications: 1 }, 'ok >= 1');
+    expect(answer).toEqual({ highest: 3, lowestMissed: undefined });
+  });
+
+  test.each([{ load: 'api.sessions' }, { load: 'api.cors' }, { from: '5ms' }, { from: '9/s', to: '8/s' }])(
+    'rejects %j',
+    (options) => {
+      expect(() => search(options, 'ok >= 1')).toThrow(ConfigError);
+    },
+  );
+});

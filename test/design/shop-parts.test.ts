@@ -1,0 +1,73 @@
+import { expect, test } from '@jest/globals';
+import { run } from '../../sim/index.ts';
+import { designToTypeScript, readDocument, scenarioOf } from '../../design/index.ts';
+
+const read = (parts) =>
+  readDocument(
+    `question: x\nrun: 4s\nparts:\n  app: { is: clients, rate: 20/s, reads: 50%, keys: 2, calls: a }\n  ${parts.join('\n  ')}\n`,
+    'x',
+  );
+
+function ran(parts) {
+  const { design, problems } = read(parts);
+  expect(problems).toEqual([]);
+  return run(scenarioOf(design), { seed: '1', traffic: true });
+}
+
+const VIEWED = [
+  'a: { is: server, calls: { log: { for: writes }, view: { for: reads } } }',
+  'log: { is: event store }',
+  'view: { is: projection, follows: log }',
+];
+const PAID = ['a: { is: card ledger, calls: cards }', 'cards: { is: card provider, settles: every 1s }'];
+
+test('a projection answers reads with what was written to its event store', () => {
+  const { operations } = ran(VIEWED);
+  const { key, output } = operations.findLast(({ f }) => f === 'read');
+  expect(operations.filter((op) => op.f === 'write' && op.key === key).map(({ input }) => input)).toContain(output);
+});
+
+test('a warehouse sells its stock and no more', () => {
+  expect(ran(['a: { is: warehouse, stock: 7 }']).operations.filter(({ outcome }) => outcome === 'ok')).toHaveLength(7);
+});
+
+test('a card provider sends its ledger a settlement file for each of the two seconds with payments', () => {
+  const { answered } = ran(PAID).traffic.links.find(({ from, to }) => from === 'cards' && to === 'a');
+  expect(answered.reduce((sum, n) => sum + n, 0)).toBe(2);
+});
+
+test.each([
+  ['latestValues', VIEWED],
+  ['cardMerchant', PAID],
+])('a design is explained with %s', (model, parts) =>
+  expect(designToTypeScript(read(parts).design)).toContain(`${model}({`),
+);
+
+test.each([
+  ['a ledger without a provider', ['a: { is: card ledger }'], 'expected a call to a card provider'],
+  ['a provider that clients call', ['a: { is: card provider }'], 'call the ledger'],
+  ['a provider with two ledgers', [...PAID, 'b: { is: card ledger, calls: cards }'], 'one card ledger'],
+  ['a warehouse without stock', ['a: { is: warehouse }'], 'stock'],
+  ['a projection of a queue', ['a: { is: projection, follows: b }', 'b: { is: queue }'], 'b is no event store'],
+])('%s is refused', (_, parts, said) => {
+  expect(read(parts).problems.map(({ message }) => message)).toEqual([expect.stringContaining(said)]);
+});
+
+test('a projection that lags breaks the promise that reads are never stale', () => {
+  const lagging = 'view: { is: projection, follows: log, work: 80ms }\npromises: { reads: never stale }';
+  expect(ran(VIEWED.with(2, lagging)).verdicts).toMatchObject([{ check: 'reads', status: 'violated' }]);
+});
+
+test('an order that reaches a card ledger twice at once is charged once, and both requests succeed', () => {
+  const { operations, traffic } = ran([
+    'a: { is: server, calls: { hooks: {}, books: {} } }',
+    'hooks: { is: webhooks, calls: books }',
+    'books: { is: card ledger, calls: cards }',
+    'cards: { is: card provider, work: 20ms, cores: 8 }',
+  ]);
+  const finished = operations.filter(({ outcome }) => outcome !== 'pending');
+  expect(new Set(finished.map(({ outcome }) => outcome))).toEqual(new Set(['ok']));
+  const { answered } = traffic.links.find(({ from, to }) => from === 'books' && to === 'cards');
+  // One authorisation and one capture per order.
+  expect(answered.reduce((sum, n) => sum + n, 0)).toBeLessThanOrEqual(2 * operations.length);
+});

@@ -1,0 +1,167 @@
+import { describe, expect, test } from '@jest/globals';
+import { ConfigError, readParams, run, type RunResult } from '../../sim/index.ts';
+import { documentSchema, designToTypeScript, scenarioOf } from '../../design/index.ts';
+import { addressOf, paramNames, siteAt } from '../../design/field-address.ts';
+import { PARTS } from '../../design/form.ts';
+import { specialValues } from '../../design/special-values.ts';
+import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
+
+const designWith = (parts: string, rest = ''): string =>
+  `question: x\nrun: 5s\nparts:\n  users: { is: clients, rate: 20/s, calls: api }\n  ${parts}\n${rest}\n`;
+const runOf = (source: string, params = {}): RunResult => run(scenarioIn(source), { seed: '1', params });
+const successes = ({ operations }: RunResult): number => operations.filter(({ outcome }) => outcome === 'ok').length;
+
+test('the small designs contain every component type', () => {
+  const types = Object.values(SMALL_DESIGNS).flatMap((source) => designIn(source).parts.map(({ is }) => is));
+  expect(new Set(types)).toEqual(new Set(Object.keys(PARTS)));
+});
+
+test.each(Object.keys(SMALL_DESIGNS))('the models accept every special value of every field in %s', (name) => {
+  const design = designIn(SMALL_DESIGNS[name] as string);
+  const scenario = scenarioOf(design);
+  const failures: string[] = [];
+  const tried = new Set<string>();
+  for (const param of paramNames(design)) {
+    const site = siteAt(design, addressOf(design, param));
+    for (const [word, value] of specialValues(site)) {
+      const key = JSON.stringify([site.kind, site.name, value]);
+      if (value === null || tried.has(key)) continue;
+      const params = { [param]: word };
+      try {
+        readParams(scenario.params, params);
+      } catch (error) {
+        // It is inconsistent with another field of this component, and may be tried on the next.
+        if (error instanceof ConfigError && error.field === 'params') continue;
+        throw error;
+      }
+      tried.add(key);
+      try {
+        run(scenario, { seed: '1', params, limits: { maxEvents: 200_000 } });
+      } catch (error) {
+        failures.push(`${param}=${word}: ${String(error)}`);
+      }
+    }
+  }
+  expect(failures).toEqual([]);
+  expect(tried.size).toBeGreaterThan(10);
+});
+
+describe('a default can be written as it is printed', () => {
+  test.each([
+    ['api: { is: server% }', ', threads: no limit, zones: none, region: none, fails: never, cores: default'],
+    [
+      'api: { is: server, calls: { db: { retries: 2% } } }\n  db: { is: store }',
+      ', backoff: 50ms doubling with jitter, breaker: none, for: all, cached in: none',
+    ],
+    ['api: { is: store% }', ', replicas: none, work: none, engine: none'],
+    ['api: { is: queue% }', ', work: none'],
+    ['api: { is: balancer, calls: b% }\n  b: { is: server }', ', probes: none, retries: all'],
+    ['api: { is: server }\n  c: { is: cache% }', ', expires: never'],
+    ['api: { is: card ledger, calls: b }\n  b: { is: card provider% }', ', settles: once a day'],
+    ['api: { is: event store }\n  r: { is: reactor, follows: api% }', ', appends: no event'],
+    ['api: { is: queue }\n  w: { is: workers, takes from: api% }', ', inbox: none, locks: none'],
+  ])('%s with %s', (parts, fields) => {
+    expect(designIn(designWith(parts.replace('%', fields))).parts).toEqual(
+      designIn(designWith(parts.replace('%', ''))).parts,
+    );
+  });
+
+  test('`after` may precede the expiry of a cache', () => {
+    const { parts } = designIn(designWith('api: { is: server }\n  c: { is: cache, expires: after 10s }'));
+    expect(parts[2]?.values).toEqual({ expires: 10e6 });
+  });
+});
+
+describe('a keyword that differs from the default', () => {
+  test('`timeout: none` waits for a slow response', () => {
+    const source = designWith('api: { is: server, cores: unlimited, work: 1500ms }');
+    expect(successes(runOf(source))).toBe(0);
+    expect(successes(runOf(source, { 'users.api.timeout': 'none' }))).toBeGreaterThan(30);
+  });
+
+  test('`rate: none` sends nothing', () => {
+    expect(runOf(designWith('api: { is: server }'), { 'users.rate': 'none' }).operations).toEqual([]);
+  });
+
+  test('`until: never` sends to the end of the run', () => {
+    const { operations } = runOf(designWith('api: { is: server }'), { 'users.until': 'never' });
+    expect(operations.at(-1)?.invokedAt).toBeGreaterThan(4.5e6);
+  });
+
+  test('`lets in: unlimited` rejects nothing', () => {
+    const result = runOf(designWith('api: { is: limiter, lets in: unlimited | 1/s, calls: b }\n  b: { is: server }'));
+    expect(successes(result)).toBe(result.operations.length);
+  });
+
+  test('a component that is named `none` keeps its name', () => {
+    const source = designWith(
+      'api: { is: server, calls: { db: { cached in: none } } }\n  db: { is: store }\n  none: { is: cache }',
+    );
+    expect(designIn(source).parts[1]?.calls[0]?.values).toEqual({ 'cached in': 'none' });
+  });
+
+  test.each(['copies: none', 'cores: never', 'copies: unlimited', 'work: unlimited'])('`%s` is rejected', (field) => {
+    expect(problemPlaces(designWith(`api: { is: server, ${field} }`))).toHaveLength(1);
+  });
+});
+
+describe('a fault', () => {
+  test.each([
+    ['{ crash: api, at: never | 2s }', 'faults.0.at', '2s'],
+    ['{ crash: none | api, at: 2s }', 'faults.0.crash', 'api'],
+    ['{ crash: api, at: 2s, for: none | 1s }', 'faults.0.for', '1s'],
+    ['{ slow: api, by: none | 5x, at: 2s }', 'faults.0.by', '5x'],
+    ['{ loss: users -> api, probability: off | 5%, at: 2s }', 'faults.0.probability', '5%'],
+    ['{ partition: "none | [[users], [api]]", at: 2s }', 'faults.0.partition', '[[users], [api]]'],
+    [
+      '{ bandwidth: users -> api, bytes per second: unlimited | 1 kB/s, at: 2s }',
+      'faults.0.bytes-per-second',
+      '1 kB/s',
+    ],
+  ])('%s is off unless its second variant is chosen', (fault, param, value) => {
+    const source = designWith('api: { is: server }', `faults: [${fault}]`);
+    expect(runOf(source).schedule).toEqual([]);
+    expect(runOf(source, { [param]: value }).schedule).toHaveLength(1);
+  });
+
+  test('with `for: unlimited` lasts to the end', () => {
+    const source = designWith('api: { is: server }', 'faults: [{ crash: api, at: 2s, for: unlimited | 1s }]');
+    expect(runOf(source).schedule[0]).not.toHaveProperty('for');
+    expect(runOf(source, { 'faults.0.for': '1s' }).schedule[0]).toMatchObject({ for: '1s' });
+    expect(designToTypeScript(designIn(source), { 'faults.0.at': 'never' })).not.toContain('crash');
+  });
+});
+
+test('a check that is `none` is not evaluated, even if it is expected to fail', () => {
+  const source = designWith(
+    'api: { is: server }',
+    'promises: { latency: none | 99% within 1us }\nexpect: { broken: [latency] }',
+  );
+  expect(runOf(source)).toMatchObject({ verdicts: [], expectation: { met: true } });
+  expect(runOf(source, { 'promises.latency': '99% within 1us' })).toMatchObject({
+    status: 'violated',
+    expectation: { met: true },
+  });
+});
+
+test('a variant that removes a field which another one needs is rejected at once', () => {
+  const parts =
+    'api: { is: queue }\n  w: { is: workers, takes from: api | none, inbox: yes, calls: d }\n  d: { is: database }';
+  expect(problemPlaces(designWith(parts))).toEqual(['6:45 parts.w.inbox']);
+});
+
+test.each(['none | 1, async', '1, async | none'])('`lag` may accompany `replicas: %s`', (replicas) => {
+  const source = designWith(`api: { is: store, replicas: "${replicas}", lag: 5ms }`);
+  expect(runOf(source, { 'api.replicas': 'none' }).nodes).toHaveLength(2);
+  expect(designToTypeScript(designIn(source), { 'api.replicas': '1, async' })).toContain("lag: '5ms'");
+});
+
+test('the JSON Schema lists keywords, variants and limits', () => {
+  const { parts, faults } = documentSchema()['properties'];
+  const server = parts.additionalProperties.anyOf.find(({ properties }) => properties.is.const === 'server').properties;
+  expect(server.threads.anyOf).toContainEqual({ enum: expect.arrayContaining(['no limit', 'unlimited']) });
+  expect(server.copies.anyOf[0]).toMatchObject({ maximum: 10_000 });
+  expect(faults.items.anyOf[0].properties.at.anyOf).toEqual(
+    expect.arrayContaining([{ enum: expect.arrayContaining(['never']) }, { type: 'string', pattern: ' \\| ' }]),
+  );
+});
