@@ -25,7 +25,7 @@ export const CDN_MUTANTS: readonly Mutant[] = [
   {
     name: 'pieces-of-two-pages',
     bug: 'A cache puts the pieces of an address together, whatever page they are of.',
-    file: 'models/cdn/stored-pages.ts',
+    file: 'models/cdn/response-store.ts',
     find: 'old !== undefined && tag !== undefined && strongTag(old.headers) === tag',
     replace: 'old !== undefined && tag !== undefined',
     scenario: 'mixed-download-checked',

@@ -25,7 +25,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     name: 'any-look-is-ready',
     bug: 'A server that starts the new version counts as one that serves.',
-    file: 'models/deployment/strategies/steer.ts',
+    file: 'models/deployment/reconcile.ts',
     find: 'freshOnes.filter(({ isReady }) => isReady)',
     replace: 'freshOnes',
     scenario: 'stalled-release-rolling',
@@ -35,7 +35,7 @@ export const RELEASE_MUTANTS: readonly Mutant[] = [
   {
     name: 'stopped-and-asked',
     bug: 'A bad version is stopped, and requests still go there.',
-    file: 'models/deployment/strategies/blue-green.ts',
+    file: 'models/deployment/blue-green.ts',
     find: 'yield* traffic.divide(release, { weights: { [traffic.live]: 1 } });',
     replace: 'release.fleet.ctx.note(traffic.live);',
     scenario: 'slow-way-back-warm',

@@ -24,7 +24,7 @@ export {
 export { checkout, type CheckoutOptions, type CheckoutState } from './checkout.ts';
 export { courier, type CourierOptions, type CourierProtocol, type CourierState, type Sending } from './courier.ts';
 export { emptyLedger, post, sumOfBalances, type Ledger, type LedgerEntry, type Postings } from './ledger.ts';
-export { ownSessions, type OwnSessionsOptions } from './own-sessions.ts';
+export { ownSessions, type OwnSessionsOptions } from './local-sessions.ts';
 export {
   payments,
   type Payment,

@@ -26,7 +26,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/one-at-a-time.ts';
+import { oneAtATime } from '../base/sequential-loop.ts';
 import { nextLife } from '../base/next-incarnation.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
 

@@ -29,7 +29,7 @@ import {
 } from '../../sim/index.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 import { LogFile } from '../storage/log-file.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import type { KvMessage, Point, ProtectedStoreProtocol, SourceProtocol, Target } from './protocol.ts';
 import {
   acknowledged,

@@ -19,7 +19,7 @@ import {
   type Micros,
   type OptionFields,
 } from '../../sim/index.ts';
-import { drawDistinct } from './choices.ts';
+import { drawDistinct } from './sample-distinct.ts';
 import type { BackendView, BalancerPolicy } from './policy.ts';
 
 export interface PeakEwmaOptions {

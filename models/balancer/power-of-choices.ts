@@ -8,7 +8,7 @@
  * NGINX's `random two least_conn`, Envoy's `LEAST_REQUEST` with equal weights.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { drawDistinct } from './choices.ts';
+import { drawDistinct } from './sample-distinct.ts';
 import { isLessLoaded, type BackendView, type BalancerPolicy } from './policy.ts';
 
 export interface PowerOfChoicesOptions {

@@ -3,7 +3,7 @@ import { parseDuration, parsePeriod, reject } from '../../sim/index.ts';
 import type { Flow, Micros, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
-import type { AsideDesk, AsideState } from './aside.ts';
+import type { AsideDesk, AsideState } from './cache-aside-core.ts';
 import type { LookedUp } from './cache-server.ts';
 import type { CacheServerRef } from './cache-tier.ts';
 

@@ -3,7 +3,7 @@ import { CallError } from '../../sim/index.ts';
 import type { Flow, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
-import type { AsideDesk, AsideState } from './aside.ts';
+import type { AsideDesk, AsideState } from './cache-aside-core.ts';
 import type { CacheServerRef } from './cache-tier.ts';
 
 type AsideContext = Inner<AsideState>;

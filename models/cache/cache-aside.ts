@@ -17,7 +17,7 @@
 import { checkOptions, compile, defineActor, parseDuration, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, NodeRef, Op, Payload } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
-import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './aside.ts';
+import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cache-aside-core.ts';
 
 export interface CacheAsideOptions extends AsideOptions {
   readonly store: NodeRef<KvProtocol>;

@@ -27,7 +27,7 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/one-at-a-time.ts';
+import { oneAtATime } from '../base/sequential-loop.ts';
 import { nextLife } from '../base/next-incarnation.ts';
 import type { CassandraProtocol } from './cassandra-protocol.ts';
 import { READ_LEVELS, WRITE_LEVELS, type ConsistencyLevel } from './consistency-level.ts';

@@ -41,7 +41,7 @@ import {
   type Purge,
   type StoredResponse,
   type StoredTable,
-} from './stored-pages.ts';
+} from './response-store.ts';
 import { UPSTREAM_OPTIONS, Upstreams, type UpstreamOptions, type UpstreamProtocol } from './upstreams.ts';
 
 export interface CdnCacheProtocol extends UpstreamProtocol, PurgedProtocol {

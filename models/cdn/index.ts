@@ -10,6 +10,6 @@ export type { HttpHeaders, HttpProtocol, HttpRequest, HttpResponse } from './htt
 export type { HeuristicOptions, HttpRulesOptions } from './http-rules.ts';
 export type { PurgeLogProtocol, PurgeSyncOptions } from './purge-sync.ts';
 export type { RequestRulesOptions } from './request-rules.ts';
-export type { Purge, StoredResponse } from './stored-pages.ts';
+export type { Purge, StoredResponse } from './response-store.ts';
 export type { UpstreamOptions, UpstreamProtocol } from './upstreams.ts';
 export { webOrigin, type WebOriginOptions, type WebOriginProtocol, type WebOriginState } from './web-origin.ts';

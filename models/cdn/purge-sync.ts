@@ -18,7 +18,7 @@ import {
 } from '../../sim/index.ts';
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { Changes, FeedPosition, FeedProtocol, Invalidated } from '../cache/invalidation-feed.ts';
-import type { Purge } from './stored-pages.ts';
+import type { Purge } from './response-store.ts';
 
 /** Who issues purges. */
 export interface PurgeLogProtocol {

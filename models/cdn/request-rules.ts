@@ -3,7 +3,7 @@ import { ConfigError, oneOf, s, type Micros, type OptionFields } from '../../sim
 import { directivesOf, LONGEST, secondsOf, type Directives } from './cache-control.ts';
 import type { HttpHeaders } from './http-message.ts';
 import { STRICT } from './http-rules.ts';
-import type { StoredResponse } from './stored-pages.ts';
+import type { StoredResponse } from './response-store.ts';
 
 const DIRECTIVES = ['max-age', 'max-stale', 'min-fresh', 'no-cache', 'no-store', 'only-if-cached', 'pragma'] as const;
 

@@ -26,7 +26,7 @@ import { httpDate } from './http-date.ts';
 import { answerTo } from './http-conditions.ts';
 import { isSafe, lowerCased, type HttpHeaders, type HttpRequest, type HttpResponse } from './http-message.ts';
 import type { PurgeLogProtocol } from './purge-sync.ts';
-import type { Purge } from './stored-pages.ts';
+import type { Purge } from './response-store.ts';
 import type { UpstreamProtocol } from './upstreams.ts';
 
 export type WebOriginProtocol = UpstreamProtocol & PurgeLogProtocol;

@@ -27,7 +27,7 @@ export {
   type RatePoint,
   type RateShape,
 } from './rate-shape.ts';
-export { parseRecording, replayed, type Recorded, type ReplayOptions } from './replayed.ts';
+export { parseRecording, replayed, type Recorded, type ReplayOptions } from './trace-replay.ts';
 export { retryBudget, type RetryBudget, type RetryBudgetOptions } from '../resilience/retry-budget.ts';
 export type { Routing } from './routing.ts';
 export { closedLoop, openLoop, type ClosedLoopOptions, type OpenLoopOptions, type Workload } from './workload.ts';

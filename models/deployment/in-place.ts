@@ -11,11 +11,11 @@ import {
 } from '../../sim/index.ts';
 import type { Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
-import type { CalledOff } from './called-off.ts';
+import type { CalledOff } from './alert-rollback.ts';
 import { checkKnown, PAUSE } from './fleet.ts';
 import type { CanaryOptions, RolloutContext, RolloutOptions, RolloutState } from './rollout.ts';
-import type { ReleaseEnd } from './strategies/strategy.ts';
-import { AnswerSum } from './strategies/watching.ts';
+import type { ReleaseEnd } from './strategy.ts';
+import { AnswerSum } from './background-analysis.ts';
 import type { DeployProtocol, VersionReport } from './versioned-server.ts';
 
 const CANARY: OptionFields<CanaryOptions> = { servers: true, requests: true, failures: true };

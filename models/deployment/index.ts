@@ -9,7 +9,7 @@ export {
   type AutoscaledPoolState,
   type PoolReplica,
 } from './autoscaled-pool.ts';
-export type { CalledOffOptions } from './called-off.ts';
+export type { CalledOffOptions } from './alert-rollback.ts';
 export {
   canaryAnalysis,
   type Answers,
@@ -29,16 +29,16 @@ export type { FlagOptions } from './flag-reader.ts';
 export { flagStore, type FlagProtocol, type FlagStoreOptions, type FlagSwitch } from './flag-store.ts';
 export { rollingUpdate, type RollingUpdate, type RollingUpdateOptions, type VersionCount } from './rolling-update.ts';
 export { rollout, type CanaryOptions, type RolloutOptions, type RolloutState } from './rollout.ts';
-export { blueGreen, type BlueGreenOptions } from './strategies/blue-green.ts';
-export { recreate, type RecreateOptions } from './strategies/recreate.ts';
-export { regionByRegion, type RegionByRegionOptions } from './strategies/region-by-region.ts';
-export { rolling, type RollingOptions } from './strategies/rolling.ts';
-export { steppedCanary, type CanaryStep, type SteppedCanaryOptions } from './strategies/stepped-canary.ts';
-export type { Release, ReleaseEnd, RolloutStrategy } from './strategies/strategy.ts';
+export { blueGreen, type BlueGreenOptions } from './blue-green.ts';
+export { recreate, type RecreateOptions } from './recreate.ts';
+export { regionByRegion, type RegionByRegionOptions } from './region-by-region.ts';
+export { rolling, type RollingOptions } from './rolling.ts';
+export { steppedCanary, type CanaryStep, type SteppedCanaryOptions } from './stepped-canary.ts';
+export type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
 export { schemaChange, type SchemaChangeOptions, type SchemaChangeState, type SchemaStep } from './schema-change.ts';
 export { serviceGraph, type Service, type ServiceCall, type ServiceGraph, type ServiceNodes } from './service-graph.ts';
-export type { TrafficOptions } from './strategies/traffic.ts';
-export { stepWeights, trafficCanary, type TrafficCanaryOptions } from './strategies/traffic-canary.ts';
+export type { TrafficOptions } from './traffic-shift.ts';
+export { stepWeights, trafficCanary, type TrafficCanaryOptions } from './traffic-canary.ts';
 export {
   trafficSplit,
   type TrafficRoute,

@@ -9,11 +9,11 @@
 import { checkOptions, ConfigError, defineActor, parseDuration, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { AlertProtocol } from '../monitoring/monitor.ts';
-import { CalledOff, type CalledOffOptions } from './called-off.ts';
+import { CalledOff, type CalledOffOptions } from './alert-rollback.ts';
 import { Fleet } from './fleet.ts';
 import { InPlace } from './in-place.ts';
-import { keepTrying, lastKept } from './kept-value.ts';
-import { checkStrategy, type Release, type RolloutStrategy } from './strategies/strategy.ts';
+import { keepTrying, lastKept } from './durable-value.ts';
+import { checkStrategy, type Release, type RolloutStrategy } from './strategy.ts';
 import type { DeployProtocol } from './versioned-server.ts';
 
 export interface CanaryOptions {

@@ -10,9 +10,9 @@ import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../.
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import { Fleet, PAUSE, type VersionedRef } from './fleet.ts';
-import { keepTrying, lastKept } from './kept-value.ts';
-import { rolling } from './strategies/rolling.ts';
-import { checkStrategy, type RolloutStrategy } from './strategies/strategy.ts';
+import { keepTrying, lastKept } from './durable-value.ts';
+import { rolling } from './rolling.ts';
+import { checkStrategy, type RolloutStrategy } from './strategy.ts';
 
 export type SchemaStep =
   | { readonly add: string }

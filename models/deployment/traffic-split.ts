@@ -21,7 +21,7 @@ import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } fr
 import { murmur3 } from '../hashing/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { Answers } from './canary-analysis.ts';
-import { keep, lastKept } from './kept-value.ts';
+import { keep, lastKept } from './durable-value.ts';
 
 type AboutRequest<R> = (message: string, payload: unknown) => R;
 

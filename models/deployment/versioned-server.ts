@@ -28,7 +28,7 @@ import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guarded } from '../server/server-state.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import { FlagReader, type FlagOptions, type HeardFlags } from './flag-reader.ts';
-import { keep, lastKept } from './kept-value.ts';
+import { keep, lastKept } from './durable-value.ts';
 
 export interface ServerVersion {
   /** Share of the requests that fail. Default 0. */

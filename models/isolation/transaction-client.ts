@@ -27,7 +27,7 @@ import type {
   OptionFields,
   RandomStream,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/one-at-a-time.ts';
+import { oneAtATime } from '../base/sequential-loop.ts';
 import { transact, type OpenTransaction } from './open-transaction.ts';
 import type { TransactionalStoreProtocol } from './store-protocol.ts';
 

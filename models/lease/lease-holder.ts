@@ -24,7 +24,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { oneAtATime, type Pace } from '../base/one-at-a-time.ts';
+import { oneAtATime, type Pace } from '../base/sequential-loop.ts';
 import type { LeaseGrant, LeaseServiceProtocol } from './lease-service.ts';
 import type { ProtectedResourceProtocol } from './protected-resource.ts';
 

@@ -25,7 +25,7 @@ import type { Actor, Context, Micros } from '../../sim/index.ts';
 import { fixedWindow } from './fixed-window.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
-import { refuseAll } from './refuse-all.ts';
+import { refuseAll } from './reject-all.ts';
 import { RuleUpdates, type RuleUpdateOptions } from './rule-updates.ts';
 import type { Descriptor, LimitRules, RuleLimit } from './rules.ts';
 import { parseLimitRules } from './rules.ts';

@@ -23,7 +23,7 @@
  */
 import { canonicalJson, hours, minutes, s } from '../../sim/index.ts';
 import type { Micros } from '../../sim/index.ts';
-import { readRulesText, type DescriptorText, type RuleUnit } from './rules-text.ts';
+import { readRulesText, type DescriptorText, type RuleUnit } from './rules-parser.ts';
 
 export interface RuleLimit {
   /** Domain, keys and values down to the rule, for people: `shop.path=/login.address`. */

@@ -13,7 +13,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import type { Change, ReadRequest, UpdateReply } from '../replication/command.ts';
 import type { VersionVector } from '../versioning/version-vector.ts';
 import type { ConflictPolicy, Reading, SentEdit } from './conflict-policy.ts';

@@ -12,7 +12,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { AcceptedValue, PaxosView } from '../../sim/index.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import { NO_BALLOT } from './ballots.ts';
 import { QUORUM_OPTIONS, quorumSizes, type QuorumOptions, type QuorumSizes } from './quorum-sizes.ts';
 

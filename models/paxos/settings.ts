@@ -9,7 +9,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
   electionTiming,

@@ -18,7 +18,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/one-at-a-time.ts';
+import { oneAtATime } from '../base/sequential-loop.ts';
 import { nextLife } from '../base/next-incarnation.ts';
 import type { QueueProtocol } from './work-queue.ts';
 

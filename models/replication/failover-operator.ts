@@ -38,7 +38,7 @@ import {
   type Waitable,
 } from '../../sim/index.ts';
 import { isCalledBy, type AlertProtocol } from '../monitoring/monitor.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import { sameMembers, writeQuorum } from './in-sync-members.ts';
 import type { ReplicationMode, ReplicationProtocol, ReplicaStatus } from './replica-protocol.ts';
 

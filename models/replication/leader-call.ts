@@ -20,7 +20,7 @@ import {
   type Op,
   type OptionFields,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import type { Passable } from './passing-on.ts';
 
 export interface LeaderCallOptions<P> {

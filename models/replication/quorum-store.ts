@@ -27,7 +27,7 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import type { Answered, KvClientContext, KvStore } from './kv-client.ts';
 import { isLater, UNWRITTEN, type RegisterReplicaProtocol, type Stamped } from './quorum-register.ts';
 

@@ -15,7 +15,7 @@ import {
 } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { Command, ReplicatedKvProtocol } from './command.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import type { LogEntry } from './replica-state.ts';
 
 /** The messages between the nodes of a group, and from its operator. */

@@ -13,7 +13,7 @@ export { errorRate, type ErrorRateOptions, type ErrorRateState } from './error-r
 export { fallback, type FallbackOptions } from './fallback.ts';
 export { gradientLimit, type GradientLimitOptions, type GradientLimitState } from './gradient-limit.ts';
 export { hedge, type HedgeOptions, type HedgeState } from './hedge.ts';
-export { lastGoodAnswer, type LastGoodAnswerOptions, type LastGoodState } from './last-good-answer.ts';
+export { lastGoodAnswer, type LastGoodAnswerOptions, type LastGoodState } from './last-good-response.ts';
 export { loadShedder, type LoadShedderOptions } from './load-shedder.ts';
 export { nextAddress, type NextAddressOptions } from './next-address.ts';
 export type { Attempt, CallScope, Ending as CallEnding, Policy, PolicyContext, PolicyHost } from './policy.ts';

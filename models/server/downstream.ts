@@ -1,7 +1,7 @@
 /** The calls that a server makes further down: with deadlines, retries, policies, a cache beside; waited for or not. */
 import { CallError, ConfigError, checkOptions, oneOf, parseDuration, shareOf } from '../../sim/index.ts';
 import type { CallOptions, Context, Flow, Micros, NodeRef, Op, Waitable } from '../../sim/index.ts';
-import { ASIDE_OPTIONS, Aside, type AsideState } from '../cache/aside.ts';
+import { ASIDE_OPTIONS, Aside, type AsideState } from '../cache/cache-aside-core.ts';
 import { preferringCall, ROUTINGS, type Preference } from '../client/routing.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { innerContext } from '../base/inner-context.ts';

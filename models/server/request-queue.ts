@@ -8,7 +8,7 @@ import { CallError, NEVER, reject } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { QueueDiscipline, Waiting } from './discipline.ts';
 import { removeTicket } from './discipline.ts';
-import { firstComeFirstServed } from './disciplines/first-come-first-served.ts';
+import { firstComeFirstServed } from './first-come-first-served.ts';
 import { SharedProcessor } from './shared-processor.ts';
 import type { ServerSettings } from './server-options.ts';
 import type { RequestNames, ServerState } from './server-state.ts';

@@ -10,7 +10,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Distribution, Duration, Micros, NodeRef, RetryPolicy, Sampler } from '../../sim/index.ts';
-import type { AsideOptions } from '../cache/aside.ts';
+import type { AsideOptions } from '../cache/cache-aside-core.ts';
 import type { Routing } from '../client/routing.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { CallFilter } from './call-filter.ts';

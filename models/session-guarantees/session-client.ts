@@ -32,7 +32,7 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { oneAtATime, type Pace } from '../base/one-at-a-time.ts';
+import { oneAtATime, type Pace } from '../base/sequential-loop.ts';
 import { joined, type VersionVector } from '../versioning/version-vector.ts';
 import type { SessionServerProtocol } from './session-protocol.ts';
 

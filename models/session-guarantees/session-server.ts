@@ -26,7 +26,7 @@ import {
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { eachOnce } from '../base/each-once.ts';
+import { eachOnce } from '../base/distinct-nodes.ts';
 import { advanced, includes, knows, type VersionVector } from '../versioning/version-vector.ts';
 import type { Accepted, AcceptedWrite, SessionServerProtocol } from './session-protocol.ts';
 

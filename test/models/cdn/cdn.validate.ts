@@ -2,7 +2,7 @@
 import { describe, test } from '@jest/globals';
 import { RandomStream, s } from '../../../sim/index.ts';
 import { requestMix, client, lru, openLoop, zipf, type Zipf } from '../../../models/index.ts';
-import { StoredPages, storedResponse } from '../../../models/cdn/stored-pages.ts';
+import { StoredPages, storedResponse } from '../../../models/cdn/response-store.ts';
 import { drive } from '../../support/bare-world.ts';
 import { judge, seedsFor } from '../oracle-table.ts';
 import { cdnWorld } from './cdn-world.ts';

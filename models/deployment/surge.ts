@@ -1,6 +1,6 @@
 /** How many servers there may be more and fewer for a while, given how many are spare. */
-import { ConfigError, type OptionFields } from '../../../sim/index.ts';
-import { surgeOf, type RollingUpdateOptions } from '../rolling-update.ts';
+import { ConfigError, type OptionFields } from '../../sim/index.ts';
+import { surgeOf, type RollingUpdateOptions } from './rolling-update.ts';
 
 export interface SurgeOptions {
   /** How many may run on top of the replicas: a number, or a share such as `25%`, rounded up. They need spare servers. Default `25%`, or what is spare. */

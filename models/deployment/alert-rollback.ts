@@ -7,8 +7,8 @@
 import { parseDuration, type Context, type Duration, type Flow, type Micros } from '../../sim/index.ts';
 import { isCalledBy, type AlertTold } from '../monitoring/monitor.ts';
 import type { RolloutContext, RolloutState } from './rollout.ts';
-import type { ReleaseEnd } from './strategies/strategy.ts';
-import { FOR_EVER } from './strategies/watching.ts';
+import type { ReleaseEnd } from './strategy.ts';
+import { FOR_EVER } from './background-analysis.ts';
 
 export interface CalledOffOptions {
   /** Alerts that take the version back. Default: any of which a monitor tells it. */

@@ -1,5 +1,5 @@
 /** Weights of flows: by name, or 1. */
-import { numberWithin } from '../../../sim/index.ts';
+import { numberWithin } from '../../sim/index.ts';
 
 /** Above 0; a flow that is not named has weight 1. */
 export type FlowWeights = Readonly<Record<string, number>>;

@@ -1,6 +1,6 @@
 /** Stops every server, and starts the new version when none is left: never two versions at once, and nobody serves meanwhile. */
-import { checkOptions } from '../../../sim/index.ts';
-import { PACE, paceOf, replacing, type PaceOptions } from './pace.ts';
+import { checkOptions } from '../../sim/index.ts';
+import { PACE, paceOf, replacing, type PaceOptions } from './progress-options.ts';
 import type { RolloutStrategy } from './strategy.ts';
 
 export type RecreateOptions = PaceOptions;

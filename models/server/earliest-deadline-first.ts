@@ -3,8 +3,8 @@
  * overload it serves what is about to expire and may meet none, so what has expired on the way is dropped. Requests say their time with
  * `within`; those that do not come last.
  */
-import { NEVER, type Micros } from '../../../sim/index.ts';
-import { NOBODY, copied, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { NEVER, type Micros } from '../../sim/index.ts';
+import { NOBODY, copied, type QueueDiscipline, type Waiting } from './discipline.ts';
 import { inOrder } from './in-order.ts';
 
 export function earliestDeadlineFirst(): QueueDiscipline<Waiting[]> {

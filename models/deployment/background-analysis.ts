@@ -1,7 +1,7 @@
 /** Does something while the answers of a version are judged. */
-import { s, type Flow } from '../../../sim/index.ts';
-import type { Answers, CanaryAnalysis, Measurement } from '../canary-analysis.ts';
-import type { Fleet } from '../fleet.ts';
+import { s, type Flow } from '../../sim/index.ts';
+import type { Answers, CanaryAnalysis, Measurement } from './canary-analysis.ts';
+import type { Fleet } from './fleet.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 
 /** Longer than any release. */

@@ -4,9 +4,9 @@
  * standing queue is cut to what is worth serving, and no constant needs to know the load. It limits patience only; `order` says who
  * is served, and with `adaptiveLifo()` it is what Facebook's servers ran.
  */
-import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../../sim/index.ts';
-import type { Duration, Micros } from '../../../sim/index.ts';
-import type { QueueDiscipline } from '../discipline.ts';
+import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../sim/index.ts';
+import type { Duration, Micros } from '../../sim/index.ts';
+import type { QueueDiscipline } from './discipline.ts';
 import { firstComeFirstServed } from './first-come-first-served.ts';
 
 export interface ControlledDelayOptions<S> {

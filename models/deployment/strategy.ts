@@ -1,6 +1,6 @@
 /** What ways to release have in common. */
-import { withFunctions, type Flow } from '../../../sim/index.ts';
-import type { Fleet, VersionedRef } from '../fleet.ts';
+import { withFunctions, type Flow } from '../../sim/index.ts';
+import type { Fleet, VersionedRef } from './fleet.ts';
 
 /** What is to be done, and who does it. */
 export interface Release {

@@ -5,9 +5,9 @@
  *
  * As the RFC's pseudo-code, with requests for packets; the exemption for the last MTU is one for the last request.
  */
-import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../../sim/index.ts';
-import type { Duration, Micros } from '../../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../sim/index.ts';
+import type { Duration, Micros } from '../../sim/index.ts';
+import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export interface CodelOptions {
   /** Wait that is thought harmless, above 0. Default 5 ms. */

@@ -3,8 +3,8 @@
  * "Fail at Scale", ACM Queue 2015: Facebook's servers). In normal times it is fair; in overload it serves those who still wait.
  * Give it a limit of patience, as `controlledDelay({ order: adaptiveLifo() })`, since the oldest are served last.
  */
-import { checkOptions, wholeNumber, type OptionFields } from '../../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export interface AdaptiveLifoOptions {
   /** Most that wait in normal times, at least 0. Default 10. */

@@ -1,7 +1,7 @@
 /** Brings the servers to the versions that a rule says, and sees whether it gets on. */
-import type { Flow, Micros } from '../../../sim/index.ts';
-import type { ServerSight, VersionedRef } from '../fleet.ts';
-import type { VersionCount } from '../rolling-update.ts';
+import type { Flow, Micros } from '../../sim/index.ts';
+import type { ServerSight, VersionedRef } from './fleet.ts';
+import type { VersionCount } from './rolling-update.ts';
 import type { Release } from './strategy.ts';
 
 /** How many there are to be of each version. */

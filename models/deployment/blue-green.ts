@@ -2,13 +2,13 @@
  * Starts the new version beside the old one, sends all requests there at once, and keeps the old one warm for a while: going back takes one message. Twice as many servers as
  * usual run meanwhile. Everybody gets a bad version until it is noticed.
  */
-import { checkOptions, parseDuration, type Duration, type Flow, type OptionFields } from '../../../sim/index.ts';
-import { canaryAnalysis, type CanaryAnalysisOptions } from '../canary-analysis.ts';
-import { PACE, paceOf, type PaceOptions } from './pace.ts';
-import { steer, type Course } from './steer.ts';
+import { checkOptions, parseDuration, type Duration, type Flow, type OptionFields } from '../../sim/index.ts';
+import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
+import { PACE, paceOf, type PaceOptions } from './progress-options.ts';
+import { steer, type Course } from './reconcile.ts';
 import type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
-import { stopAll, Traffic, TRAFFIC, type TrafficOptions } from './traffic.ts';
-import { watching } from './watching.ts';
+import { stopAll, Traffic, TRAFFIC, type TrafficOptions } from './traffic-shift.ts';
+import { watching } from './background-analysis.ts';
 
 export interface BlueGreenOptions extends PaceOptions, TrafficOptions {
   /** How answers are judged once all requests go to the new version. Default: nobody looks. */

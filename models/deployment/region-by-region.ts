@@ -9,12 +9,12 @@ import {
   type Duration,
   type Flow,
   type OptionFields,
-} from '../../../sim/index.ts';
-import { canaryAnalysis, type CanaryAnalysisOptions } from '../canary-analysis.ts';
-import type { VersionedRef } from '../fleet.ts';
+} from '../../sim/index.ts';
+import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
+import type { VersionedRef } from './fleet.ts';
 import { rolling } from './rolling.ts';
 import { checkStrategy, type Release, type ReleaseEnd, type RolloutStrategy } from './strategy.ts';
-import { answersOf, watching } from './watching.ts';
+import { answersOf, watching } from './background-analysis.ts';
 
 export interface RegionByRegionOptions {
   /** The rollout's servers by region, in the order in which the regions get the version. */

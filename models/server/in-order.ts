@@ -1,5 +1,5 @@
 /** A list kept in an order of its own. */
-import { removeTicket, shifted, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 /** Serves by ascending `rank`, and first come, first served among equals. */
 export const inOrder = (name: string, rank: (item: Waiting) => number): QueueDiscipline<Waiting[]> => ({

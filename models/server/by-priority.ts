@@ -3,8 +3,8 @@
  * being served; *pre-emptive* (resume) not even for that: the less important goes on later from where it stood. Under
  * overload the least important starve.
  */
-import { checkOptions, type OptionFields } from '../../../sim/index.ts';
-import type { QueueDiscipline, Waiting } from '../discipline.ts';
+import { checkOptions, type OptionFields } from '../../sim/index.ts';
+import type { QueueDiscipline, Waiting } from './discipline.ts';
 import { inOrder } from './in-order.ts';
 
 export interface ByPriorityOptions {

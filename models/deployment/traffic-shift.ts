@@ -1,12 +1,12 @@
 /** What strategies do with a traffic split: a second set of servers gets the new version, and then requests. */
-import { CallError, ConfigError, type Flow, type NodeRef, type OptionFields } from '../../../sim/index.ts';
-import { retryUntilResponse } from '../../base/retry-until-response.ts';
-import type { Answers } from '../canary-analysis.ts';
-import { PAUSE, type VersionedRef } from '../fleet.ts';
-import type { TrafficRoute, TrafficSplitProtocol } from '../traffic-split.ts';
+import { CallError, ConfigError, type Flow, type NodeRef, type OptionFields } from '../../sim/index.ts';
+import { retryUntilResponse } from '../base/retry-until-response.ts';
+import type { Answers } from './canary-analysis.ts';
+import { PAUSE, type VersionedRef } from './fleet.ts';
+import type { TrafficRoute, TrafficSplitProtocol } from './traffic-split.ts';
 import type { Release } from './strategy.ts';
-import { steer, type Course, type Pace } from './steer.ts';
-import { AnswerSum } from './watching.ts';
+import { steer, type Course, type Pace } from './reconcile.ts';
+import { AnswerSum } from './background-analysis.ts';
 
 export interface TrafficOptions {
   /** What divides the requests. */

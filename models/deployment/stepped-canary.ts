@@ -11,15 +11,15 @@ import {
   type Flow,
   type Micros,
   type OptionFields,
-} from '../../../sim/index.ts';
-import { canaryAnalysis, type CanaryAnalysisOptions } from '../canary-analysis.ts';
-import { canaryUpdate, type CanaryUpdate } from '../canary-update.ts';
-import { PACE, paceOf, type PaceOptions } from './pace.ts';
-import { steer, type Course } from './steer.ts';
+} from '../../sim/index.ts';
+import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
+import { canaryUpdate, type CanaryUpdate } from './canary-update.ts';
+import { PACE, paceOf, type PaceOptions } from './progress-options.ts';
+import { steer, type Course } from './reconcile.ts';
 import type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
-import { stopAll } from './traffic.ts';
+import { stopAll } from './traffic-shift.ts';
 import { checkSurge, SURGE, surgeWithin, type SurgeOptions } from './surge.ts';
-import { answersOf, watching } from './watching.ts';
+import { answersOf, watching } from './background-analysis.ts';
 
 /** Go to a share of the servers, in per cent; or stay there for a while. */
 export type CanaryStep = { readonly weight: number } | { readonly pause: Duration };

@@ -5,7 +5,7 @@
  *
  * The work of all is done as one piece on the node's CPU, which then shows one worker busy, so that a slow or paused node slows it too.
  */
-import { removeTicket, shifted, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export const processorSharing = (): QueueDiscipline<Waiting[]> => ({
   name: 'processor-sharing',

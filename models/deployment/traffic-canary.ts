@@ -13,13 +13,13 @@ import {
   type Flow,
   type Micros,
   type OptionFields,
-} from '../../../sim/index.ts';
-import { canaryAnalysis, type CanaryAnalysis, type CanaryAnalysisOptions } from '../canary-analysis.ts';
-import { PACE, paceOf, type PaceOptions, type ReadPace } from './pace.ts';
+} from '../../sim/index.ts';
+import { canaryAnalysis, type CanaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
+import { PACE, paceOf, type PaceOptions, type ReadPace } from './progress-options.ts';
 import { rolling } from './rolling.ts';
 import type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
-import type { TrafficRoute } from '../traffic-split.ts';
-import { Traffic, TRAFFIC, type TrafficOptions } from './traffic.ts';
+import type { TrafficRoute } from './traffic-split.ts';
+import { Traffic, TRAFFIC, type TrafficOptions } from './traffic-shift.ts';
 
 export interface TrafficCanaryOptions extends PaceOptions, TrafficOptions {
   /** Between two checks; above 0. Default 1 min. */

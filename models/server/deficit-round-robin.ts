@@ -4,9 +4,9 @@
  * proportion to their weights, within a quantum and the largest request, whatever the sizes: a flow that sends a hundred times as much only makes
  * its own requests wait. O(1) a request when the quantum is at least the largest one.
  */
-import { checkOptions, ms, parsePeriod, type OptionFields } from '../../../sim/index.ts';
-import type { Duration, Micros } from '../../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { checkOptions, ms, parsePeriod, type OptionFields } from '../../sim/index.ts';
+import type { Duration, Micros } from '../../sim/index.ts';
+import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 
 export interface DeficitRoundRobinOptions {

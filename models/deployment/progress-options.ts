@@ -6,8 +6,8 @@ import {
   type Duration,
   type Flow,
   type OptionFields,
-} from '../../../sim/index.ts';
-import { steer, type Course, type Pace } from './steer.ts';
+} from '../../sim/index.ts';
+import { steer, type Course, type Pace } from './reconcile.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 
 export interface PaceOptions {

@@ -1,5 +1,5 @@
 /** First come, first served. Under overload everybody waits as long as the queue is, and those served have waited longest. */
-import { removeTicket, shifted, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export const firstComeFirstServed = (): QueueDiscipline<Waiting[]> => ({
   name: 'first-come-first-served',

@@ -2,9 +2,9 @@
  * Replaces servers some at a time, as Kubernetes' deployments do: new ones start on spare servers, old ones stop when enough serve. It asks for readiness only, so a
  * version that gets ready and answers badly reaches every server.
  */
-import { checkOptions, type OptionFields } from '../../../sim/index.ts';
-import { rollingUpdate } from '../rolling-update.ts';
-import { PACE, paceOf, replacing, type PaceOptions } from './pace.ts';
+import { checkOptions, type OptionFields } from '../../sim/index.ts';
+import { rollingUpdate } from './rolling-update.ts';
+import { PACE, paceOf, replacing, type PaceOptions } from './progress-options.ts';
 import type { RolloutStrategy } from './strategy.ts';
 import { checkSurge, SURGE, surgeWithin, type SurgeOptions } from './surge.ts';
 

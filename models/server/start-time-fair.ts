@@ -8,8 +8,8 @@
  * Starts are reckoned when a request comes to the head of its flow, and not when it arrives: one that leaves the queue unserved would
  * otherwise still count against its flow, and a flow of impatient requests would get nothing.
  */
-import { checkOptions, type OptionFields } from '../../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from '../discipline.ts';
+import { checkOptions, type OptionFields } from '../../sim/index.ts';
+import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 
 export interface StartTimeFairOptions {
