@@ -1,6 +1,6 @@
 /** Entries without what only documents read. Nine tenths of a result are its operations, and a command keeps all entries until its end. */
 import type { Operation } from '../sim/index.ts';
-import { isBroken, type ReportEntry } from '../reports/entry.ts';
+import { isBroken, type ReportEntry } from '../reports/formats/entry.ts';
 
 /**
  * What the list and the index of pages tell of the entry stays: everything of a run that is not as expected; of another its figures, and how

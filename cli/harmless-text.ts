@@ -1,5 +1,5 @@
 /** Text of others, made harmless to a terminal: an escape sequence in a name could hide or forge what stands on the screen. */
-import { printable } from '../reports/markup.ts';
+import { printable } from '../reports/base/markup.ts';
 
 const ESCAPE = '\u001b';
 

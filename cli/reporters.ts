@@ -2,13 +2,13 @@
 import { Chalk } from 'chalk';
 import { ConfigError, nearest } from '../sim/index.ts';
 // Not through the door, which would have every run load what makes pages.
-import { isBroken, type ReportEntry } from '../reports/entry.ts';
-import { githubReport } from '../reports/github.ts';
-import { jsonReportParts } from '../reports/json.ts';
-import { junitReport } from '../reports/junit.ts';
-import { printable } from '../reports/markup.ts';
+import { isBroken, type ReportEntry } from '../reports/formats/entry.ts';
+import { githubReport } from '../reports/formats/github.ts';
+import { jsonReportParts } from '../reports/formats/json.ts';
+import { junitReport } from '../reports/formats/junit.ts';
+import { printable } from '../reports/base/markup.ts';
 import { runWarnings } from '../reports/summary/warnings.ts';
-import { entryText, summaryText, type Paint } from '../reports/text.ts';
+import { entryText, summaryText, type Paint } from '../reports/formats/text.ts';
 import { REPORTERS } from './commands/run-options.ts';
 import { writeWhole } from './files.ts';
 import type { Terminal } from './terminal.ts';

@@ -4,7 +4,7 @@
  */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
-import { printable } from '../reports/markup.ts';
+import { printable } from '../reports/base/markup.ts';
 import { ConfigError, type ReproSource } from '../sim/index.ts';
 import {
   bundledInstead,

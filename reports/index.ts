@@ -3,10 +3,10 @@
  *
  * @module orrery/reports
  */
-export type { BrokenEntry, ReportEntry, RunEntry } from './entry.ts';
-export { isAsExpected, isBroken } from './entry.ts';
-export { entryText, PLAIN, summaryText, textReport, type Paint, type TextOptions } from './text.ts';
-export { outcomeOf, type RunOutcome } from './outcome.ts';
+export type { BrokenEntry, ReportEntry, RunEntry } from './formats/entry.ts';
+export { isAsExpected, isBroken } from './formats/entry.ts';
+export { entryText, PLAIN, summaryText, textReport, type Paint, type TextOptions } from './formats/text.ts';
+export { outcomeOf, type RunOutcome } from './analysis/outcome.ts';
 export { summariseRun } from './summary/run-summary.ts';
 export type {
   Bottleneck,
@@ -22,15 +22,15 @@ export type {
   TimeSpan,
 } from './summary/summary-data.ts';
 export { runWarnings, type RunWarning } from './summary/warnings.ts';
-export { JSON_SCHEMA_VERSION, jsonReport, jsonReportParts, type JsonOptions } from './json.ts';
-export { junitReport } from './junit.ts';
-export { githubReport } from './github.ts';
-export { markdownReport } from './markdown.ts';
-export { htmlReport, quickReport, seedReport, type HtmlOptions, type PageAssets } from './html.ts';
-export { suiteIndex, type SuiteOptions } from './suite.ts';
-export { headline, type Headline } from './headline.ts';
-export { partlyRecorded, worthRecording } from './recording.ts';
-export { stepsOf, type Step, type StepKind } from './steps.ts';
+export { JSON_SCHEMA_VERSION, jsonReport, jsonReportParts, type JsonOptions } from './formats/json.ts';
+export { junitReport } from './formats/junit.ts';
+export { githubReport } from './formats/github.ts';
+export { markdownReport } from './formats/markdown.ts';
+export { htmlReport, quickReport, seedReport, type HtmlOptions, type PageAssets } from './html/report.ts';
+export { suiteIndex, type SuiteOptions } from './html/suite.ts';
+export { headline, type Headline } from './analysis/headline.ts';
+export { partlyRecorded, worthRecording } from './analysis/recording.ts';
+export { stepsOf, type Step, type StepKind } from './analysis/steps.ts';
 export type { OrderEntry, OrderFindingEntry, OrderReport } from './search/order-entry.ts';
 export { orderMarkdown } from './search/order-markdown.ts';
 export { orderPage } from './search/order-page.ts';
@@ -43,7 +43,7 @@ export { chromeTrace } from './exports/chrome-trace.ts';
 export { metricsCsv } from './exports/metrics-csv.ts';
 export { otlpSpans } from './exports/otlp-spans.ts';
 export { shivizLog } from './exports/shiviz.ts';
-export { estimateText } from './estimate-text.ts';
+export { estimateText } from './experiment/estimate-text.ts';
 export { weakPointsPage } from './experiment/weak-points-page.ts';
 export { isSinglePoint, weakPointsCsv, weakPointsText } from './experiment/weak-points-text.ts';
 export { journeyPage } from './experiment/journey-page.ts';

@@ -13,8 +13,8 @@ import {
   type RunResult,
 } from '../sim/index.ts';
 import { metricsCsv } from '../reports/index.ts';
-import { partsOf } from '../reports/parts.ts';
-import { textReport } from '../reports/text.ts';
+import { partsOf } from '../reports/html/sections.ts';
+import { textReport } from '../reports/formats/text.ts';
 
 interface Ticks {
   ticks: number;

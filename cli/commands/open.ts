@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigError } from '../../sim/index.ts';
 import { readDocument } from '../../design/index.ts';
-import { counted } from '../../reports/quantity.ts';
+import { counted } from '../../reports/base/quantity.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { writeWhole } from '../files.ts';
 import { isDocument } from '../project/documents.ts';

@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { replay, type Repro } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import type { ReportEntry } from '../../reports/index.ts';
-import { printable } from '../../reports/markup.ts';
+import { printable } from '../../reports/base/markup.ts';
 import { replayCommandFor } from '../command-text.ts';
 import { ExitCode } from '../exit-codes.ts';
 import { awayFromTheHost } from '../host-guard.ts';

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, type RunResult } from '../../sim/index.ts';
-import { isBroken, type ReportEntry } from '../../reports/entry.ts';
+import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
 import type { Call } from '../command-list.ts';
 import { Exit, ExitCode } from '../exit-codes.ts';
 import { resolveScenarios, type LoadedScenario } from '../load-scenario.ts';

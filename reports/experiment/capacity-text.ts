@@ -1,6 +1,6 @@
 /** A search for capacity: every probe, in the order of the load, and the answer. */
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
-import { figureText } from './figure-text.ts';
+import { figureText } from './metric-text.ts';
 import { capacityCells, loadText } from './rows.ts';
 import { narrowText } from './narrow-text.ts';
 import { textTable } from './text-table.ts';

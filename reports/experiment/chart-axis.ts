@@ -1,6 +1,6 @@
 /** The values of a swept parameter as positions on a chart. Fields of YAML designs have text values, such as `70/s` or `exponential 5ms`. */
 import { parseDuration } from '../../sim/base/time.ts';
-import { figureText } from './figure-text.ts';
+import { figureText } from './metric-text.ts';
 
 export interface ChartAxis {
   positionOf(value: unknown): number;

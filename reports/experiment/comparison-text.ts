@@ -1,6 +1,6 @@
 /** Two designs under the same draws, figure by figure. */
 import type { Comparison } from '../../sim/experiment/compare.ts';
-import { answersText } from './figure-text.ts';
+import { answersText } from './metric-text.ts';
 import { comparisonCells } from './rows.ts';
 import { narrowText } from './narrow-text.ts';
 import { textTable } from './text-table.ts';

@@ -1,7 +1,7 @@
 /** Places of a sweep, or probes, as CSV: a line for each figure of each place, `…params,figure,n,mean,half_width_95,min,max`. */
 import type { Replicated } from '../../sim/experiment/replications.ts';
-import { csvLine } from '../csv.ts';
-import { valueText } from '../plain-value.ts';
+import { csvLine } from '../base/csv.ts';
+import { valueText } from '../base/value-text.ts';
 
 /** Durations in µs, as everywhere in data. Lines end with CRLF. */
 export function experimentCsv(

@@ -1,5 +1,5 @@
 /** A figure against a parameter, with its confidence intervals: a drawing without script. The table beside it says the same. */
-import { html, type Markup } from '../markup.ts';
+import { html, type Markup } from '../base/markup.ts';
 
 export interface ChartPoint {
   readonly x: number;

@@ -1,12 +1,12 @@
 /** The page of a journey: plain HTML, no script. */
 import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
-import type { PageAssets } from '../html.ts';
+import type { PageAssets } from '../html/report.ts';
 import { frameOf } from '../map/frame.ts';
-import { mapFigure } from '../map/figure.ts';
+import { mapFigure } from '../map/svg.ts';
 import type { MapData } from '../map/map-data.ts';
-import { escapeMarkup, html, isolated, Markup, printable } from '../markup.ts';
-import { wordChanges } from '../word-changes.ts';
+import { escapeMarkup, html, isolated, Markup, printable } from '../base/markup.ts';
+import { wordChanges } from '../base/word-diff.ts';
 import type { ExperimentHead } from './experiment-page.ts';
 import { costsOf, judged, type Fault, type JourneyStep, type Judged, type Outcome } from './journey-steps.ts';
 import { changesOf, journeyCells, journeySentence, p99Text } from './journey-text.ts';

@@ -1,6 +1,6 @@
 /** A journey on the terminal, and as cells. */
-import { csvLine } from '../csv.ts';
-import { grouped, length } from '../quantity.ts';
+import { csvLine } from '../base/csv.ts';
+import { grouped, length } from '../base/quantity.ts';
 import { judged, type Fault, type JourneyStep, type Judged } from './journey-steps.ts';
 import type { Cells } from './rows.ts';
 import { textTable } from './text-table.ts';

@@ -3,7 +3,7 @@ import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import type { SweepPlace } from '../../sim/experiment/sweep.ts';
-import { answersText, estimateText, figureText, paramText } from './figure-text.ts';
+import { answersText, estimateText, figureText, paramText } from './metric-text.ts';
 
 export interface Cells {
   readonly head: readonly string[];

@@ -2,10 +2,10 @@
 import type { Comparison, ComparedFigure } from '../../sim/experiment/compare.ts';
 import type { Course } from '../../sim/experiment/course.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
-import { escapeMarkup, html, isolated, Markup } from '../markup.ts';
-import { FAULT_HUES } from '../page-data.ts';
-import { instant, length } from '../quantity.ts';
-import { answersText, figureText, paramText } from './figure-text.ts';
+import { escapeMarkup, html, isolated, Markup } from '../base/markup.ts';
+import { FAULT_HUES } from '../html/page-data.ts';
+import { instant, length } from '../base/quantity.ts';
+import { answersText, figureText, paramText } from './metric-text.ts';
 
 const WIDTH = 560;
 const HEIGHT = 170;

@@ -3,8 +3,8 @@ import type { BlowKind } from '../../sim/experiment/injected-faults.ts';
 import type { Damage } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
-import type { PageAssets } from '../html.ts';
-import { html, isolated, printable, type Markup } from '../markup.ts';
+import type { PageAssets } from '../html/report.ts';
+import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import type { ExperimentHead } from './experiment-page.ts';
 import {
   backText,

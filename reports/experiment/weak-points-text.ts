@@ -1,7 +1,7 @@
 /** What a system's parts take with them, on the terminal and as cells. */
 import type { Damage } from '../../sim/experiment/weak-points.ts';
-import { csvLine } from '../csv.ts';
-import { counted, length } from '../quantity.ts';
+import { csvLine } from '../base/csv.ts';
+import { counted, length } from '../base/quantity.ts';
 import type { Cells } from './rows.ts';
 import { textTable } from './text-table.ts';
 

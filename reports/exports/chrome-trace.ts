@@ -7,9 +7,9 @@
  */
 import type { RunResult } from '../../sim/result.ts';
 import { NEVER } from '../../sim/base/time.ts';
-import { answerText, askedText } from '../operation-text.ts';
+import { answerText, askedText } from '../analysis/operation-text.ts';
 import { recordedTrace } from './recorded-trace.ts';
-import { TraceReader, type TraceRow } from '../trace-reader.ts';
+import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
 
 /** Process numbers, in the order in which the tracks stand. */
 const PROCESS = { operations: 1, nodes: 2, phases: 3, faults: 4, gauges: 5 } as const;

@@ -5,7 +5,7 @@
  */
 
 import type { RunResult } from '../../sim/result.ts';
-import { csvLine } from '../csv.ts';
+import { csvLine } from '../base/csv.ts';
 
 const HEADER = ['scenario', 'seed', 'scope', 'name', 'kind', 'statistic', 'at_us', 'value'];
 

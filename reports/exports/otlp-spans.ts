@@ -10,8 +10,8 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { RunResult } from '../../sim/result.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { askedText, answerText } from '../operation-text.ts';
-import { TraceReader } from '../trace-reader.ts';
+import { askedText, answerText } from '../analysis/operation-text.ts';
+import { TraceReader } from '../analysis/trace-reader.ts';
 import { recordedTrace } from './recorded-trace.ts';
 
 /** Numbers of the protocol. */

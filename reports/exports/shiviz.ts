@@ -4,7 +4,7 @@
  * `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
  */
 import type { RunResult } from '../../sim/result.ts';
-import { TraceReader, type TraceRow } from '../trace-reader.ts';
+import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
 import { recordedTrace } from './recorded-trace.ts';
 
 type VectorClock = Map<string, number>;

@@ -1,9 +1,9 @@
 /** Every check and its verdict. */
 import type { Verdict } from '../../sim/check/verdict.ts';
 import type { RunResult } from '../../sim/result.ts';
-import { html, isolated, type Markup } from '../markup.ts';
-import { formatOutcome } from '../outcome.ts';
-import { grouped, withUnits } from '../quantity.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { formatOutcome } from '../analysis/outcome.ts';
+import { grouped, withUnits } from '../base/quantity.ts';
 import { checkFacts } from '../summary/tables.ts';
 import { statusMark } from './status-mark.ts';
 

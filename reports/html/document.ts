@@ -1,7 +1,7 @@
-import { contentSecurityPolicy } from '../csp.ts';
-import type { PageAssets } from '../html.ts';
-import { escapeMarkup, type Markup } from '../markup.ts';
-import { rememberingLast } from '../remembered.ts';
+import { contentSecurityPolicy } from './csp.ts';
+import type { PageAssets } from './report.ts';
+import { escapeMarkup, type Markup } from '../base/markup.ts';
+import { rememberingLast } from '../base/memoize.ts';
 import { bytesBlock, type Compress, utf8 } from './packed-block.ts';
 
 export interface DocumentParts {

@@ -1,10 +1,10 @@
 /** Section L: what ran, what is not modelled, what is missing from this page. */
 import type { RunResult } from '../../sim/result.ts';
-import { sessionCount } from '../charts.ts';
-import { html, isolated, type Markup } from '../markup.ts';
-import { counted, grouped, instant, length } from '../quantity.ts';
-import { partlyRecorded } from '../recording.ts';
-import { valueText } from '../plain-value.ts';
+import { sessionCount } from '../analysis/charts.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { counted, grouped, instant, length } from '../base/quantity.ts';
+import { partlyRecorded } from '../analysis/recording.ts';
+import { valueText } from '../base/value-text.ts';
 
 /** Limits of the engine that a reader must know before trusting a number. */
 const NOT_MODELLED: readonly string[] = [

@@ -1,11 +1,11 @@
 /** Section C: the faults that were planned, when, and whether they changed anything. */
 import type { FaultOutcome, RunResult } from '../../sim/result.ts';
-import { faultPart, neededTitle, partTitle } from '../fault-part.ts';
+import { faultPart, neededTitle, partTitle } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
-import { headline, inForceAtFailure, type Headline } from '../headline.ts';
-import { html, isolated, type Markup } from '../markup.ts';
-import { FAULT_HUES } from '../page-data.ts';
-import { grouped, window } from '../quantity.ts';
+import { headline, inForceAtFailure, type Headline } from '../analysis/headline.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { FAULT_HUES } from './page-data.ts';
+import { grouped, window } from '../base/quantity.ts';
 
 /** `necessity`: what becomes of the run without each fault, where that is known. */
 export function faultsSection(result: RunResult, necessity: readonly NecessityRow[] = []): Markup {

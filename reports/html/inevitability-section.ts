@@ -1,7 +1,7 @@
 /** Section F: how likely the failure still was, by the instant from which everything is drawn again. */
 import type { Inevitability } from '../../sim/search/inevitability.ts';
-import { html, type Markup } from '../markup.ts';
-import { counted, instant } from '../quantity.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { counted, instant } from '../base/quantity.ts';
 
 /** `able`: the page can find it out itself. */
 export function inevitabilitySection(found: Inevitability | undefined, able: boolean): Markup | string {

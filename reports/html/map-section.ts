@@ -1,11 +1,11 @@
 /** The map of the system: drawn here for the instant that tells most, and by the page's script for any other. */
 import type { RunResult } from '../../sim/result.ts';
-import { html, type Markup } from '../markup.ts';
+import { html, type Markup } from '../base/markup.ts';
 import { frameOf } from '../map/frame.ts';
-import { mapFigure } from '../map/figure.ts';
+import { mapFigure } from '../map/svg.ts';
 import { hasMap, type MapData, mapOf } from '../map/map-data.ts';
-import { mapTable, mapWords } from '../map/words.ts';
-import { instant } from '../quantity.ts';
+import { mapTable, mapWords } from '../map/description.ts';
+import { instant } from '../base/quantity.ts';
 
 /** More nodes than this are easier to see as a map than as lanes of a diagram. */
 const MANY_NODES = 8;

@@ -2,14 +2,14 @@
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/result.ts';
-import { bentAxis, type BentAxis } from '../bent-axis.ts';
-import { clipped, html, Markup } from '../markup.ts';
-import { isAnswered, isRead } from '../operation-text.ts';
-import { operationLine, type OperationStory, type StoryBar } from '../operation-story.ts';
-import { FAULT_HUES } from '../page-data.ts';
-import { valueText } from '../plain-value.ts';
-import { instant } from '../quantity.ts';
-import { readerOf, type TraceReader } from '../trace-reader.ts';
+import { bentAxis, type BentAxis } from './nonlinear-axis.ts';
+import { clipped, html, Markup } from '../base/markup.ts';
+import { isAnswered, isRead } from '../analysis/operation-text.ts';
+import { operationLine, type OperationStory, type StoryBar } from '../analysis/operation-explanation.ts';
+import { FAULT_HUES } from './page-data.ts';
+import { valueText } from '../base/value-text.ts';
+import { instant } from '../base/quantity.ts';
+import { readerOf, type TraceReader } from '../analysis/trace-reader.ts';
 
 const WIDTH = 1_000;
 const [LEFT, RIGHT, TOP, BOTTOM] = [110, 24, 20, 24];

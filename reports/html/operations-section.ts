@@ -2,10 +2,15 @@
 import type { Edge } from '../../sim/check/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/result.ts';
-import { html, isolated, type Markup } from '../markup.ts';
-import { operationStories, type OperationStory, type Standing, type StoryBar } from '../operation-story.ts';
-import { answerText, askedText } from '../operation-text.ts';
-import { counted, instant } from '../quantity.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import {
+  operationStories,
+  type OperationStory,
+  type Standing,
+  type StoryBar,
+} from '../analysis/operation-explanation.ts';
+import { answerText, askedText } from '../analysis/operation-text.ts';
+import { counted, instant } from '../base/quantity.ts';
 import { operationsFigure } from './operations-figure.ts';
 
 const MOST_EDGES = 40;

@@ -1,5 +1,5 @@
 /** What a page carries for its script: elements that are not run and hold text or packed bytes. `reports/page/unpack.ts` reads them. */
-import { inScript, Markup, scriptJson } from '../markup.ts';
+import { inScript, Markup, scriptJson } from '../base/markup.ts';
 import { septetText } from '../packing/septets.ts';
 
 /** Gzip, where the host has one. */

@@ -1,7 +1,7 @@
 /** What the nodes' programs have written, and what each has at the end of the run. */
 import type { RunResult } from '../../sim/result.ts';
-import { html, type Markup } from '../markup.ts';
-import { counted, instant } from '../quantity.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { counted, instant } from '../base/quantity.ts';
 
 /** Lines that a page shows at once; all that the result has are in report.json. */
 const SHOWN = 200;

@@ -1,5 +1,5 @@
 /** Says whether this page has run the run again, and with what digest; holds what becomes of a changed past. */
-import { html, type Markup } from '../markup.ts';
+import { html, type Markup } from '../base/markup.ts';
 
 /** `able`: the page carries the simulator and the scenario. `needsNode`: programs are part of the run. */
 export function rerunBar(able: boolean, needsNode = false): Markup {

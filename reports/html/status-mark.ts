@@ -1,7 +1,7 @@
 import type { Status } from '../../sim/check/verdict.ts';
 import type { RunResult } from '../../sim/result.ts';
-import { html, type Markup } from '../markup.ts';
-import { outcomeOf } from '../outcome.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { outcomeOf } from '../analysis/outcome.ts';
 
 const MARKS: Readonly<Record<Status, readonly [symbol: string, word: string]>> = {
   held: ['✓', 'held'],

@@ -1,8 +1,8 @@
 /** Section B: what happened, as numbered steps. Each is a button that jumps to the same number in the diagram. */
 import type { RunResult } from '../../sim/result.ts';
-import { html, isolated, type Markup } from '../markup.ts';
-import { instant } from '../quantity.ts';
-import type { Step } from '../steps.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { instant } from '../base/quantity.ts';
+import type { Step } from '../analysis/steps.ts';
 
 export function stepsSection(result: RunResult, steps: readonly Step[]): Markup {
   const items = steps.map(

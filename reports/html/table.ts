@@ -1,4 +1,4 @@
-import { html, type Markup } from '../markup.ts';
+import { html, type Markup } from '../base/markup.ts';
 
 /** A table whose first column is the rows' headings. No rows: nothing. */
 export function table(heads: readonly string[], rows: readonly (readonly (Markup | string)[])[]): Markup {

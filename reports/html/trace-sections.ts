@@ -1,9 +1,9 @@
 /** Sections D and I: the space-time diagram and the list of events, both drawn by the script from the trace. */
 import type { RunResult } from '../../sim/result.ts';
-import { html, type Markup } from '../markup.ts';
-import { headline } from '../headline.ts';
-import { counted, instant } from '../quantity.ts';
-import { isRecorded, partlyRecorded } from '../recording.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { headline } from '../analysis/headline.ts';
+import { counted, instant } from '../base/quantity.ts';
+import { isRecorded, partlyRecorded } from '../analysis/recording.ts';
 
 const NEEDS_SCRIPT = html`<noscript
   ><p class="quiet">This part is drawn by the page's own script, which did not run.</p></noscript

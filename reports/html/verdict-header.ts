@@ -1,9 +1,9 @@
 /** Section A: the property, the sentence, what identifies the run, the command that runs it again. */
 import type { RunResult } from '../../sim/result.ts';
-import { failureInstants, headline } from '../headline.ts';
-import type { HtmlOptions } from '../html.ts';
-import { html, isolated, type Markup } from '../markup.ts';
-import { counted, instant, withUnits } from '../quantity.ts';
+import { failureInstants, headline } from '../analysis/headline.ts';
+import type { HtmlOptions } from './report.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { counted, instant, withUnits } from '../base/quantity.ts';
 import { outcomeMark, statusMark } from './status-mark.ts';
 
 export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlOptions): Markup {

@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/result.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
-import { remembered } from '../remembered.ts';
+import { remembered } from '../base/memoize.ts';
 
 export type Stretch = readonly [from: Micros, until: Micros];
 

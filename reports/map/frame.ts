@@ -1,5 +1,5 @@
 /** The map's geometry for a width of the screen: everything that stays where it is while time goes on. */
-import { isTold } from './at-instant.ts';
+import { isTold } from './snapshot.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import type { MapLink } from './links.ts';
 import type { MapData, MapPart } from './map-data.ts';

@@ -1,7 +1,7 @@
 /** What flows between the parts of a system, over time. */
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
 import { type Bins, sumsIn } from './bins.ts';
-import type { PartNodes } from './part-names.ts';
+import type { PartNodes } from './component-names.ts';
 
 export interface MapLink {
   /** Indices of parts; the same where copies talk among themselves. */

@@ -7,12 +7,12 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { awaitedFrom } from '../../sim/metrics/awaited-from.ts';
 import type { RunResult } from '../../sim/result.ts';
-import { bandNodes } from '../lanes.ts';
-import { hostOf } from '../steps.ts';
+import { bandNodes } from '../analysis/lanes.ts';
+import { hostOf } from '../analysis/steps.ts';
 import { around, type Bins, countsIn } from './bins.ts';
 import { linksOf, type MapLink } from './links.ts';
 import { type MapNode, nodesOf } from './map-nodes.ts';
-import { partsOf, type PartNodes } from './part-names.ts';
+import { partsOf, type PartNodes } from './component-names.ts';
 
 export interface MapPart {
   readonly name: string;

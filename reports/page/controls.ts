@@ -1,5 +1,5 @@
 /** Buttons and keys: what they do to the selection and the window. */
-import type { PageData } from '../page-data.ts';
+import type { PageData } from '../html/page-data.ts';
 import { element } from './elements.ts';
 import { listenForKeys } from './keys.ts';
 import type { Panes } from './panes.ts';

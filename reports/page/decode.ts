@@ -1,5 +1,5 @@
 /** Takes the trace out of the page. */
-import { type PageTrace, unpackTrace } from '../trace-columns.ts';
+import { type PageTrace, unpackTrace } from '../packing/trace-columns.ts';
 import { bytesOf, textOf } from './unpack.ts';
 
 /** JSON that the report put into the page, packed or as it is; undefined when it did not. */

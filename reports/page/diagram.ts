@@ -1,5 +1,5 @@
 /** The space-time diagram: draws itself from the store, and turns pointer and wheel into changes of the store. */
-import { grouped, instant } from '../quantity.ts';
+import { grouped, instant } from '../base/quantity.ts';
 import { type Canvas, drawContradiction, drawFaults, drawGrid, drawLanes } from './draw-lanes.ts';
 import { drawSelection, drawSteps, drawViolation } from './draw-marks.ts';
 import { drawDensity, drawMessages, isDense, visibleMessages } from './draw-messages.ts';
@@ -10,7 +10,7 @@ import { element } from './elements.ts';
 import { type Palette, SANS } from './palette.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
-import { Tip } from './tip.ts';
+import { Tip } from './tooltip.ts';
 
 const SMALLEST_LANE = 13;
 const LARGEST_LANE = 42;

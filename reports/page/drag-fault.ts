@@ -1,5 +1,5 @@
 /** Dragging a fault's bar above the lanes: its middle moves it, its ends make it longer or shorter. */
-import type { PageFault } from '../page-data.ts';
+import type { PageFault } from '../html/page-data.ts';
 import { type Geometry, type Strip, stripY } from './geometry.ts';
 
 export type MovedWindow = (id: string, at: number, until: number) => void;

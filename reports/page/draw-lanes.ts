@@ -1,6 +1,6 @@
 /** Draws what lies under the messages: time grid, fault bands, lanes, phases, operations. */
-import { printable } from '../markup.ts';
-import type { PageData } from '../page-data.ts';
+import { printable } from '../base/markup.ts';
+import type { PageData } from '../html/page-data.ts';
 import { type Geometry, type Strip, stripY, ticks, tickText } from './geometry.ts';
 import { type ColourName, type Palette, SANS } from './palette.ts';
 import type { OperationBar, PhaseBar, Scene } from './scene.ts';

@@ -1,7 +1,7 @@
 /** Draws what lies over everything: the violation, the selected event, the numbers of the steps. */
-import type { PageData } from '../page-data.ts';
-import type { Step } from '../steps.ts';
-import type { PageTrace } from '../trace-columns.ts';
+import type { PageData } from '../html/page-data.ts';
+import type { Step } from '../analysis/steps.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import { type Canvas, line } from './draw-lanes.ts';
 import { type Strip, stripY } from './geometry.ts';
 import { SANS } from './palette.ts';

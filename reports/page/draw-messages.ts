@@ -1,6 +1,6 @@
 /** Draws messages: lines while they can be told apart, density above that; drops and what led to the failure always. */
-import { printable } from '../markup.ts';
-import type { PageTrace } from '../trace-columns.ts';
+import { printable } from '../base/markup.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import { type Canvas, haloText, line } from './draw-lanes.ts';
 import { SANS } from './palette.ts';
 import { DELIVERED, DROPPED, type Messages, type Scene } from './scene.ts';

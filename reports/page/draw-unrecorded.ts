@@ -1,5 +1,5 @@
 /** Time that was not recorded: hatched and named, so that it cannot be taken for time in which nothing happened. */
-import type { PageData } from '../page-data.ts';
+import type { PageData } from '../html/page-data.ts';
 import { type Palette, SANS } from './palette.ts';
 
 /** Where to draw: a rectangle whose width is time, and where instants are in it. */

@@ -2,12 +2,12 @@
  * The list of events: only the rows on the screen exist. It follows the selection, and its keys move the selection.
  * Browsers collapse elements beyond about 17 million pixels, so the scroll of a very long list is scaled.
  */
-import { grouped, instant } from '../quantity.ts';
-import type { PageData } from '../page-data.ts';
-import { clipped } from '../markup.ts';
-import { rowText } from '../row-text.ts';
+import { grouped, instant } from '../base/quantity.ts';
+import type { PageData } from '../html/page-data.ts';
+import { clipped } from '../base/markup.ts';
+import { rowText } from '../analysis/row-text.ts';
 import type { TraceKind } from '../../sim/trace/trace.ts';
-import type { PageTrace } from '../trace-columns.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import { element, made } from './elements.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';

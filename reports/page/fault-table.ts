@@ -1,8 +1,8 @@
 /** The table of faults with which its reader changes the past: each can be switched off, moved, made stronger or weaker. */
-import { editableFields, faultsOf, type PlannedFault, typed } from '../edits.ts';
-import type { PageFault } from '../page-data.ts';
-import type { Plan } from '../plan.ts';
-import { grouped, window as windowText } from '../quantity.ts';
+import { editableFields, faultsOf, type PlannedFault, typed } from '../analysis/plan-edits.ts';
+import type { PageFault } from '../html/page-data.ts';
+import type { Plan } from '../analysis/plan.ts';
+import { grouped, window as windowText } from '../base/quantity.ts';
 import { made } from './elements.ts';
 import { button, field } from './forms.ts';
 

@@ -1,6 +1,6 @@
 /** Where things are in the diagram, in CSS pixels. */
-import { niceWidth } from '../nice-width.ts';
-import type { PageData, PageFault } from '../page-data.ts';
+import { niceWidth } from '../base/nice-width.ts';
+import type { PageData, PageFault } from '../html/page-data.ts';
 import type { View } from './store.ts';
 
 const STRIP_ROW = 17;

@@ -1,6 +1,6 @@
 /** Latency of one operation as bars on a logarithmic axis, with its percentiles marked. */
-import type { LatencyHistogram } from '../latency-histogram.ts';
-import { counted, grouped, length } from '../quantity.ts';
+import type { LatencyHistogram } from '../analysis/latency-histogram.ts';
+import { counted, grouped, length } from '../base/quantity.ts';
 import { made } from './elements.ts';
 import { shape, shapeText } from './shapes.ts';
 

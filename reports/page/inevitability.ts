@@ -1,10 +1,10 @@
 /** Section F: redraws the future from instants on the way to the failure, and draws how often it still fails. */
 import type { Inevitability, InevitabilityPoint } from '../../sim/search/inevitability.ts';
-import type { Plan } from '../plan.ts';
-import { instant } from '../quantity.ts';
-import type { PageData } from '../page-data.ts';
+import type { Plan } from '../analysis/plan.ts';
+import { instant } from '../base/quantity.ts';
+import type { PageData } from '../html/page-data.ts';
 import { element } from './elements.ts';
-import type { Engine } from './engine/engine.ts';
+import type { Engine } from './engine-client.ts';
 import { button } from './forms.ts';
 import { probabilityChart } from './probability-chart.ts';
 

@@ -1,13 +1,13 @@
 /** The page's script: draws what the report embedded, and runs the run again where the page carries the simulator. */
-import type { PageData } from '../page-data.ts';
+import type { PageData } from '../html/page-data.ts';
 import { failureRow, offerCopy, wireControls } from './controls.ts';
 import { readJson, readTrace } from './decode.ts';
-import { Engine } from './engine/engine.ts';
+import { Engine } from './engine-client.ts';
 import { Panes } from './panes.ts';
 import { rerun } from './rerun.ts';
 import { Stage } from './stage.ts';
 import { Store } from './store.ts';
-import { readParts } from './written-parts.ts';
+import { readParts } from './sections.ts';
 
 async function start(): Promise<void> {
   const page = await readJson<PageData>('page-data');

@@ -1,9 +1,9 @@
 /** The map of the run on the stage: it follows the selected event, and plays and scrubs by itself. */
 import { type Frame, frameOf } from '../map/frame.ts';
-import { mapFigure } from '../map/figure.ts';
+import { mapFigure } from '../map/svg.ts';
 import type { MapData } from '../map/map-data.ts';
-import { mapTable, mapWords } from '../map/words.ts';
-import { instant } from '../quantity.ts';
+import { mapTable, mapWords } from '../map/description.ts';
+import { instant } from '../base/quantity.ts';
 import { element } from './elements.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';

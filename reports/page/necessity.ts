@@ -1,8 +1,8 @@
 /** Which faults the failure needs: the recorded run without each of them in turn, when nobody else wants the engine. */
-import type { Plan } from '../plan.ts';
-import { faultsOf } from '../edits.ts';
+import type { Plan } from '../analysis/plan.ts';
+import { faultsOf } from '../analysis/plan-edits.ts';
 import type { Became } from './engine/messages.ts';
-import type { Engine } from './engine/engine.ts';
+import type { Engine } from './engine-client.ts';
 
 /** More than so much host time is spent only when asked for, milliseconds. */
 const UNASKED = 15_000;

@@ -1,13 +1,13 @@
 /** Diagram, minimap, list and charts: everything that is drawn of the run on the stage, around one selection. */
-import { causalPast } from '../causal-past.ts';
-import type { PageData } from '../page-data.ts';
+import { causalPast } from '../analysis/causal-past.ts';
+import type { PageData } from '../html/page-data.ts';
 import { Diagram } from './diagram.ts';
 import type { MovedWindow } from './drag-fault.ts';
-import type { PageTrace } from '../trace-columns.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import { element } from './elements.ts';
 import { EventList } from './event-list.ts';
 import { fillLegend } from './legend.ts';
-import { MeasureCharts } from './measure-charts.ts';
+import { MeasureCharts } from './metric-charts.ts';
 import { MapPane } from './map-pane.ts';
 import { Minimap } from './minimap.ts';
 import { onSchemeChange, readPalette } from './palette.ts';

@@ -1,7 +1,7 @@
 /** How likely the failure is by time: a line with its 95 % interval, as a drawing that a screen reader can read. */
 import type { InevitabilityPoint } from '../../sim/search/inevitability.ts';
-import type { PageData } from '../page-data.ts';
-import { instant } from '../quantity.ts';
+import type { PageData } from '../html/page-data.ts';
+import { instant } from '../base/quantity.ts';
 import { shape, shapeText } from './shapes.ts';
 
 const WIDTH = 900;

@@ -1,9 +1,9 @@
 /** The trace as the diagram draws it: messages, phases and operations on lanes, in arrays that can be scanned every frame. */
 import type { Micros } from '../../sim/base/time.ts';
-import { printable } from '../markup.ts';
-import type { PageData } from '../page-data.ts';
+import { printable } from '../base/markup.ts';
+import type { PageData } from '../html/page-data.ts';
 import { phaseRank, type PhaseRank } from '../../sim/base/phases.ts';
-import type { PageTrace } from '../trace-columns.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import type { ColourName } from './palette.ts';
 
 export const DELIVERED = 0;

@@ -1,6 +1,6 @@
 /** The run that the panes show: the recorded one, or what its reader has made of it. */
-import type { PageData } from '../page-data.ts';
-import type { PageTrace } from '../trace-columns.ts';
+import type { PageData } from '../html/page-data.ts';
+import type { PageTrace } from '../packing/trace-columns.ts';
 import type { Which } from './engine/messages.ts';
 import { type Scene, sceneOf } from './scene.ts';
 

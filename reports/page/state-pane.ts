@@ -1,9 +1,9 @@
 /** Section E: every node's state at the selected event, asked of the engine; what this event changed stands first. */
-import { printable } from '../markup.ts';
-import { clockLines, instantField, ownClock } from '../own-clock.ts';
-import { instant } from '../quantity.ts';
+import { printable } from '../base/markup.ts';
+import { clockLines, instantField, ownClock } from '../analysis/node-clock.ts';
+import { instant } from '../base/quantity.ts';
 import { element, made } from './elements.ts';
-import type { Engine } from './engine/engine.ts';
+import type { Engine } from './engine-client.ts';
 import type { Answer, NodeState, StateField } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';

@@ -1,9 +1,9 @@
 /** Fields of states over time, chosen by the reader: a term, a breaker's phase, a limiter's level, the length of a queue. */
-import { printable } from '../markup.ts';
-import { instant } from '../quantity.ts';
-import type { PageData } from '../page-data.ts';
+import { printable } from '../base/markup.ts';
+import { instant } from '../base/quantity.ts';
+import type { PageData } from '../html/page-data.ts';
 import { element, made } from './elements.ts';
-import type { Engine } from './engine/engine.ts';
+import type { Engine } from './engine-client.ts';
 import type { Answer } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';

@@ -1,4 +1,4 @@
-import { html, isolated, type Markup } from '../markup.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
 
 /** Only a path beside the page is linked. */
 const isLocal = (address: string): boolean => /^[\w.%-]+$/.test(address);

@@ -1,7 +1,7 @@
 /** The inevitability curve on a page: a drawing without script, and the same as a table. */
 import type { Inevitability } from '../../sim/search/inevitability.ts';
-import { html, type Markup } from '../markup.ts';
-import { noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-words.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
 import { table } from '../html/table.ts';
 
 const WIDTH = 480;

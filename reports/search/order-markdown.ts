@@ -1,6 +1,6 @@
 /** An exploration of orders in Markdown. */
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
-import { code, md } from './markdown-text.ts';
+import { code, md } from '../base/markdown-text.ts';
 import {
   AGAIN_TEXT,
   completenessText,
@@ -11,7 +11,7 @@ import {
   orderWorkTexts,
   rulesText,
   shareText,
-} from './order-words.ts';
+} from './order-description.ts';
 
 export function orderMarkdown({ summary, findings }: OrderEntry): string {
   const { scenario, question, seed } = summary;

@@ -1,8 +1,8 @@
 /** The page of an exploration of orders: what was violated, by which order, and how far it went. Plain HTML, no script. */
 import { documentOf } from '../html/document.ts';
-import type { PageAssets } from '../html.ts';
-import { html, isolated, printable, type Markup } from '../markup.ts';
-import { grouped, withUnits } from '../quantity.ts';
+import type { PageAssets } from '../html/report.ts';
+import { html, isolated, printable, type Markup } from '../base/markup.ts';
+import { grouped, withUnits } from '../base/quantity.ts';
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
 import {
   AGAIN_TEXT,
@@ -14,7 +14,7 @@ import {
   orderWorkTexts,
   rulesText,
   shareText,
-} from './order-words.ts';
+} from './order-description.ts';
 import { table } from '../html/table.ts';
 import { findingTitle } from './finding-title.ts';
 

@@ -1,6 +1,6 @@
 /** An exploration of orders for the terminal: each violated property with the order that does it, then how far it went. */
-import { printable } from '../markup.ts';
-import { PLAIN, type Paint, type TextOptions } from '../text.ts';
+import { printable } from '../base/markup.ts';
+import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
 import {
   AGAIN_TEXT,
@@ -12,7 +12,7 @@ import {
   orderWorkTexts,
   rulesText,
   shareText,
-} from './order-words.ts';
+} from './order-description.ts';
 import { few, row } from './text-rows.ts';
 
 /** Deviations that are shown before the rest is counted. */

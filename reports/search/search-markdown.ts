@@ -1,6 +1,6 @@
 /** A search in Markdown: its failures, its faults, and what was never exercised. */
 import type { Finding } from '../../sim/search/summary.ts';
-import { counted } from '../quantity.ts';
+import { counted } from '../base/quantity.ts';
 import {
   changedTexts,
   countsText,
@@ -11,9 +11,9 @@ import {
   unjudgedTexts,
   whenText,
   workTexts,
-} from './finding-words.ts';
-import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-words.ts';
-import { code, md } from './markdown-text.ts';
+} from './finding-text.ts';
+import { barsOf, noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
+import { code, md } from '../base/markdown-text.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 

@@ -1,9 +1,9 @@
 /** The page of a search: distinct failures, coverage with the empty cells named. Plain HTML, no script. */
 import type { SearchSummary } from '../../sim/search/summary.ts';
 import { documentOf } from '../html/document.ts';
-import type { PageAssets } from '../html.ts';
-import { html, isolated, printable, type Markup } from '../markup.ts';
-import { counted, grouped, withUnits } from '../quantity.ts';
+import type { PageAssets } from '../html/report.ts';
+import { html, isolated, printable, type Markup } from '../base/markup.ts';
+import { counted, grouped, withUnits } from '../base/quantity.ts';
 import {
   changedTexts,
   countsText,
@@ -15,7 +15,7 @@ import {
   shrinkText,
   whenText,
   workTexts,
-} from './finding-words.ts';
+} from './finding-text.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
 import { RESTRICTIONS_TITLE, restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';

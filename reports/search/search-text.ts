@@ -1,7 +1,7 @@
 /** A search for the terminal: each distinct failure with its faults and how to run it again, then what was covered. */
-import { printable } from '../markup.ts';
-import { counted, length } from '../quantity.ts';
-import { PLAIN, type Paint, type TextOptions } from '../text.ts';
+import { printable } from '../base/markup.ts';
+import { counted, length } from '../base/quantity.ts';
+import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
 import {
   countsText,
   divergenceText,
@@ -15,8 +15,8 @@ import {
   whenText,
   withoutText,
   workTexts,
-} from './finding-words.ts';
-import { barsOf, noReturnText, spanText } from './inevitability-words.ts';
+} from './finding-text.ts';
+import { barsOf, noReturnText, spanText } from './inevitability-text.ts';
 import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
 import { few, row } from './text-rows.ts';

@@ -1,5 +1,5 @@
 /** Rows of a search's text. */
-import type { Paint } from '../text.ts';
+import type { Paint } from '../formats/text.ts';
 
 /** Names of a list that are shown before the rest is counted. */
 const SHOWN = 6;

@@ -1,6 +1,6 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
 import type { Measurement, Verdict } from '../../sim/check/verdict.ts';
-import { counted, grouped, length, withUnits } from '../quantity.ts';
+import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from './node-groups.ts';
 import type {

@@ -1,8 +1,8 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
 import type { RunResult } from '../../sim/result.ts';
-import { printable } from '../markup.ts';
-import type { Paint } from '../paint.ts';
-import { withUnits } from '../quantity.ts';
+import { printable } from '../base/markup.ts';
+import type { Paint } from '../base/paint.ts';
+import { withUnits } from '../base/quantity.ts';
 import type { RunSummary } from './summary-data.ts';
 import { checkFacts, clientTable, componentTable, formatBottleneck, type SummaryTable } from './tables.ts';
 

@@ -1,7 +1,7 @@
 /** The page as it is written: what its script fills, and what it says without one. */
 import { documentOf } from '../html/document.ts';
 import { bytesBlock, jsonBlock, utf8, type Compress } from '../html/packed-block.ts';
-import { html, type Markup } from '../markup.ts';
+import { html, type Markup } from '../base/markup.ts';
 import type { NamedDocument } from './messages.ts';
 
 export interface WorkbenchAssets {

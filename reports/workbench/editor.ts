@@ -1,6 +1,6 @@
 /** The text: a plain text field, and behind it the same letters in colours. Every change goes through the field, so that undo takes it back. */
 import type { Problem } from '../../design/index.ts';
-import { html, isolated } from '../markup.ts';
+import { html, isolated } from '../base/markup.ts';
 import { fill, the } from './elements.ts';
 import { highlighted, type Marks } from './highlight.ts';
 import type { Edit } from './write-fault.ts';

@@ -1,6 +1,6 @@
 /** The text of a document as lines of markup: keys, remarks, what is wrong, and which lines are meant. */
 import type { Problem } from '../../design/index.ts';
-import { Markup } from '../markup.ts';
+import { Markup } from '../base/markup.ts';
 
 /** First and last line, from 1. */
 export interface Lines {

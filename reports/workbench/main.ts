@@ -5,17 +5,17 @@ import { embedded } from '../page/embedded.ts';
 import { Editor } from './editor.ts';
 import { fill, say, the } from './elements.ts';
 import type { Lines } from './highlight.ts';
-import { HuntPane } from './hunt-pane.ts';
+import { HuntPane } from './search-pane.ts';
 import { hideLinkError, showLinkError } from './link-error.ts';
 import { lastingIn, MapStage, type Chosen } from './map-stage.ts';
 import type { NamedDocument, Outcome, Told } from './messages.ts';
-import { partOf } from './parts.ts';
-import { promisesMarkup, variantsMarkup, verdictText } from './promises.ts';
+import { partOf } from './component-names.ts';
+import { promisesMarkup, variantsMarkup, verdictText } from './checks-table.ts';
 import { addressOf, documentIn, isShareLink } from './share.ts';
 import { Simulator } from './simulator.ts';
-import { storyAt } from './story.ts';
+import { storyAt } from './narration.ts';
 import { TimePane } from './time-pane.ts';
-import { clock } from './words.ts';
+import { clock } from './format.ts';
 import { withFault, withFaults, type Edit } from './write-fault.ts';
 
 /** Time without a key before the text runs, ms; and what a run may take. */

@@ -1,17 +1,17 @@
 /** The map with a button over each box, and what a reader can do to the part that is selected. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
-import { nodeAt, partAt } from '../map/at-instant.ts';
-import { mapFigure } from '../map/figure.ts';
+import { nodeAt, partAt } from '../map/snapshot.ts';
+import { mapFigure } from '../map/svg.ts';
 import { type Frame, frameOf } from '../map/frame.ts';
 import type { MapData, MapPart } from '../map/map-data.ts';
-import { mapTable } from '../map/words.ts';
-import { html, isolated } from '../markup.ts';
-import { length } from '../quantity.ts';
+import { mapTable } from '../map/description.ts';
+import { html, isolated } from '../base/markup.ts';
+import { length } from '../base/quantity.ts';
 import { fill, the } from './elements.ts';
 import type { FoundFault } from './messages.ts';
-import { nameOf, partOf } from './parts.ts';
-import { clock } from './words.ts';
+import { nameOf, partOf } from './component-names.ts';
+import { clock } from './format.ts';
 
 const LARGEST = 1.3;
 /** Narrower boxes cut their words short: then there is no room to enlarge. */

@@ -4,7 +4,7 @@ import type { Design } from '../../design/index.ts';
 import { fill, say, the } from './elements.ts';
 import type { Outcome } from './messages.ts';
 import { HEIGHT, instantAt, LEFT, RIGHT, timelineOf, valuesAt } from './timeline.ts';
-import { clock } from './words.ts';
+import { clock } from './format.ts';
 
 /** The whole run plays in this time, ms. */
 const PLAYED_IN = 25_000;

@@ -4,11 +4,11 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { around } from '../map/bins.ts';
 import type { MapData, MapFault } from '../map/map-data.ts';
-import { html, type Markup } from '../markup.ts';
-import { length } from '../quantity.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { length } from '../base/quantity.ts';
 import type { Outcome } from './messages.ts';
-import { namesOf } from './parts.ts';
-import { amount, listed } from './words.ts';
+import { namesOf } from './component-names.ts';
+import { amount, listed } from './format.ts';
 
 export const LEFT = 62;
 export const RIGHT = 10;

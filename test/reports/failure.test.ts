@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { htmlReport, markdownReport, stepsOf, textReport, worthRecording } from '../../reports/index.ts';
-import { chartsOf } from '../../reports/charts.ts';
-import { headline } from '../../reports/headline.ts';
-import { lanesOf } from '../../reports/lanes.ts';
-import { pageData } from '../../reports/page-data.ts';
+import { chartsOf } from '../../reports/analysis/charts.ts';
+import { headline } from '../../reports/analysis/headline.ts';
+import { lanesOf } from '../../reports/analysis/lanes.ts';
+import { pageData } from '../../reports/html/page-data.ts';
 import type { Loss, LossCause } from '../../sim/check/loss.ts';
 import type { Verdict, Witness } from '../../sim/check/verdict.ts';
 import type { FaultOutcome, RunResult } from '../../sim/result.ts';

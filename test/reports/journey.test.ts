@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
-import { wordChanges } from '../../reports/word-changes.ts';
+import { wordChanges } from '../../reports/base/word-diff.ts';
 
 const trial = { kind: 'machines', nodes: ['a'], answered: 1, lost: 0, of: 100, counted: {} } as const;
 const step: JourneyStep = {

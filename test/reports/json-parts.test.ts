@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { jsonParts } from '../../reports/json-parts.ts';
+import { jsonParts } from '../../reports/formats/json-chunks.ts';
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Map ? { Map: [...value] } : value);
 

@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { nodeAt } from '../../reports/map/at-instant.ts';
-import { mapFigure } from '../../reports/map/figure.ts';
+import { nodeAt } from '../../reports/map/snapshot.ts';
+import { mapFigure } from '../../reports/map/svg.ts';
 import { frameOf } from '../../reports/map/frame.ts';
 import { layoutOf } from '../../reports/map/layout.ts';
 import { type MapData, mapOf } from '../../reports/map/map-data.ts';
 import type { MapNode } from '../../reports/map/map-nodes.ts';
-import { partsOf } from '../../reports/map/part-names.ts';
-import { mapTable } from '../../reports/map/words.ts';
+import { partsOf } from '../../reports/map/component-names.ts';
+import { mapTable } from '../../reports/map/description.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { ms, run, s, type RunResult, type Scenario } from '../../sim/index.ts';
 

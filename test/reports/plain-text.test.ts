@@ -1,7 +1,7 @@
 /** Text of users in files that other programs show: it stays text there, and reads as it was written. */
 import { expect, test } from '@jest/globals';
-import { csvLine } from '../../reports/csv.ts';
-import { code, md } from '../../reports/search/markdown-text.ts';
+import { csvLine } from '../../reports/base/csv.ts';
+import { code, md } from '../../reports/base/markdown-text.ts';
 
 test.each(['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', '\r=1'])('a CSV cell with the text %j is no formula', (text) => {
   expect(csvLine([text, 'b'])).toMatch(/^"?'/);

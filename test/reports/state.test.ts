@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { causalPast } from '../../reports/causal-past.ts';
+import { causalPast } from '../../reports/analysis/causal-past.ts';
 import {
   editableFields,
   editTexts,
@@ -9,11 +9,11 @@ import {
   withFaultField,
   withFaultSwitched,
   withWindow,
-} from '../../reports/edits.ts';
-import { firstDifference } from '../../reports/first-difference.ts';
-import type { Plan } from '../../reports/plan.ts';
-import { shortText } from '../../reports/short-text.ts';
-import { StateHistory } from '../../reports/state-history.ts';
+} from '../../reports/analysis/plan-edits.ts';
+import { firstDifference } from '../../reports/analysis/first-difference.ts';
+import type { Plan } from '../../reports/analysis/plan.ts';
+import { shortText } from '../../reports/base/abbreviate.ts';
+import { StateHistory } from '../../reports/analysis/state-history.ts';
 import { statesAt, trackOf } from '../../reports/page/engine/states-at.ts';
 import { serve, type Port } from '../../reports/page/engine/serve.ts';
 import type { Answer, Ask, AskName, Reply } from '../../reports/page/engine/messages.ts';

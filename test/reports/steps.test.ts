@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { stepsOf } from '../../reports/index.ts';
-import { lanesOf } from '../../reports/lanes.ts';
-import { pageData } from '../../reports/page-data.ts';
-import { chartsOf } from '../../reports/charts.ts';
-import { niceWidth } from '../../reports/nice-width.ts';
+import { lanesOf } from '../../reports/analysis/lanes.ts';
+import { pageData } from '../../reports/html/page-data.ts';
+import { chartsOf } from '../../reports/analysis/charts.ts';
+import { niceWidth } from '../../reports/base/nice-width.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { ACKNOWLEDGED, heldRun, HEALED, SPLIT, staleRead, WRONG } from '../support/register-result.ts';
 

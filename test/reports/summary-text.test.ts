@@ -9,7 +9,7 @@ import {
   summariseRun,
   type RunEntry,
 } from '../../reports/index.ts';
-import { partsOf } from '../../reports/parts.ts';
+import { partsOf } from '../../reports/html/sections.ts';
 import { formatMeasurement } from '../../reports/summary/tables.ts';
 import type { RunResult, Verdict } from '../../sim/index.ts';
 import { runDesign } from '../support/run-design.ts';

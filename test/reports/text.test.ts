@@ -8,8 +8,8 @@ import {
   textReport,
   type ReportEntry,
 } from '../../reports/index.ts';
-import { html, printable } from '../../reports/markup.ts';
-import { length, window } from '../../reports/quantity.ts';
+import { html, printable } from '../../reports/base/markup.ts';
+import { length, window } from '../../reports/base/quantity.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
 
 const HOSTILE = [

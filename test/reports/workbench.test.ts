@@ -4,8 +4,8 @@ import { readDocument, scenarioOf, type Design } from '../../design/index.ts';
 import { ejectionsOf } from '../../reports/map/ejections.ts';
 import { highlighted } from '../../reports/workbench/highlight.ts';
 import type { FoundFault, Outcome, Told } from '../../reports/workbench/messages.ts';
-import { storyAt } from '../../reports/workbench/story.ts';
-import { answer } from '../../reports/workbench/worker/answer.ts';
+import { storyAt } from '../../reports/workbench/narration.ts';
+import { answer } from '../../reports/workbench/worker/handle-request.ts';
 import { withFault, withFaults, type Edit } from '../../reports/workbench/write-fault.ts';
 import { run, s } from '../../sim/index.ts';
 

@@ -9,12 +9,12 @@ import {
   type Scenario,
 } from '../../../sim/index.ts';
 import type { Status, Verdict } from '../../../sim/check/verdict.ts';
-import { failureText, headline } from '../../headline.ts';
-import { pageData } from '../../page-data.ts';
-import { partsOf } from '../../parts.ts';
-import type { Plan } from '../../plan.ts';
-import { withUnits } from '../../quantity.ts';
-import { pageTrace } from '../../trace-columns.ts';
+import { failureText, headline } from '../../analysis/headline.ts';
+import { pageData } from '../../html/page-data.ts';
+import { partsOf } from '../../html/sections.ts';
+import type { Plan } from '../../analysis/plan.ts';
+import { withUnits } from '../../base/quantity.ts';
+import { pageTrace } from '../../packing/trace-columns.ts';
 import type { Became, Outcome, Shown } from './messages.ts';
 
 type Judged = Pick<RunOptions, 'redraw' | 'owedFrom'>;

@@ -4,11 +4,11 @@ import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../../sim/trace/trace.ts';
 import type { Repro } from '../../../sim/repro.ts';
-import type { Parting } from '../../first-difference.ts';
-import type { PageData } from '../../page-data.ts';
-import type { Parts } from '../../parts.ts';
-import type { Plan } from '../../plan.ts';
-import type { PageTrace } from '../../trace-columns.ts';
+import type { Parting } from '../../analysis/first-difference.ts';
+import type { PageData } from '../../html/page-data.ts';
+import type { Parts } from '../../html/sections.ts';
+import type { Plan } from '../../analysis/plan.ts';
+import type { PageTrace } from '../../packing/trace-columns.ts';
 
 /** What a run came to, for a line or two. */
 export interface Outcome {

@@ -8,9 +8,9 @@ import {
   type Scenario,
   type TraceData,
 } from '../../../sim/index.ts';
-import { withFaultSwitched } from '../../edits.ts';
-import { firstDifference } from '../../first-difference.ts';
-import { StateHistory } from '../../state-history.ts';
+import { withFaultSwitched } from '../../analysis/plan-edits.ts';
+import { firstDifference } from '../../analysis/first-difference.ts';
+import { StateHistory } from '../../analysis/state-history.ts';
 import { became, execute, outcomeOf, shownOf } from './execution.ts';
 import { statesAt, trackOf } from './states-at.ts';
 import type { Answer, Ask, AskName, Envelope, ParamForm, Reply, Which } from './messages.ts';

@@ -1,8 +1,8 @@
 /** The states at the cursor in words. */
 import { canonicalJson } from '../../../sim/base/json.ts';
 import type { TraceData } from '../../../sim/trace/trace.ts';
-import { shortText } from '../../short-text.ts';
-import type { StateHistory } from '../../state-history.ts';
+import { shortText } from '../../base/abbreviate.ts';
+import type { StateHistory } from '../../analysis/state-history.ts';
 import type { Answer, NodeState, PlainValue, StateField } from './messages.ts';
 
 export interface Cursor {

@@ -1,6 +1,6 @@
 /** The worker: one question after the other. */
 import type { Ask, Told } from '../messages.ts';
-import { answer } from './answer.ts';
+import { answer } from './handle-request.ts';
 
 interface Port {
   onmessage: ((event: { readonly data: Ask }) => void) | null;

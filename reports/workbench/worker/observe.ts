@@ -4,10 +4,10 @@ import type { Design } from '../../../design/index.ts';
 import { nodesOf } from '../../../design/design.ts';
 import type { Bins } from '../../map/bins.ts';
 import { mapOf, type MapData, type MapPart } from '../../map/map-data.ts';
-import { withUnits } from '../../quantity.ts';
-import { hostOf } from '../../steps.ts';
+import { withUnits } from '../../base/quantity.ts';
+import { hostOf } from '../../analysis/steps.ts';
 import type { Kept, Latency, Outcome } from '../messages.ts';
-import { isUser } from '../parts.ts';
+import { isUser } from '../component-names.ts';
 import { Ejections } from './balancers.ts';
 import type { Choice } from './variants.ts';
 

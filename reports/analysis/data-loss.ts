@@ -1,0 +1,58 @@
+/** Losses in words: what a client had been told is done, and what undid it. */
+import type { Micros } from '../../sim/base/time.ts';
+import type { LossCause } from '../../sim/check/loss.ts';
+import type { Verdict } from '../../sim/check/verdict.ts';
+import type { Operation } from '../../sim/history/operation.ts';
+import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import { askedText } from './operation-text.ts';
+import { remembered } from '../base/memoize.ts';
+import { readerOf } from './trace-reader.ts';
+
+export interface Loss {
+  readonly at: Micros;
+  readonly node: string;
+  /** What happened, as a sentence without its full stop. */
+  readonly text: string;
+  /** The fault that did it, which the text names. */
+  readonly fault?: string;
+  /** The row of the trace, 0 when there is none. */
+  readonly row: number;
+}
+
+/** What lost the first operation that a verdict calls lost, where that is known. */
+export const lossesOf = remembered(
+  (result: RunResult): ReadonlyMap<Verdict, Loss> =>
+    new Map(
+      result.verdicts.flatMap((verdict) => {
+        const { operation = -1, by } = verdict.witness?.lost ?? {};
+        const lost = result.operations[operation];
+        return lost === undefined || by === undefined ? [] : [[verdict, lossOf(result, lost, by)] as const];
+      }),
+    ),
+);
+
+function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
+  const { at, node } = cause;
+  const among = `${askedText(lost)} among it`;
+  if (cause.kind === 'failover') {
+    const { was, became } = cause;
+    const text = `${node} becomes ${became} (was ${was}) and gives up what the others do not have, ${among}`;
+    return { at, node, text, row: rowOf(result, 'phase', cause) };
+  }
+  const [crash, ...others] = cause.faults.flatMap((id) => result.faults.find((fault) => fault.id === id) ?? []);
+  const named = crash === undefined ? `${node} crashes` : faultLine(crash);
+  const why = others.length === 0 ? '' : ` because of ${others.map(faultLine).join(' and ')}`;
+  const text = `${named}: what ${node} had not ${why === '' ? 'synced' : `on its disk${why}`} is gone, ${among}`;
+  return { at, node, text, row: rowOf(result, 'crash', cause), ...(crash === undefined ? {} : { fault: crash.id }) };
+}
+
+function rowOf({ trace }: RunResult, kind: 'phase' | 'crash', { at, node }: LossCause): number {
+  if (trace === undefined) return 0;
+  const reader = readerOf(trace);
+  for (let row = reader.firstAt(at); row > 0 && row <= reader.rows && trace.at[row - 1] === at; row++)
+    if (reader.kind(row) === kind && reader.row(row).node === node) return row;
+  return 0;
+}
+
+/** `f1: partition …`, unless the text names the fault already. */
+export const faultLine = ({ id, text }: FaultOutcome): string => (text.startsWith(id) ? text : `${id}: ${text}`);

@@ -1,0 +1,32 @@
+/** Names the outcome of a run: its verdicts combined with what the scenario expects. Every report uses these words. */
+import type { RunResult } from '../../sim/result.ts';
+import { caughtText } from './headline.ts';
+
+export type RunOutcome =
+  | 'passed'
+  | 'completed'
+  | 'expected failure'
+  | 'allowed failure'
+  | 'failed'
+  | 'unexpected pass'
+  | 'undecided';
+
+export function outcomeOf({ status, expectation, verdicts }: RunResult): RunOutcome {
+  const { met, text } = expectation;
+  if (!met) return status === 'held' ? 'unexpected pass' : status === 'violated' ? 'failed' : 'undecided';
+  if (status === 'violated') return text.startsWith('may violate') ? 'allowed failure' : 'expected failure';
+  return verdicts.length === 0 ? 'completed' : 'passed';
+}
+
+/** Returns what the checks found, followed by the expectation if the run missed one that is not obvious. */
+export function outcomeDetail(result: RunResult): string {
+  const { met, text } = result.expectation;
+  const found = result.verdicts.length === 0 ? 'no checks' : caughtText(result);
+  if (result.baseline === true) return `${found} (baseline without faults)`;
+  if (met || text === 'holds') return found;
+  return `${found}; ${text.replace(/^violates /, 'expected to violate: ').replace(/^may violate /, 'allowed to violate only: ')}`;
+}
+
+/** Returns `FAILED (violated: latency)`. */
+export const formatOutcome = (result: RunResult): string =>
+  `${outcomeOf(result).toUpperCase()} (${outcomeDetail(result)})`;

@@ -1,0 +1,30 @@
+/** Everything that decides a run, as plain data: what a page runs again, changed or not. */
+import type { Repro } from '../../sim/repro.ts';
+
+export type Plan = Pick<
+  Repro,
+  'scenario' | 'params' | 'seed' | 'schedule' | 'noise' | 'streams' | 'limited' | 'owedFrom' | 'order'
+>;
+
+/** The plan of a recorded run. */
+export const planOf = ({
+  scenario,
+  params,
+  seed,
+  schedule,
+  noise,
+  streams,
+  limited,
+  owedFrom,
+  order,
+}: Repro): Plan => ({
+  scenario,
+  params,
+  seed,
+  schedule,
+  ...(noise === undefined ? {} : { noise }),
+  ...(streams === undefined ? {} : { streams }),
+  ...(limited === undefined ? {} : { limited }),
+  ...(owedFrom === undefined ? {} : { owedFrom }),
+  ...(order === undefined ? {} : { order }),
+});

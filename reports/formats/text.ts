@@ -1,0 +1,160 @@
+/**
+ * The `list` reporter: one line for each run, details for what went against its expectation, a closing summary.
+ * Colour is the caller's business: `paint` is applied to spans of plain text that hold no escape sequences.
+ */
+import { printable } from '../base/markup.ts';
+import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
+import { failureText, headline } from '../analysis/headline.ts';
+import { nodeFigures } from '../analysis/node-metrics-table.ts';
+import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
+import { PLAIN, type Paint } from '../base/paint.ts';
+import { counted, grouped, instant, length, window } from '../base/quantity.ts';
+import { stepsOf } from '../analysis/steps.ts';
+import { summariseRun } from '../summary/run-summary.ts';
+import { checkFacts } from '../summary/tables.ts';
+import { checkLines, summaryBlocks } from '../summary/text.ts';
+
+export { PLAIN, type Paint };
+
+export interface TextOptions {
+  readonly paint?: Paint;
+  /** Width of the column of names, in characters; default: the longest name. */
+  readonly nameWidth?: number;
+  /** Print the summary of each run below its line: clients, components, the bottleneck and every check. Default false. */
+  readonly summary?: boolean;
+}
+
+/** All of it: lines, details, summary. */
+export function textReport(entries: readonly ReportEntry[], options: TextOptions = {}): string {
+  const nameWidth = options.nameWidth ?? Math.max(0, ...entries.map((entry) => printable(nameOf(entry)).length));
+  const parts = entries.map((entry) => entryText(entry, { ...options, nameWidth }));
+  return [...parts, '', summaryText(entries, options)].join('\n');
+}
+
+/** One run: its line, and below it the details when it is not as expected. For printing while a suite is under way. */
+export function entryText(entry: ReportEntry, options: TextOptions = {}): string {
+  const { paint = PLAIN, summary = false } = options;
+  const line = lineOf(entry, options);
+  const linesOf = (rows: readonly Row[]): string[] => rows.map((row) => rowLine(row, paint));
+  if (isBroken(entry)) return [line, ...linesOf(brokenRows(entry))].join('\n');
+  const { result } = entry;
+  const details = isAsExpected(entry)
+    ? endedRows(entry)
+    : [...(summary ? [] : checkRows(entry, paint)), ...runRows(entry, paint)];
+  const rest = linesOf([...figureRows(entry), ...details]);
+  if (!summary) return [line, ...rest].join('\n');
+  const blocks = [...summaryBlocks(entry.summary ?? summariseRun(result), paint), checkLines(result, paint), rest];
+  return `${[[line], ...blocks.filter((block) => block.length > 0)].map((block) => block.join('\n')).join('\n\n')}\n`;
+}
+
+function lineOf(entry: ReportEntry, { paint = PLAIN, nameWidth = 0 }: TextOptions): string {
+  const name = printable(nameOf(entry)).padEnd(nameWidth);
+  if (isBroken(entry)) return `${paint.bad('✗')} ${paint.strong(name)}  ${paint.bad('error')}`;
+  const { result } = entry;
+  const outcome = outcomeOf(result);
+  const [mark, colour] = result.expectation.met
+    ? (['✓', 'good'] as const)
+    : outcome === 'undecided'
+      ? (['?', 'warn'] as const)
+      : (['✗', 'bad'] as const);
+  const numbers = [
+    length(result.engine.reached),
+    counted(result.engine.events, 'event'),
+    printable(result.digest),
+  ].join('  ');
+  return [
+    `${paint[colour](mark)} ${paint.strong(name)}`,
+    paint[colour](outcome.toUpperCase()),
+    printable(outcomeDetail(result)),
+    paint.dim(numbers),
+  ].join('  ');
+}
+
+type Row = readonly [label: string, text: string];
+
+const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(label.padEnd(8))} ${text}`;
+
+/** What nodes have come to, whatever was expected. */
+const figureRows = ({ result }: RunEntry): Row[] =>
+  nodeFigures(result).map(({ node, figures }) => [
+    printable(node),
+    figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · '),
+  ]);
+
+const brokenRows = (entry: BrokenEntry): Row[] => [
+  ['error', printable(entry.error)],
+  ['seed', printable(entry.seed)],
+  ['replay', printable(entry.replayCommand)],
+];
+
+/** Explains every violated and undecided check, the leading one first. */
+function checkRows({ result }: RunEntry, paint: Paint): Row[] {
+  const told = headline(result);
+  if (told.verdict === undefined) return [['why', paint.strong(printable(told.sentence))]];
+  const others = result.verdicts.filter((verdict) => verdict.status !== 'held' && verdict !== told.verdict);
+  return [told.verdict, ...others].flatMap((verdict): Row[] => {
+    const at = verdict === told.verdict && told.at !== undefined ? ` ${failureText(told)}` : '';
+    return [
+      [verdict.status, paint.strong(printable(verdict.check)) + at],
+      ['', paint.strong(printable(verdict.witness?.sentence ?? verdict.message))],
+      ...checkFacts(verdict).map((fact): Row => ['', printable(fact)]),
+    ];
+  });
+}
+
+function runRows(entry: RunEntry, paint: Paint): Row[] {
+  const { result } = entry;
+  const rows: Row[] = [];
+  for (const step of stepsOf(result))
+    rows.push([`${step.number}.`, `${paint.dim(instant(step.at).padStart(12))}  ${printable(step.text)}`]);
+  for (const fault of result.faults) {
+    const effect = fault.effects === 0 ? paint.warn('had no effect') : `changed ${counted(fault.effects, 'event')}`;
+    rows.push([
+      'fault',
+      `${printable(fault.id)}  ${printable(fault.text)}  ${paint.dim(window(fault.at, fault.until))}  ${effect}`,
+    ]);
+  }
+  rows.push(...complaintRows(result), ['seed', printable(result.seed)], ['replay', printable(entry.replayCommand)]);
+  if (entry.page !== undefined) rows.push(['report', printable(entry.page)]);
+  return rows;
+}
+
+const MOST_COMPLAINTS = 5;
+
+/** What programs have written to stderr, without the stacks. */
+const complaintsIn = ({ output }: RunEntry['result']) =>
+  (output?.lines ?? []).filter(({ stream, text }) => stream === 'stderr' && !/^\s*(at .*)?$/.test(text));
+
+/** Of programs that were over before the run: a check may hold because they did nothing. */
+function endedRows(entry: RunEntry): Row[] {
+  const complaints = complaintsIn(entry.result);
+  const ended = entry.result.nodes.filter(({ phase }) => phase === 'ended');
+  return ended.flatMap(({ id }): Row[] => {
+    const last = complaints.findLast(({ node }) => node === id);
+    return last === undefined ? [] : [['ended', `${printable(id)}  ${printable(last.text)}`]];
+  });
+}
+
+/** The last of them. */
+const complaintRows = (result: RunEntry['result']): Row[] =>
+  complaintsIn(result)
+    .slice(-MOST_COMPLAINTS)
+    .map(({ node, text }) => ['stderr', `${printable(node)}  ${printable(text)}`]);
+
+/** `4 scenarios: 3 as expected, 1 failed  12,345 events  40 s virtual`. */
+export function summaryText(entries: readonly ReportEntry[], { paint = PLAIN }: TextOptions = {}): string {
+  const met = entries.filter(isAsExpected).length;
+  const broken = entries.filter(isBroken).length;
+  const undecided = entries.filter((entry) => !isBroken(entry) && outcomeOf(entry.result) === 'undecided').length;
+  const unmet = entries.length - met - broken - undecided;
+  const events = entries.reduce((sum, entry) => sum + (isBroken(entry) ? 0 : entry.result.engine.events), 0);
+  const virtual = entries.reduce((sum, entry) => sum + (isBroken(entry) ? 0 : entry.result.engine.reached), 0);
+  const parts = [
+    met > 0 ? paint.good(`${grouped(met)} as expected`) : '',
+    unmet > 0 ? paint.bad(`${grouped(unmet)} failed`) : '',
+    undecided > 0 ? paint.warn(`${grouped(undecided)} undecided`) : '',
+    broken > 0 ? paint.bad(counted(broken, 'error')) : '',
+  ].filter((part) => part !== '');
+  const totals = paint.dim(`${counted(events, 'event')}  ${length(virtual)} virtual`);
+  return `${paint.strong(counted(entries.length, 'run'))}: ${parts.join(', ') || 'nothing ran'}  ${totals}`;
+}

@@ -1,0 +1,52 @@
+/** The parts of a page that tell of one run in plain HTML: written by the report, and written again by the page after a re-run. */
+import type { RunResult } from '../../sim/result.ts';
+import type { NecessityRow } from '../../sim/search/necessity.ts';
+import { checksSection } from './checks-section.ts';
+import { environmentSection } from './environment-section.ts';
+import { faultsSection } from './faults-section.ts';
+import { measuresSection } from './metrics-section.ts';
+import { operationsSection } from './operations-section.ts';
+import { stepsSection } from './steps-section.ts';
+import { summarySection } from './summary-section.ts';
+import { missingRows } from './trace-sections.ts';
+import { html, Markup } from '../base/markup.ts';
+import { stepsOf } from '../analysis/steps.ts';
+
+export type PartName =
+  | 'steps'
+  | 'faults'
+  | 'missing'
+  | 'summary'
+  | 'measures'
+  | 'operations'
+  | 'checks'
+  | 'environment';
+
+/** Markup of every part, by name. */
+export type Parts = Readonly<Record<PartName, string>>;
+
+/** `necessity`: what becomes of the run without each fault, where that is known. */
+export function partsOf(result: RunResult, necessity: readonly NecessityRow[] = []): Parts {
+  const measured = {
+    summary: summarySection(result).text,
+    measures: measuresSection(result).text,
+    operations: html`${operationsSection(result)}`.text,
+  };
+  return { ...unmeasuredParts(result, necessity), ...measured };
+}
+
+/** With those empty that take a look at every operation. */
+export const unmeasuredParts = (result: RunResult, necessity: readonly NecessityRow[] = []): Parts => ({
+  steps: html`${stepsSection(result, stepsOf(result))}`.text,
+  faults: html`${faultsSection(result, necessity)}`.text,
+  missing: html`${missingRows(result)}`.text,
+  summary: '',
+  measures: '',
+  operations: '',
+  checks: html`${checksSection(result)}`.text,
+  environment: html`${environmentSection(result)}`.text,
+});
+
+/** A part in its place in the page, where the script finds it. */
+export const placed = (parts: Parts, name: PartName): Markup =>
+  html`<div class="part" data-part="${name}">${new Markup(parts[name])}</div>`;

@@ -1,0 +1,66 @@
+/** The map in words: one line above the figure, and a table with the same facts as the figure. */
+import type { Micros } from '../../sim/base/time.ts';
+import { html, isolated, type Markup } from '../base/markup.ts';
+import { faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
+import type { MapData, MapPart } from './map-data.ts';
+
+/** What is in force at an instant, and how clients fare. */
+export function mapWords(map: MapData, at: Micros): Markup {
+  const faults = faultsAt(map, at);
+  const clients = map.parts.filter(({ asked }) => asked !== undefined);
+  const struck = faults.map(({ id, text }) => html`<span class="bad">${id} ${isolated(text)}</span> `);
+  const fare = clients.map((part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `);
+  return html`${struck.length === 0 ? html`<span class="quiet">No fault is in force.</span> ` : struck}${fare}`;
+}
+
+export function mapTable(map: MapData, at: Micros): Markup {
+  const nameOf = (part: number): string => map.parts[part]?.name ?? '';
+  const links = map.links.map((link) => {
+    const { said, trouble } = linkAt(map, link, at);
+    const to = link.from === link.to ? 'one another' : nameOf(link.to);
+    return html`<tr>
+      <th scope="row">${isolated(nameOf(link.from))} → ${isolated(to)}</th>
+      <td class="number">${said}</td>
+      <td>${trouble === '' ? '–' : trouble}</td>
+    </tr> `;
+  });
+  return html`<div class="columns">
+    ${tableOf(['from → to', 'calls and messages', 'trouble'], links)}
+    ${tableOf(
+      ['part', 'node', 'state'],
+      map.parts.map((part) => statesOf(map, part, at)),
+    )}
+  </div>`;
+}
+
+const tableOf = (names: readonly string[], rows: readonly Markup[]): Markup =>
+  html`<div class="table-frame">
+    <table>
+      <thead>
+        <tr>
+          ${names.map((name) => html`<th scope="col">${name}</th>`)}
+        </tr>
+      </thead>
+      <tbody>
+        ${rows}
+      </tbody>
+    </table>
+  </div>`;
+
+function statesOf(map: MapData, part: MapPart, at: Micros): Markup {
+  const whole = html`<tr>
+    <th scope="row">${isolated(part.name)}</th>
+    <td>${part.count === 1 ? '' : `${part.count} nodes`}</td>
+    <td>${partAt(map, part, at).text}</td>
+  </tr> `;
+  const nodes = part.nodes.map((node) => ({ node, now: nodeAt(map, node, at) }));
+  const told = nodes.filter(({ now }) => now.text !== '');
+  return html`${whole}${told.map(
+    ({ node, now }) =>
+      html`<tr>
+        <td></td>
+        <td>${isolated(node.id)}</td>
+        <td>${now.text}</td>
+      </tr> `,
+  )}`;
+}

@@ -1,0 +1,101 @@
+/** What the map says at one instant, in words and numbers: the figure and the table beside it read the same. */
+import { phaseRank } from '../../sim/base/phases.ts';
+import type { Micros } from '../../sim/base/time.ts';
+import { grouped } from '../base/quantity.ts';
+import { around } from './bins.ts';
+import type { MapLink } from './links.ts';
+import type { MapData, MapFault, MapPart } from './map-data.ts';
+import type { MapNode } from './map-nodes.ts';
+
+/** `bad`: struck or down; `warn`: in trouble; `lead`: it leads; `calm`: anything else. */
+export type Tone = 'bad' | 'warn' | 'lead' | 'calm';
+
+export interface NodeNow {
+  readonly text: string;
+  readonly tone: Tone;
+  /** Share of its cores at work; undefined: it has none that are counted. */
+  readonly busy?: number;
+}
+
+export interface LinkNow {
+  /** Calls and messages a second. */
+  readonly rate: number;
+  /** Share of those that ended which failed or were lost. */
+  readonly share: number;
+  readonly said: string;
+  /** `12 % fail`; empty when next to none do. */
+  readonly trouble: string;
+}
+
+export const faultsAt = ({ faults }: MapData, at: Micros): readonly MapFault[] =>
+  faults.filter((fault) => fault.at <= at && at < Math.max(fault.until, fault.at + 1));
+
+/** `0.4/s`, `1,250/s`. */
+const perSecond = (rate: number): string => `${rate >= 9.95 ? grouped(Math.round(rate)) : Number(rate.toFixed(1))}/s`;
+
+const percent = (share: number): string => `${Math.round(share * 100)} %`;
+
+/** Fewer a second are what is left of others, when values around an instant are blended. */
+export const STILL = 0.05;
+
+export function linkAt({ bins }: MapData, { sent, ended, bad, word }: MapLink, at: Micros): LinkNow {
+  const rate = (around(bins, sent, at) * 1e6) / bins.width;
+  const over = around(bins, ended, at);
+  const share = rate < STILL || over === 0 ? 0 : Math.min(1, around(bins, bad, at) / over);
+  return { rate, share, said: perSecond(rate), trouble: share < 0.01 ? '' : `${percent(share)} ${word}` };
+}
+
+/** A queue shorter than this is nothing to point at. */
+const LONG = 2;
+
+export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeNow {
+  const phase = node.phases?.findLast(([since]) => since <= at)?.[1] ?? '';
+  const rank = phaseRank(phase);
+  const busy = node.busy === undefined ? undefined : Math.min(1, around(map.bins, node.busy, at));
+  const level = busy === undefined ? {} : { busy };
+  if (rank === 'down') return { text: phase, tone: 'bad', ...level };
+  const said = phase === '' ? [] : [phase];
+  const words = struckBy(map, node, at);
+  if (words.length > 0) return { text: [...said, ...words].join(', '), tone: 'bad', ...level };
+  if (node.ejected?.some(([from, until]) => from <= at && at < until) === true)
+    return { text: [...said, 'ejected'].join(', '), tone: 'warn', ...level };
+  const waiting = Math.round(around(map.bins, node.queue ?? [], at));
+  if (waiting >= LONG) return { text: [...said, `${grouped(waiting)} waiting`].join(', '), tone: 'warn', ...level };
+  // The bar says it, too.
+  if (busy !== undefined && phase === '') said.push(`${percent(busy)} busy`);
+  return { text: said.join(', '), tone: rank === 'leading' ? 'lead' : rank === 'changing' ? 'warn' : 'calm', ...level };
+}
+
+/** What strikes everybody marks nobody. */
+const isForAll = ({ nodes }: MapFault, { parts }: MapData): boolean =>
+  nodes.length >= parts.reduce((sum, part) => sum + part.count, 0);
+
+const struckBy = (map: MapData, { id }: MapNode, at: Micros): readonly string[] => [
+  ...new Set(
+    faultsAt(map, at)
+      .filter((fault) => !isForAll(fault, map) && fault.nodes.includes(id))
+      .map(({ word }) => word),
+  ),
+];
+
+/** Whether anything is ever to be said of a node; what is silent all the time gets no room. */
+export const isTold = (map: MapData, { id, phases, busy, queue, ejected }: MapNode): boolean =>
+  (phases ?? busy ?? queue ?? ejected) !== undefined ||
+  map.faults.some((fault) => !isForAll(fault, map) && fault.nodes.includes(id));
+
+export interface PartNow {
+  /** `server, 5 copies`; of clients how many operations succeed. */
+  readonly text: string;
+  readonly tone: Tone;
+}
+
+export function partAt({ bins }: MapData, { name, role, count, asked, good }: MapPart, at: Micros): PartNow {
+  const kind = name === role ? '' : role;
+  const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'copies'}`;
+  if (asked === undefined || good === undefined)
+    return { text: [kind, copies].filter((part) => part !== '').join(', '), tone: 'calm' };
+  const [due, done] = [asked, good].map((counts) => (around(bins, counts, at) * 1e6) / bins.width) as [number, number];
+  if (due < STILL) return { text: 'idle', tone: 'calm' };
+  const text = `${perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`;
+  return { text, tone: done < due * 0.8 ? 'bad' : 'calm' };
+}

@@ -1,0 +1,156 @@
+/** The map as a drawing at one instant. The same function draws it when a page is written, and again for every instant that its reader asks for. */
+import type { Micros } from '../../sim/base/time.ts';
+import { html, type Markup } from '../base/markup.ts';
+import { grouped } from '../base/quantity.ts';
+import { linkAt, nodeAt, partAt, STILL, type LinkNow, type NodeNow } from './snapshot.ts';
+import { CELL, type Frame, type FrameArrow, type FrameBox, ROW } from './frame.ts';
+import type { MapData, MapPart } from './map-data.ts';
+import type { MapNode } from './map-nodes.ts';
+
+/** Width of a character, for what has to be cut short. */
+const CHARACTER = 6.7;
+const PAD = 12;
+
+export function mapFigure(map: MapData, frame: Frame, at: Micros): Markup {
+  const { width, height, boxes, arrows } = frame;
+  const now = arrows.map(({ link }) => linkAt(map, link, at));
+  const most = Math.max(1, ...map.links.flatMap(({ sent }) => sent.map((count) => (count * 1e6) / map.bins.width)));
+  return html`<svg
+    viewBox="0 0 ${Math.ceil(width)} ${Math.ceil(height)}"
+    width="${Math.ceil(width)}"
+    height="${Math.ceil(height)}"
+    role="img"
+    aria-label="Map of the system: ${map.parts.length} parts and what flows between them. The table below says the same."
+  >
+    ${arrows.map((arrow, i) => ribbon(arrow, now[i] as LinkNow, { most, at }))}
+    ${boxes.map((box) => boxOf(map, box, at))}
+    ${arrows.map((arrow, i) => label(arrow, now[i] as LinkNow, most, frame.down))}
+  </svg>`;
+}
+
+const widthOf = (rate: number, most: number): number => (rate < STILL ? 1 : 2 + 14 * Math.sqrt(rate / most));
+
+/** Distance between dots, which move a pixel in 20 ms of virtual time. */
+const DOT_GAP = 16;
+
+function ribbon(
+  { path, end: [x, y], towards }: FrameArrow,
+  { rate, share }: LinkNow,
+  { most, at }: { readonly most: number; readonly at: Micros },
+): Markup {
+  const wide = widthOf(rate, most);
+  const tip = 7 + wide * 0.4;
+  const way = path(tip - 1);
+  const half = wide / 2 + 4;
+  const head = {
+    right: `l${-tip} ${-half}v${2 * half}z`,
+    left: `l${tip} ${-half}v${2 * half}z`,
+    down: `l${-half} ${-tip}h${2 * half}z`,
+    up: `l${-half} ${tip}h${2 * half}z`,
+  }[towards];
+  const stroke = wide.toFixed(1);
+  const red = (share ** 0.7).toFixed(2);
+  const dots = html`<path d="${way}" class="dots" stroke-dashoffset="${(-(at / 20_000) % DOT_GAP).toFixed(1)}" />`;
+  return html`<g class="${rate < STILL ? 'flow still' : 'flow'}">
+    <path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" />
+    ${share === 0 ? '' : html`<g class="bad" opacity="${red}"><path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" /></g>`}
+    ${wide < 4 ? '' : dots}
+  </g>`;
+}
+
+function label(
+  { label: [x, y] }: FrameArrow,
+  { rate, said, trouble }: LinkNow,
+  most: number,
+  down: boolean,
+): Markup | '' {
+  if (rate < STILL) return '';
+  const half = widthOf(rate, most) / 2;
+  if (down) {
+    const left = x + half + 5;
+    const below = trouble === '' ? '' : html`<text x="${left}" y="${y + 12}" class="bad">${trouble}</text>`;
+    return html`<g class="beside"><text x="${left}" y="${y - 2}">${said}</text>${below}</g>`;
+  }
+  const beside = trouble === '' ? '' : html` <tspan class="bad">${trouble}</tspan>`;
+  return html`<g class="rates"><text x="${x}" y="${y - half - 6}">${said}${beside}</text></g>`;
+}
+
+const cut = (text: string, room: number): string => {
+  const most = Math.max(3, Math.floor(room / CHARACTER));
+  const letters = [...text];
+  return letters.length <= most ? text : `${letters.slice(0, most - 1).join('')}…`;
+};
+
+/** `2` of `api.2`, in the box of `api`. */
+function withoutName({ id, place }: MapNode, { name }: MapPart): Pick<MapNode, 'id' | 'place'> {
+  const rest = id.startsWith(name) ? id.slice(name.length).replace(/^[\s._~:-]+(?=.)/, '') : id;
+  return { id: rest === '' ? id : rest, ...(place === undefined ? {} : { place }) };
+}
+
+function boxOf(map: MapData, box: FrameBox, at: Micros): Markup {
+  const { part, x, y, width, height, head, nodes, cells, inner } = box;
+  const { text, tone } = partAt(map, part, at);
+  const now = nodes.map((node) => nodeAt(map, node, at));
+  const struck = now.some((one) => one.tone === 'bad');
+  const among = inner === undefined ? undefined : linkAt(map, inner, at);
+  const room = width - 2 * PAD;
+  return html`<g class="${struck ? 'box struck' : 'box'}" transform="translate(${x.toFixed(1)} ${y.toFixed(1)})">
+    <rect width="${width.toFixed(1)}" height="${height}" rx="8" />
+    <text x="${PAD}" y="20" class="name">${cut(part.name, room)}</text>
+    <text x="${PAD}" y="36" class="${tone}">${cut(text, room)}</text>
+    <g transform="translate(0 ${head})">
+      ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeNow, i * ROW, { room, single: nodes.length === 1 }))}
+    </g>
+    ${among === undefined ? '' : html`<text x="${PAD}" y="${height - 9}">${cut(`between copies ${among.said}`, room)} <tspan class="bad">${among.trouble}</tspan></text>`}
+  </g>`;
+}
+
+const BAR = 44;
+
+function row(
+  { id, place }: Pick<MapNode, 'id' | 'place'>,
+  { text, tone, busy }: NodeNow,
+  top: number,
+  { room, single }: { readonly room: number; readonly single: boolean },
+): Markup {
+  const name = single ? '' : place === undefined ? id : `${id} ${place}`;
+  const left = PAD + (single ? 0 : Math.min(room * 0.4, name.length * CHARACTER + 8));
+  const bar =
+    busy === undefined
+      ? ''
+      : html`<rect x="${left}" y="${top + 4}" width="${BAR}" height="6" rx="3" class="track" /><rect
+            x="${left}"
+            y="${top + 4}"
+            width="${(BAR * busy).toFixed(1)}"
+            height="6"
+            rx="3"
+            class="level ${tone}"
+          />`;
+  const used = left - PAD + (busy === undefined ? 0 : BAR + 6);
+  return html`<g
+    >${tone === 'bad' ? html`<rect x="5" y="${top - 4}" width="${room + 2 * PAD - 10}" height="${ROW - 2}" rx="4" class="strike" />` : ''}<text
+      x="${PAD}"
+      y="${top + 11}"
+      >${cut(name, left)}</text
+    >${bar}<text x="${PAD + room}" y="${top + 11}" class="end ${tone}">${cut(text, room - used)}</text></g
+  >`;
+}
+
+/** Many copies: a cell each, filled as far as it is busy, with its state as a tooltip. */
+function cellsOf({ nodes, part }: FrameBox, now: readonly NodeNow[], room: number): Markup {
+  const { across, height, gap } = CELL;
+  const wide = (room + gap) / across - gap;
+  const cells = nodes.map((node, i) => {
+    const { text, tone, busy = 0 } = now[i] as NodeNow;
+    const [x, y] = [PAD + (i % across) * (wide + gap), Math.floor(i / across) * (height + gap) - 3];
+    return html`<g class="cell ${tone}" transform="translate(${x.toFixed(1)} ${y})"
+      ><title>${node.id} ${text}</title><rect width="${wide.toFixed(1)}" height="${height}" rx="3" /><rect
+        width="${(wide * busy).toFixed(1)}"
+        height="${height}"
+        rx="3"
+        class="level"
+      /><text x="${(wide / 2).toFixed(1)}" y="13">${cut(withoutName(node, part).id, wide)}</text></g
+    >`;
+  });
+  return html`${cells}${part.count > nodes.length ? html`<text x="${PAD + room}" y="-10" class="end">${grouped(nodes.length)} shown</text>` : ''}`;
+}

@@ -1,0 +1,25 @@
+/** Reads a document, runs it, looks for what breaks it. Whoever has no more use for an answer ends the worker. */
+import { readDocument, scenarioOf } from '../../../design/index.ts';
+import type { Ask, Told } from '../messages.ts';
+import { hunt } from './search.ts';
+import { outcomeOf } from './observe.ts';
+import { choicesOf } from './variants.ts';
+
+export function answer(ask: Ask, tell: (told: Told) => void): void {
+  const { text, name } = ask.document;
+  try {
+    const { design, problems } = readDocument(text, name);
+    const choices = choicesOf(design);
+    const own = Object.keys(design.uses);
+    if (ask.kind === 'run') tell({ kind: 'read', design, problems, variants: choices.length });
+    if (problems.length > 0) return;
+    if (own.length > 0) throw new Error(`only the command line can run parts of your own: ${own.join(', ')}`);
+    const scenario = scenarioOf(design);
+    if (ask.kind === 'hunt') hunt(scenario, design, ask.runs, tell);
+    else for (const choice of choices) tell({ kind: 'outcome', outcome: outcomeOf(scenario, design, choice) });
+  } catch (error) {
+    tell({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+  } finally {
+    tell({ kind: 'done' });
+  }
+}
