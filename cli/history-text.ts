@@ -1,7 +1,7 @@
 /** A recorded history's verdict for people: the sentence, the operations that contradict each other, and why they do. */
 import type { ChalkInstance } from 'chalk';
 import { canonicalJson } from '../sim/base/json.ts';
-import type { Witness } from '../sim/check/verdict.ts';
+import type { Witness } from '../sim/check/core/verdict.ts';
 import type { Operation } from '../sim/history/operation.ts';
 import type { HistoryFormat } from '../sim/history/read/history-format.ts';
 import type { RecordedHistory } from '../sim/history/read/recorded.ts';

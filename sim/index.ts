@@ -149,7 +149,7 @@ export type { OperationLimits } from './world/withholding.ts';
 
 export { DEFAULT_LIMITS, type Limits } from './kernel/limits.ts';
 export { runUntil, type EngineStatistics } from './kernel/engine.ts';
-export { START_UP_FAILURE, type ReportsStartUp, type StartUpFailure } from './check/start-up.ts';
+export { START_UP_FAILURE, type ReportsStartUp, type StartUpFailure } from './check/core/start-up.ts';
 export { VERSION } from './version.ts';
 export { defineConfig, type ProjectConfig } from './project-config.ts';
 

@@ -1,11 +1,11 @@
 /** What a run leaves behind: plain, versioned data. Every report, the replay and the page read this and nothing else. */
 import type { Micros } from './base/time.ts';
-import type { Verdict, Status } from './check/verdict.ts';
+import type { Verdict, Status } from './check/core/verdict.ts';
 import type { Operation } from './history/operation.ts';
 import type { ClientRecovery } from './check/client-recovery.ts';
-import type { Sighting } from './faults/sightings.ts';
+import type { Sighting } from './faults/inject/phase-coverage.ts';
 import type { EngineStatistics } from './kernel/engine.ts';
-import type { NeverBegun } from './check/never-begun.ts';
+import type { NeverBegun } from './check/core/unsent-requests.ts';
 import type { MetricsJson } from './metrics/metrics.ts';
 import type { TraceData } from './trace/trace.ts';
 import type { ChosenOrder } from './world/director.ts';

@@ -3,17 +3,17 @@ import { checkOptions, type OptionFields } from './base/options.ts';
 import { ConfigError, SimulationError } from './base/errors.ts';
 import { guarded, isNoFaultOfTheRun } from './base/guarded.ts';
 import type { Micros } from './base/time.ts';
-import { startUpVerdicts } from './check/start-up.ts';
-import { CheckBoard, type RunSpan } from './check/board.ts';
-import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from './check/applicability.ts';
-import type { FaultlessRun } from './check/check.ts';
-import { withoutFaults } from './check/unjudged.ts';
-import type { Verdict } from './check/verdict.ts';
-import { checksFrom } from './check/well-formed.ts';
+import { startUpVerdicts } from './check/core/start-up.ts';
+import { CheckBoard, type RunSpan } from './check/core/check-runner.ts';
+import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from './check/core/applicability.ts';
+import type { FaultlessRun } from './check/core/check.ts';
+import { withoutFaults } from './check/core/not-evaluated.ts';
+import type { Verdict } from './check/core/verdict.ts';
+import { checksFrom } from './check/core/validation.ts';
 import { clientRecoveries, type ClientRecovery } from './check/client-recovery.ts';
 import { compareExpectation } from './expectation-outcome.ts';
-import type { Fault } from './faults/fault.ts';
-import { Injector } from './faults/injector.ts';
+import type { Fault } from './faults/core/fault.ts';
+import { Injector } from './faults/inject/injector.ts';
 import {
   faultText,
   wholeFaultText,
@@ -23,11 +23,11 @@ import {
   scheduleJson,
   targetsOf,
   type FaultSchedule,
-} from './faults/schedule.ts';
+} from './faults/core/schedule.ts';
 import { runUntil, type EngineStatistics } from './kernel/engine.ts';
 import { limitsFrom, type Limits } from './kernel/limits.ts';
 import { OwedRecovery } from './owed-recovery.ts';
-import { neverBegun } from './check/never-begun.ts';
+import { neverBegun } from './check/core/unsent-requests.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import { seedFor, type Streams } from './random/seed-key.ts';

@@ -1,10 +1,10 @@
 /** What recorded histories can be held against: by name, loaded when it is asked for, and found out from the operations. */
 import { ConfigError } from '../../sim/base/errors.ts';
 import { nearest } from '../../sim/base/nearest.ts';
-import { grouped } from '../../sim/check/consistency/grouped.ts';
+import { grouped } from '../../sim/check/consistency/group-by.ts';
 import type * as Specifications from '../../sim/check/specification.ts';
 import type { Specification } from '../../sim/check/specification.ts';
-import type { Status, Witness } from '../../sim/check/verdict.ts';
+import type { Status, Witness } from '../../sim/check/core/verdict.ts';
 import type { HistoryFormat } from '../../sim/history/read/history-format.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 

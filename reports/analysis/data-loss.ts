@@ -1,7 +1,7 @@
 /** Losses in words: what a client had been told is done, and what undid it. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { LossCause } from '../../sim/check/loss.ts';
-import type { Verdict } from '../../sim/check/verdict.ts';
+import type { LossCause } from '../../sim/check/core/loss.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/result.ts';
 import { askedText } from './operation-text.ts';

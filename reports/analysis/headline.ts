@@ -1,6 +1,6 @@
 /** What a reader must learn first: the property, and the sentence that names the two facts that contradict it. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
-import type { Status, Verdict } from '../../sim/check/verdict.ts';
+import type { Status, Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/result.ts';
 import { lossesOf, type Loss } from './data-loss.ts';

@@ -3,8 +3,8 @@
  * next, and why it cannot. What is legal comes from the check; where it says nothing of that, its operations alone are told.
  */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
-import type { Loss as Lost } from '../../sim/check/loss.ts';
-import type { Verdict, Witness } from '../../sim/check/verdict.ts';
+import type { Loss as Lost } from '../../sim/check/core/loss.ts';
+import type { Verdict, Witness } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/result.ts';
 import { headline } from './headline.ts';

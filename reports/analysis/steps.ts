@@ -4,7 +4,7 @@
  * heaviest are kept and told in the order of time. Without a trace the faults and operations are still told.
  */
 import type { Micros } from '../../sim/base/time.ts';
-import type { Verdict } from '../../sim/check/verdict.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/result.ts';
 import { headline } from './headline.ts';

@@ -1,5 +1,5 @@
 /** Every check and its verdict. */
-import type { Verdict } from '../../sim/check/verdict.ts';
+import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';

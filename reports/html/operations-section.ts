@@ -1,5 +1,5 @@
 /** Section H: clients' operations with the checks' reasons: what is legal, the first that cannot come next, and why. */
-import type { Edge } from '../../sim/check/verdict.ts';
+import type { Edge } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';

@@ -1,4 +1,4 @@
-import type { Status } from '../../sim/check/verdict.ts';
+import type { Status } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { outcomeOf } from '../analysis/outcome.ts';

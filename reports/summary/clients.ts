@@ -1,5 +1,5 @@
 /** Summarises the user requests of each client group. */
-import type { NeverBegun } from '../../sim/check/never-begun.ts';
+import type { NeverBegun } from '../../sim/check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { awaitedFrom } from '../../sim/metrics/awaited-from.ts';

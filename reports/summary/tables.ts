@@ -1,5 +1,5 @@
 /** Formats a summary as table cells and sentences. The terminal and the HTML report show the same text. */
-import type { Measurement, Verdict } from '../../sim/check/verdict.ts';
+import type { Measurement, Verdict } from '../../sim/check/core/verdict.ts';
 import { counted, grouped, length, withUnits } from '../base/quantity.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { isControlRole } from './node-groups.ts';

@@ -1,6 +1,6 @@
 /** The recovery time of each client group, as the result of a run reports it. */
 import type { Micros } from '../base/time.ts';
-import type { FaultlessRun, RunView } from './check.ts';
+import type { FaultlessRun, RunView } from './core/check.ts';
 import { answerableRequests } from './goodput.ts';
 import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
 import { clientGroups, clientNodeOf } from '../history/client-groups.ts';

@@ -3,8 +3,8 @@ import { ConfigError } from '../base/errors.ts';
 import { clientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import type { NodeRef } from '../world/actor.ts';
-import type { Check, CheckRun, RunView } from './check.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, CheckRun, RunView } from './core/check.ts';
+import type { Verdict } from './core/verdict.ts';
 
 /** Returns a view of the same run in which a check sees other operations. `select` is called when the check reads them. */
 export function withOperations(view: RunView, select: (all: readonly Operation[]) => readonly Operation[]): RunView {

@@ -5,10 +5,10 @@
  * a cause. O(causes + effects).
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import type { Check, RunView } from './check.ts';
-import { withPending } from './pending.ts';
-import { nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { withPending } from './core/pending.ts';
+import { nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 export interface EachHasOneOptions {
   readonly name: string;

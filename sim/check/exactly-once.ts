@@ -7,10 +7,10 @@
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, RunView } from './check.ts';
-import { withPending } from './pending.ts';
-import { noneAnswered, nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { withPending } from './core/pending.ts';
+import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 export interface EffectsOptions {
   /** For each effect, in their order, the operation that it is of, as `idOf` names it. undefined: nobody can tell, all are down. */

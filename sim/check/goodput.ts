@@ -9,11 +9,11 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, ms, parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, FaultlessRun, RunView } from './check.ts';
+import type { Check, FaultlessRun, RunView } from './core/check.ts';
 import { withOperations } from './client-scope.ts';
 import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
-import { nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import { nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 /** The check's name, by which a scenario can expect it to be violated. */
 export const GOODPUT_RETURNS = 'goodput returns';

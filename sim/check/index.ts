@@ -4,7 +4,7 @@
  * @module orrery/check
  */
 export { ANSWERED_IN_TIME, latencySlo, type AnsweredInTimeOptions } from './latency-slo.ts';
-export type { Answer, Check, CheckRun, NodeView, RunView } from './check.ts';
+export type { Answer, Check, CheckRun, NodeView, RunView } from './core/check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';
 export { checkGuarantee } from './consistency/check-guarantee.ts';
@@ -57,7 +57,7 @@ export {
 } from './invariants/consumer-group.ts';
 export { generatedIds, type GeneratedIdsOptions, type IdFields } from './invariants/generated-ids.ts';
 export { leaseGrantInvariants, type Grant, type LeaseGrantOptions } from './invariants/lease-grants.ts';
-export { ListedLog, type LogView } from './invariants/log-book.ts';
+export { ListedLog, type LogView } from './invariants/log-trie.ts';
 export {
   brokenMergeLaw,
   mergeInvariants,
@@ -92,7 +92,7 @@ export {
   type RateLimitOptions,
 } from './invariants/rate-limit.ts';
 export { sagaCompletion, type Saga, type SagaEffect, type SagaOptions } from './invariants/saga.ts';
-export type { ReadingOptions } from './invariants/shared-reading.ts';
+export type { ReadingOptions } from './invariants/shared-observer.ts';
 export type { OwnPeriods } from './invariants/swim-completeness.ts';
 export {
   swimInvariants,
@@ -107,7 +107,7 @@ export type { Call } from './linearizability/object-model.ts';
 export type { LinearizabilityResult } from './linearizability/per-object.ts';
 export { lastWritesKept, type LastWritesOptions } from './last-writes-kept.ts';
 export { judgeLinearizable, linearizable, type LinearizableOptions } from './linearizable.ts';
-export type { Loss, LossCause } from './loss.ts';
+export type { Loss, LossCause } from './core/loss.ts';
 export { messageQueueDelivery, type QueueContents, type QueueDeliveryOptions } from './message-queue-delivery.ts';
 export { noAcknowledgedWriteLost, type AcknowledgedWritesOptions } from './no-acknowledged-write-lost.ts';
 export { NO_REQUEST_LOST, noRequestLost, type NoRequestLostOptions } from './no-request-lost.ts';
@@ -118,7 +118,7 @@ export {
   quorumIntersection,
   type QuorumIntersectionOptions,
   type QuorumUsed,
-} from './quorum-intersection.ts';
+} from './invariants/quorum-intersection.ts';
 export {
   appendStore,
   counter,
@@ -150,10 +150,10 @@ export {
 export { implies, LEVELS, type Level } from './transactions/levels.ts';
 export type { TransactionOptions } from './transactions/observations.ts';
 export type { MicroOperation } from './transactions/transaction.ts';
-export type { Edge, Measurement, Status, Verdict, Witness } from './verdict.ts';
+export type { Edge, Measurement, Status, Verdict, Witness } from './core/verdict.ts';
 export { viewIsFold, type ViewIsFoldOptions } from './view-is-fold.ts';
-export { checkIdOf, isCheckNamed, withId } from './check-id.ts';
+export { checkIdOf, isCheckNamed, withId } from './core/check-id.ts';
 export { filterClients, forClients, forEachClient, forEachScope, withOperations } from './client-scope.ts';
 export { RECOVERY_SHARE } from './recovery-time.ts';
-export { withPending, type PendingWork } from './pending.ts';
+export { withPending, type PendingWork } from './core/pending.ts';
 export * from './deprecated.ts';

@@ -8,9 +8,9 @@ import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, RunView } from './check.ts';
-import { noneAnswered, nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 export interface LastWritesOptions {
   /** What each key holds at the end; undefined while nobody can say. */

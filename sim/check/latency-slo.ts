@@ -9,9 +9,9 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';
-import type { Check, RunView } from './check.ts';
-import { nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 /** The check's name, by which a scenario can expect it to be violated. */
 export const ANSWERED_IN_TIME = 'requests are answered in time';

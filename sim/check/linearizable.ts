@@ -1,12 +1,12 @@
 /** Linearizability as a check of a scenario: the sequential specification says which operations are judged, and how. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, RunView } from './check.ts';
+import type { Check, RunView } from './core/check.ts';
 import { refuseOrder } from './linearizability/order-witness.ts';
 import type { LinearizabilityResult } from './linearizability/per-object.ts';
 import { withObservers } from './linearizability/placed-observers.ts';
 import type { Specification } from './specification.ts';
-import { noneAnswered, nothingJudged } from './unjudged.ts';
+import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 
 export interface LinearizableOptions {
   /**

@@ -9,10 +9,10 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, RunView } from './check.ts';
-import { withPending } from './pending.ts';
-import { noneAnswered, nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { withPending } from './core/pending.ts';
+import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 export interface QueueContents {
   /** Ids of messages that wait or are in flight. */

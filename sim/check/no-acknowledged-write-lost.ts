@@ -10,9 +10,9 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, RunView } from './check.ts';
-import { noneAnswered, nothingJudged } from './unjudged.ts';
-import type { Verdict, Witness } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface AcknowledgedWritesOptions {
   /** Every value that the system still holds, overwritten ones included (a log, a set); undefined: it cannot be read. */

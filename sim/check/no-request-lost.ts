@@ -9,10 +9,10 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, instantText, NEVER, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import type { Check, CheckRun, NodeView, RunView } from './check.ts';
-import { nodesOfRoles } from './roles.ts';
-import { nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, CheckRun, NodeView, RunView } from './core/check.ts';
+import { nodesOfRoles } from './core/roles.ts';
+import { nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 /** The check's name, by which a scenario can expect it to be violated. */
 export const NO_REQUEST_LOST = 'no request is lost while somebody could serve it';

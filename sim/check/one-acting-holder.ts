@@ -7,10 +7,10 @@
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
-import type { Check, NodeView } from './check.ts';
-import { nodesOfRoles } from './roles.ts';
-import { nothingJudged } from './unjudged.ts';
-import type { Verdict, Witness } from './verdict.ts';
+import type { Check, NodeView } from './core/check.ts';
+import { nodesOfRoles } from './core/roles.ts';
+import { nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict, Witness } from './core/verdict.ts';
 
 /** One access that the resource let through. */
 export interface TokenUse {

@@ -9,9 +9,9 @@ import { atOnce } from '../base/at-once.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';
-import type { Answer, Check, CheckRun, RunView } from './check.ts';
-import { nodesOfRoles } from './roles.ts';
-import type { Verdict, Witness } from './verdict.ts';
+import type { Answer, Check, CheckRun, RunView } from './core/check.ts';
+import { nodesOfRoles } from './core/roles.ts';
+import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface StateCheckOptions {
   /** Watch the nodes of these roles only. Default: all nodes. */

@@ -6,9 +6,9 @@
  */
 import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import type { Check, RunView } from './check.ts';
-import { nothingJudged } from './unjudged.ts';
-import type { Verdict } from './verdict.ts';
+import type { Check, RunView } from './core/check.ts';
+import { nothingJudged } from './core/not-evaluated.ts';
+import type { Verdict } from './core/verdict.ts';
 
 export interface ViewIsFoldOptions<V, E> {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** What a scan for weak points does to a system: to whom, and as which faults. */
 import { ms, type Micros } from '../base/time.ts';
-import type { Fault } from '../faults/fault.ts';
+import type { Fault } from '../faults/core/fault.ts';
 import { clog, crash, diskSlow, fsyncFail, isolate, linkDelay, partition, pause, slow } from '../faults/index.ts';
 import type { NemesisNode } from '../faults/nemesis/topology.ts';
 

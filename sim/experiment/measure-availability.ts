@@ -10,7 +10,7 @@ import { pow } from '../base/maths.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { s, type Micros } from '../base/time.ts';
 import { crash, trafficSpike } from '../faults/index.ts';
-import { schedule, type FaultSchedule } from '../faults/schedule.ts';
+import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';
 import type { RunResult } from '../result.ts';

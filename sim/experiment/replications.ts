@@ -6,7 +6,7 @@ import { wholeNumber } from '../base/numbers.ts';
 import type { OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, parseDuration, type Duration } from '../base/time.ts';
-import type { FaultSchedule } from '../faults/schedule.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';
 import type { Scenario } from '../scenario.ts';

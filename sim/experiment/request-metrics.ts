@@ -1,6 +1,6 @@
 /** The metrics of a run's user requests: success rate, throughput and latency. */
 import { NEVER, type Micros } from '../base/time.ts';
-import type { NeverBegun } from '../check/never-begun.ts';
+import type { NeverBegun } from '../check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import { awaitedFrom } from '../metrics/awaited-from.ts';

@@ -10,7 +10,7 @@ import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
-import { schedule } from '../faults/schedule.ts';
+import { schedule } from '../faults/core/schedule.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import type { RunResult } from '../result.ts';
 import { run } from '../run.ts';

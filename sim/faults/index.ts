@@ -3,8 +3,8 @@
  *
  * @module orrery/faults
  */
-export * from './constructors.ts';
-export { FAULT_KINDS, parseFault, type Fault, type FaultKind, type FaultOf } from './fault.ts';
+export * from './constructors/index.ts';
+export { FAULT_KINDS, parseFault, type Fault, type FaultKind, type FaultOf } from './core/fault.ts';
 export type * from './kinds/node.ts';
 export type * from './kinds/network.ts';
 export type * from './kinds/clock.ts';
@@ -21,11 +21,11 @@ export {
   targetsOf,
   withoutFault,
   type FaultSchedule,
-} from './schedule.ts';
-export { Injector } from './injector.ts';
-export type { Sighting } from './sightings.ts';
-export type { Known, Place } from './targets.ts';
-export { drawSchedule, scheduleStream } from './nemesis.ts';
+} from './core/schedule.ts';
+export { Injector } from './inject/injector.ts';
+export type { Sighting } from './inject/phase-coverage.ts';
+export type { Known, Place } from './core/targets.ts';
+export { drawSchedule, scheduleStream } from './nemesis/generate-schedule.ts';
 export { FAULT_FAMILIES, type FaultFamily } from './nemesis/family.ts';
 export type { NemesisLimits } from './nemesis/limits.ts';
 export type { NemesisProfile } from './nemesis/profile.ts';

@@ -5,7 +5,7 @@
  * how often `sometimes` checks held, planned faults that changed nothing, operations completed under each mix of faults.
  */
 import { byName } from '../base/by-name.ts';
-import { parseSchedule } from '../faults/schedule.ts';
+import { parseSchedule } from '../faults/core/schedule.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../faults/nemesis/family.ts';
 import type { RunResult } from '../result.ts';
 import { familyOf } from './families.ts';

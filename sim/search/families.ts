@@ -1,5 +1,5 @@
 /** Which family of the nemesis a kind of fault belongs to. */
-import type { Fault, FaultKind } from '../faults/fault.ts';
+import type { Fault, FaultKind } from '../faults/core/fault.ts';
 import type { FaultFamily } from '../faults/nemesis/family.ts';
 
 const FAMILIES: Readonly<Record<FaultKind, FaultFamily>> = {

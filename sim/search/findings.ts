@@ -6,7 +6,7 @@
  * first is under way, and what turns out not to be needed is thrown away. So the findings are the same for any number of workers.
  */
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
-import { parseSchedule } from '../faults/schedule.ts';
+import { parseSchedule } from '../faults/core/schedule.ts';
 import type { Investigated } from './investigate.ts';
 import type { SearchOutcome } from './search.ts';
 import { causesOf } from './signature.ts';

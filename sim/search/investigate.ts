@@ -1,8 +1,8 @@
 /** One violation of one schedule, made small and explained: what a search shows for a failure. */
-import { isCheckNamed } from '../check/check-id.ts';
+import { isCheckNamed } from '../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import type { Verdict } from '../check/verdict.ts';
-import { parseSchedule, scheduleJson } from '../faults/schedule.ts';
+import type { Verdict } from '../check/core/verdict.ts';
+import { parseSchedule, scheduleJson } from '../faults/core/schedule.ts';
 import { reproOf } from '../repro.ts';
 import { topologyOf } from '../topology-of.ts';
 import { evenly, inevitability, type Inevitability } from './inevitability.ts';

@@ -1,6 +1,6 @@
 /** Fewer faults, weaker ones, shorter ones. */
-import type { Fault } from '../faults/fault.ts';
-import { withoutFault } from '../faults/schedule.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import { withoutFault } from '../faults/core/schedule.ts';
 import { ms, s, type Micros } from '../base/time.ts';
 import { least } from './bisect.ts';
 import { ddmin } from './ddmin.ts';

@@ -1,9 +1,9 @@
 /** Fewer operations of clients, fewer nodes, no luck in the network. */
 import { ConfigError } from '../base/errors.ts';
 import { ms } from '../base/time.ts';
-import { parseFault, type Fault } from '../faults/fault.ts';
-import type { FaultSchedule } from '../faults/schedule.ts';
-import { checkTargets, knownFrom, type Known } from '../faults/targets.ts';
+import { parseFault, type Fault } from '../faults/core/fault.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
+import { checkTargets, knownFrom, type Known } from '../faults/core/targets.ts';
 import { readParams } from '../params.ts';
 import type { RunResult } from '../result.ts';
 import type { Scenario } from '../scenario.ts';

@@ -1,6 +1,6 @@
 /** A failing trial on its way to a smaller one: what is tried, what is kept. */
-import type { Fault } from '../faults/fault.ts';
-import type { FaultSchedule } from '../faults/schedule.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { Scenario } from '../scenario.ts';
 import { topologyOf } from '../topology-of.ts';

@@ -1,7 +1,7 @@
 /** The necessity table: for each fault of a failing trial, what happens without it. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import { faultText, withoutFault } from '../faults/schedule.ts';
-import { faultJson } from '../faults/fault-json.ts';
+import { faultText, withoutFault } from '../faults/core/schedule.ts';
+import { faultJson } from '../faults/core/fault-json.ts';
 import type { Scenario } from '../scenario.ts';
 import { answerOf } from './oracle.ts';
 import { owedSince } from './owed.ts';

@@ -6,9 +6,9 @@
  * without that mark has; that instant is the run's `healedAt`, and liveness checks count from there. The schedule alone
  * carries it, so that a repro needs nothing more.
  */
-import type { Fault } from '../faults/fault.ts';
-import type { FaultSchedule } from '../faults/schedule.ts';
-import { nodesInside } from '../faults/targets.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
+import { nodesInside } from '../faults/core/targets.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisNode, NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { RandomStream } from '../random/stream.ts';

@@ -8,7 +8,7 @@ import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
-import { scheduleJson, type FaultSchedule } from '../faults/schedule.ts';
+import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { readParams } from '../params.ts';
 import { RandomStream } from '../random/stream.ts';

@@ -2,9 +2,9 @@
  * Which failures are the same one? Two findings are grouped when they violate the same property, their witnesses are of the same
  * kind (where the check tells kinds apart) and speak of nodes of the same roles, and the faults that are left after minimising are of the same kinds on the same roles.
  */
-import type { Verdict } from '../check/verdict.ts';
-import type { FaultSchedule } from '../faults/schedule.ts';
-import { targetsOf } from '../faults/targets.ts';
+import type { Verdict } from '../check/core/verdict.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
+import { targetsOf } from '../faults/core/targets.ts';
 import type { NemesisNode } from '../faults/nemesis/topology.ts';
 
 const sorted = (texts: Iterable<string>): string[] => [...new Set(texts)].sort();

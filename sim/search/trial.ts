@@ -1,8 +1,8 @@
 /** One run as a search sees it: everything that decides what happens, as plain data. */
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
-import type { Status, Verdict } from '../check/verdict.ts';
-import { scheduleJson, type FaultSchedule } from '../faults/schedule.ts';
+import type { Status, Verdict } from '../check/core/verdict.ts';
+import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import { canonicalJson } from '../base/json.ts';
 import type { RunResult } from '../result.ts';
 import { run, type RunOptions } from '../run.ts';

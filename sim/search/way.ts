@@ -2,7 +2,7 @@
  * In which way a check is violated. One check can be broken by different mistakes: an operation that took effect twice, and one that took none.
  * Minimising must not lead from the one to the other, and a search tells them apart.
  */
-import { isCheckNamed } from '../check/check-id.ts';
+import { isCheckNamed } from '../check/core/check-id.ts';
 import type { RunResult } from '../result.ts';
 
 /** Kinds of witnesses that one mistake leaves behind, depending on who looks when. */

@@ -2,7 +2,7 @@
  * Weaker forms of a fault. Each step leads to a fault that does less: fewer nodes, one way instead of both, loss instead of a
  * cut, delay instead of loss, a pause instead of a crash or a stall, half the number. No chain of steps comes back to where it began.
  */
-import type { Fault, FaultOf } from '../faults/fault.ts';
+import type { Fault, FaultOf } from '../faults/core/fault.ts';
 import { weakerLaw, weakerNumber } from './weaken-number.ts';
 
 /** What is tried in place of `fault`, the weakest first. The id stays. `nodes`: names of all nodes. */

@@ -1,6 +1,6 @@
 /** What a failed expectation says: what is wrong, under which faults, and how to see it again. */
 import type { RunResult } from '../result.ts';
-import type { Verdict } from '../check/verdict.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import { durationText, instantText } from '../base/time.ts';
 
 /** For a POSIX shell. */

@@ -1,6 +1,6 @@
 /** Expectations of runs for Jest, Vitest and what else has `expect.extend`: `expect(run(scenario, options)).toHold()`. */
-import { isCheckNamed } from '../check/check-id.ts';
-import type { Verdict } from '../check/verdict.ts';
+import { isCheckNamed } from '../check/core/check-id.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import type { RunResult } from '../result.ts';

@@ -3,8 +3,8 @@
  * so that what is left happens as it did.
  */
 import { ms } from '../base/time.ts';
-import type { Fault } from '../faults/fault.ts';
-import type { FaultSchedule } from '../faults/schedule.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
 import { weakerThan } from '../search/weaken.ts';
 
 /** None, either half, then without each one. */

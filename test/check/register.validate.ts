@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { registerSearch, searchRegister } from '../../sim/check/linearizability/guided-search.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
-import { learnNearby } from '../../sim/check/linearizability/refuted-nearby.ts';
+import { learnNearby } from '../../sim/check/linearizability/conflict-learning.ts';
 import { refused, registerSteps, ValueNumbers } from '../../sim/check/linearizability/register-step.ts';
 import type { RegisterStep } from '../../sim/check/linearizability/register-step.ts';
 import { checkUniqueRegister } from '../../sim/check/linearizability/unique-register.ts';

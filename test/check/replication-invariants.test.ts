@@ -10,7 +10,7 @@ import {
   type PaxosView,
   type PrimaryBackupView,
 } from '../../sim/index.ts';
-import { LogBook, FollowedLog, type LogView } from '../../sim/check/invariants/log-book.ts';
+import { LogBook, FollowedLog, type LogView } from '../../sim/check/invariants/log-trie.ts';
 import { Stage } from './stage.ts';
 
 const NODES = ['n1', 'n2', 'n3'];

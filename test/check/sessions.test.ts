@@ -2,11 +2,11 @@ import { describe, expect, test } from '@jest/globals';
 import { checkGuarantee } from '../../sim/check/consistency/check-guarantee.ts';
 import { checkCausal, checkSequential } from '../../sim/check/consistency/check-sessions.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
-import type { Status } from '../../sim/check/verdict.ts';
+import type { Status } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { numbers, randomHistory } from './register-histories.ts';
 import { sessionsFrom, storeHistory, type StoreConfiguration } from './replicated-sessions.ts';
-import { judgeSessions } from './session-judge.ts';
+import { judgeSessions } from './session-comparison.ts';
 import { bruteSequential, smallSessions } from './session-oracle.ts';
 
 const MODELS = [

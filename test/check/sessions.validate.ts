@@ -3,7 +3,7 @@ import { checkSequential } from '../../sim/check/consistency/check-sessions.ts';
 import { checkStaleness, checkVersionsBehind } from '../../sim/check/consistency/bounded-staleness.ts';
 import { randomHistory } from './register-histories.ts';
 import { smallHistory } from './register-oracle.ts';
-import { judgeSessions } from './session-judge.ts';
+import { judgeSessions } from './session-comparison.ts';
 import { bruteSequential, smallSessions } from './session-oracle.ts';
 import { bruteStale, bruteVersionsBehind } from './staleness-oracle.ts';
 

@@ -1,5 +1,5 @@
 /** Checks at work on nodes whose states a test sets by hand: what a world would tell them, without a world. */
-import { neverBegun } from '../../sim/check/never-begun.ts';
+import { neverBegun } from '../../sim/check/core/unsent-requests.ts';
 import type { Check, CheckRun, NodeView, Operation, Outcome, RunView, Verdict } from '../../sim/index.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };

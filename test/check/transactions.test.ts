@@ -4,7 +4,7 @@ import { checkTransactions } from '../../sim/check/transactions/check-transactio
 import type { Level } from '../../sim/check/transactions/levels.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { largeTransactions, registerTransactions } from './transaction-histories.ts';
-import { judgeTransactions } from './transaction-judge.ts';
+import { judgeTransactions } from './transaction-comparison.ts';
 import { bruteShortestCycle, historyOf, type Micro } from './transaction-oracle.ts';
 
 /** `r x 1,2; a x 3` a read of a list (`-` when empty), an append; `w x 1` and `r x =1` (`=-` initial) for registers; `all x=1`. */

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { reportTiming } from '../support/report-timing.ts';
 import { checkTransactions } from '../../sim/check/transactions/check-transactions.ts';
 import { largeTransactions } from './transaction-histories.ts';
-import { judgeTransactions } from './transaction-judge.ts';
+import { judgeTransactions } from './transaction-comparison.ts';
 
 test('every isolation level agrees with brute force on 100,000 histories', () => {
   let undecided = 0;

@@ -1,7 +1,7 @@
 /** Arbitrary faults of every kind, as JSON that may be read; durations both as numbers and as text. */
 import fc from 'fast-check';
 import { durationText } from '../../sim/base/time.ts';
-import { FAULT_KINDS, type FaultKind } from '../../sim/faults/fault.ts';
+import { FAULT_KINDS, type FaultKind } from '../../sim/faults/core/fault.ts';
 
 const NODES = ['a', 'b', 'c'];
 /** What they aim at: the nodes, zones and regions of the busy world. */

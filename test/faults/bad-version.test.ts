@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
-import * as plan from '../../sim/faults/constructors.ts';
-import { parseFault } from '../../sim/faults/fault.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import * as plan from '../../sim/faults/constructors/index.ts';
+import { parseFault } from '../../sim/faults/core/fault.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { defineActor } from '../../sim/world/actor.ts';
 import type { CallError } from '../../sim/world/call-error.ts';
 import { versionedServer } from '../../models/index.ts';

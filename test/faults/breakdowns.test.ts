@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { hours, s } from '../../sim/base/time.ts';
-import { breakdowns } from '../../sim/faults/constructors.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import { breakdowns } from '../../sim/faults/constructors/index.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 /** Shares of 40 hours, seen every second: how long a was up, b was, and both were. */

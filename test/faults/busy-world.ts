@@ -1,8 +1,8 @@
 /** Three nodes that use everything a fault can touch, every 10 ms, and write down what they see; and the same three idle. */
 import { ms } from '../../sim/base/time.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import type { Fault } from '../../sim/faults/fault.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { defineActor, type Flow, type NodeRef } from '../../sim/world/actor.ts';
 import { CallError } from '../../sim/world/call-error.ts';
 import type { Context } from '../../sim/world/context.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms } from '../../sim/base/time.ts';
-import { clog, connectionReset, isolate, pause, slow } from '../../sim/faults/constructors.ts';
-import type { Fault } from '../../sim/faults/fault.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import { clog, connectionReset, isolate, pause, slow } from '../../sim/faults/constructors/index.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { defineActor, type NodeRef } from '../../sim/world/actor.ts';
 import { CallError } from '../../sim/world/call-error.ts';
 import type { NetworkOptions } from '../../sim/world/topology.ts';

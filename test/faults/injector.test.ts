@@ -1,16 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
-import * as plan from '../../sim/faults/constructors.ts';
-import { FAULT_KINDS, type Fault, type FaultKind } from '../../sim/faults/fault.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule, withoutFault } from '../../sim/faults/schedule.ts';
+import * as plan from '../../sim/faults/constructors/index.ts';
+import { FAULT_KINDS, type Fault, type FaultKind } from '../../sim/faults/core/fault.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule, withoutFault } from '../../sim/faults/core/schedule.ts';
 import { exponential } from '../../sim/random/distribution.ts';
 import { Trace } from '../../sim/trace/trace.ts';
 import type { Flow } from '../../sim/world/actor.ts';
 import type { Context } from '../../sim/world/context.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 import { busyWorld, heardFrom, runUnder, within } from './busy-world.ts';
-import { at, FELT, lasts, statusOf, withPending } from './felt.ts';
+import { at, FELT, lasts, statusOf, withPending } from './observable-faults.ts';
 
 /** Takes every node away before a fault can hit it. */
 const gone = ['a', 'b', 'c'].map((node) => plan.destroy({ at: '10ms', node }));

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
-import * as plan from '../../sim/faults/constructors.ts';
-import type { Fault } from '../../sim/faults/fault.ts';
+import * as plan from '../../sim/faults/constructors/index.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
 import { uniform } from '../../sim/random/distribution.ts';
 import { heardFrom, runUnder, within } from './busy-world.ts';
-import { ALL, at, FELT, lasts, statusOf, withPending } from './felt.ts';
+import { ALL, at, FELT, lasts, statusOf, withPending } from './observable-faults.ts';
 
 describe('a network fault', () => {
   test('partition cuts groups from each other both ways, and nobody else', () => {

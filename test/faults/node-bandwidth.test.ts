@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
-import { bandwidth, nodeBandwidth } from '../../sim/faults/constructors.ts';
-import type { Fault } from '../../sim/faults/fault.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import { bandwidth, nodeBandwidth } from '../../sim/faults/constructors/index.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { defineActor } from '../../sim/world/actor.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 

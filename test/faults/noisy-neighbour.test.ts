@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { ms, s } from '../../sim/base/time.ts';
-import { noisyNeighbour } from '../../sim/faults/constructors.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import { noisyNeighbour } from '../../sim/faults/constructors/index.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 test('a noisy neighbour slows the nodes of its host at the same times, and leaves the usual request alone', () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
-import type { Fault } from '../../sim/faults/fault.ts';
-import { parseSchedule, withoutFault } from '../../sim/faults/schedule.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
+import { parseSchedule, withoutFault } from '../../sim/faults/core/schedule.ts';
 import { anySchedule, PLACES } from './arbitraries.ts';
 import { runUnder } from './busy-world.ts';
 

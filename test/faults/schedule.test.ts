@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { ms, s } from '../../sim/base/time.ts';
-import * as plan from '../../sim/faults/constructors.ts';
-import { FAULT_KINDS, type Fault } from '../../sim/faults/fault.ts';
+import * as plan from '../../sim/faults/constructors/index.ts';
+import { FAULT_KINDS, type Fault } from '../../sim/faults/core/fault.ts';
 import {
   faultText,
   wholeFaultText,
@@ -13,7 +13,7 @@ import {
   scheduleJson,
   targetsOf,
   withoutFault,
-} from '../../sim/faults/schedule.ts';
+} from '../../sim/faults/core/schedule.ts';
 import { constant, exponential } from '../../sim/random/distribution.ts';
 import { anySchedule, faultOfKind, PLACES } from './arbitraries.ts';
 

@@ -14,7 +14,7 @@ import {
   type Fault,
   type NodeRef,
 } from '../../sim/index.ts';
-import { crash } from '../../sim/faults/constructors.ts';
+import { crash } from '../../sim/faults/constructors/index.ts';
 import { heardFrom, runUnder, within } from './busy-world.ts';
 
 interface Lock {

@@ -1,13 +1,13 @@
 import { describe, expect, test } from '@jest/globals';
 import { ms } from '../../sim/base/time.ts';
-import { crash, destroy, isolate, pause, restart, wipe } from '../../sim/faults/constructors.ts';
-import type { Fault } from '../../sim/faults/fault.ts';
-import { Injector } from '../../sim/faults/injector.ts';
-import { schedule } from '../../sim/faults/schedule.ts';
+import { crash, destroy, isolate, pause, restart, wipe } from '../../sim/faults/constructors/index.ts';
+import type { Fault } from '../../sim/faults/core/fault.ts';
+import { Injector } from '../../sim/faults/inject/injector.ts';
+import { schedule } from '../../sim/faults/core/schedule.ts';
 import { defineActor, type NodeRef } from '../../sim/world/actor.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 import { runUnder } from './busy-world.ts';
-import { statusOf } from './felt.ts';
+import { statusOf } from './observable-faults.ts';
 
 interface Replica {
   put(p: { value: string }): void;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { parseFault, type Fault } from '../../sim/faults/fault.ts';
-import { faultJson } from '../../sim/faults/fault-json.ts';
-import { crash, isolate, partition, pause } from '../../sim/faults/constructors.ts';
-import { healedAt, parseSchedule, schedule, scheduleJson } from '../../sim/faults/schedule.ts';
-import { knownFrom } from '../../sim/faults/targets.ts';
+import { parseFault, type Fault } from '../../sim/faults/core/fault.ts';
+import { faultJson } from '../../sim/faults/core/fault-json.ts';
+import { crash, isolate, partition, pause } from '../../sim/faults/constructors/index.ts';
+import { healedAt, parseSchedule, schedule, scheduleJson } from '../../sim/faults/core/schedule.ts';
+import { knownFrom } from '../../sim/faults/core/targets.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { least } from '../../sim/search/bisect.ts';
 import { ddmin } from '../../sim/search/ddmin.ts';

@@ -80,7 +80,7 @@ export const NODE_ROOMS: readonly string[] = ['programs', 'cli', 'bench'];
 
 /** Where users look things up in their editor: doc-comments.ts wants everything there to have a comment. */
 export const DOCUMENTED: readonly string[] = [
-  'sim/faults/constructors.ts',
+  'sim/faults/constructors/index.ts',
   'sim/faults/constructors/',
   'sim/faults/kinds/',
 ];

@@ -32,7 +32,7 @@ describe('directions', () => {
     ['sim/base/time.ts', `export * from '../world/world.ts';`],
     ['sim/base/time.ts', `import('../world/world.ts');`],
     ['sim/trace/trace.ts', `import { histogram } from '../metrics/histogram.ts';`],
-    ['sim/check/verdict.ts', `import { run } from '../run.ts';`],
+    ['sim/check/core/verdict.ts', `import { run } from '../run.ts';`],
     ['sim/run.ts', `import { search } from './search/search.ts';`],
     ['sim/world/node.ts', `import { run } from '../index.ts';`],
     ['sim/world/node.ts', `import { raft } from '../../models/raft/raft.ts';`],
@@ -55,7 +55,7 @@ describe('directions', () => {
   test.each([
     ['sim/random/stream.ts', `import { us } from '../base/time.ts';`],
     ['sim/base/time.ts', `import { assert } from './assert.ts';`],
-    ['sim/check/verdict.ts', `import { world } from '../world/world.ts';`],
+    ['sim/check/core/verdict.ts', `import { world } from '../world/world.ts';`],
     ['sim/run.ts', `import { scenario } from './scenario.ts';`],
     ['sim/index.ts', `export { search } from './search/search.ts';`],
     ['models/raft/raft.ts', `import { us } from '../../sim/index.ts';`],
@@ -349,7 +349,7 @@ describe('doc comments', () => {
   });
 
   test('other places may do without', () => {
-    expect(findingsOf(docComments, { 'sim/faults/injector.ts': 'export const a = 1;' })).toEqual([]);
+    expect(findingsOf(docComments, { 'sim/faults/inject/injector.ts': 'export const a = 1;' })).toEqual([]);
   });
 });
 

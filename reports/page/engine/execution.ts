@@ -8,7 +8,7 @@ import {
   type RunResult,
   type Scenario,
 } from '../../../sim/index.ts';
-import type { Status, Verdict } from '../../../sim/check/verdict.ts';
+import type { Status, Verdict } from '../../../sim/check/core/verdict.ts';
 import { failureText, headline } from '../../analysis/headline.ts';
 import { pageData } from '../../html/page-data.ts';
 import { partsOf } from '../../html/sections.ts';

@@ -1,5 +1,5 @@
 /** What a page asks of its engine, and what the engine answers. Plain data: it crosses from thread to thread. */
-import type { Status } from '../../../sim/check/verdict.ts';
+import type { Status } from '../../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../../sim/trace/trace.ts';

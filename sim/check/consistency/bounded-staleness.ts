@@ -14,11 +14,11 @@ import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import { checkRegister } from '../linearizability/linearizable-register.ts';
-import type { Witness } from '../verdict.ts';
+import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { intervalText, observedText, operationText, placedText } from './operation-words.ts';
+import { intervalText, observedText, operationText, placedText } from './format-operation.ts';
 import { CountAbove } from './count-above.ts';
-import { grouped } from './grouped.ts';
+import { grouped } from './group-by.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { VersionedStep, VersionOptions } from './session-versions.ts';
 

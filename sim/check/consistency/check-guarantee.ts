@@ -1,9 +1,9 @@
 /** A session guarantee's answer for a whole history, with the operations that break it. */
 import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Edge, Witness } from '../verdict.ts';
+import type { Edge, Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { intervalText, observedText, operationText, placedText } from './operation-words.ts';
+import { intervalText, observedText, operationText, placedText } from './format-operation.ts';
 import { brokenGuarantee } from './session-guarantees.ts';
 import type { BrokenGuarantee, SessionGuarantee } from './session-guarantees.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';

@@ -13,7 +13,7 @@ import { decideSequential } from './sequential-decision.ts';
 import { SESSION_OPTIONS, sessionsOf } from './session-steps.ts';
 import type { Sessions, SessionOptions } from './session-steps.ts';
 import { explained, shrinkHistory } from './shrink-history.ts';
-import type { Status } from '../verdict.ts';
+import type { Status } from '../core/verdict.ts';
 
 export interface SequentialOptions extends SessionOptions {
   /** Branching moves of the search before the answer is `undecided`. Default: 1,000,000, a few seconds. */

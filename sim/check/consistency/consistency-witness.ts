@@ -1,7 +1,7 @@
 /** Builds the witness of a session model's violation: the sentence, the operations and why each comes before another. */
 import type { Operation } from '../../history/operation.ts';
-import type { Edge, Status, Witness } from '../verdict.ts';
-import { assignedText, intervalText, observedText, operationText, placedText } from './operation-words.ts';
+import type { Edge, Status, Witness } from '../core/verdict.ts';
+import { assignedText, intervalText, observedText, operationText, placedText } from './format-operation.ts';
 import type { OrderEdge } from './partial-order.ts';
 import type { UnexplainedRead } from './reads-from.ts';
 import type { Contradiction } from './saturation.ts';

@@ -2,9 +2,9 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
-import { nodesOfRoles } from '../roles.ts';
-import { nothingJudged } from '../unjudged.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
+import { nodesOfRoles } from '../core/roles.ts';
+import { nothingJudged } from '../core/not-evaluated.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
 
 export interface ConvergesOptions {

@@ -11,10 +11,10 @@
 import { canonicalJson } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Witness } from '../verdict.ts';
+import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { grouped } from './grouped.ts';
-import { placedText, valueText } from './operation-words.ts';
+import { grouped } from './group-by.ts';
+import { placedText, valueText } from './format-operation.ts';
 
 export interface ReplicaState {
   readonly replica: string;

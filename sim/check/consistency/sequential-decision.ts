@@ -15,7 +15,7 @@ import type { Contradiction } from './saturation.ts';
 import { searchMerge } from './sequential-search.ts';
 import { NONE } from './session-steps.ts';
 import type { Sessions } from './session-steps.ts';
-import type { Status } from '../verdict.ts';
+import type { Status } from '../core/verdict.ts';
 
 export interface SequentialDecision {
   readonly status: Status;

@@ -15,7 +15,7 @@
 import type { PartialOrder } from './partial-order.ts';
 import { NONE } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
-import type { Status } from '../verdict.ts';
+import type { Status } from '../core/verdict.ts';
 
 export interface MergeResult {
   readonly status: Status;

@@ -10,7 +10,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -18,7 +18,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** `prepared`: it has voted yes. `precommitted`: it knows that all have (three phases). */
 export type ParticipantState = 'working' | 'prepared' | 'precommitted' | 'committed' | 'aborted';

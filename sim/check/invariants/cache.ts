@@ -8,7 +8,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -16,7 +16,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** A cache as the checks see it. Versions of a key grow. */
 export interface CacheView {

@@ -7,9 +7,9 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Check, RunView } from '../check.ts';
-import { noneAnswered, nothingJudged } from '../unjudged.ts';
-import type { Verdict } from '../verdict.ts';
+import type { Check, RunView } from '../core/check.ts';
+import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
+import type { Verdict } from '../core/verdict.ts';
 
 export interface ConservationOptions {
   /** What every read must see, by account, in sum. */

@@ -6,7 +6,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -14,7 +14,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** A member of a group as the checks see it. */
 export interface ConsumerView {

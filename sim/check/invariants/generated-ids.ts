@@ -8,9 +8,9 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Check, RunView } from '../check.ts';
-import { noneAnswered, nothingJudged } from '../unjudged.ts';
-import type { Verdict, Witness } from '../verdict.ts';
+import type { Check, RunView } from '../core/check.ts';
+import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
+import type { Verdict, Witness } from '../core/verdict.ts';
 
 /** An id taken apart. */
 export interface IdFields {

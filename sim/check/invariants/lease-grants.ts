@@ -6,7 +6,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText } from '../../base/time.ts';
-import type { Check, NodeView } from '../check.ts';
+import type { Check, NodeView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -14,7 +14,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** One grant, on the clock of the service. */
 export interface Grant {

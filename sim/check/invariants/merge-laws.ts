@@ -8,7 +8,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson, copyOf } from '../../base/json.ts';
-import type { Check, NodeView } from '../check.ts';
+import type { Check, NodeView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -16,7 +16,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 export interface MergeLaws<T> {
   /** The least upper bound of two states. It changes neither. */

@@ -7,9 +7,9 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Check, RunView } from '../check.ts';
-import { nothingJudged } from '../unjudged.ts';
-import type { Verdict } from '../verdict.ts';
+import type { Check, RunView } from '../core/check.ts';
+import { nothingJudged } from '../core/not-evaluated.ts';
+import type { Verdict } from '../core/verdict.ts';
 
 export interface MessageOrderOptions {
   /** Messages of one lane keep their order; undefined: this one may come at any time. Default: the producer. */

@@ -12,8 +12,8 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
-import { disjointQuorums } from '../quorum-intersection.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
+import { disjointQuorums } from './quorum-intersection.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -22,7 +22,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** What an acceptor has accepted in a slot. Ballots are compared as numbers: of two proposers in one round, one is higher. */
 export interface AcceptedValue {

@@ -7,7 +7,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -15,7 +15,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** A node as the checks see it: what it acts upon. */
 export interface ShardView {

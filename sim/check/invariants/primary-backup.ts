@@ -7,8 +7,8 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
-import { FollowedLog, LogBook, type Entry, type LogView } from './log-book.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
+import { FollowedLog, LogBook, type Entry, type LogView } from './log-trie.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -16,7 +16,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** A replica as the checks see it. */
 export interface PrimaryBackupView {

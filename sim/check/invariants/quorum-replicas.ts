@@ -9,7 +9,7 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -18,7 +18,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 export interface QuorumReplicasOptions<S, T> extends ReadingOptions {
   /** What a replica holds that would outlive a crash: the timestamp of each key, or of each that may have changed. */

@@ -2,7 +2,7 @@
 import type { RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { TERMS, VOTES } from './raft-properties.ts';
-import type { Breaches } from './shared-reading.ts';
+import type { Breaches } from './shared-observer.ts';
 
 export function judgeBallots(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Breaches): void {
   if (!server.isKnown) return;

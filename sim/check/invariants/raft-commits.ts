@@ -1,10 +1,10 @@
 /** Leaders and commits: what is committed stays so, for every server and every later leader (§5.4). */
 import { instantText, type Micros } from '../../base/time.ts';
-import { ancestor, type Entry } from './log-book.ts';
+import { ancestor, type Entry } from './log-trie.ts';
 import { durableIndexOf, type RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { COMPLETENESS, DURABLE, ELECTION_SAFETY, OWN_TERM, SNAPSHOTS, STATE_MACHINE } from './raft-properties.ts';
-import type { Breaches } from './shared-reading.ts';
+import type { Breaches } from './shared-observer.ts';
 
 interface Committed {
   readonly entry: Entry;

@@ -1,10 +1,10 @@
 /** What one server may do with its log and its indexes, and what two logs must have in common (§5.3). */
 import { instantText } from '../../base/time.ts';
-import { firstDifference, type Clash, type LogBook } from './log-book.ts';
+import { firstDifference, type Clash, type LogBook } from './log-trie.ts';
 import type { RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { APPEND_ONLY, INDEXES, LOG_MATCHING, STATE_MACHINE } from './raft-properties.ts';
-import type { Breaches } from './shared-reading.ts';
+import type { Breaches } from './shared-observer.ts';
 
 /** `lost`: the lowest index whose entry is gone or another one, although the server did not restart. */
 export function judgeLog(

@@ -1,5 +1,5 @@
 /** A Raft server as it was when it was last looked at. */
-import { FollowedLog, type LogBook } from './log-book.ts';
+import { FollowedLog, type LogBook } from './log-trie.ts';
 import type { RaftRole, RaftView } from './raft-view.ts';
 
 export class RaftServer {

@@ -1,5 +1,5 @@
 /** A Raft server as the checks see it. */
-import type { LogView } from './log-book.ts';
+import type { LogView } from './log-trie.ts';
 
 export type RaftRole = 'follower' | 'precandidate' | 'candidate' | 'leader';
 

@@ -10,8 +10,8 @@
  * one comparison, whatever the length of the log (log-book.ts); a boot, and the end of the run, one look at the whole log.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
-import { LogBook } from './log-book.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
+import { LogBook } from './log-trie.ts';
 import { judgeBallots } from './raft-ballots.ts';
 import { RaftCommits } from './raft-commits.ts';
 import { judgeLog } from './raft-log.ts';
@@ -25,7 +25,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 export interface RaftOptions<S> extends ReadingOptions {
   readonly view: (state: S) => RaftView;

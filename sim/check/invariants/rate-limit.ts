@@ -13,7 +13,7 @@ import { numberWithin } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, s, type Duration, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -21,7 +21,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 
 /** How many a limiter has admitted, and refused, since it booted. */
 export interface LimiterCounts {

@@ -4,8 +4,8 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
-import type { Check, RunView } from '../check.ts';
-import type { Verdict, Witness } from '../verdict.ts';
+import type { Check, RunView } from '../core/check.ts';
+import type { Verdict, Witness } from '../core/verdict.ts';
 
 /** Something that a saga has done, or undone, where its effects are kept. */
 export interface SagaEffect {

@@ -11,8 +11,8 @@ import { wholeNumber } from '../../base/numbers.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import type { RunView } from '../check.ts';
-import type { Breach } from './shared-reading.ts';
+import type { RunView } from '../core/check.ts';
+import type { Breach } from './shared-observer.ts';
 
 /** Protocol periods of the observer's own, a whole number of at least 1. */
 export interface OwnPeriods {

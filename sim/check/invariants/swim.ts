@@ -13,7 +13,7 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import type { Check, NodeView, RunView } from '../check.ts';
+import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
   READING_OPTIONS,
   isRunning,
@@ -21,7 +21,7 @@ import {
   type Breaches,
   type Reading,
   type ReadingOptions,
-} from './shared-reading.ts';
+} from './shared-observer.ts';
 import { Completeness, readNoticeBound, type NoticeBound, type OwnPeriods } from './swim-completeness.ts';
 
 export interface MemberOpinion {

@@ -1,7 +1,7 @@
 /** Linearizability of any object that has a model; a violation is reduced to the few operations that contradict each other. */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Witness } from '../verdict.ts';
+import type { Witness } from '../core/verdict.ts';
 import {
   coreOf,
   shortestFailingPrefix,

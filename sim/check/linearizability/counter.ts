@@ -9,7 +9,7 @@ import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Decision } from './counterexample.ts';
 import type { Automaton, Call, ObjectConflict, ObjectModel } from './object-model.ts';
-import type { ObjectWords } from './object-words.ts';
+import type { ObjectWords } from './object-formatter.ts';
 import { decideBySearch } from './sequential-search.ts';
 import { withoutDeadlines, type Span } from './span.ts';
 import { unitCounterConflict, type UnitConflict } from './unit-counter.ts';

@@ -9,7 +9,7 @@
  *
  * A trial that runs out of steps counts as "may be explainable", so the result is always a proof, only less small.
  */
-import type { Status } from '../verdict.ts';
+import type { Status } from '../core/verdict.ts';
 import { prefixOf, type Span } from './span.ts';
 
 /** Search steps for one trial, and for all trials of one counterexample. */

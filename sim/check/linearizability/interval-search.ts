@@ -6,7 +6,7 @@
  * A configuration is known by (next completion, set of open steps already placed, state, indefinite steps used), a few
  * words however long the history is; one that failed is not entered again. What the object does is the subclass's.
  */
-import type { Status } from '../verdict.ts';
+import type { Status } from '../core/verdict.ts';
 import { ConfigurationMemo } from './configuration-memo.ts';
 import { NONE, type Windows } from './search-window.ts';
 import { FOREVER, type Span } from './span.ts';

@@ -10,10 +10,10 @@
  * had acquired that makes no difference; else a crowded window refutes it (crowded-window.ts), or the search decides.
  */
 import { contradictingBlocks, type Block } from './blocks.ts';
-import { crowdedWindow } from './crowded-window.ts';
+import { crowdedWindow } from './lock-imbalance.ts';
 import type { Decision } from './counterexample.ts';
 import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
-import type { ObjectWords } from './object-words.ts';
+import type { ObjectWords } from './object-formatter.ts';
 import { decideBySearch } from './sequential-search.ts';
 import { FOREVER, valueKey, type Span } from './span.ts';
 

@@ -1,7 +1,7 @@
 /** What the checkers know of an object: its sequential specification, and a quicker decision procedure where there is one. */
 import type { Operation } from '../../history/operation.ts';
 import type { Conflict, Decision } from './counterexample.ts';
-import type { ObjectWords } from './object-words.ts';
+import type { ObjectWords } from './object-formatter.ts';
 import type { Span } from './span.ts';
 
 /**

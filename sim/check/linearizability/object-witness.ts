@@ -1,10 +1,10 @@
 /** Builds the witness of an object's violation: the sentence, the smallest set of operations, and what orders them. */
 import type { Operation } from '../../history/operation.ts';
-import type { Witness } from '../verdict.ts';
+import type { Witness } from '../core/verdict.ts';
 import type { FailingPrefix, Trials } from './counterexample.ts';
 import type { ObjectConflict, ObjectModel, Settled } from './object-model.ts';
-import { ObjectWords } from './object-words.ts';
-import { explainedPrefix, ORDER_BUDGET } from './explained-prefix.ts';
+import { ObjectWords } from './object-formatter.ts';
+import { explainedPrefix, ORDER_BUDGET } from './linearizable-prefix.ts';
 import { indefiniteReasons, lastEventBefore, realTimeEdges } from './ordering.ts';
 import { searchSequential } from './sequential-search.ts';
 import { valueKey, type Span } from './span.ts';

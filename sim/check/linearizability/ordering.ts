@@ -1,8 +1,8 @@
 /** What a counterexample says of the order of its operations, whatever the object is. */
 import type { Operation } from '../../history/operation.ts';
-import type { Edge } from '../verdict.ts';
+import type { Edge } from '../core/verdict.ts';
 import type { Span } from './span.ts';
-import type { Words } from './words.ts';
+import type { Words } from './value-formatter.ts';
 
 /** Indefinite operations explained one by one. */
 const MOST_INDEFINITE = 8;

@@ -1,7 +1,7 @@
 /** Linearizability is local: a history is linearizable if and only if each object's part of it is (Herlihy and Wing, 1990). */
 import { wholeNumber } from '../../base/numbers.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Status, Witness } from '../verdict.ts';
+import type { Status, Witness } from '../core/verdict.ts';
 
 export interface LinearizabilityResult {
   readonly status: Status;

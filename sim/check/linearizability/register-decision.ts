@@ -1,7 +1,7 @@
 /** One register's answer: the comparison of blocks where values are unique, the guided search where they are not. */
 import type { Decision } from './counterexample.ts';
 import { registerSearch } from './guided-search.ts';
-import { learnNearby } from './refuted-nearby.ts';
+import { learnNearby } from './conflict-learning.ts';
 import type { RegisterStep } from './register-step.ts';
 import { checkUniqueRegister } from './unique-register.ts';
 import type { UniqueConflict } from './unique-register.ts';

@@ -1,16 +1,16 @@
 /** Builds the witness of a register's violation: the sentence, the smallest set of operations, and what orders them. */
 import type { Operation } from '../../history/operation.ts';
-import type { Edge, Witness } from '../verdict.ts';
+import type { Edge, Witness } from '../core/verdict.ts';
 import { coreOf, shortestFailingPrefix, Trials } from './counterexample.ts';
 import type { Decision, FailingPrefix } from './counterexample.ts';
-import { explainedPrefix, ORDER_BUDGET } from './explained-prefix.ts';
+import { explainedPrefix, ORDER_BUDGET } from './linearizable-prefix.ts';
 import { searchRegister } from './guided-search.ts';
 import { indefiniteReasons, lastEventBefore, realTimeEdges } from './ordering.ts';
 import { evidenceAgainst, provingIds } from './register-evidence.ts';
 import type { Evidence } from './register-evidence.ts';
-import { withoutSuperseded } from './refuted-nearby.ts';
+import { withoutSuperseded } from './conflict-learning.ts';
 import { registerReduction } from './register-reduction.ts';
-import { RegisterWords } from './register-sentence.ts';
+import { RegisterWords } from './register-formatter.ts';
 import { INITIAL, NOTHING } from './register-step.ts';
 import type { RegisterStep, ValueNumbers } from './register-step.ts';
 import type { UniqueConflict } from './unique-register.ts';

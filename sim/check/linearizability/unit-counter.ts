@@ -9,7 +9,7 @@
  * does (earliest deadline first; an addition of unknown outcome has no deadline and need not be used). An addition that
  * ended before the window of its slot, or before what is read last, came too late.
  */
-import { EarliestFirst } from './earliest-first.ts';
+import { EarliestFirst } from './completion-heap.ts';
 import { FOREVER, type Span } from './span.ts';
 
 /** A read's span, and the number of units that it saw. */

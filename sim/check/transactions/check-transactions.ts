@@ -9,7 +9,7 @@
  */
 import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Status, Witness } from '../verdict.ts';
+import type { Status, Witness } from '../core/verdict.ts';
 import { cyclesOf } from './cycles.ts';
 import type { Cycle } from './cycles.ts';
 import { dependenciesOf } from './dependencies.ts';
@@ -17,9 +17,9 @@ import { implies, LEVELS, refutedBy, weakestOf } from './levels.ts';
 import type { Level } from './levels.ts';
 import { observe, TRANSACTION_OPTIONS } from './observations.ts';
 import { possibleOrders } from './possible-orders.ts';
-import { smallestPart } from './smallest-part.ts';
+import { smallestPart } from './minimal-subset.ts';
 import type { Observations, ReadAnomaly, ReadAnomalyName, TransactionOptions } from './observations.ts';
-import { TransactionWords } from './transaction-words.ts';
+import { TransactionWords } from './anomaly-formatter.ts';
 import { transactionsOf } from './transaction.ts';
 import { pairAnomalies } from './update-anomalies.ts';
 import type { PairAnomaly } from './update-anomalies.ts';

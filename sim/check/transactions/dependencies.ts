@@ -7,7 +7,7 @@
  * Where many come before many (readers before all the unread, completions before later invocations), an auxiliary node keeps the
  * number of edges linear.
  */
-import { grouped } from '../consistency/grouped.ts';
+import { grouped } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';

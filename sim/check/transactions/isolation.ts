@@ -1,7 +1,7 @@
 /** Isolation levels as checks of a scenario: the operations `txn` are judged, others are left out. */
 import { checkOptions } from '../../base/options.ts';
-import type { Check } from '../check.ts';
-import { noneAnswered, nothingJudged } from '../unjudged.ts';
+import type { Check } from '../core/check.ts';
+import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
 import { checkTransactions } from './check-transactions.ts';
 import type { Level } from './levels.ts';
 import { TRANSACTION_OPTIONS, type TransactionOptions } from './observations.ts';

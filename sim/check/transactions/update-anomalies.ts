@@ -1,5 +1,5 @@
 /** Anomalies of pairs of transactions that need no cycle to be seen: lost updates and fractured reads. */
-import { grouped } from '../consistency/grouped.ts';
+import { grouped } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';

@@ -6,7 +6,7 @@
  * who read the first version before the second writer: a polygraph (Papadimitriou, 1979). Where one way would close a cycle the
  * other is taken; what is left is tried, first in the order of completion.
  */
-import { grouped } from '../consistency/grouped.ts';
+import { grouped } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Level } from './levels.ts';
 import type { Observations } from './observations.ts';

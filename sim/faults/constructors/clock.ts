@@ -3,7 +3,7 @@
  * timers and deadlines run.
  */
 import type { Duration } from '../../base/time.ts';
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { TimedOnNode } from './options.ts';
 import { plan } from './plan.ts';
 

@@ -1,5 +1,5 @@
 /** Faults of disks. A write is read back at once; only `fsync` makes it durable, and only a crash tells the difference. */
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { InstantOnNode, TimedOnNode } from './options.ts';
 import { plan } from './plan.ts';
 

@@ -4,7 +4,7 @@
  */
 import type { Duration } from '../../base/time.ts';
 import type { Distribution } from '../../random/distribution-spec.ts';
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { InstantOnLinks, TimedOnLinks, TimedOnNode, Targets } from './options.ts';
 import { plan } from './plan.ts';
 

@@ -1,5 +1,5 @@
 /** Faults of load: clients ask for more, or all for the same; a dependency half works. */
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { TimedOnNode, Targets, Timed } from './options.ts';
 import { plan } from './plan.ts';
 

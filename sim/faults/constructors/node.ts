@@ -1,7 +1,7 @@
 /** Faults of nodes: each stops or slows one machine. */
 import type { Duration } from '../../base/time.ts';
 import type { Distribution } from '../../random/distribution-spec.ts';
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { InstantOnNode, TimedOnNode } from './options.ts';
 import { plan } from './plan.ts';
 

@@ -3,7 +3,7 @@
  * That is so for datagrams; a stream sends again, and breaks after 15 s.
  */
 import type { Duration } from '../../base/time.ts';
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { TimedOnNode, Target, Targets, Timed } from './options.ts';
 import { plan } from './plan.ts';
 

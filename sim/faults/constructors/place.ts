@@ -1,6 +1,6 @@
 /** Faults that hit many nodes at once. */
 import type { Duration } from '../../base/time.ts';
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { Target, Targets, Timed } from './options.ts';
 import { plan } from './plan.ts';
 

@@ -1,5 +1,5 @@
 /** From what a constructor was given to the data of a fault. */
-import { parseFault, type FaultKind, type FaultOf } from '../fault.ts';
+import { parseFault, type FaultKind, type FaultOf } from '../core/fault.ts';
 
 const nameOf = (target: unknown): unknown =>
   typeof target === 'object' && target !== null && 'id' in target ? target.id : target;

@@ -1,6 +1,6 @@
 /** Faults of what is released. */
 import type { Duration } from '../../base/time.ts';
-import type { FaultOf } from '../fault.ts';
+import type { FaultOf } from '../core/fault.ts';
 import type { Targets, Timed } from './options.ts';
 import { plan } from './plan.ts';
 

@@ -3,7 +3,7 @@ import { byName } from '../../base/by-name.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { refuseUnknownFields } from '../../base/known-fields.ts';
 import { ms, parseDuration, type Duration, type Micros } from '../../base/time.ts';
-import { FAULT_KINDS, type FaultKind } from '../fault.ts';
+import { FAULT_KINDS, type FaultKind } from '../core/fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
 import type { NemesisTopology } from './topology.ts';
 

@@ -7,8 +7,8 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
-import type { Fault } from '../../faults/fault.ts';
-import { schedule, scheduleJson, type FaultSchedule } from '../../faults/schedule.ts';
+import type { Fault } from '../../faults/core/fault.ts';
+import { schedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
 import { readParams } from '../../params.ts';
 import type { Scenario } from '../../scenario.ts';
 import { VERSION } from '../../version.ts';

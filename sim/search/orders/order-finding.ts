@@ -1,5 +1,5 @@
 /** A violation that an order has brought about: with as few deviations as will do, in words, and as a repro. */
-import { isCheckNamed } from '../../check/check-id.ts';
+import { isCheckNamed } from '../../check/core/check-id.ts';
 import type { Repro } from '../../repro.ts';
 import { reproOf } from '../../repro.ts';
 import type { Scenario } from '../../scenario.ts';

@@ -24,8 +24,8 @@ import {
   type ProtectedResourceState,
 } from '../../../models/index.ts';
 import leaseDriftDesigns from '../../../scenarios/lease-drift.ts';
-import { Injector } from '../../../sim/faults/injector.ts';
-import { schedule } from '../../../sim/faults/schedule.ts';
+import { Injector } from '../../../sim/faults/inject/injector.ts';
+import { schedule } from '../../../sim/faults/core/schedule.ts';
 import { drive, newWorld } from '../../support/bare-world.ts';
 import { designOf } from '../../support/design.ts';
 

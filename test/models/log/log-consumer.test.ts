@@ -11,8 +11,8 @@ import {
   type LogConsumerOptions,
   type LogControllerOptions,
 } from '../../../models/index.ts';
-import { Injector } from '../../../sim/faults/injector.ts';
-import { schedule } from '../../../sim/faults/schedule.ts';
+import { Injector } from '../../../sim/faults/inject/injector.ts';
+import { schedule } from '../../../sim/faults/core/schedule.ts';
 import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
 import type { World } from '../../../sim/world/world.ts';
 import { drive } from '../../support/bare-world.ts';

@@ -11,8 +11,8 @@ import {
   type Context,
   type NodeRef,
 } from '../../../sim/index.ts';
-import { Injector } from '../../../sim/faults/injector.ts';
-import { schedule } from '../../../sim/faults/schedule.ts';
+import { Injector } from '../../../sim/faults/inject/injector.ts';
+import { schedule } from '../../../sim/faults/core/schedule.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import {
   messageReceiver,

@@ -1,0 +1,34 @@
+/** Decides which checks apply to a run, and keeps checks from passing in a run in which the system did nothing. */
+import type { Micros } from '../../base/time.ts';
+import { userRequests } from '../../history/client-groups.ts';
+import type { World } from '../../world/world.ts';
+import type { Check } from './check.ts';
+import { undecidedIfHeld } from './not-evaluated.ts';
+import type { Verdict } from './verdict.ts';
+
+/** Leaves out the checks that are about faults, such as recovery, if the run has none. */
+export const applicableChecks = (checks: readonly Check[], hasFaults: boolean): readonly Check[] =>
+  hasFaults ? checks : checks.filter(({ needsFaults }) => needsFaults !== true);
+
+/** Leaves out unmet `sometimes` checks. They confirm that a scenario's faults caused what it is about, so they do not apply to its baseline run. */
+export const withoutUnmetCoverage = (verdicts: readonly Verdict[]): readonly Verdict[] =>
+  verdicts.filter(({ kind, status }) => kind !== 'sometimes' || status !== 'violated');
+
+/** Changes `held` to `undecided` if the system did no work: every invariant holds in a system that is down. */
+export function withoutVacuousPasses(
+  verdicts: readonly Verdict[],
+  world: World,
+  firstFaultAt: Micros | undefined,
+): readonly Verdict[] {
+  const why = whyIdle(world, firstFaultAt);
+  return why === undefined ? verdicts : verdicts.map((verdict) => undecidedIfHeld(verdict, `nothing to judge: ${why}`));
+}
+
+function whyIdle({ history, network, nodes }: World, firstFaultAt: Micros | undefined): string | undefined {
+  const requests = userRequests(history.operations);
+  if (requests.some(({ outcome }) => outcome === 'ok')) return undefined;
+  if (requests.length > 0) return `none of ${requests.length} requests succeeded`;
+  // A node that works alone needs no messages, unless it is down from the start.
+  const isDown = nodes.some(({ status }) => status !== 'up') && (network.sent > 0 || firstFaultAt === 0);
+  return isDown && network.delivered === 0 ? 'nodes are down and no message was delivered' : undefined;
+}

@@ -1,0 +1,131 @@
+/** The checks of one run, at work: each is told of the nodes that it watches, and of no others. */
+import { guarded } from '../../base/guarded.ts';
+import type { Micros } from '../../base/time.ts';
+import { neverBegun, type NeverBegun } from './unsent-requests.ts';
+import { waitingAt } from '../../world/waiting.ts';
+import type { NodeRef } from '../../world/actor.ts';
+import type { Node } from '../../world/node.ts';
+import type { Observer, World } from '../../world/world.ts';
+import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
+import { withCauses, type Disturbance } from './loss.ts';
+import { Setbacks } from './disruptions.ts';
+import type { Verdict } from './verdict.ts';
+import { beginning, verdictFrom } from './validation.ts';
+
+/** What is known of a run before it begins. */
+export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults'>;
+
+class WorldView implements RunView {
+  readonly end: Micros;
+  readonly healedAt: Micros | undefined;
+  readonly recoveryFrom: Micros | undefined;
+  readonly firstFaultAt: Micros | undefined;
+  readonly faults: RunSpan['faults'];
+  private readonly world: World;
+
+  constructor(world: World, span: RunSpan) {
+    this.world = world;
+    this.end = span.end;
+    this.healedAt = span.healedAt;
+    this.recoveryFrom = span.recoveryFrom;
+    this.firstFaultAt = span.firstFaultAt;
+    this.faults = span.faults;
+  }
+
+  get now(): Micros {
+    return this.world.now;
+  }
+
+  get nodes(): readonly NodeView[] {
+    return this.world.nodes;
+  }
+
+  get operations(): RunView['operations'] {
+    return this.world.history.operations;
+  }
+
+  get metrics(): RunView['metrics'] {
+    return this.world.metrics;
+  }
+
+  neverBegun(longest: Micros, among = this.operations): readonly NeverBegun[] {
+    const { now, nodes } = this.world;
+    return neverBegun({
+      operations: among,
+      waiting: waitingAt(nodes, now),
+      end: now,
+      longest: () => longest,
+    });
+  }
+
+  node(ref: NodeRef | string): NodeView {
+    return this.world.named(typeof ref === 'string' ? ref : ref.id);
+  }
+
+  state<S>(ref: NodeRef | string): S | undefined {
+    const node = this.node(ref);
+    return node.status === 'up' || node.status === 'paused' ? (node.state as S) : undefined;
+  }
+}
+
+export class CheckBoard implements Observer {
+  readonly view: RunView;
+  private readonly world: World;
+  private readonly setbacks: Setbacks | undefined;
+  private readonly checks: readonly Check[];
+  private readonly runs: CheckRun[];
+  /** By node index: the checks that watch it. */
+  private readonly watchers: CheckRun[][] = [];
+
+  constructor(world: World, span: RunSpan, checks: readonly Check[]) {
+    this.world = world;
+    this.setbacks = checks.some(({ findsLosses }) => findsLosses === true) ? new Setbacks(world) : undefined;
+    const view = new WorldView(world, span);
+    this.view = view;
+    this.checks = checks;
+    this.runs = checks.map((check) => {
+      const run = beginning(check, view);
+      if (run.handled !== undefined) {
+        for (const id of check.watches?.(view) ?? []) {
+          const node = world.named(id);
+          node.watched = true;
+          (this.watchers[node.index] ??= []).push(run);
+        }
+      }
+      return run;
+    });
+    world.observers.push(this);
+  }
+
+  handled(node: Node): void {
+    const watchers = this.watchers[node.index];
+    if (watchers !== undefined) for (const run of watchers) run.handled?.(node);
+  }
+
+  disturbed(): void {
+    for (const run of this.runs) run.disturbed?.();
+  }
+
+  /** `faults`: what became of those that were planned. `faultless`: makes the same run without them; undefined when that breaks off. */
+  finish(faults: readonly Disturbance[], faultless: () => FaultlessRun | undefined): readonly Verdict[] {
+    let other: FaultlessRun | undefined;
+    const verdicts = this.runs.map((run, i) => {
+      const { name, id = name } = this.checks[i] as Check;
+      const asked = <T>(act: () => T): T =>
+        guarded(
+          () => `the check “${name}”`,
+          act,
+          () => false,
+        );
+      const verdict = verdictFrom(
+        asked(() => run.finish()),
+        name,
+      );
+      if (verdict.status !== 'violated' || run.withoutFaults === undefined) return { ...verdict, id };
+      const without = (other ??= faultless());
+      return { ...((without && asked(() => run.withoutFaults?.(without))) ?? verdict), id };
+    });
+    if (this.setbacks === undefined) return verdicts;
+    return withCauses(verdicts, this.world.history.operations, this.setbacks.all, faults);
+  }
+}

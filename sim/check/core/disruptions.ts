@@ -1,0 +1,49 @@
+/** What befalls nodes and can undo what they have acknowledged: crashes, and the loss of the lead. */
+import { phaseRank, type PhaseRank } from '../../base/phases.ts';
+import type { Micros } from '../../base/time.ts';
+import type { Node } from '../../world/node.ts';
+import type { CrashLoss, Observer, World } from '../../world/world.ts';
+
+export type Setback = { readonly at: Micros; readonly node: string } & (
+  | ({ readonly kind: 'crash' } & CrashLoss)
+  | { readonly kind: 'failover'; readonly was: string; readonly became: string }
+);
+
+export class Setbacks implements Observer {
+  readonly all: Setback[] = [];
+  private readonly world: World;
+  private readonly ranks = new Map<string, PhaseRank>();
+  /** By node index: its phase, and the one in which it leads or led last. */
+  private readonly phases: string[] = [];
+  private readonly led: (string | undefined)[] = [];
+
+  constructor(world: World) {
+    this.world = world;
+    for (const node of world.nodes) if (node.actor.spec.phase !== undefined) node.watched = true;
+    world.observers.push(this);
+  }
+
+  handled(node: Node): void {
+    const { phase, index } = node;
+    if (phase === this.phases[index]) return;
+    this.phases[index] = phase;
+    const rank = this.rankOf(phase);
+    const was = this.led[index];
+    // Who led when it went down gives up the lead by coming back as something else.
+    if (rank === 'leading') this.led[index] = phase;
+    else if (rank !== 'down' && was !== undefined) {
+      this.led[index] = undefined;
+      this.all.push({ kind: 'failover', at: this.world.now, node: node.id, was, became: phase });
+    }
+  }
+
+  crashed(node: Node, loss: CrashLoss): void {
+    this.all.push({ kind: 'crash', at: this.world.now, node: node.id, ...loss });
+  }
+
+  private rankOf(phase: string): PhaseRank {
+    let rank = this.ranks.get(phase);
+    if (rank === undefined) this.ranks.set(phase, (rank = phaseRank(phase)));
+    return rank;
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * Faults as scenario authors write them: `crash({ node: n1, at: '5s', for: '2s' })`. Nodes are given by name or reference,
+ * durations in µs or as text. Each throws ConfigError naming the field.
+ */
+export type {
+  Instant,
+  InstantOnLinks,
+  TimedOnLinks,
+  InstantOnNode,
+  TimedOnNode,
+  Target,
+  Targets,
+  Timed,
+} from './options.ts';
+export * from './node.ts';
+export * from './partition.ts';
+export * from './links.ts';
+export * from './clock.ts';
+export * from './disk.ts';
+export * from './place.ts';
+export * from './load.ts';
+export * from './release.ts';

@@ -1,0 +1,114 @@
+/**
+ * Faults are data: one discriminated union, written as JSON, read back with clear errors, printed, shrunk and shown.
+ *
+ * `at` is when a fault begins, `for` how long it lasts; without `for` it lasts to the end of the run. `restart`, `destroy`,
+ * `bit-rot` and `connection-reset` happen at one instant and have no length. Durations are whole microseconds, or text such as "250ms" where they are
+ * read.
+ */
+import * as v from 'valibot';
+import { ConfigError } from '../../base/errors.ts';
+import { hint } from '../../base/nearest.ts';
+import type { ClockFault } from '../kinds/clock.ts';
+import type { DiskFault } from '../kinds/disk.ts';
+import type { LoadFault } from '../kinds/load.ts';
+import type { NetworkFault } from '../kinds/network.ts';
+import type { NodeFault } from '../kinds/node.ts';
+import type { PlaceFault } from '../kinds/place.ts';
+import type { ReleaseFault } from '../kinds/release.ts';
+import type { Alike } from '../schemas/same-type.ts';
+import { clockFaults } from '../schemas/clock.ts';
+import { diskFaults } from '../schemas/disk.ts';
+import { loadFaults } from '../schemas/load.ts';
+import { networkFaults } from '../schemas/network.ts';
+import { nodeFaults } from '../schemas/node.ts';
+import { placeFaults } from '../schemas/place.ts';
+import { releaseFaults } from '../schemas/release.ts';
+
+/**
+ * A planned fault. Its `id` names it in results and names its random streams; '' until a schedule has given it one. `fault.for` can be
+ * asked of every fault.
+ */
+export type Fault = NodeFault | NetworkFault | ClockFault | DiskFault | PlaceFault | LoadFault | ReleaseFault;
+/** `crash`, `partition`, `clock-step`, … */
+export type FaultKind = Fault['kind'];
+/** The fault of one kind: `FaultOf<'crash'>`. */
+export type FaultOf<K extends FaultKind> = Extract<Fault, { kind: K }>;
+
+const schemas = [
+  ...nodeFaults,
+  ...networkFaults,
+  ...clockFaults,
+  ...diskFaults,
+  ...placeFaults,
+  ...loadFaults,
+  ...releaseFaults,
+] as const;
+const faultSchema = v.variant('kind', schemas);
+
+type Read = v.InferOutput<typeof faultSchema>;
+/** What a schema reads, with the fields of which a fault says that it has none. */
+type WithLength<T> = 'for' extends keyof T ? T : T & { readonly for?: undefined; readonly stays?: undefined };
+/** One object, read-only throughout: schemas and types write the same in different ways. */
+type Plain<T> = T extends string | number | boolean | undefined ? T : { readonly [K in keyof T]: Plain<T[K]> };
+type Types = { readonly [K in FaultKind]: Plain<FaultOf<K>> };
+type Schemas = { readonly [K in Read['kind']]: Plain<WithLength<Extract<Read, { kind: K }>>> };
+
+interface Form {
+  readonly entries: Readonly<Record<string, v.GenericSchema>>;
+}
+
+const forms: ReadonlyMap<string, Form> = new Map(
+  schemas.map((schema) => [schema.entries.kind.literal, schema as Form]),
+);
+
+/** Every kind of fault. */
+export const FAULT_KINDS: readonly FaultKind[] = schemas.map((schema) => schema.entries.kind.literal);
+
+const fieldText = (field: string, path: readonly v.IssuePathItem[]): string =>
+  path.reduce((text, { key }) => text + (/^\d+$/.test(String(key)) ? `[${String(key)}]` : `.${String(key)}`), field);
+
+/** Throws what a failed reading has found first. */
+function refuse(field: string, form: Form, issue: v.BaseIssue<unknown>): never {
+  const { path = [] } = issue;
+  const last = path.at(-1);
+  const where = fieldText(field, path);
+  if (issue.type === 'strict_object' && last !== undefined) {
+    // A required field is missing: its own schema says what it should be.
+    const entry = form.entries[String(last.key)] as v.GenericSchema;
+    const missing = v.safeParse(entry, undefined, { abortEarly: true });
+    throw new ConfigError(where, undefined, missing.issues?.[0].message ?? 'a value');
+  }
+  throw new ConfigError(where, last === undefined ? issue.input : last.value, issue.message);
+}
+
+/** Reads one fault from untrusted data. `field` names it in errors. Throws ConfigError. */
+export function parseFault(value: unknown, field: string): Fault {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw new ConfigError(field, value, 'a fault: an object with kind, at, and what the kind needs');
+  }
+  const given = Object.fromEntries(Object.entries(value).filter(([, part]) => part !== undefined)) as Record<
+    string,
+    unknown
+  >;
+  const { kind } = given;
+  const form = typeof kind === 'string' ? forms.get(kind) : undefined;
+  if (form === undefined) {
+    throw new ConfigError(`${field}.kind`, kind, `one of ${FAULT_KINDS.join(', ')}${hint(kind, FAULT_KINDS)}`);
+  }
+  const known = Object.keys(form.entries);
+  const unknown = Object.keys(given).find((key) => !known.includes(key));
+  if (unknown !== undefined) {
+    throw new ConfigError(
+      `${field}.${unknown}`,
+      given[unknown],
+      `only the fields ${known.join(', ')}${hint(unknown, known)}`,
+    );
+  }
+  const result = v.safeParse(faultSchema, given, { abortEarly: true });
+  if (!result.success) refuse(field, form, result.issues[0]);
+  const fault: Fault = result.output satisfies Alike<Types, Schemas>;
+  if (fault.stays === true && fault.for !== undefined) {
+    throw new ConfigError(`${field}.stays`, true, 'a fault without `for`: one that stays never ends');
+  }
+  return fault;
+}

@@ -1,0 +1,142 @@
+/** How faults of nodes, and of many nodes at once, take hold. */
+import { unreachable } from '../../base/assert.ts';
+import type { KeyedDraws } from '../../random/keyed-draws.ts';
+import { compile, type Sampler } from '../../random/sampler.ts';
+import type { RandomStream } from '../../random/stream.ts';
+import type { Cpu } from '../../world/cpu.ts';
+import type { Node, Sluggishness } from '../../world/node.ts';
+import type { FaultOf } from '../core/fault.ts';
+import type { InForce } from './active-fault.ts';
+import type { NodeFault } from '../kinds/node.ts';
+import { stopBeforeSending } from './network.ts';
+import type { Factors, Outages } from './outages.ts';
+
+export function hitNode(fault: NodeFault, force: InForce, node: Node, outages: Outages, factors: Factors<Cpu>): void {
+  switch (fault.kind) {
+    case 'crash':
+      return crashNode(fault, force, node, outages);
+    case 'restart':
+      return outages.reboot(node, force.effect);
+    case 'wipe':
+      return wipeNode(fault, force, node, outages);
+    case 'crash-loop':
+      return crashInLoop(fault, force, node, outages);
+    case 'pause':
+      return pauseNode(force, node, outages);
+    case 'stall':
+      return stallNode(force, node, outages);
+    case 'slow':
+      return slowNode(fault, force, node, factors);
+    case 'destroy':
+      return outages.destroy(node, force.effect);
+    default:
+      return unreachable(fault);
+  }
+}
+
+function crashNode(fault: FaultOf<'crash'>, force: InForce, node: Node, outages: Outages): void {
+  if (fault.for === undefined || fault.restart === false) outages.leave(node, force.effect);
+  else holdDown(force, node, outages);
+}
+
+/** Down, and when it comes back its disk is empty. */
+function wipeNode(fault: FaultOf<'wipe'>, force: InForce, node: Node, outages: Outages): void {
+  outages.wipe(node, force.effect);
+  if (fault.for === undefined) outages.leave(node, force.effect);
+  else holdDown(force, node, outages);
+}
+
+/** Down until the end of the fault. */
+export function holdDown(force: InForce, node: Node, outages: Outages): void {
+  outages.hold(node, force.effect);
+  force.atEnd(() => outages.letGo(node, force.effect));
+}
+
+function crashInLoop(fault: FaultOf<'crash-loop'>, force: InForce, node: Node, outages: Outages): void {
+  const down = (): void => {
+    outages.hold(node, force.effect);
+    force.after(fault.down, () => outages.letGo(node, force.effect));
+    force.after(fault.every, down);
+  };
+  down();
+  force.atEnd(() => outages.letGo(node, force.effect));
+}
+
+function pauseNode(force: InForce, node: Node, outages: Outages): void {
+  outages.pause(node, force.effect);
+  force.atEnd(() => outages.resume(node, force.effect));
+}
+
+function stallNode(force: InForce, node: Node, outages: Outages): void {
+  let hasStopped = false;
+  stopBeforeSending(force, node, () => {
+    // The machine of a process that is down still answers for it.
+    if (hasStopped || (node.status !== 'up' && node.status !== 'paused')) return;
+    hasStopped = true;
+    outages.pause(node, force.effect);
+  });
+  force.atEnd(() => outages.resume(node, force.effect));
+}
+
+function slowNode(fault: FaultOf<'slow'>, force: InForce, node: Node, factors: Factors<Cpu>): void {
+  if (fault.factor !== undefined) slowCpu(fault.factor, force, node, factors);
+  if (fault.delay === undefined) return;
+  const draws = new Map<Node, KeyedDraws>();
+  const drawsFor = (sender: Node): KeyedDraws => {
+    let known = draws.get(sender);
+    if (known === undefined) draws.set(sender, (known = force.draws(sender, node)));
+    return known;
+  };
+  const sluggishness: Sluggishness = { delay: compile(fault.delay), drawsFor, effect: force.effect };
+  force.join(node.sluggish, sluggishness);
+  node.reconsider();
+  force.atEnd(() => node.reconsider());
+}
+
+export function slowCpu(factor: number, force: InForce, node: Node, factors: Factors<Cpu>): void {
+  const { cpu } = node;
+  // First, so that work in progress which it stretches counts for it.
+  force.join(cpu.slowEffects, force.effect);
+  cpu.slowdown = factors.add(cpu, factor);
+  force.atEnd(() => {
+    cpu.slowdown = factors.remove(cpu, factor);
+  });
+}
+
+export function hitTogether(
+  fault: FaultOf<'correlated'>,
+  force: InForce,
+  nodes: readonly Node[],
+  outages: Outages,
+): void {
+  const hit = fault.mode === 'crash' ? holdDown : pauseNode;
+  for (const [i, node] of nodes.entries()) {
+    if (i === 0 || fault.stagger === 0) hit(force, node, outages);
+    else force.after(i * fault.stagger, () => hit(force, node, outages));
+  }
+}
+
+/** They begin whole. Each has draws of its own, unless they share what fails. */
+export function breakDown(
+  { mtbf, mttr, together }: FaultOf<'breakdowns'>,
+  force: InForce,
+  nodes: readonly Node[],
+  outages: Outages,
+): void {
+  const [lives, repairs] = [mtbf, mttr].map((mean) => compile({ kind: 'exponential', mean })) as [Sampler, Sampler];
+  const failing = (some: readonly Node[], random: RandomStream): void => {
+    const fail = (): void => {
+      for (const node of some) outages.hold(node, force.effect);
+      force.after(1 + repairs.sample(random), () => {
+        for (const node of some) outages.letGo(node, force.effect);
+        force.after(1 + lives.sample(random), fail);
+      });
+    };
+    force.after(1 + lives.sample(random), fail);
+  };
+  if (together) failing(nodes, force.ownStream());
+  else for (const node of nodes) failing([node], force.stream(node));
+  force.atEnd(() => {
+    for (const node of nodes) outages.letGo(node, force.effect);
+  });
+}

@@ -1,0 +1,52 @@
+/** A neighbour on the host that nodes share: it takes processor and disk in bursts, which all of them feel at the same time. */
+import { compile } from '../../random/sampler.ts';
+import type { Cpu } from '../../world/cpu.ts';
+import type { Disk } from '../../world/disk.ts';
+import type { Effect } from '../../world/effect.ts';
+import type { Node } from '../../world/node.ts';
+import type { FaultOf } from '../core/fault.ts';
+import type { InForce } from './active-fault.ts';
+import type { Factors } from './outages.ts';
+
+interface Shared {
+  readonly cpus: Factors<Cpu>;
+  readonly disks: Factors<Disk>;
+}
+
+export function makeNoise(
+  fault: FaultOf<'noisy-neighbour'>,
+  force: InForce,
+  nodes: readonly Node[],
+  shared: Shared,
+): void {
+  const random = force.ownStream();
+  const busy = compile({ kind: 'exponential', mean: fault.busy });
+  const quiet = compile({ kind: 'exponential', mean: fault.quiet });
+  let calm = (): void => undefined;
+  const burst = (): void => {
+    for (const node of nodes) press(node, fault.factor, force.effect, shared);
+    calm = () => {
+      calm = () => undefined;
+      for (const node of nodes) relieve(node, fault.factor, force.effect, shared);
+    };
+    const length = 1 + busy.sample(random);
+    force.after(length, () => calm());
+    force.after(length + 1 + quiet.sample(random), burst);
+  };
+  force.atEnd(() => calm());
+  burst();
+}
+
+/** The effects join first and leave last, so that work in progress counts for them. */
+function press({ cpu, disk }: Node, factor: number, effect: Effect, { cpus, disks }: Shared): void {
+  cpu.slowEffects.push(effect);
+  disk.faults.slow.push(effect);
+  cpu.slowdown = cpus.add(cpu, factor);
+  disk.slowdown = disks.add(disk, factor);
+}
+
+function relieve({ cpu, disk }: Node, factor: number, effect: Effect, { cpus, disks }: Shared): void {
+  cpu.slowdown = cpus.remove(cpu, factor);
+  disk.slowdown = disks.remove(disk, factor);
+  for (const effects of [cpu.slowEffects, disk.faults.slow]) effects.splice(effects.indexOf(effect), 1);
+}

@@ -1,0 +1,93 @@
+/** How a bad version takes hold of nodes, and lets go of them when they run another one. */
+import { oneOf } from '../../base/one-of.ts';
+import type { Cpu } from '../../world/cpu.ts';
+import type { Node } from '../../world/node.ts';
+import type { Spoiling } from '../../world/release.ts';
+import type { FaultOf } from '../core/fault.ts';
+import type { InForce } from './active-fault.ts';
+import type { Factors, Outages } from './outages.ts';
+
+type BadVersion = FaultOf<'bad-version'>;
+
+interface Shared {
+  readonly outages: Outages;
+  readonly cpus: Factors<Cpu>;
+}
+
+/** Throws ConfigError for a version that no node can run, as far as actors say what they can. */
+export function checkVersion({ version }: BadVersion, field: string, nodes: readonly Node[]): void {
+  const known = [...new Set(nodes.flatMap(({ actor }) => actor.spec.versions ?? []))];
+  if (version !== undefined && known.length > 0) oneOf(version, known, `${field}.version`);
+}
+
+export function spread(fault: BadVersion, force: InForce, nodes: readonly Node[], shared: Shared): void {
+  for (const [i, node] of nodes.entries()) {
+    const reach = (): void => follow(fault, force, node, shared);
+    if (i === 0 || fault.stagger === 0) reach();
+    else force.after(i * fault.stagger, reach);
+  }
+}
+
+/** Does harm while the node runs the version. */
+function follow(fault: BadVersion, force: InForce, node: Node, shared: Shared): void {
+  const spoiling: Spoiling = { probability: fault.errors ?? 0, random: force.stream(node), effect: force.effect };
+  let stop: (() => void) | undefined;
+  const look = (): void => {
+    const isBad = fault.version === undefined || fault.version === node.release.version;
+    if (isBad) stop ??= harm(fault, force, node, spoiling, shared);
+    else {
+      stop?.();
+      stop = undefined;
+    }
+  };
+  force.join(node.release.watchers, look);
+  force.atEnd(() => stop?.());
+  look();
+}
+
+/** Returns what undoes it. */
+function harm(fault: BadVersion, force: InForce, node: Node, spoiling: Spoiling, shared: Shared): () => void {
+  const undoing: (() => void)[] = [];
+  const { spoilings } = node.release;
+  if (spoiling.probability > 0) {
+    spoilings.push(spoiling);
+    node.reconsider();
+    undoing.push(() => {
+      spoilings.splice(spoilings.indexOf(spoiling), 1);
+      node.reconsider();
+    });
+  }
+  if (fault.factor !== undefined) undoing.push(slowDown(fault.factor, force, node, shared.cpus));
+  if (fault.diesAfter !== undefined) undoing.push(dieAgainAndAgain(fault.diesAfter, fault.down, force, node, shared));
+  return () => {
+    for (const undo of undoing) undo();
+  };
+}
+
+function slowDown(factor: number, { effect }: InForce, { cpu }: Node, cpus: Factors<Cpu>): () => void {
+  cpu.slowEffects.push(effect);
+  cpu.slowdown = cpus.add(cpu, factor);
+  return () => {
+    cpu.slowdown = cpus.remove(cpu, factor);
+    cpu.slowEffects.splice(cpu.slowEffects.indexOf(effect), 1);
+  };
+}
+
+function dieAgainAndAgain(after: number, down: number, force: InForce, node: Node, { outages }: Shared): () => void {
+  let isOver = false;
+  const die = (): void => {
+    if (isOver) return;
+    outages.hold(node, force.effect);
+    force.after(down, start);
+  };
+  const start = (): void => {
+    if (isOver) return;
+    outages.letGo(node, force.effect);
+    force.after(after, die);
+  };
+  force.after(after, die);
+  return () => {
+    isOver = true;
+    outages.letGo(node, force.effect);
+  };
+}
