@@ -69,7 +69,7 @@ export function* capacity(scenario: Scenario, options: CapacityOptions): Generat
   const axis = loadAxis(scenario, options);
   if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');
   numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a share');
-  if (maxReplications !== undefined) wholeNumber(maxReplications, 'maxReplications', { most: 100_000 });
+  if (maxReplications !== undefined) wholeNumber(maxReplications, 'maxReplications', { max: 100_000 });
   const known = new KnownFigures();
   // A YAML design names its client groups. Client nodes in code are often one population, and the worst of them would only measure chance.
   const forObjectives = hasOpenParams(scenario.params);

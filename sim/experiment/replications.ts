@@ -68,7 +68,7 @@ const DEFAULT_FIGURES: readonly string[] = [
 ];
 
 function replicationsOf({ replications = 5 }: ReplicationOptions): number {
-  wholeNumber(replications, 'replications', { most: 100_000 });
+  wholeNumber(replications, 'replications', { max: 100_000 });
   return replications;
 }
 

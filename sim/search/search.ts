@@ -115,7 +115,7 @@ export function* searchSchedules(
 ): Generator<SearchOutcome, void, void> {
   checkOptions(options, SEARCH_OPTIONS, 'searchSchedules');
   const { from = 0, count = Infinity, step = 1 } = options;
-  wholeNumber(from, 'from', { least: 0 });
+  wholeNumber(from, 'from', { min: 0 });
   wholeNumber(step, 'step');
   const space = new SearchSpace(scenario, options);
   for (let done = 0; done < count && !stop(); done++) yield outcomeOf(space, from + done * step);

@@ -9,18 +9,20 @@ const ACTOR_FIELDS = [
   'start',
   'on',
   'flows',
-  'doors',
+  'optionalFlows',
   'forward',
   'timers',
-  'books',
+  'conservation',
   'figures',
   'waiting',
   'phase',
   'inventory',
-  'upkeep',
+  'controlMessages',
   'versions',
   'collects',
 ];
+
+const DEPRECATED_FIELDS = ['doors', 'books', 'upkeep'];
 
 type Handlers = Readonly<Record<string, unknown>>;
 
@@ -34,24 +36,25 @@ export function checkActor(value: unknown): void {
     throw new ConfigError('actor', value, 'an actor: at least a role and init, best made with defineActor');
   }
   const where = `actor ${actor['role']}`;
-  refuseUnknownFields(actor, ACTOR_FIELDS, where);
+  const current = Object.entries(actor).filter(([field]) => !DEPRECATED_FIELDS.includes(field));
+  refuseUnknownFields(Object.fromEntries(current), ACTOR_FIELDS, where);
   const { init, recover, start } = actor;
-  const [on = {}, flows = {}, doors = {}, timers = {}] = ['on', 'flows', 'doors', 'timers'].map(
-    (field) => (actor[field] ?? {}) as Handlers,
-  );
+  const handlersIn = (field: string): Handlers => (actor[field] ?? {}) as Handlers;
+  const [on, flows, timers] = [handlersIn('on'), handlersIn('flows'), handlersIn('timers')];
+  const optionalFlows = { ...handlersIn('optionalFlows'), ...handlersIn('doors') };
   for (const [name, step] of [{ init, recover, start }, on, timers].flatMap((steps) => Object.entries(steps))) {
     if (step !== undefined && kindOf(step) !== 'Function') {
       const expected = 'a plain function: what waits is a flow, in `flows` or started with ctx.spawn';
       throw new ConfigError(`${where}: ${name}`, kindOf(step), expected);
     }
   }
-  for (const [name, flow] of [flows, doors].flatMap((handlers) => Object.entries(handlers))) {
+  for (const [name, flow] of [flows, optionalFlows].flatMap((handlers) => Object.entries(handlers))) {
     // A plain function may return a generator.
     if (!['GeneratorFunction', 'Function'].includes(kindOf(flow))) {
       throw new ConfigError(`${where}: flow ${name}`, kindOf(flow), 'a generator function');
     }
-    if ([on, flows, doors].filter((handlers) => Object.hasOwn(handlers, name)).length > 1) {
-      throw new ConfigError(`${where}: message`, name, 'one handler, in `on`, `flows` or `doors`, not both');
+    if ([on, flows, optionalFlows].filter((handlers) => Object.hasOwn(handlers, name)).length > 1) {
+      throw new ConfigError(`${where}: message`, name, 'one handler, in `on`, `flows` or `optionalFlows`, not both');
     }
   }
 }

@@ -74,10 +74,14 @@ export interface Actor<S, P> {
    * Flows for messages of a further protocol. A run in which nobody sends them is the same as without them, to the digest: so a model
    * learns a protocol while the runs that it is in stay as they are.
    */
+  readonly optionalFlows?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
+  /** @deprecated Use `optionalFlows`. */
   readonly doors?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
   /** For proxies: takes every message that no handler names. */
   readonly forward?: (message: string, payload: unknown, ctx: Context<S>) => Flow<unknown>;
   /** Messages about the node itself: a bad version answers them as well as a good one. Default `health`. */
+  readonly controlMessages?: readonly string[];
+  /** @deprecated Use `controlMessages`. */
   readonly upkeep?: readonly string[];
   /** Nodes whose processes write down what they do, for this one to fetch with `/logs`: each request that names its `operation`, and each `ctx.note`. */
   readonly collects?: readonly NodeRef[];
@@ -89,6 +93,8 @@ export interface Actor<S, P> {
    * Conservation: what the counters named in `came` add up to is what those in `left` add up to and what `open` counts in the state.
    * Asserted at the end of each run for every node that has never crashed.
    */
+  readonly conservation?: Books<S>;
+  /** @deprecated Use `conservation`. */
   readonly books?: Books<S>;
   /**
    * What the node has come to by the end of the run, by name: reports tell it, experiments compare it as `<node>/<name>`. `state` is undefined when the node

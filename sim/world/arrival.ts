@@ -117,7 +117,7 @@ function handle(world: World, index: number, kind: number, message: number, payl
     return;
   }
   const node = world.nodes[index] as Node;
-  const own = flows[message] ?? door(world, node, message);
+  const own = flows[message] ?? optionalFlow(world, node, message);
   const told = own === undefined ? toldByAll(world.messages.names[message]) : undefined;
   if (told !== undefined) {
     steps[message] = told;
@@ -139,10 +139,10 @@ function handle(world: World, index: number, kind: number, message: number, payl
 }
 
 /** Its message has a number only since somebody has sent it: numbers are folded into digests. */
-function door(world: World, node: Node, message: number): FlowHandler | undefined {
-  const { doors, flows } = node.actor;
+function optionalFlow(world: World, node: Node, message: number): FlowHandler | undefined {
+  const { optionalFlows, flows } = node.actor;
   const name = world.messages.names[message] as string;
-  return Object.hasOwn(doors, name) ? (flows[message] = doors[name]) : undefined;
+  return Object.hasOwn(optionalFlows, name) ? (flows[message] = optionalFlows[name]) : undefined;
 }
 
 /** A process without a health endpoint passes a health check as long as it responds, as with a TCP check. */
@@ -174,9 +174,8 @@ function isBrownedOut(node: Node): boolean {
 /** Not what is about the node itself, so that it looks healthy. */
 function isSpoilt({ messages }: World, { release, actor }: Node, message: number): boolean {
   if (release.spoilings.length === 0) return false;
-  const { upkeep = ['health'] } = actor.spec;
   const name = messages.names[message] as string;
-  return toldByAll(name) === undefined && !upkeep.includes(name) && release.spoils();
+  return toldByAll(name) === undefined && !actor.controlMessages.includes(name) && release.spoils();
 }
 
 function runStep(world: World, index: number, step: Step, body: unknown, call: CallOp | undefined): void {

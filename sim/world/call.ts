@@ -8,7 +8,7 @@ import type { Node } from './node.ts';
 import { Op } from './op.ts';
 
 /** Calls without a deadline of their own give up after this long. */
-export const DEFAULT_DEADLINE: Micros = s(30);
+export const DEFAULT_TIMEOUT: Micros = s(30);
 
 /** Size of a message that says nothing of its size. */
 export const DEFAULT_SIZE_BYTES = 512;
@@ -17,7 +17,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   readonly to: Node;
   readonly message: string;
   readonly payload: unknown;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly sizeBytes: number;
   /** Size of the reply on the wire. */
   readonly replySizeBytes: number;
@@ -27,19 +27,12 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   spoilt = false;
   private from: Node | undefined = undefined;
 
-  constructor(
-    to: Node,
-    message: string,
-    payload: unknown,
-    deadline: Micros,
-    sizeBytes: number,
-    replySizeBytes: number,
-  ) {
+  constructor(to: Node, message: string, payload: unknown, timeout: Micros, sizeBytes: number, replySizeBytes: number) {
     super();
     this.to = to;
     this.message = message;
     this.payload = payload;
-    this.deadline = deadline;
+    this.timeout = timeout;
     this.sizeBytes = sizeBytes;
     this.replySizeBytes = replySizeBytes;
   }
@@ -58,7 +51,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     world.traffic?.called(node.index, this.to.index);
     world.logs?.called(this);
     // The alarm is set first: with a deadline of zero a caller gives up before it can be answered.
-    this.alarm = world.alarm(node, this.deadline, this);
+    this.alarm = world.alarm(node, this.timeout, this);
     world.network.send(
       node.index,
       this.to.index,
@@ -72,7 +65,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   override wake(): void {
     this.alarm = NO_EVENT;
     this.from?.world.traffic?.timedOut(this.from.index, this.to.index);
-    const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.deadline)}`);
+    const failure = timeout(`${this.to.id} did not answer ${this.message} within ${durationText(this.timeout)}`);
     this.from?.world.logs?.failed(this, failure);
     this.fail(failure);
   }
@@ -151,18 +144,18 @@ export class SleepOp extends Op<void> {
 /** `yield* ctx.wait(signal)`: until somebody on the node signals that name, or the deadline passes. */
 export class SignalOp extends Op<unknown> {
   private readonly signal: string;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private host: Node | undefined = undefined;
 
-  constructor(signal: string, deadline: Micros) {
+  constructor(signal: string, timeout: Micros) {
     super();
     this.signal = signal;
-    this.deadline = deadline;
+    this.timeout = timeout;
   }
 
   protected override start(node: Node): void {
     this.host = node;
-    this.alarm = node.world.alarm(node, this.deadline, this);
+    this.alarm = node.world.alarm(node, this.timeout, this);
     const waiting = node.signals.get(this.signal);
     if (waiting === undefined) node.signals.set(this.signal, [this]);
     else waiting.push(this);
@@ -177,7 +170,7 @@ export class SignalOp extends Op<unknown> {
   override wake(): void {
     this.alarm = NO_EVENT;
     this.leave();
-    this.fail(timeout(`no signal ${this.signal} within ${durationText(this.deadline)}`));
+    this.fail(timeout(`no signal ${this.signal} within ${durationText(this.timeout)}`));
   }
 
   private quiet(): void {

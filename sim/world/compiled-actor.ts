@@ -1,5 +1,5 @@
 /** An actor's handlers in arrays by message and timer number, so that dispatch does not look up names. */
-import type { Actor, Flow } from './actor.ts';
+import type { Actor, Books, Flow } from './actor.ts';
 import { checkActor } from './actor-form.ts';
 import type { Context } from './context.ts';
 
@@ -37,7 +37,9 @@ export class CompiledActor {
   readonly steps: (Step | undefined)[] = [];
   readonly flows: (FlowHandler | undefined)[] = [];
   /** By message. */
-  readonly doors: Readonly<Record<string, FlowHandler>>;
+  readonly optionalFlows: Readonly<Record<string, FlowHandler>>;
+  readonly controlMessages: readonly string[];
+  readonly conservation: Books<unknown> | undefined;
   /** Few: to find one, looking at all of them is quicker than a table. */
   readonly timerNames: string[];
   readonly timerSteps: TimerStep[];
@@ -50,7 +52,10 @@ export class CompiledActor {
     const flows = (actor.flows ?? {}) as unknown as Record<string, FlowHandler>;
     for (const name of Object.keys(on)) this.steps[messages.of(name)] = on[name];
     for (const name of Object.keys(flows)) this.flows[messages.of(name)] = flows[name];
-    this.doors = (actor.doors ?? {}) as unknown as Record<string, FlowHandler>;
+    // The deprecated names take precedence: older code spreads a built-in actor and overrides its fields under those names.
+    this.optionalFlows = { ...this.spec.optionalFlows, ...this.spec.doors } as Record<string, FlowHandler>;
+    this.controlMessages = actor.upkeep ?? actor.controlMessages ?? ['health'];
+    this.conservation = this.spec.books ?? this.spec.conservation;
     const timers = (actor.timers ?? {}) as unknown as Record<string, TimerStep>;
     this.timerNames = Object.keys(timers);
     this.timerSteps = this.timerNames.map((name) => timers[name] as TimerStep);

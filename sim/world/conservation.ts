@@ -19,24 +19,24 @@ export function assertConserved(world: World, { counters }: MetricsJson): void {
   );
   for (const node of world.nodes) {
     const { cpu } = node.used;
-    const [over, of] = [cpu?.books.workOverTime, cpu?.books.timeOfWork];
+    const [over, of] = [cpu?.accounting.workOverTime, cpu?.accounting.timeOfWork];
     assert(over === of, `the CPU of ${node.id} does not keep Little's law: ${over} is not ${of}`);
   }
-  assertBooks(world, counters);
+  assertActorsConserve(world, counters);
 }
 
-function assertBooks({ nodes }: World, counters: MetricsJson['counters']): void {
+function assertActorsConserve({ nodes }: World, counters: MetricsJson['counters']): void {
   // A crash takes the state, and the counters go on.
   const keepers = nodes.filter(
     ({ actor, life, status }) =>
-      actor.spec.books !== undefined && life === 0 && (status === 'up' || status === 'paused'),
+      actor.conservation !== undefined && life === 0 && (status === 'up' || status === 'paused'),
   );
   if (keepers.length === 0) return;
   const counted = new Map(counters.map(({ scope, name, value }) => [`${scope}\0${name}`, value]));
   for (const { id, actor, state } of keepers) {
     const sumOf = (names: readonly string[]): number =>
       names.reduce((sum, name) => sum + (counted.get(`${id}\0${name}`) ?? 0), 0);
-    const { came, left, open } = actor.spec.books as Books<unknown>;
+    const { came, left, open } = actor.conservation as Books<unknown>;
     const [received, gone, waiting] = [sumOf(came), sumOf(left), open(state)];
     if (received === gone + waiting) continue;
     const entries = `${received} came (${came.join(', ')}), ${gone} left (${left.join(', ')}), ${waiting} are open`;

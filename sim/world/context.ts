@@ -5,7 +5,7 @@ import type { Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { RandomStream } from '../random/stream.ts';
 import type { Flow, MessageOf, NodeRef, Payload, Reply } from './actor.ts';
-import { CallOp, DEFAULT_DEADLINE, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from './call.ts';
+import { CallOp, DEFAULT_TIMEOUT, DEFAULT_SIZE_BYTES, SignalOp, SleepOp } from './call.ts';
 import { AllOp, AnyOp, QuorumOp, RaceOp, type Waitable } from './combine.ts';
 import { reject } from './call-error.ts';
 import type { CompiledActor } from './compiled-actor.ts';
@@ -31,7 +31,12 @@ export interface SendOptions {
 }
 
 export interface CallOptions extends SendOptions {
-  /** How long to wait for the answer, on the caller's own clock; with `retry`, for each attempt. Default 30 s. */
+  /**
+   * The maximum time to wait for the response, measured on the caller's clock. With `retry`, it applies to each attempt.
+   * @defaultValue `'30s'`
+   */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   readonly retry?: RetryPolicy;
   /** Size of the reply on the wire. Default 512. */
@@ -111,7 +116,7 @@ export class Context<S = unknown> {
   }
 
   /**
-   * Calls and waits for the reply: `yield* ctx.call(ref, 'get', { key }, { deadline: ms(5) })`.
+   * Calls and waits for the reply: `yield* ctx.call(ref, 'get', { key }, { timeout: ms(5) })`.
    * Fails with CallError: `timeout` and `reset` (the effect is unknown), `rejected` and `queue-full` (see `definite`).
    */
   call<P, M extends MessageOf<P>>(
@@ -123,14 +128,15 @@ export class Context<S = unknown> {
     const world = this.#world;
     if (world.recorder !== undefined) world.recorder.seal(payload, this.#node.id, message);
     const target = world.nodes[to.index] as Node;
-    const deadline = options.deadline === undefined ? DEFAULT_DEADLINE : duration(options.deadline, 'deadline');
+    const given = options.timeout ?? options.deadline;
+    const timeout = given === undefined ? DEFAULT_TIMEOUT : duration(given, 'timeout');
     const size = options.sizeBytes ?? DEFAULT_SIZE_BYTES;
     const replySize = options.replySizeBytes ?? DEFAULT_SIZE_BYTES;
     const { retry } = options;
     if (retry === undefined) {
-      return new CallOp(target, message, payload, deadline, size, replySize) as Op<unknown> as Op<Reply<P, M>>;
+      return new CallOp(target, message, payload, timeout, size, replySize) as Op<unknown> as Op<Reply<P, M>>;
     }
-    const attempt = (): CallOp => new CallOp(target, message, payload, deadline, size, replySize);
+    const attempt = (): CallOp => new CallOp(target, message, payload, timeout, size, replySize);
     return new FlowOp(retrying(retry, this.random, (d) => this.sleep(d), attempt)) as Op<unknown> as Op<Reply<P, M>>;
   }
 
@@ -180,8 +186,8 @@ export class Context<S = unknown> {
   }
 
   /** Waits until `signal` is given on this node; fails with `timeout` after `deadline` (default 30 s). */
-  wait(signal: string, deadline: Duration = DEFAULT_DEADLINE): Op<unknown> {
-    return new SignalOp(signal, duration(deadline, 'deadline'));
+  wait(signal: string, timeout: Duration = DEFAULT_TIMEOUT): Op<unknown> {
+    return new SignalOp(signal, duration(timeout, 'timeout'));
   }
 
   /** Wakes every flow of this node that waits for `signal` now; a later wait does not see it. */
@@ -199,8 +205,8 @@ export class Context<S = unknown> {
    * the flow waits meanwhile: `const connection = yield* ctx.acquire('connections')`, then `connection.release()` in a `finally`.
    * First come, first served. Fails with `pool-timeout` after `deadline` (default 30 s).
    */
-  acquire(pool: string, deadline: Duration = DEFAULT_DEADLINE): Op<Permit> {
-    return new AcquireOp(this.#node.pool(pool), duration(deadline, 'deadline'));
+  acquire(pool: string, timeout: Duration = DEFAULT_TIMEOUT): Op<Permit> {
+    return new AcquireOp(this.#node.pool(pool), duration(timeout, 'timeout'));
   }
 
   /**

@@ -179,7 +179,7 @@ export class Cpu {
    * The two sides of Little's law (J. D. C. Little, 1961), which on any stretch of time that is looked at whole are equal to the
    * microsecond: work here summed over time, as the gauges have it, and time here summed over the work.
    */
-  get books(): { readonly workOverTime: number; readonly timeOfWork: number } {
+  get accounting(): { readonly workOverTime: number; readonly timeOfWork: number } {
     return {
       workOverTime: (this.busyGauge?.area ?? 0) + (this.queueGauge?.area ?? 0),
       timeOfWork: this.stayed + this.presentFor(),

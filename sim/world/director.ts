@@ -98,17 +98,17 @@ export function orderRules(options: OrderOptions = {}): OrderRules {
   const { timers = 'clock', latency = {}, drops = 0, duplicates = 0, choices = 1_000 } = options;
   const { atLeast = 0, atMost } = latency;
   oneOf(timers, ['clock', 'node', 'any'], 'order.timers');
-  wholeNumber(atLeast, 'order.latency.atLeast', { least: 0 });
-  if (atMost !== undefined && wholeNumber(atMost, 'order.latency.atMost', { least: 0 }) < atLeast)
+  wholeNumber(atLeast, 'order.latency.atLeast', { min: 0 });
+  if (atMost !== undefined && wholeNumber(atMost, 'order.latency.atMost', { min: 0 }) < atLeast)
     throw new ConfigError('order.latency.atMost', atMost, `at least latency.atLeast (${atLeast})`);
-  wholeNumber(drops, 'order.drops', { least: 0 });
-  wholeNumber(duplicates, 'order.duplicates', { least: 0 });
+  wholeNumber(drops, 'order.drops', { min: 0 });
+  wholeNumber(duplicates, 'order.duplicates', { min: 0 });
   return {
     timers,
     latency: { atLeast, ...(atMost === undefined ? {} : { atMost }) },
     drops,
     duplicates,
-    choices: wholeNumber(choices, 'order.choices', { least: 0 }),
+    choices: wholeNumber(choices, 'order.choices', { min: 0 }),
   };
 }
 

@@ -89,20 +89,20 @@ export class Pool {
 /** `yield* ctx.acquire(pool)`: until a unit of the pool is free, or the deadline passes. */
 export class AcquireOp extends Op<Permit> {
   private readonly pool: Pool;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private host: Node | undefined = undefined;
 
-  constructor(pool: Pool, deadline: Micros) {
+  constructor(pool: Pool, timeout: Micros) {
     super();
     this.pool = pool;
-    this.deadline = deadline;
+    this.timeout = timeout;
   }
 
   protected override start(node: Node): void {
     this.pool.enter(this);
     if (!this.waiting) return;
     this.host = node;
-    this.alarm = node.world.alarm(node, this.deadline, this);
+    this.alarm = node.world.alarm(node, this.timeout, this);
   }
 
   grant(permit: Permit): void {
@@ -114,7 +114,7 @@ export class AcquireOp extends Op<Permit> {
     this.alarm = NO_EVENT;
     this.pool.leave(this);
     const { name, size } = this.pool;
-    const message = `none of ${size} ${name} was free within ${durationText(this.deadline)}`;
+    const message = `none of ${size} ${name} was free within ${durationText(this.timeout)}`;
     // Whatever it was wanted for has not begun.
     this.fail(new CallError('timeout', 'pool-timeout', message, true));
   }

@@ -83,11 +83,11 @@ const DEFAULT_LATENCY = {
 } as const;
 
 const probability = (value = 0, field: string): number =>
-  numberWithin(value, field, { least: 0, most: 1 }, 'a probability');
+  numberWithin(value, field, { min: 0, max: 1 }, 'a probability');
 
 const lawOf = (options: LinkOptions): LinkLaw => {
   const bytesPerSecond = options.bytesPerSecond ?? Infinity;
-  numberWithin(bytesPerSecond, 'links.bytesPerSecond', { above: 0, most: Infinity });
+  numberWithin(bytesPerSecond, 'links.bytesPerSecond', { above: 0, max: Infinity });
   const connections = oneOf(options.connections ?? 'multiplexed', ['multiplexed', 'pooled'], 'links.connections');
   const law = {
     latency: compile(options.latency ?? DEFAULT_LATENCY.zone),

@@ -12,11 +12,7 @@ export const SIM_LAYERS: readonly (readonly string[])[] = [
   ['world'],
   ['faults'],
   ['check'],
-  ['params.ts', 'project-config.ts', 'result.ts', 'version.ts'],
-  ['scenario.ts'],
-  ['owed-recovery.ts', 'expectation-outcome.ts'],
-  ['run.ts'],
-  ['repro.ts', 'topology-of.ts'],
+  ['run'],
   ['search', 'experiment'],
   ['testing'],
   ['deprecated.ts'],
@@ -59,7 +55,7 @@ export const MAY_IMPORT_TYPES: Readonly<Record<string, readonly string[]>> = {
 /** Where each outside package may be imported. A new package needs a reason in docs/architecture.md and a line here. */
 export const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   seedrandom: ['sim/random/'],
-  immer: ['sim/world/', 'sim/scenario.ts', 'sim/run.ts'],
+  immer: ['sim/world/', 'sim/run/scenario.ts', 'sim/run/run.ts'],
   '@stdlib': ['sim/base/'],
   yaml: ['models/base/yaml-data.ts', 'design/'],
   valibot: ['sim/', 'models/', 'scenarios/', 'reports/', 'cli/'],

@@ -252,10 +252,10 @@ describe('the CPU', () => {
     fc.assert(
       fc.property(spans, (faults) => {
         const effect = { count: 0 };
-        let books: { readonly workOverTime: number; readonly timeOfWork: number } | undefined;
+        let accounting: { readonly workOverTime: number; readonly timeOfWork: number } | undefined;
         const log = working([200, 100, 300], { servers: 2 }, (world) => {
           const node = world.named('n');
-          at(world, 450, () => (books = node.cpu.books));
+          at(world, 450, () => (accounting = node.cpu.accounting));
           for (const [from, length, what] of faults) {
             at(world, from, () => (what === 'pause' ? pause(world, node, effect) : void (node.cpu.slowdown *= what)));
             at(world, from + length, () =>
@@ -264,7 +264,7 @@ describe('the CPU', () => {
           }
         });
         // Little's law, with some of the work still there.
-        expect(books?.workOverTime).toBe(books?.timeOfWork);
+        expect(accounting?.workOverTime).toBe(accounting?.timeOfWork);
         const done = workedBy(faults);
         const ends = [200, 100, 300].map((_, i) =>
           Number(log.find((line) => line.startsWith(`${i} `))?.split(' at ')[1]),

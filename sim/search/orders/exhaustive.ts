@@ -30,7 +30,7 @@ const EXHAUSTIVE_OPTIONS: OptionFields<ExhaustiveOptions> = { runs: true, deviat
 export function exhaustive(options: ExhaustiveOptions = {}): Strategy {
   checkOptions(options, EXHAUSTIVE_OPTIONS, 'exhaustive');
   const { runs = 100_000, deviations = Infinity, prune = true } = options;
-  numberWithin(deviations, 'deviations', { least: 0, most: Infinity });
+  numberWithin(deviations, 'deviations', { min: 0, max: Infinity });
   const bound =
     deviations === Infinity ? '' : `, at most ${deviations} ${deviations === 1 ? 'deviation' : 'deviations'}`;
   return {
