@@ -7,7 +7,7 @@ import { guard, GUARD_SCALE, GUARDED, newBaseline } from './guard-run.ts';
 import { machine, machineText } from './machine.ts';
 import { measureApart, measureHere, RowFailure } from './measure-apart.ts';
 import { HELP, readOptions, rowsNamed, type Options } from './options.ts';
-import { inPackage } from '../cli/in-package.ts';
+import { inPackage } from '../cli/host/package-paths.ts';
 import { isMet, type Line, type Measured, type Row, type Scale } from './row.ts';
 import { ROWS } from './rows.ts';
 import { searchTable } from './search-table.ts';

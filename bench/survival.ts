@@ -8,10 +8,10 @@
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Tinypool } from 'tinypool';
-import { keepWorkersToTheirThreads } from '../cli/search/own-thread.ts';
+import { keepWorkersToTheirThreads } from '../cli/host/worker-threads.ts';
 import { ConfigError } from '../sim/index.ts';
 import { columns } from './columns.ts';
-import { inPackage } from '../cli/in-package.ts';
+import { inPackage } from '../cli/host/package-paths.ts';
 import { soundDesigns, tasksOf, type SoundDesign } from './survival/designs.ts';
 import {
   isDone,

@@ -1,16 +1,16 @@
 /** One command line from its words to its exit code, which is the class of what happened (exit-codes.ts). */
 import yargs from 'yargs';
 import { VERSION } from '../sim/version.ts';
-import { COMMANDS, commandIn, type Call } from './command-list.ts';
-import { ASKS_COMPLETION, completions } from './completion.ts';
-import { Exit, ExitCode } from './exit-codes.ts';
-import { commonOptions, optionsOf, withoutHelpAhead } from './known-options.ts';
-import { refuseMisread } from './misread-options.ts';
+import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
+import { ASKS_COMPLETION, completions } from './commands/completion.ts';
+import { Exit, ExitCode } from './host/exit-codes.ts';
+import { commonOptions, optionsOf, withoutHelpAhead } from './args/known-options.ts';
+import { refuseMisread } from './args/misparsed-options.ts';
 import { above, CONFIGURATIONS } from './project/project.ts';
-import { refuseRepeated } from './repeated-options.ts';
-import { tellError } from './tell-error.ts';
-import { terminalOf, type Terminal } from './terminal.ts';
-import { usageText } from './usage-text.ts';
+import { refuseRepeated } from './args/repeated-options.ts';
+import { tellError } from './host/print-error.ts';
+import { terminalOf, type Terminal } from './host/terminal.ts';
+import { usageText } from './commands/usage-errors.ts';
 
 /** Runs one command line and returns its exit code. Never throws. */
 export async function main(argv: readonly string[], terminal?: Terminal): Promise<ExitCode> {

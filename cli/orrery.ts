@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The command line. Trivial flags are answered before yargs is loaded (it costs about 100 ms). */
 import { VERSION } from '../sim/version.ts';
-import { keepCompiled, optimiseLater } from './engine-settings.ts';
-import { restartWhenNeeded } from './node-flags.ts';
-import { oldBuildWarning } from './old-build.ts';
+import { keepCompiled, optimiseLater } from './host/v8-settings.ts';
+import { restartWhenNeeded } from './host/node-flags.ts';
+import { oldBuildWarning } from './host/stale-build.ts';
 
 // A reader that goes away, as `head` does, or a terminal that is closed changes neither the verdict nor what is written.
 for (const stream of [process.stdout, process.stderr])

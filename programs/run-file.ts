@@ -26,7 +26,7 @@ const OPTIONS: OptionFields<RunFileOptions> = {
   record: true,
 };
 
-/** What the thread answers (cli/file-worker.ts). */
+/** What the thread answers (cli/run/file-worker.ts). */
 export type FileAnswer = { readonly result: RunResult } | { readonly error: string };
 
 /** One for each file, which is loaded once. They end with the process. */
@@ -49,7 +49,7 @@ class FileThread {
   private readonly waiting: ((answer: FileAnswer) => void)[] = [];
 
   constructor(path: string, ended: () => void) {
-    const code = inBuild('cli/file-worker.js');
+    const code = inBuild('cli/run/file-worker.js');
     if (code === undefined) throw new ConfigError('orrery', undefined, 'a built package: npm run build');
     this.worker = new Worker(code, { workerData: path, execArgv: [...NODE_FLAGS] });
     this.worker.unref();

@@ -19,12 +19,12 @@ const PRODUCT = [
   'reports/index.ts',
   'programs/index.ts',
   'cli/orrery.ts',
-  'cli/run-worker.ts',
-  'cli/file-worker.ts',
-  'cli/scenario-list.ts',
+  'cli/run/run-worker.ts',
+  'cli/run/file-worker.ts',
+  'cli/load/scenario-list.ts',
   'cli/search/search-worker.ts',
-  'cli/weak-points/weak-points-worker.ts',
-  'cli/journey/step-worker.ts',
+  'cli/experiment/weak-points-worker.ts',
+  'cli/experiment/journey-worker.ts',
 ];
 const BENCH = [
   'bench/main.ts',
@@ -85,7 +85,7 @@ const COMMANDS_TOGETHER = {
       const reached =
         path === 'cli/commands/list.ts'
           ? ['cli/main.ts']
-          : ['cli/main.ts', 'cli/commands/run.ts', 'cli/project/own-scenarios.ts'];
+          : ['cli/main.ts', 'cli/commands/run.ts', 'cli/project/project-scenarios.ts'];
       const imports = reached.map((other) => `export {} from './${other}';`);
       return { contents: `${imports.join('')} export * from './${path}';`, resolveDir: ROOT };
     });

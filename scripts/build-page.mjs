@@ -1,7 +1,7 @@
 /**
  * Bundles what report pages carry: page.js, page.css, tables.css for pages without script, and the loaders load.js and load-seed.js from reports/page/, and engine.js, the
  * part of the simulator that every scenario needs. engine.json says which modules of sim/ that part offers to the rest, in their order,
- * with their exports; what else a scenario needs is bundled when its page is written (cli/page-engine.ts), with the packages that
+ * with their exports; what else a scenario needs is bundled when its page is written (cli/html/engine.ts), with the packages that
  * models import, yaml.js and valibot.js, since an installed package comes without them. workbench.js, its style and its engine, which reads
  * designs as well, are the page that `orrery open` writes.
  * Usage: node scripts/build-page.mjs folder

@@ -38,7 +38,7 @@ async function writeSchema(folder) {
 
 /** For `orrery list` and completion, which need not load the scenarios. @param {string} folder */
 async function writeScenarioList(folder) {
-  const { bundledList } = await import(pathToFileURL(join(folder, 'cli/scenario-list.js')).href);
+  const { bundledList } = await import(pathToFileURL(join(folder, 'cli/load/scenario-list.js')).href);
   writeFileSync(join(folder, 'scenarios/list.json'), JSON.stringify(bundledList()));
 }
 

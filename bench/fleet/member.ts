@@ -1,6 +1,6 @@
 /** A member of a fleet as a process of its own. */
 import { spawn, type ChildProcess } from 'node:child_process';
-import { inPackage } from '../../cli/in-package.ts';
+import { inPackage } from '../../cli/host/package-paths.ts';
 
 const BIN = inPackage('dist/cli/orrery.js');
 

@@ -1,7 +1,7 @@
 /** The hunting program, with one file's text changed on the way in. */
 import { readFileSync } from 'node:fs';
 import { bundled } from '../bundled.ts';
-import { inPackage, scenarioFile } from '../../cli/in-package.ts';
+import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
 import { mutated, type Mutant } from './mutant.ts';
 
 /** A scenario and hunt.ts with all that they need, as one module; `mutant` undefined: as it is. Throws ConfigError when the mutant does not apply. */

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { nemesisOf, readParams, searchSchedules, type NemesisProfile, type Scenario } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { bundled } from '../bundled.ts';
-import { inPackage, scenarioFile } from '../../cli/in-package.ts';
+import { inPackage, scenarioFile } from '../../cli/host/package-paths.ts';
 import { SEED, type Task } from './ledger.ts';
 
 export interface SoundDesign {

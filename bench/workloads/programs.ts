@@ -3,7 +3,7 @@
  * evaluates Node's library anew, and V8 compiles it again until the code fits every copy: the first runs of a process pay for that, those of a search do not.
  */
 import { execFileSync } from 'node:child_process';
-import { inPackage } from '../../cli/in-package.ts';
+import { inPackage } from '../../cli/host/package-paths.ts';
 import { NODE_FLAGS } from '../../programs/node/internals.ts';
 import type { RequestCosts } from '../program-requests.ts';
 import type { Line, Row } from '../row.ts';

@@ -5,11 +5,11 @@ import { canonicalJson } from '../../sim/base/json.ts';
 import { anyHistory, HISTORY_FORMATS, type HistoryFormat } from '../../sim/history/read/history-format.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { historyText, summaryText, tallyOf, type JudgedHistory } from '../history-text.ts';
-import { linesOf } from '../text-lines.ts';
-import type { Terminal } from '../terminal.ts';
-import { historyFiles } from './history-files.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { historyText, summaryText, tallyOf, type JudgedHistory } from './check-history-text.ts';
+import { linesOf } from '../host/text-lines.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { historyFiles } from '../load/history-files.ts';
 import {
   assumedInitial,
   historyModel,
@@ -19,9 +19,9 @@ import {
   type HistoryModel,
   type Judgement,
   type Settings,
-} from './history-models.ts';
-import { impliedInitial, retypedValue } from './implied-values.ts';
-import { checkWithKnownOrder, strongestDecidable } from './unknown-order.ts';
+} from '../load/history-models.ts';
+import { impliedInitial, retypedValue } from '../load/implied-values.ts';
+import { checkWithKnownOrder, strongestDecidable } from './check-history-order.ts';
 
 export interface CheckHistoryArguments {
   /** Paths of files and folders, or `-`. */

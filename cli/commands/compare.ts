@@ -2,14 +2,14 @@
 import { compareDesigns } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { comparisonPage, comparisonText, experimentCsv } from '../../reports/index.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
-import { pageStyle } from '../pages.ts';
-import { readParamWords } from '../param-words.ts';
-import type { Terminal } from '../terminal.ts';
-import type { CompareArguments } from './experiment-options.ts';
-import { oneScenario } from './search-words.ts';
+import { pageStyle } from '../html/write-reports.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { CompareArguments } from '../args/experiment-options.ts';
+import { oneScenario } from '../args/parse-values.ts';
 
 export async function compareScenarios(
   args: CompareArguments,

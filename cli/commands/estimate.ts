@@ -3,11 +3,11 @@ import { ConfigError } from '../../sim/index.ts';
 import { estimate, estimatedDesign, usualLatencies, type EstimateOptions } from '../../models/index.ts';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
 import { estimateText } from '../../reports/index.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { experimentJson } from '../experiment/output.ts';
-import { readText } from '../files.ts';
-import type { Terminal } from '../terminal.ts';
-import type { EstimateArguments } from './estimate-options.ts';
+import { readText } from '../host/files.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { EstimateArguments } from '../args/estimate-options.ts';
 
 export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitCode {
   const { file, writes, reads, size, users, active, keep, growth, cache, server, peak, replicas, measure, seed, json } =

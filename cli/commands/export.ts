@@ -11,15 +11,15 @@ import {
 } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { chromeTrace, metricsCsv, otlpSpans, shivizLog } from '../../reports/index.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { writeWhole } from '../files.ts';
-import { readParamWords } from '../param-words.ts';
-import { readFaults } from '../read-faults.ts';
-import { readRepro } from '../read-repro.ts';
-import { scenarioFrom } from '../scenario-source.ts';
-import type { Terminal } from '../terminal.ts';
-import type { ExportArguments } from './export-options.ts';
-import { oneScenario } from './search-words.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { writeWhole } from '../host/files.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import { readFaults } from '../args/parse-faults.ts';
+import { readRepro } from '../load/read-repro.ts';
+import { scenarioFrom } from '../load/scenario-source.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { ExportArguments } from '../args/export-options.ts';
+import { oneScenario } from '../args/parse-values.ts';
 
 const DOCUMENTS: Readonly<Record<ExportArguments['format'], (result: RunResult) => string>> = {
   perfetto: chromeTrace,

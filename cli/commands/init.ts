@@ -2,16 +2,16 @@
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
-import { quoted } from '../command-text.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { checkWritable, writeWhole } from '../files.ts';
-import { nextCommands, planFor, posix, type Plan } from '../project/plan.ts';
-import { designText } from '../project/templates/design.ts';
-import { githubRecipe, gitlabRecipe } from '../project/templates/recipes.ts';
+import { quoted } from '../load/command-text.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { checkWritable, writeWhole } from '../host/files.ts';
+import { nextCommands, planFor, posix, type Plan } from '../project/init-plan.ts';
+import { designText } from '../project/templates/scenario.ts';
+import { githubRecipe, gitlabRecipe } from '../project/templates/ci-workflows.ts';
 import { compilerText, EDITOR, IGNORED, packageText } from '../project/templates/settings.ts';
 import { environmentText, testText, type Runner } from '../project/templates/test.ts';
-import type { Terminal } from '../terminal.ts';
-import type { RECIPES } from './init-options.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { RECIPES } from '../args/init-options.ts';
 
 interface InitArguments {
   readonly folder: string;

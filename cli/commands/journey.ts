@@ -7,21 +7,21 @@ import { Tinypool } from 'tinypool';
 import { paramsOf } from '../../design/parameters.ts';
 import { journeyCsv, journeyPage, journeyText, type JourneyStep } from '../../reports/index.ts';
 import { ConfigError, findParam, readParams, type ParamSpecs } from '../../sim/index.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { readText } from '../files.ts';
-import { inPackage } from '../in-package.ts';
-import type { StepDone, StepTask } from '../journey/step-worker.ts';
-import { pageStyle } from '../pages.ts';
-import { readParamWords } from '../param-words.ts';
-import { isDocument, readDesign } from '../project/documents.ts';
-import { keepWorkersToTheirThreads } from '../search/own-thread.ts';
-import type { Terminal } from '../terminal.ts';
-import type { JourneyArguments } from './journey-options.ts';
-import { wholeNumber } from './search-words.ts';
+import { readText } from '../host/files.ts';
+import { inPackage } from '../host/package-paths.ts';
+import type { StepDone, StepTask } from '../experiment/journey-worker.ts';
+import { pageStyle } from '../html/write-reports.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import { isDocument, readDesign } from '../load/yaml-designs.ts';
+import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { JourneyArguments } from '../args/journey-options.ts';
+import { wholeNumber } from '../args/parse-values.ts';
 
-const WORKER = pathToFileURL(inPackage('dist/cli/journey/step-worker.js')).href;
+const WORKER = pathToFileURL(inPackage('dist/cli/experiment/journey-worker.js')).href;
 
 export async function showJourney(
   args: JourneyArguments,

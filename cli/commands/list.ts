@@ -1,10 +1,10 @@
 /** `orrery list`: the scenarios of a project, or the bundled ones, their questions and their parameters; those that answer one question side by side. */
 import { Chalk } from 'chalk';
-import { bundledList } from '../bundled-list.ts';
-import type { Call } from '../command-list.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { bundledList } from '../load/bundled-list.ts';
+import type { Call } from './registry.ts';
+import { ExitCode } from '../host/exit-codes.ts';
 import { projectAt } from '../project/project.ts';
-import type { ListedScenario } from '../scenario-list.ts';
+import type { ListedScenario } from '../load/scenario-list.ts';
 
 const asData = (designs: readonly ListedScenario[]) =>
   designs.map(({ name, question, params, seed }) => ({
@@ -48,7 +48,7 @@ async function ownScenarios(call: Call): Promise<readonly (readonly ListedScenar
   const project = projectAt(process.cwd(), configuration);
   if (project === undefined) return undefined;
   const { loadProject } = await import('../project/load-project.ts');
-  const { listed } = await import('../scenario-list.ts');
+  const { listed } = await import('../load/scenario-list.ts');
   const { loaded, failures } = await loadProject(project);
   for (const { message } of failures) terminal.err(`warning: ${message}`);
   const count = `${loaded.length} ${loaded.length === 1 ? 'scenario' : 'scenarios'}`;

@@ -1,10 +1,10 @@
 /** `orrery merge`: makes one search out of its shards. */
 import { dirname, join } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
-import { Exit, type ExitCode } from '../exit-codes.ts';
-import { readJson } from '../files.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
-import { scenarioFrom, sourceFor } from '../scenario-source.ts';
+import { Exit, type ExitCode } from '../host/exit-codes.ts';
+import { readJson } from '../host/files.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { scenarioFrom, sourceFor } from '../load/scenario-source.ts';
 import { Investigator } from '../search/investigator.ts';
 import { mergeFindings } from '../search/merge-findings.ts';
 import { deliverSearch, searchExitCode } from '../search/report-search.ts';
@@ -16,9 +16,9 @@ import {
   withRepros,
   type SearchFile,
 } from '../search/search-file.ts';
-import { SmallFiles } from '../search/small-files.ts';
-import type { Terminal } from '../terminal.ts';
-import type { PageKind } from './shared-options.ts';
+import { SmallFiles } from '../search/result-files.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { PageKind } from '../args/shared-options.ts';
 
 /** Host time that one run may take, ms. */
 const LIMIT_MS = 60_000;

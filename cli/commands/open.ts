@@ -5,11 +5,11 @@ import { pathToFileURL } from 'node:url';
 import { ConfigError } from '../../sim/index.ts';
 import { readDocument } from '../../design/index.ts';
 import { counted } from '../../reports/base/quantity.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { writeWhole } from '../files.ts';
-import { isDocument } from '../project/documents.ts';
-import type { Terminal } from '../terminal.ts';
-import { readNamed, workbenchOf } from '../workbench.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { writeWhole } from '../host/files.ts';
+import { isDocument } from '../load/yaml-designs.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { readNamed, workbenchOf } from '../html/workbench.ts';
 
 interface OpenArguments {
   readonly designs: readonly string[];

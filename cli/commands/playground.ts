@@ -2,12 +2,12 @@
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
-import type { Call } from '../command-list.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { checkWritable, writeWhole } from '../files.ts';
-import { inPackage } from '../in-package.ts';
-import { isDocument } from '../project/documents.ts';
-import { readNamed, workbenchOf } from '../workbench.ts';
+import type { Call } from './registry.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { checkWritable, writeWhole } from '../host/files.ts';
+import { inPackage } from '../host/package-paths.ts';
+import { isDocument } from '../load/yaml-designs.ts';
+import { readNamed, workbenchOf } from '../html/workbench.ts';
 
 interface PlaygroundArguments {
   readonly folder: string;

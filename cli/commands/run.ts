@@ -3,13 +3,13 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, type RunResult } from '../../sim/index.ts';
 import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
-import type { Call } from '../command-list.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
-import { resolveScenarios, type LoadedScenario } from '../load-scenario.ts';
-import { readParamWords } from '../param-words.ts';
+import type { Call } from './registry.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
+import { readParamWords } from '../args/parse-params.ts';
 import { loadProject } from '../project/load-project.ts';
 import { projectAt, type Project } from '../project/project.ts';
-import { readFaults } from '../read-faults.ts';
+import { readFaults } from '../args/parse-faults.ts';
 import {
   chosenReporters,
   folderOf,
@@ -17,14 +17,14 @@ import {
   reportEntry,
   type Reporter,
   type ReporterArguments,
-} from '../reporters.ts';
-import { runAll } from '../run-all.ts';
-import { RunFiles } from '../run-files.ts';
-import type { RunPlan } from '../run-one.ts';
-import { runProgress } from '../run-progress.ts';
-import type { Terminal } from '../terminal.ts';
-import { hostTime, wholeNumber } from './search-words.ts';
-import type { PageKind } from './shared-options.ts';
+} from '../run/reporters.ts';
+import { runAll } from '../run/run-all.ts';
+import { RunFiles } from '../run/output-files.ts';
+import type { RunPlan } from '../run/run-one.ts';
+import { runProgress } from '../run/progress.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { hostTime, wholeNumber } from '../args/parse-values.ts';
+import type { PageKind } from '../args/shared-options.ts';
 
 export interface RunArguments extends ReporterArguments {
   readonly scenarios: readonly string[];
@@ -128,7 +128,7 @@ async function runLoaded(
     progress.show(entries.length);
   }
   progress.clear();
-  if (pages !== undefined) (await import('../pages.ts')).writeSuite(pages, entries, files.write);
+  if (pages !== undefined) (await import('../html/write-reports.ts')).writeSuite(pages, entries, files.write);
   reportAll(entries, reporters, terminal, files.write);
   if (files.trouble !== undefined) {
     terminal.err(`orrery: ${files.trouble}`);

@@ -4,24 +4,24 @@ import { Chalk } from 'chalk';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { orderText, type OrderEntry } from '../../reports/index.ts';
-import { changedParams } from '../command-text.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
-import { checkWritable } from '../files.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
-import { withPageEngine } from '../page-engine.ts';
-import { readParamWords } from '../param-words.ts';
-import { readFaults } from '../read-faults.ts';
-import { nameOfOrders } from '../safe-name.ts';
-import { sourceFor } from '../scenario-source.ts';
+import { changedParams } from '../load/command-text.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { checkWritable } from '../host/files.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { withPageEngine } from '../html/engine.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import { readFaults } from '../args/parse-faults.ts';
+import { nameOfOrders } from '../html/file-names.ts';
+import { sourceFor } from '../load/scenario-source.ts';
 import { runToEnd } from '../search/interruptible.ts';
 import type { OrderFile } from '../search/order-file.ts';
 import { OrderSearch, type OrderPlan } from '../search/order-search.ts';
 import { publishOrders } from '../search/publish-orders.ts';
 import type { OrderAnswer, StrategyChoice } from '../search/search-task.ts';
-import type { Terminal } from '../terminal.ts';
-import { rulesFrom, strategyFrom } from './order-words.ts';
-import type { SearchArguments } from './search-options.ts';
-import { hostTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom } from './search-words.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { rulesFrom, strategyFrom } from '../args/parse-order.ts';
+import type { SearchArguments } from '../args/search-options.ts';
+import { hostTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom } from '../args/parse-values.ts';
 
 export async function searchTheOrders(
   args: SearchArguments,

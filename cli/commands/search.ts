@@ -9,26 +9,26 @@ import {
   type NemesisProfile,
   type Scenario,
 } from '../../sim/index.ts';
-import { changedParams } from '../command-text.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
-import { checkWritable } from '../files.ts';
+import { changedParams } from '../load/command-text.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { checkWritable } from '../host/files.ts';
 import type { Fleet } from '../fleet/open-fleet.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
-import { readParamWords } from '../param-words.ts';
-import { nameOfSearch } from '../safe-name.ts';
-import { sourceFor } from '../scenario-source.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import { nameOfSearch } from '../html/file-names.ts';
+import { sourceFor } from '../load/scenario-source.ts';
 import { checkSample, type DeterminismReport } from '../search/determinism-guard.ts';
 import { runToEnd } from '../search/interruptible.ts';
 import { deliverSearch, searchExitCode } from '../search/report-search.ts';
 import { withRepros, type SearchFile } from '../search/search-file.ts';
 import { SearchRun, shareOf, type Observer, type SearchPlan, type Shard } from '../search/search-run.ts';
-import { SmallFiles } from '../search/small-files.ts';
-import type { Terminal } from '../terminal.ts';
-import { within } from '../time-limit.ts';
-import { refuseOrderOptions } from './order-words.ts';
-import type { SearchArguments } from './search-options.ts';
+import { SmallFiles } from '../search/result-files.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { within } from '../host/timeout.ts';
+import { refuseOrderOptions } from '../args/parse-order.ts';
+import type { SearchArguments } from '../args/search-options.ts';
 import { searchTheOrders } from './search-orders.ts';
-import { hostTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom, wholeNumber } from './search-words.ts';
+import { hostTime, minimiseRunsFrom, oneScenario, seedFrom, timeFrom, wholeNumber } from '../args/parse-values.ts';
 
 const DEFAULT_SCHEDULES = 1_000;
 

@@ -2,15 +2,15 @@
 import { placesOf, sweep, type SweepPlace } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
-import { ExitCode } from '../exit-codes.ts';
-import { readGridWords } from '../experiment/grid-words.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { readGridWords } from '../args/parse-grid.ts';
 import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
 import { commandText, replicationOptions } from '../experiment/plan.ts';
-import { pageStyle } from '../pages.ts';
-import { readParamWords } from '../param-words.ts';
-import type { Terminal } from '../terminal.ts';
-import type { SweepArguments } from './experiment-options.ts';
-import { oneScenario } from './search-words.ts';
+import { pageStyle } from '../html/write-reports.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import type { Terminal } from '../host/terminal.ts';
+import type { SweepArguments } from '../args/experiment-options.ts';
+import { oneScenario } from '../args/parse-values.ts';
 
 export async function sweepScenario(
   args: SweepArguments,

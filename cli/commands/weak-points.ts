@@ -13,15 +13,15 @@ import {
   type WeakPointsOptions,
 } from '../../sim/index.ts';
 import { isSinglePoint, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
-import { ExitCode } from '../exit-codes.ts';
+import { ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
-import { pageStyle } from '../pages.ts';
-import { readParamWords } from '../param-words.ts';
-import type { Terminal } from '../terminal.ts';
-import { StrikingPool } from '../weak-points/striking-pool.ts';
-import { oneScenario, wholeNumber } from './search-words.ts';
-import type { WeakPointsArguments } from './weak-points-options.ts';
+import { pageStyle } from '../html/write-reports.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { StrikingPool } from '../experiment/weak-points-pool.ts';
+import { oneScenario, wholeNumber } from '../args/parse-values.ts';
+import type { WeakPointsArguments } from '../args/weak-points-options.ts';
 
 export async function findWeakPoints(
   args: WeakPointsArguments,

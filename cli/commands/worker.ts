@@ -1,15 +1,15 @@
 /** `orrery worker`: threads of this machine for searches that others have begun with `--fleet`. */
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import { Exit, ExitCode } from '../exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { fleetAddress } from '../fleet/address.ts';
 import { openBroker } from '../fleet/broker.ts';
 import { FleetMember } from '../fleet/fleet-member.ts';
-import { Seal } from '../fleet/seal.ts';
-import { resolveScenarios, type LoadedScenario } from '../load-scenario.ts';
+import { Seal } from '../fleet/signature.ts';
+import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
 import { untilSignal } from '../search/interruptible.ts';
-import type { Terminal } from '../terminal.ts';
-import { wholeNumber } from './search-words.ts';
+import type { Terminal } from '../host/terminal.ts';
+import { wholeNumber } from '../args/parse-values.ts';
 
 export interface WorkerArguments {
   readonly scenarios?: readonly string[] | undefined;

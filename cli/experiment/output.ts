@@ -1,9 +1,9 @@
 /** Where the results of an experiment go: `table`, `json`, `csv` to stdout or a file, `html` to a file. */
 import { join } from 'node:path';
 import { ConfigError, nearest } from '../../sim/index.ts';
-import { EXPERIMENT_REPORTERS as FORMATS, type OutletArguments } from '../commands/experiment-options.ts';
-import { writeWhole } from '../files.ts';
-import type { Terminal } from '../terminal.ts';
+import { EXPERIMENT_REPORTERS as FORMATS, type OutletArguments } from '../args/experiment-options.ts';
+import { writeWhole } from '../host/files.ts';
+import type { Terminal } from '../host/terminal.ts';
 
 type Format = (typeof FORMATS)[number];
 

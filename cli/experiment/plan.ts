@@ -1,9 +1,9 @@
 /** What the three experiments share: how often, with which seeds, under which faults. */
 import type { ReplicationOptions } from '../../sim/index.ts';
-import type { ExperimentArguments } from '../commands/experiment-options.ts';
-import { seedFrom } from '../commands/search-words.ts';
-import { quoted } from '../command-text.ts';
-import { readFaults } from '../read-faults.ts';
+import type { ExperimentArguments } from '../args/experiment-options.ts';
+import { seedFrom } from '../args/parse-values.ts';
+import { quoted } from '../load/command-text.ts';
+import { readFaults } from '../args/parse-faults.ts';
 
 /** Throws ConfigError. */
 export function replicationOptions(args: ExperimentArguments): ReplicationOptions {

@@ -3,7 +3,7 @@
  * and errors of a connection are told by their codes (trouble.ts).
  */
 import { isIP } from 'node:net';
-import { Exit, ExitCode } from '../exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 
 export interface RedisAddress {
   readonly kind: 'redis';

@@ -1,7 +1,7 @@
 /** Keeps a search known among the workers of a fleet, also to a broker that has lost all it knew. */
 import type { Broker } from './broker.ts';
 import { placeOf, type Announcement } from './messages.ts';
-import type { Seal } from './seal.ts';
+import type { Seal } from './signature.ts';
 
 /** Host time between two signs of life, ms. */
 const BEAT_MS = 2_000;

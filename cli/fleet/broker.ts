@@ -1,10 +1,10 @@
 /** The broker of a fleet, Redis or PostgreSQL, through BullMQ: queues that survive those who use them. */
 import type * as Bullmq from 'bullmq';
 import type { Processor, Queue, QueueEvents, Worker, WorkerOptions } from 'bullmq';
-import { Exit, ExitCode } from '../exit-codes.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { FleetAddress, RedisAddress } from './address.ts';
-import { Complaints, type Heard } from './complaints.ts';
-import { isSelectError } from './trouble.ts';
+import { Complaints, type Heard } from './broker-warnings.ts';
+import { isSelectError } from './broker-errors.ts';
 
 /** What travels: sealed text (seal.ts). */
 export interface Parcel {

@@ -1,11 +1,11 @@
 /** A worker of a fleet: looks which searches there are, and takes part in those whose code it has. */
 import { dirname, join } from 'node:path';
-import type { LoadedScenario } from '../load-scenario.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Broker, Parcel } from './broker.ts';
-import { codeOf, differences, engineDigest, type Code } from './code.ts';
+import { codeOf, differences, engineDigest, type Code } from './code-digest.ts';
 import { placeOf, queueOf, readAnnouncement } from './messages.ts';
 import { Participation } from './participation.ts';
-import type { Seal } from './seal.ts';
+import type { Seal } from './signature.ts';
 
 export interface FleetMemberOptions {
   readonly broker: Broker;

@@ -2,8 +2,8 @@
  * Stands where the threads of this process stand, and gives their tasks to a fleet. What has to be done once the user has interrupted the search is done here:
  * nobody may want to wait for a fleet, or for a broker that is not there.
  */
-import { Exit, ExitCode } from '../exit-codes.ts';
-import type { Repeated } from '../search/repeated.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import type { Repeated } from '../search/double-run.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import { Stop, type Inquiry, type Investigation, type Schedules, type SearchSetting } from '../search/search-task.ts';
 import { LostWorker, type Patience } from '../search/watchdog.ts';
@@ -11,7 +11,7 @@ import type { Workers } from '../search/workers.ts';
 import type { Announcer } from './announcer.ts';
 import { Members } from './members.ts';
 import type { FleetTask } from './messages.ts';
-import type { Recollection } from './recollection.ts';
+import type { Recollection } from './result-cache.ts';
 import { DeadlyTask, type TaskQueue } from './task-queue.ts';
 
 export interface FleetWorkersOptions {

@@ -2,10 +2,10 @@
 import * as v from 'valibot';
 import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
-import type { Repeated } from '../search/repeated.ts';
+import type { Repeated } from '../search/double-run.ts';
 import { count, coverage, divergence, finding, schedule } from '../search/search-schema.ts';
 import type { Inquiry, Investigation, Schedules, SearchSetting } from '../search/search-task.ts';
-import type { Code } from './code.ts';
+import type { Code } from './code-digest.ts';
 
 /** The queue of a search. */
 export const queueOf = (search: string): string => `orrery-search-${search}`;

@@ -2,17 +2,17 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
-import type { LoadedScenario } from '../load-scenario.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { SearchSetting } from '../search/search-task.ts';
 import type { Workers } from '../search/workers.ts';
 import { fleetAddress } from './address.ts';
 import { Announcer, searchIdFrom } from './announcer.ts';
 import { openBroker } from './broker.ts';
-import { codeOf } from './code.ts';
+import { codeOf } from './code-digest.ts';
 import { FleetWorkers } from './fleet-workers.ts';
 import { Journal } from './journal.ts';
-import { Recollection } from './recollection.ts';
-import { Seal } from './seal.ts';
+import { Recollection } from './result-cache.ts';
+import { Seal } from './signature.ts';
 import { TaskQueue } from './task-queue.ts';
 
 export interface FleetPlan {

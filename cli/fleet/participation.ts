@@ -1,12 +1,12 @@
 /** A worker's part in one search: takes its tasks, does them with threads of this process, and answers. */
 import type { Worker } from 'bullmq';
-import { Exit } from '../exit-codes.ts';
+import { Exit } from '../host/exit-codes.ts';
 import { SearchPool } from '../search/search-pool.ts';
 import type { SearchSetting } from '../search/search-task.ts';
 import { LostWorker } from '../search/watchdog.ts';
 import type { Broker, Parcel } from './broker.ts';
 import { HANDED_BACK, placeOf, queueOf, readTask, type Answer, type FleetTask, type Result } from './messages.ts';
-import type { Seal } from './seal.ts';
+import type { Seal } from './signature.ts';
 
 export interface ParticipationOptions {
   readonly broker: Broker;

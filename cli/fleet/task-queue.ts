@@ -6,7 +6,7 @@ import type { Queue, QueueEvents } from 'bullmq';
 import type { Broker, Parcel } from './broker.ts';
 import type { Entry } from './journal.ts';
 import { HANDED_BACK, placeOf, queueOf, readAnswer, type Answer, type FleetTask } from './messages.ts';
-import type { Seal } from './seal.ts';
+import type { Seal } from './signature.ts';
 
 export interface Received {
   readonly answer: Answer;

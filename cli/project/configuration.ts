@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { checkOptions, ConfigError, oneOf, type OptionFields, type ProjectConfig } from '../../sim/index.ts';
-import { REPORTERS } from '../commands/run-options.ts';
-import { PAGES } from '../commands/shared-options.ts';
-import { hostTime, wholeNumber } from '../commands/search-words.ts';
-import { readJson } from '../files.ts';
-import { importFile } from '../load-scenario.ts';
-import { checkOptionLimit } from '../option-limits.ts';
+import { REPORTERS } from '../args/run-options.ts';
+import { PAGES } from '../args/shared-options.ts';
+import { hostTime, wholeNumber } from '../args/parse-values.ts';
+import { readJson } from '../host/files.ts';
+import { importFile } from '../load/load-scenario.ts';
+import { checkOptionLimit } from '../args/option-limits.ts';
 import { CONFIGURATIONS } from './project.ts';
 
 const FIELDS: OptionFields<ProjectConfig> = {

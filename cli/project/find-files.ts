@@ -1,7 +1,7 @@
 /** Files of a project by patterns. What is installed, hidden or ignored by git is not looked at. */
 import { readdirSync, statSync, type Dirent } from 'node:fs';
 import { join } from 'node:path';
-import { isIgnored, rulesAbove, rulesIn, type Rules } from './ignored.ts';
+import { isIgnored, rulesAbove, rulesIn, type Rules } from './gitignore.ts';
 import { folderOfPattern, patternOf } from './patterns.ts';
 
 export interface Found {

@@ -1,6 +1,6 @@
 /** The scenarios of a project. */
 import { relative } from 'node:path';
-import { loadFile, type LoadedScenario } from '../load-scenario.ts';
+import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
 import type { Project } from './project.ts';
 
 export interface Loaded {

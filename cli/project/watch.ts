@@ -1,12 +1,12 @@
 /** `orrery run --watch`: runs again what a change touches, until Ctrl-C. */
 import { dirname, relative } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
-import { placeIn, resolveScenarios, type LoadedScenario } from '../load-scenario.ts';
-import { tellError } from '../tell-error.ts';
-import type { Terminal } from '../terminal.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { placeIn, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
+import { tellError } from '../host/print-error.ts';
+import type { Terminal } from '../host/terminal.ts';
 import { FolderWatch } from './folder-watch.ts';
-import { FreshFiles } from './fresh-files.ts';
+import { FreshFiles } from './scenario-cache.ts';
 import { lookAgain, type Project } from './project.ts';
 
 export interface Watched {

@@ -3,7 +3,7 @@
  * and the two are compared event by event.
  */
 import type { Divergence } from '../../sim/index.ts';
-import type { Repeated } from './repeated.ts';
+import type { Repeated } from './double-run.ts';
 import type { SearchRun } from './search-run.ts';
 
 /** Schedules in the sample, at most; the last one, which met the most worn worker, is among them. */

@@ -1,6 +1,6 @@
 /** Work that reports its progress and can be ended from outside. */
-import { ExitCode } from '../exit-codes.ts';
-import type { Terminal } from '../terminal.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import type { Terminal } from '../host/terminal.ts';
 import { reportProgress, type InProgress } from './progress.ts';
 
 export interface Interruptible extends InProgress {

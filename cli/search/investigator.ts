@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { profileNamed, type Finding } from '../../sim/index.ts';
 import type { Examined, Wanted } from '../../sim/search/findings.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import { unexplained } from './lost-schedule.ts';
 import type { SearchFile } from './search-file.ts';
 import { SearchPool } from './search-pool.ts';

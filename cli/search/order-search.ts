@@ -5,8 +5,8 @@
 import type { FaultSchedule, OrderRules, SearchSummary } from '../../sim/index.ts';
 import { scheduleJson } from '../../sim/index.ts';
 import type { ProgressOfSearch } from '../../reports/index.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
 import { ORDER_COUNTERS, Stop, type OrderAnswer, type OrderKeeping, type StrategyChoice } from './search-task.ts';

@@ -8,8 +8,8 @@ import {
   type Scenario,
   type Strategy,
 } from '../../sim/index.ts';
-import { messageOf } from '../error-place.ts';
-import { writeWhole } from '../files.ts';
+import { messageOf } from '../host/error-location.ts';
+import { writeWhole } from '../host/files.ts';
 import type { OrderAnswer, OrderInquiry, SearchSetting, StrategyChoice } from './search-task.ts';
 import { Pulse } from './watchdog.ts';
 

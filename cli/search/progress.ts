@@ -1,6 +1,6 @@
 /** Progress of a search on stderr: a line that is renewed every second on a terminal, else one every ten seconds and with each finding. */
 import { searchProgress, type ProgressOfSearch } from '../../reports/index.ts';
-import type { Terminal } from '../terminal.ts';
+import type { Terminal } from '../host/terminal.ts';
 
 const EVERY_MS = 1_000;
 /** Where the line stays, every so many of them, and whenever there is something new. */

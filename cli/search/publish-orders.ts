@@ -2,11 +2,11 @@
 import { basename, dirname, join } from 'node:path';
 import { replay, type OrderFinding } from '../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../reports/index.ts';
-import { replayCommandFor } from '../command-text.ts';
-import { writeWhole } from '../files.ts';
-import type { PageKind } from '../commands/shared-options.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
-import { writeOrders, writePage } from '../pages.ts';
+import { replayCommandFor } from '../load/command-text.ts';
+import { writeWhole } from '../host/files.ts';
+import type { PageKind } from '../args/shared-options.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { writeOrders, writePage } from '../html/write-reports.ts';
 import type { OrderFile } from './order-file.ts';
 
 /** `path`: of the file; the others go beside it. */

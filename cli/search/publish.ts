@@ -2,11 +2,11 @@
 import { basename, dirname, join } from 'node:path';
 import { replay } from '../../sim/index.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
-import type { PageKind } from '../commands/shared-options.ts';
-import { writePage, writeSearch } from '../pages.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import type { PageKind } from '../args/shared-options.ts';
+import { writePage, writeSearch } from '../html/write-reports.ts';
 import type { SearchFile } from './search-file.ts';
-import { runCommand, type KeptFinding, type SmallFiles } from './small-files.ts';
+import { runCommand, type KeptFinding, type SmallFiles } from './result-files.ts';
 
 const SUFFIX = /(\.search)?\.json$/;
 

@@ -2,14 +2,14 @@
 import { Chalk } from 'chalk';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
-import type { PageKind } from '../commands/shared-options.ts';
-import { ExitCode } from '../exit-codes.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
-import { withPageEngine } from '../page-engine.ts';
-import type { Terminal } from '../terminal.ts';
+import type { PageKind } from '../args/shared-options.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { withPageEngine } from '../html/engine.ts';
+import type { Terminal } from '../host/terminal.ts';
 import { publish, unpublished } from './publish.ts';
 import type { SearchFile } from './search-file.ts';
-import type { SmallFiles } from './small-files.ts';
+import type { SmallFiles } from './result-files.ts';
 
 export interface Outputs {
   readonly files: SmallFiles;

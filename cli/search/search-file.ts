@@ -10,8 +10,8 @@ import {
   type SearchSummary,
 } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
-import { safe } from '../safe-name.ts';
-import { movedSource } from '../scenario-source.ts';
+import { safe } from '../html/file-names.ts';
+import { movedSource } from '../load/scenario-source.ts';
 import type { DeterminismReport } from './determinism-guard.ts';
 import { count, coverage, divergence, finding } from './search-schema.ts';
 import { joinedRecords, shardRecord, type ShardRecord } from './shard-record.ts';

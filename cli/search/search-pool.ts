@@ -2,10 +2,10 @@
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
 import { durationText } from '../../sim/index.ts';
-import { Exit, ExitCode } from '../exit-codes.ts';
-import { inPackage } from '../in-package.ts';
-import { keepWorkersToTheirThreads } from './own-thread.ts';
-import { compareRecordings, type Repeated } from './repeated.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { inPackage } from '../host/package-paths.ts';
+import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
+import { compareRecordings, type Repeated } from './double-run.ts';
 import type {
   Inquiry,
   Investigation,

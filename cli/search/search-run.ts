@@ -15,7 +15,7 @@ import {
 } from '../../sim/index.ts';
 import { Findings, type Wanted } from '../../sim/search/findings.ts';
 import { emptySummary, Tally } from '../../sim/search/tally.ts';
-import type { LoadedScenario } from '../load-scenario.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { ProgressOfSearch } from '../../reports/index.ts';
 import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, unexplained } from './lost-schedule.ts';

@@ -14,10 +14,10 @@ import {
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { reachingTheHost } from '../../programs/realm/reached-host.ts';
 import { optionsOf } from '../../sim/search/trial.ts';
-import { messageOf } from '../error-place.ts';
-import { Exit } from '../exit-codes.ts';
-import { awayFromTheHost } from '../host-guard.ts';
-import { scenarioOfThread } from '../scenario-of-thread.ts';
+import { messageOf } from '../host/error-location.ts';
+import { Exit } from '../host/exit-codes.ts';
+import { awayFromTheHost } from '../host/host-guard.ts';
+import { scenarioOfThread } from '../load/worker-scenario.ts';
 import { exploreTheOrders } from './order-worker.ts';
 import {
   Stop,

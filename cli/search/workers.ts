@@ -1,5 +1,5 @@
 /** Who runs the schedules of a search: threads of this process (search-pool.ts), or a fleet of machines (../fleet/fleet-workers.ts). */
-import type { Repeated } from './repeated.ts';
+import type { Repeated } from './double-run.ts';
 import type { Inquiry, Investigation, Schedules } from './search-task.ts';
 import type { Patience } from './watchdog.ts';
 

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { readFaults } from '../../cli/read-faults.ts';
-import { readRepro } from '../../cli/read-repro.ts';
+import { readFaults } from '../../cli/args/parse-faults.ts';
+import { readRepro } from '../../cli/load/read-repro.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'orrery-encodings-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

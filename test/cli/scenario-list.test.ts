@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { bundledList } from '../../cli/scenario-list.ts';
+import { bundledList } from '../../cli/load/scenario-list.ts';
 import textWidth from '../../scripts/text-width.mjs';
 
 test('the list that the build writes down says what the scenarios say', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { TaskQueue } from '../../cli/task-queue.ts';
+import { TaskQueue } from '../../cli/host/task-queue.ts';
 
 test('threads keep to the kins that they have run', () => {
   const queue = new TaskQueue(['raft', 'raft', 'log', 'log', 'cache', 'raft']);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
-import { terminalOf, type Terminal } from '../../cli/terminal.ts';
+import { terminalOf, type Terminal } from '../../cli/host/terminal.ts';
 
 interface Setting {
   /** Which outputs are terminals. */

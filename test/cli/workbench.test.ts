@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { main } from '../../cli/main.ts';
-import { ExitCode } from '../../cli/exit-codes.ts';
+import { ExitCode } from '../../cli/host/exit-codes.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'orrery-open-'));
 afterAll(() => rmSync(scratch, { recursive: true }));

@@ -12,7 +12,7 @@ import { fleetAddress, type RedisAddress } from '../../cli/fleet/address.ts';
 import { searchIdFrom } from '../../cli/fleet/announcer.ts';
 import { openBroker, type Broker } from '../../cli/fleet/broker.ts';
 import { HANDED_BACK, placeOf, queueOf } from '../../cli/fleet/messages.ts';
-import { Seal } from '../../cli/fleet/seal.ts';
+import { Seal } from '../../cli/fleet/signature.ts';
 import { DeadlyTask, TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { describeIfPresent } from '../support/shared.ts';
 import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { fleetAddress } from '../../cli/fleet/address.ts';
 import { openBroker } from '../../cli/fleet/broker.ts';
 import { placeOf, queueOf } from '../../cli/fleet/messages.ts';
-import { Seal } from '../../cli/fleet/seal.ts';
+import { Seal } from '../../cli/fleet/signature.ts';
 import { TaskQueue } from '../../cli/fleet/task-queue.ts';
 import { BEATS, HASTY_STORE } from './designs.ts';
 import { Member } from '../../bench/fleet/member.ts';

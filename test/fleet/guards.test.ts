@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { fleetAddress } from '../../cli/fleet/address.ts';
-import { codeOf, differences } from '../../cli/fleet/code.ts';
+import { codeOf, differences } from '../../cli/fleet/code-digest.ts';
 import { Journal } from '../../cli/fleet/journal.ts';
 import { readAnswer, readTask, type FleetTask } from '../../cli/fleet/messages.ts';
-import { Seal } from '../../cli/fleet/seal.ts';
-import { troubleIn } from '../../cli/fleet/trouble.ts';
+import { Seal } from '../../cli/fleet/signature.ts';
+import { troubleIn } from '../../cli/fleet/broker-errors.ts';
 import { profileNamed, searchSchedules } from '../../sim/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 

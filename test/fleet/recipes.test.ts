@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { commandIn } from '../../cli/command-list.ts';
-import { optionsOf } from '../../cli/known-options.ts';
+import { commandIn } from '../../cli/commands/registry.ts';
+import { optionsOf } from '../../cli/args/known-options.ts';
 
 const FOLDER = 'examples/fleet';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
-import { readNamed, workbenchOf } from '../../cli/workbench.ts';
+import { readNamed, workbenchOf } from '../../cli/html/workbench.ts';
 import { readDocument, scenarioOf } from '../../design/index.ts';
 import { addressOf } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';

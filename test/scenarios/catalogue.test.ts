@@ -1,7 +1,7 @@
 /** docs/catalogue.md is written from the scenario files: `ORRERY_UPDATE=1 npm run unit -- test/scenarios/catalogue`. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { scenarioFile } from '../../cli/in-package.ts';
+import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
 import { questions } from '../../scenarios/index.ts';
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { scenarioFile } from '../../cli/in-package.ts';
+import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { readParams, reproOf, run } from '../../sim/index.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
 import { questions } from '../../scenarios/index.ts';

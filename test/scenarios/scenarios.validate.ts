@@ -1,6 +1,6 @@
 /** Every bundled scenario on the recorded path from beginning to end, and under other seeds. */
 import { describe, expect, test } from '@jest/globals';
-import { scenarioFile } from '../../cli/in-package.ts';
+import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { nemesisOf, readParams, run } from '../../sim/index.ts';
 import { scenarios as all } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';

@@ -1,5 +1,5 @@
 /** Settings that make tests quicker and change no result. Not for those that measure time or need a registry. */
-import { optimiseLightly } from '../../cli/engine-settings.ts';
+import { optimiseLightly } from '../../cli/host/v8-settings.ts';
 
 // A thread shows the simulator hundreds of designs, as a command with many scenarios does.
 optimiseLightly();

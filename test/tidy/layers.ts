@@ -42,7 +42,16 @@ export const MAY_IMPORT: Readonly<Record<string, readonly string[]>> = {
   'reports/workbench': ['reports/', 'sim/base/', 'sim/metrics/', 'sim/index.ts', 'design/'],
   programs: ['sim/index.ts'],
   cli: ['sim/', 'models/', 'design/', 'scenarios/', 'reports/', 'programs/', 'package.json'],
-  bench: ['sim/', 'models/', 'design/', 'scenarios/', 'reports/', 'programs/', 'cli/search/', 'cli/in-package.ts'],
+  bench: [
+    'sim/',
+    'models/',
+    'design/',
+    'scenarios/',
+    'reports/',
+    'programs/',
+    'cli/search/',
+    'cli/host/package-paths.ts',
+  ],
 };
 
 /** Path prefixes that a room may import with `import type` besides MAY_IMPORT. */
@@ -86,11 +95,11 @@ export const ENTRIES: readonly string[] = [
   'reports/workbench/main.ts',
   'reports/workbench/worker/main.ts',
   'cli/orrery.ts',
-  'cli/run-worker.ts',
-  'cli/file-worker.ts',
+  'cli/run/run-worker.ts',
+  'cli/run/file-worker.ts',
   'cli/search/search-worker.ts',
-  'cli/weak-points/weak-points-worker.ts',
-  'cli/journey/step-worker.ts',
+  'cli/experiment/weak-points-worker.ts',
+  'cli/experiment/journey-worker.ts',
   'bench/main.ts',
   'bench/fleet.ts',
   'bench/program-requests.ts',

@@ -1,5 +1,5 @@
 /** The test of the first design, for the runner that a project has. */
-import type { RUNNERS } from '../../commands/init-options.ts';
+import type { RUNNERS } from '../../args/init-options.ts';
 
 export type Runner = (typeof RUNNERS)[number];
 

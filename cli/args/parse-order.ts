@@ -1,0 +1,77 @@
+/** What the options of `orrery search --order` say: a strategy, and which orders there are. */
+import { ConfigError, orderRules, parseDuration, type OrderOptions, type OrderRules } from '../../sim/index.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import type { StrategyChoice } from '../search/search-task.ts';
+import type { OrderArguments } from './order-options.ts';
+import { wholeNumber } from './parse-values.ts';
+
+/** Ends the command for an option that means nothing to this strategy. */
+export function strategyFrom(order: StrategyChoice['kind'], args: OrderArguments): StrategyChoice {
+  const { runs, depth, deviations, prune } = args;
+  if (order !== 'pct') need('--depth', depth, '--order pct');
+  if (order !== 'exhaustive') {
+    need('--deviations', deviations, '--order exhaustive');
+    need('--no-prune', prune ? undefined : true, '--order exhaustive');
+  }
+  const amount = runs === undefined ? {} : { runs: wholeNumber('--runs', runs, 1) };
+  switch (order) {
+    case 'random':
+      return { kind: order, options: amount };
+    case 'pct':
+      return {
+        kind: order,
+        options: { ...amount, ...(depth === undefined ? {} : { depth: wholeNumber('--depth', depth, 1) }) },
+      };
+    case 'exhaustive': {
+      const most =
+        deviations === undefined || deviations === Infinity ? deviations : wholeNumber('--deviations', deviations, 0);
+      return { kind: order, options: { prune, ...amount, ...(most === undefined ? {} : { deviations: most }) } };
+    }
+  }
+}
+
+export function rulesFrom({ choices, drops, duplicates, timers, latency }: OrderArguments): OrderRules {
+  const options: OrderOptions = {
+    ...(choices === undefined ? {} : { choices: wholeNumber('--choices', choices, 0) }),
+    ...(drops === undefined ? {} : { drops: wholeNumber('--drops', drops, 0) }),
+    ...(duplicates === undefined ? {} : { duplicates: wholeNumber('--duplicates', duplicates, 0) }),
+    ...(timers === undefined ? {} : { timers }),
+    ...(latency === undefined ? {} : { latency: latencyFrom(latency) }),
+  };
+  return orderRules(options);
+}
+
+function latencyFrom(word: string): NonNullable<OrderOptions['latency']> {
+  const [, least = '', most = ''] = /^(.*?)\.\.(.*)$/.exec(word) ?? [];
+  if (least === '' && most === '')
+    throw new ConfigError('--latency', word, 'the least and the most, such as 1ms..50ms or 1ms..');
+  const bounds = {
+    ...(least === '' ? {} : { atLeast: parseDuration(least, '--latency') }),
+    ...(most === '' ? {} : { atMost: parseDuration(most, '--latency') }),
+  };
+  if ((bounds.atMost ?? Infinity) >= (bounds.atLeast ?? 0)) return bounds;
+  throw new ConfigError('--latency', word, 'the most not to be below the least');
+}
+
+/** Ends the command when an option was given that means nothing without `other`. */
+function need(option: string, value: unknown, other: string): void {
+  if (value !== undefined) throw new Exit(ExitCode.usage, `${option} needs ${other}`);
+}
+
+/** Options of orders where no order is asked for. */
+export function refuseOrderOptions({ prune, liveness, ...given }: OrderArguments): void {
+  const names = [
+    'runs',
+    'depth',
+    'deviations',
+    'choices',
+    'drops',
+    'duplicates',
+    'timers',
+    'latency',
+    'faults',
+  ] as const;
+  for (const name of names) need(`--${name}`, given[name], '--order');
+  need('--no-prune', prune ? undefined : true, '--order exhaustive');
+  need('--liveness', liveness ? true : undefined, '--order');
+}

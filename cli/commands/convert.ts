@@ -1,0 +1,23 @@
+/** `orrery explain`, a document as TypeScript, and `orrery import`, a first document out of what people have. */
+import { designToTypeScript, designFromCompose } from '../../design/index.ts';
+import { ConfigError } from '../../sim/index.ts';
+import { ExitCode } from '../host/exit-codes.ts';
+import { readText } from '../host/files.ts';
+import { readParamWords } from '../args/parse-params.ts';
+import { isDocument, readDesign } from '../load/yaml-designs.ts';
+import type { Terminal } from '../host/terminal.ts';
+
+export async function explainDocument(
+  { document, param = [] }: { readonly document: string; readonly param?: readonly string[] | undefined },
+  terminal: Terminal,
+): Promise<ExitCode> {
+  if (!isDocument(document))
+    throw new ConfigError('design', document, 'a document (.yaml): other scenarios are code already');
+  terminal.out(designToTypeScript(await readDesign(document), readParamWords(param)).trimEnd());
+  return ExitCode.asExpected;
+}
+
+export function importCompose({ file }: { readonly file: string }, terminal: Terminal): ExitCode {
+  terminal.out(designFromCompose(readText(file, 'compose file'), file).trimEnd());
+  return ExitCode.asExpected;
+}

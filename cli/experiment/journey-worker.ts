@@ -1,0 +1,66 @@
+/** A thread of `orrery journey`: one step after the other. Started by the pool. */
+import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import { machinesOf, scenarioOf, type Design, type PartMachines } from '../../design/index.ts';
+import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
+import { mapOf, type JourneyStep } from '../../reports/index.ts';
+import { messageOf } from '../host/error-location.ts';
+import { awayFromTheHost } from '../host/host-guard.ts';
+import { loadFile } from '../load/load-scenario.ts';
+
+export interface StepTask {
+  readonly design: Design;
+  /** Its file, for parts of the user's own. */
+  readonly path: string;
+  readonly text: string;
+  readonly params: Readonly<Record<string, unknown>>;
+  readonly seed: string;
+  readonly crowd: number;
+}
+
+/** What the user's design got wrong is an answer. */
+export type StepDone = JourneyStep | { readonly refused: string };
+
+/** What a fault costs besides answers, and whether somebody is told of it. */
+const COUNTERS = ['logged-out', 'alerts'];
+
+export default async function measure({ design, path, text, params, seed, crowd }: StepTask): Promise<StepDone> {
+  try {
+    const [own] = Object.keys(design.uses).length === 0 ? [] : await loadFile(path);
+    const scenario: Scenario = own?.scenario ?? scenarioOf(design);
+    const machines = machinesOf(design, params);
+    const options = {
+      machines,
+      sites: sitesOf(machines),
+      crowd,
+      seed,
+      params,
+      counters: COUNTERS,
+    };
+    const { calm, ...found } = await inOwnTurn(() => awayFromTheHost(() => measureAvailability(scenario, options)));
+    const map = mapOf(calm);
+    return {
+      ...found,
+      name: design.name.replace(/^\d+-/, '').replaceAll('-', ' '),
+      question: design.question,
+      cost: machines.reduce((sum, { cost }) => sum + cost, 0),
+      text,
+      ...(map === undefined ? {} : { map }),
+    };
+  } catch (error) {
+    if (error instanceof ConfigError || error instanceof SimulationError) return { refused: messageOf(error) };
+    throw error;
+  }
+}
+
+/** Machines that are in one place. What never fails is somebody else's, and elsewhere. */
+function sitesOf(machines: readonly PartMachines[]): readonly DataCentre[] {
+  const sites = new Map<string, string[]>();
+  for (const { nodes, zones, up } of machines) {
+    if (up === 1) continue;
+    for (const [i, node] of nodes.entries()) {
+      const zone = zones[i] ?? '';
+      sites.set(zone, [...(sites.get(zone) ?? []), node]);
+    }
+  }
+  return [...sites].map(([name, nodes]) => ({ name, nodes }));
+}

@@ -1,0 +1,41 @@
+/** The threads of `orrery weak-points`. */
+import { pathToFileURL } from 'node:url';
+import { Tinypool } from 'tinypool';
+import type { InjectedFault, Damage, Unharmed } from '../../sim/index.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+import { inPackage } from '../host/package-paths.ts';
+import type { LoadedScenario } from '../load/load-scenario.ts';
+import { keepWorkersToTheirThreads } from '../host/worker-threads.ts';
+import type { Struck, WeakPointsSetting } from './weak-points-worker.ts';
+
+const WORKER = pathToFileURL(inPackage('dist/cli/experiment/weak-points-worker.js')).href;
+
+export class StrikingPool {
+  private readonly pool: Tinypool;
+
+  constructor({ scenario, bundle, file }: LoadedScenario, without: Unharmed, threads: number) {
+    keepWorkersToTheirThreads();
+    const source = bundle === undefined || file === undefined ? {} : { source: { bundle, file } };
+    const workerData: WeakPointsSetting = { scenario: scenario.name, without, ...source };
+    this.pool = new Tinypool({
+      filename: WORKER,
+      runtime: 'worker_threads',
+      minThreads: threads,
+      maxThreads: threads,
+      isolateWorkers: false,
+      workerData,
+    });
+  }
+
+  /** Throws Exit when the user's code breaks under the blow. */
+  async strike(blow: InjectedFault): Promise<Damage> {
+    const struck = (await this.pool.run(blow)) as Struck;
+    if ('refused' in struck)
+      throw new Exit(ExitCode.usage, `${blow.kind} ${blow.nodes.join(' + ')}: ${struck.refused}`);
+    return struck;
+  }
+
+  end(): Promise<void> {
+    return this.pool.destroy();
+  }
+}

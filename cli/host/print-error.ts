@@ -1,0 +1,22 @@
+/** What ends a command, on stderr, and the exit code that it is. */
+import { Chalk } from 'chalk';
+import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
+import { messageOf } from './error-location.ts';
+import { Exit, ExitCode } from './exit-codes.ts';
+import { harmless } from './sanitise.ts';
+import type { Terminal } from './terminal.ts';
+
+export function tellError(error: unknown, terminal: Terminal): ExitCode {
+  const { red } = new Chalk({ level: terminal.errColour === true ? 1 : 0 });
+  const tell = (who: string, message: string): void => terminal.err(`${red(who)} ${harmless(message)}`);
+  if (error instanceof Exit) {
+    tell('orrery:', error.message);
+    return error.code;
+  }
+  if (error instanceof ConfigError || error instanceof SimulationError) {
+    tell('orrery:', messageOf(error));
+    return ExitCode.usage;
+  }
+  tell('orrery: internal error:', (error as Error).stack ?? String(error));
+  return ExitCode.internal;
+}

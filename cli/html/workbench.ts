@@ -1,0 +1,27 @@
+/** Pages in which designs are read, changed and run. */
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { workbenchPage, type WorkbenchOptions } from '../../reports/workbench/document.ts';
+import type { NamedDocument } from '../../reports/workbench/messages.ts';
+import { readText } from '../host/files.ts';
+import { inPackage } from '../host/package-paths.ts';
+import { documentName } from '../load/yaml-designs.ts';
+
+export const readNamed = (path: string): NamedDocument => ({
+  file: basename(path),
+  name: documentName(path),
+  text: readText(path, 'design'),
+});
+
+/** `links`: to pages beside it. */
+export function workbenchOf(documents: readonly NamedDocument[], links: WorkbenchOptions['links'] = []): string {
+  const part = (name: string): string => readFileSync(join(inPackage('dist/page'), name), 'utf8').trim();
+  const assets = {
+    script: part('workbench.js'),
+    style: part('workbench.css'),
+    loader: part('load.js'),
+    engine: part('workbench-engine.js'),
+  };
+  return workbenchPage(documents, { assets, compress: (bytes) => gzipSync(bytes, { level: 9 }), links });
+}

@@ -1,0 +1,71 @@
+/**
+ * Designs in YAML documents as modules: whoever bundles a scenario file, for this process, for other threads or for a page, gets a document in
+ * the same way, also where a scenario file imports one.
+ */
+import { existsSync } from 'node:fs';
+import { basename, dirname, extname, resolve } from 'node:path';
+import type { Plugin } from 'esbuild';
+import type { Design, Problem } from '../../design/index.ts';
+import { readText } from '../host/files.ts';
+import { Exit, ExitCode } from '../host/exit-codes.ts';
+
+export const isDocument = (path: string): boolean => ['.yaml', '.yml'].includes(extname(path).toLowerCase());
+
+/** `Flash Sale.orrery.yaml` → `flash-sale`. */
+export const documentName = (path: string): string =>
+  basename(path, extname(path))
+    .replace(/\.orrery$/i, '')
+    .normalize('NFKD')
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .replaceAll(/^-+|-+$/g, '')
+    .slice(0, 60) || 'design';
+
+/** Throws Exit with everything that is wrong, each with its place. `given`: the path as it is named in messages. */
+export async function readDesign(path: string, given = path): Promise<Design> {
+  // Documents can name any model, and most commands have none to read.
+  const { readDocument } = await import('../../design/index.ts');
+  const { design, problems: invalid } = readDocument(readText(path, 'document'), documentName(path));
+  const problems = invalid.length > 0 ? invalid : missingModules(design, dirname(path));
+  if (problems.length === 0) return design;
+  const lines = problems.map(
+    ({ line, column, path: field, message }) =>
+      `${given}:${line}:${column}  ${field === '' ? '' : `${field}: `}${message}`,
+  );
+  throw new Exit(ExitCode.usage, lines.join('\n'));
+}
+
+const EXTENSIONS = ['', '.ts', '.tsx', '.js', '.jsx'];
+
+/** Entries of `uses` whose file does not exist. As in an import, the extension may be left out, and `.js` may stand for `.ts`. */
+function missingModules({ uses, places }: Design, folder: string): readonly Problem[] {
+  return Object.entries(uses).flatMap(([name, file]) => {
+    const files = [...EXTENSIONS.map((extension) => `${file}${extension}`), file.replace(/js(x?)$/, 'ts$1')];
+    if (files.some((one) => existsSync(resolve(folder, one)))) return [];
+    const path = `uses.${name}`;
+    return [{ ...(places[path] as Design['places'][string]), path, message: `the file ${file} does not exist` }];
+  });
+}
+
+/** The document as a module whose default export is its scenario. */
+function moduleOf(design: Design): string {
+  const uses = Object.entries(design.uses);
+  return [
+    "import { scenarioOf } from 'orrery/models/documents';",
+    ...uses.map(([, file], i) => `import own${i} from ${JSON.stringify(file)};`),
+    `export default scenarioOf(${JSON.stringify(design)}, { ${uses.map(([name], i) => `${JSON.stringify(name)}: own${i}`).join(', ')} });`,
+  ].join('\n');
+}
+
+export const documentModules: Plugin = {
+  name: 'orrery-documents',
+  setup(build) {
+    build.onLoad({ filter: /\.ya?ml$/i }, async ({ path }) => {
+      try {
+        return { contents: moduleOf(await readDesign(path)), loader: 'js', resolveDir: dirname(path) };
+      } catch (error) {
+        return { errors: [{ text: (error as Error).message }] };
+      }
+    });
+  },
+};

@@ -1,0 +1,204 @@
+/** What `orrery init` writes and tells next, from what a folder has: its package, its test runner, its package manager, its repository. */
+import { existsSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { quoted } from '../load/command-text.ts';
+import { readJson } from '../host/files.ts';
+import { inPackage } from '../host/package-paths.ts';
+import { above } from './project.ts';
+import type { Runner } from './templates/test.ts';
+
+export interface Plan {
+  readonly folder: string;
+  readonly runner: Runner;
+  /** In TypeScript, where the runner reads it by itself. */
+  readonly typed: boolean;
+  /** Names of the files. */
+  readonly design: string;
+  readonly test: string;
+  /** What Jest runs the test in. */
+  readonly environment: string;
+  readonly package: PackagePlan;
+  readonly recipe: RecipePlan;
+  /** Some `tsconfig.json` holds for the folder already. */
+  readonly hasCompiler: boolean;
+}
+
+interface PackagePlan {
+  /** Absolute path of its package.json. */
+  readonly file: string;
+  readonly isNew: boolean;
+  /** What npm test runs where that is for us to say. */
+  readonly script: string;
+  readonly dependencies: Readonly<Record<string, string>>;
+  /** What has to be installed besides, as npm takes it. */
+  readonly missing: readonly string[];
+  /** `npm test` does nothing yet. */
+  readonly wantsScript: boolean;
+  readonly tool: Tool;
+}
+
+interface RecipePlan {
+  /** Where a recipe is looked for. */
+  readonly root: string;
+  /** Where it is written: nothing is written beside the folders that the user has named or stands in. */
+  readonly place: string;
+  /** The design's folder, seen from the root. */
+  readonly folder: string;
+  readonly commands: readonly string[];
+}
+
+/** A package manager. */
+interface Tool {
+  readonly lock: string;
+  readonly clean: readonly string[];
+  readonly add: string;
+  readonly exec: string;
+  readonly test: string;
+}
+
+const NPM: Tool = {
+  lock: 'package-lock.json',
+  clean: ['npm ci'],
+  add: 'npm install --save-dev',
+  exec: 'npx',
+  test: 'npm test',
+};
+const TOOLS: readonly Tool[] = [
+  NPM,
+  {
+    lock: 'pnpm-lock.yaml',
+    clean: ['corepack enable', 'pnpm install --frozen-lockfile'],
+    add: 'pnpm add --save-dev',
+    exec: 'pnpm exec',
+    test: 'pnpm test',
+  },
+  {
+    lock: 'yarn.lock',
+    clean: ['corepack enable', 'yarn install --frozen-lockfile'],
+    add: 'yarn add --dev',
+    exec: 'yarn',
+    test: 'yarn test',
+  },
+];
+
+interface PackageJson {
+  readonly type?: string;
+  readonly scripts?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
+}
+
+const packageAt = (folder: string): PackageJson =>
+  (readJson(join(folder, 'package.json'), 'package.json') ?? {}) as PackageJson;
+
+const dependenciesOf = ({ dependencies, devDependencies }: PackageJson): Readonly<Record<string, string>> => ({
+  ...dependencies,
+  ...devDependencies,
+});
+
+/** The nearest folder from this one upwards that has the file, within the repository. */
+function nearestWith(folder: string, name: string): string | undefined {
+  const found = above(folder, [name, '.git']);
+  return found !== undefined && existsSync(join(found, name)) ? found : undefined;
+}
+
+export function planFor(folder: string, asked?: Runner): Plan {
+  const home = nearestWith(folder, 'package.json');
+  const known = home === undefined ? { type: 'module' } : packageAt(home);
+  const has = dependenciesOf(known);
+  const runner = asked ?? (['vitest', 'jest'] as const).find((name) => Object.hasOwn(has, name)) ?? 'node';
+  const typed = runner === 'vitest' || (runner === 'node' && NODE_READS_TYPES);
+  const [design, test] = namesFor(runner, typed, known.type === 'module');
+  const packaged: PackagePlan = {
+    file: join(home ?? folder, 'package.json'),
+    isNew: home === undefined,
+    script: SCRIPTS[runner],
+    dependencies: home === undefined ? { orrery: originFor(folder) } : {},
+    missing: missingIn(folder, { runner, typed, isNew: home === undefined }),
+    wantsScript: home === folder && /^$|no test specified/.test(known.scripts?.['test'] ?? ''),
+    tool: TOOLS.find(({ lock }) => nearestWith(folder, lock) !== undefined) ?? NPM,
+  };
+  const environment = 'first-design.environment.cjs';
+  const plan = { folder, runner, typed, design, test, environment, package: packaged };
+  const hasCompiler = nearestWith(folder, 'tsconfig.json') !== undefined;
+  return { ...plan, hasCompiler, recipe: recipeFor(plan) };
+}
+
+const SCRIPTS: Readonly<Record<Runner, string>> = { node: 'node --test', vitest: 'vitest run', jest: 'jest' };
+
+/** Node 22.18 and later run TypeScript as it is. */
+const NODE_READS_TYPES = Boolean((process.features as { readonly typescript?: unknown }).typescript);
+
+/** The design's file and the test's, so that each is read as the kind of module that it is. */
+function namesFor(runner: Runner, typed: boolean, isModule: boolean): readonly [design: string, test: string] {
+  const language = typed ? 'ts' : 'js';
+  const extension = isModule || runner === 'vitest' ? language : `m${language}`;
+  const ofTest = runner !== 'jest' ? extension : isModule ? 'cjs' : 'js';
+  return [`first-design.orrery.${extension}`, `first-design.test.${ofTest}`];
+}
+
+function missingIn(
+  folder: string,
+  { runner, typed, isNew }: { readonly runner: Runner; readonly typed: boolean; readonly isNew: boolean },
+): readonly string[] {
+  const wanted = {
+    // A new package.json names it already.
+    ...(isNew ? {} : { orrery: originFor(folder) }),
+    'fast-check': 'fast-check@4',
+    ...(runner === 'node' ? {} : { [runner]: runner }),
+    ...(runner === 'jest' ? { 'jest-environment-node': 'jest-environment-node' } : {}),
+    ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),
+  };
+  return Object.entries(wanted).flatMap(([name, words]) =>
+    above(folder, [join('node_modules', name)]) === undefined ? words : [],
+  );
+}
+
+/** With `/`, as it stands in files. */
+export const posix = (path: string): string => path.split(sep).join('/');
+
+/** What this very package was installed from, as a package.json in the folder has to name it. */
+function originFor(folder: string): string {
+  const here = resolve(inPackage('.'));
+  for (let at = dirname(here); at !== dirname(at); at = dirname(at)) {
+    const origin = existsSync(join(at, 'package.json')) ? dependenciesOf(packageAt(at))['orrery'] : undefined;
+    if (origin === undefined) continue;
+    if (!origin.startsWith('file:')) return origin;
+    return `file:${posix(relative(folder, resolve(at, origin.slice('file:'.length))))}`;
+  }
+  return `file:${posix(relative(folder, here))}`;
+}
+
+type Begun = Omit<Plan, 'recipe' | 'hasCompiler'>;
+
+function recipeFor(plan: Begun): RecipePlan {
+  const { folder, package: packaged } = plan;
+  const { clean, exec } = packaged.tool;
+  const root = above(folder, ['.git']) ?? dirname(packaged.file);
+  const isNear = root === folder || !relative('.', root).startsWith('..');
+  return {
+    root,
+    place: isNear ? root : folder,
+    folder: posix(relative(root, folder)),
+    commands: [...clean, `${exec} orrery run --reporter list --reporter html`, testCommand(plan)],
+  };
+}
+
+/** Runs our test, and not all that a project has. */
+function testCommand({ runner, test, package: { isNew, wantsScript, tool } }: Begun): string {
+  if (isNew || wantsScript) return tool.test;
+  return runner === 'node' ? `node --test ${test}` : `${tool.exec} ${SCRIPTS[runner]} ${test}`;
+}
+
+/** Three commands, for the folder that the user stands in. */
+export function nextCommands(plan: Plan): readonly string[] {
+  const { folder, package: packaged } = plan;
+  const { isNew, missing, wantsScript, script, tool } = packaged;
+  const first = [
+    ...(folder === resolve('.') ? [] : [`cd ${quoted(relative('.', folder))}`]),
+    ...(isNew || missing.length > 0 ? [[tool.add, ...missing.map(quoted)].join(' ')] : []),
+    ...(wantsScript ? [`npm pkg set "scripts.test=${script}"`] : []),
+  ];
+  const run = `${tool.exec} orrery run`;
+  return first.length === 0 ? [run, `${run} --watch`, testCommand(plan)] : [first.join(' && '), run, testCommand(plan)];
+}

@@ -1,0 +1,30 @@
+/** A thread that runs one scenario file again and again, for tests: see programs/run-file.ts. */
+import { parentPort, workerData } from 'node:worker_threads';
+import { inOwnTurn } from '../../programs/realm/own-turn.ts';
+import type { FileAnswer, RunFileOptions } from '../../programs/run-file.ts';
+import { ConfigError, run } from '../../sim/index.ts';
+import { messageOf } from '../host/error-location.ts';
+import { loadFile } from '../load/load-scenario.ts';
+
+const loading = loadFile(workerData as string);
+// Told by the run that needs it.
+loading.catch(() => undefined);
+
+async function answerTo({ scenario: name, seed, ...options }: RunFileOptions): Promise<FileAnswer> {
+  try {
+    const loaded = await loading;
+    const one = name === undefined ? loaded[0] : loaded.find(({ scenario }) => scenario.name === name);
+    if (one === undefined) {
+      const names = loaded.map(({ scenario }) => scenario.name).join(', ');
+      throw new ConfigError('scenario', name, `one of ${names}`);
+    }
+    return { result: await inOwnTurn(() => run(one.scenario, { ...options, seed: seed ?? one.scenario.seed })) };
+  } catch (error) {
+    return { error: messageOf(error as Error) };
+  }
+}
+
+let last: Promise<void> = Promise.resolve();
+parentPort?.on('message', (options: RunFileOptions) => {
+  last = last.then(async () => parentPort?.postMessage(await answerTo(options)));
+});

@@ -1,0 +1,151 @@
+/** Reporters: which ones, and where each writes. `list`, `json`, `junit`, `github` to stdout or to a file, `html` to a folder. */
+import { Chalk } from 'chalk';
+import { ConfigError, nearest } from '../../sim/index.ts';
+// Not through the door, which would have every run load what makes pages.
+import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
+import { githubReport } from '../../reports/formats/github.ts';
+import { jsonReportParts } from '../../reports/formats/json.ts';
+import { junitReport } from '../../reports/formats/junit.ts';
+import { printable } from '../../reports/base/markup.ts';
+import { runWarnings } from '../../reports/summary/warnings.ts';
+import { entryText, summaryText, type Paint } from '../../reports/formats/text.ts';
+import { REPORTERS } from '../args/run-options.ts';
+import { writeWhole } from '../host/files.ts';
+import type { Terminal } from '../host/terminal.ts';
+
+export type ReporterName = (typeof REPORTERS)[number];
+
+export interface Reporter {
+  readonly name: ReporterName;
+  /** A file, or the folder of the html reporter; absent: stdout. */
+  readonly path?: string;
+  /** Whether the list reporter prints the summary of each run. Default: only if there is one run. */
+  readonly summary?: boolean;
+}
+
+export interface ReporterArguments {
+  readonly reporter?: readonly string[] | undefined;
+  readonly json: boolean;
+  readonly out: string;
+  readonly summary?: boolean | undefined;
+}
+
+/** Reads `--reporter name[=path]`. Throws ConfigError for an unknown name. */
+export function chosenReporters(args: ReporterArguments, underGithub: boolean): readonly Reporter[] {
+  const words = args.reporter ?? (args.json ? [] : ['list']);
+  const chosen = words.map((word): Reporter => {
+    const [name = '', ...rest] = word.split('=');
+    if (!REPORTERS.includes(name as ReporterName)) {
+      const meant = nearest(name, REPORTERS);
+      throw new ConfigError(
+        '--reporter',
+        name,
+        `one of ${REPORTERS.join(', ')}${meant === undefined ? '' : `; did you mean ${meant}?`}`,
+      );
+    }
+    const path = rest.join('=');
+    if (rest.length > 0 && path === '') throw new ConfigError('--reporter', word, 'a path after the =');
+    const summary = name === 'list' && args.summary !== undefined ? { summary: args.summary } : {};
+    return { name: name as ReporterName, ...(path === '' ? {} : { path }), ...summary };
+  });
+  if (args.json) chosen.push({ name: 'json' });
+  if (underGithub && !chosen.some(({ name }) => name === 'github' || name === 'silent'))
+    chosen.push({ name: 'github' });
+  const onStdout = chosen.filter(({ name, path }) => path === undefined && (name === 'json' || name === 'junit'));
+  if (onStdout.length > 1)
+    throw new ConfigError(
+      '--reporter',
+      onStdout.map(({ name }) => name),
+      'at most one document on stdout: give the others a path',
+    );
+  return chosen;
+}
+
+export const folderOf = (reporters: readonly Reporter[], out: string): string | undefined => {
+  const html = reporters.find(({ name }) => name === 'html');
+  return html === undefined ? undefined : (html.path ?? out);
+};
+
+function paintFor(colour = false): Paint {
+  const { green, red, yellow, dim, bold } = new Chalk({ level: colour ? 1 : 0 });
+  return { good: green, bad: red, warn: yellow, dim, strong: bold };
+}
+
+/** True when stdout carries a document, so that lines for people go to stderr. */
+const documentOnStdout = (reporters: readonly Reporter[]): boolean =>
+  reporters.some(({ name, path }) => path === undefined && (name === 'json' || name === 'junit'));
+
+/** The number of warnings that are printed for a single run, and for each of many runs. */
+const MAX_WARNINGS = { single: 10, many: 2 };
+
+/** Reports one of `runs` runs as it ends: the lines of the list reporter, and the warnings on stderr. */
+export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], terminal: Terminal, runs = 1): void {
+  const list = reporters.find(({ name }) => name === 'list');
+  if (list !== undefined && list.path === undefined) {
+    const summary = list.summary ?? runs === 1;
+    if (documentOnStdout(reporters)) terminal.err(entryText(entry, { paint: paintFor(terminal.errColour), summary }));
+    else terminal.out(entryText(entry, { paint: paintFor(terminal.colour), summary }));
+  }
+  if (isBroken(entry)) return;
+  const { result, warnings = runWarnings(result) } = entry;
+  const limit = runs === 1 ? MAX_WARNINGS.single : MAX_WARNINGS.many;
+  const lines = warnings.map(({ message }) => message);
+  if (lines.length > limit + 1)
+    lines.splice(limit, Infinity, `${lines.length - limit} more warnings are listed by --json`);
+  for (const line of lines) terminal.err(printable(`warning: ${runs === 1 ? '' : `${result.scenario}: `}${line}`));
+}
+
+/** Reports the whole: closing table and documents. */
+export function reportAll(
+  entries: readonly ReportEntry[],
+  reporters: readonly Reporter[],
+  terminal: Terminal,
+  write = writeWhole,
+): void {
+  for (const { name, path, summary = entries.length === 1 } of reporters) {
+    if (name === 'json') {
+      deliverJson([...jsonReportParts(entries)], path, terminal, write);
+      continue;
+    }
+    const text = documentFor(name, entries, summary && path !== undefined);
+    if (name === 'list' && path === undefined) {
+      if (documentOnStdout(reporters)) terminal.err(summaryText(entries, { paint: paintFor(terminal.errColour) }));
+      else terminal.out(summaryText(entries, { paint: paintFor(terminal.colour) }));
+    } else if (text === undefined) continue;
+    else if (path !== undefined) write(path, `${text}\n`);
+    else if (text === '') continue;
+    // GitHub reads its commands from either stream.
+    else if (name === 'github' && documentOnStdout(reporters)) terminal.err(text);
+    else terminal.out(text);
+  }
+}
+
+/** In one text where it fits: what reads the output line by line has it whole. */
+function deliverJson(
+  parts: readonly string[],
+  path: string | undefined,
+  { out, part }: Terminal,
+  write: typeof writeWhole,
+): void {
+  if (path !== undefined) write(path, [...parts, '\n']);
+  else if (parts.length === 1 || part === undefined) out(parts.join(''));
+  else for (const one of [...parts, '\n']) part(one);
+}
+
+function documentFor(
+  name: Exclude<ReporterName, 'json'>,
+  entries: readonly ReportEntry[],
+  summary: boolean,
+): string | undefined {
+  switch (name) {
+    case 'junit':
+      return junitReport(entries);
+    case 'github':
+      return githubReport(entries);
+    case 'list':
+      return [...entries.map((entry) => entryText(entry, { summary })), summaryText(entries)].join('\n');
+    case 'html':
+    case 'silent':
+      return undefined;
+  }
+}

@@ -1,0 +1,49 @@
+import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { changedSources } from '../../cli/host/stale-build.ts';
+import { createHash } from 'node:crypto';
+
+const digestOf = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
+const LATER = new Date(Date.now() + 60_000);
+
+let root = '';
+const write = (file: string, text: string): void => {
+  writeFileSync(join(root, file), text);
+  utimesSync(join(root, file), LATER, LATER);
+};
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'orrery-checkout-'));
+  for (const folder of ['sim', 'bench', 'scripts', 'dist']) mkdirSync(join(root, folder));
+  writeFileSync(join(root, 'scripts/build.mjs'), '');
+  const built = Object.fromEntries(
+    ['bench/row.ts', 'sim/run.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
+  );
+  for (const file of Object.keys(built)) writeFileSync(join(root, file), file);
+  writeFileSync(join(root, 'dist/build.json'), JSON.stringify(built));
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+test('a checkout as it was built has changed nothing', () => {
+  expect(changedSources(root)).toEqual([]);
+});
+
+test('sources that were edited or taken away after the build are named, and benchmarks are not', () => {
+  write('sim/run.ts', 'edited');
+  write('bench/row.ts', 'edited');
+  rmSync(join(root, 'sim/world.ts'));
+  expect(changedSources(root)).toEqual(['sim/run.ts', 'sim/world.ts']);
+});
+
+test('a source that was written again as it was has not changed', () => {
+  write('sim/run.ts', 'sim/run.ts');
+  expect(changedSources(root)).toEqual([]);
+});
+
+test('an installed package has nothing to build from', () => {
+  write('sim/run.ts', 'edited');
+  rmSync(join(root, 'scripts'), { recursive: true });
+  expect(changedSources(root)).toEqual([]);
+});
