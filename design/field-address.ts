@@ -1,4 +1,5 @@
 /** The names of a design's fields as parameters: `api.copies`, `api.db.timeout`, `faults.0.by`, `promises.latency`, `network.latency`, `run`. */
+import { storedKey } from './aliases.ts';
 import { PROMISES } from './check-form.ts';
 import { DOCUMENT, NETWORK } from './design-form.ts';
 import type { Design, FieldAddress, PartDesign } from './design.ts';
@@ -85,7 +86,7 @@ function candidates(design: Design, words: readonly string[]): readonly FieldAdd
   };
   const [first = '', second = ''] = words;
   const section = first === 'checks' ? 'promises' : first;
-  const found = [...inParts(words), ...(first === 'parts' ? inParts(words.slice(1)) : [])];
+  const found = [...inParts(words), ...(first === 'parts' || first === 'components' ? inParts(words.slice(1)) : [])];
   if (words.length === 1) found.push({ section: 'document', part: '', field: last });
   if (words.length === 2 && (section === 'network' || section === 'promises'))
     found.push({ section, part: '', field: last });
@@ -99,7 +100,9 @@ function candidates(design: Design, words: readonly string[]): readonly FieldAdd
 /** The field that a parameter's name stands for. Its path in the file, such as `parts.api.calls.db.timeout`, is accepted too. */
 export const addressOf = (design: Design, name: string): FieldAddress | undefined =>
   design.variants.find(({ param }) => param === name) ??
-  candidates(design, name.split('.')).find((address) => siteAt(design, address) !== undefined);
+  candidates(design, name.split('.'))
+    .map((one) => ({ ...one, field: storedKey(tableAt(design, one)[0], one.field) }))
+    .find((address) => siteAt(design, address) !== undefined);
 
 /** The canonical names of all parameters, for suggestions. */
 export function paramNames(design: Design): readonly string[] {

@@ -1,4 +1,5 @@
 /** Reads the value of one field. The file, its variants and parameters all go through here, so they accept the same values. */
+import { storedValue } from './aliases.ts';
 import { isNamed } from './check-form.ts';
 import type { FieldKey } from './field.ts';
 import { fieldLimit } from './limits.ts';
@@ -26,7 +27,10 @@ export interface FieldValue {
 /** `given`: as parsed from YAML. */
 export function readFieldValue(site: FieldSite, given: unknown): FieldValue {
   const { word } = site.field;
-  const value = word.read(given) ?? (word === period && site.name === 'expires' ? after.read(given) : undefined);
+  const value =
+    word.read(given) ??
+    word.read(storedValue(site.name, tidy(given))) ??
+    (word === period && site.name === 'expires' ? after.read(given) : undefined);
   if (value === undefined || (takesAnyText(site) && !site.partNames.includes(given as string))) {
     const special = specialValues(site);
     const text = tidy(given);

@@ -19,7 +19,7 @@ export function paramsOf(design: Design): ParamSpecs {
   return withOpenParams(declared, {
     find(typed, value, field) {
       const address = resolveParam(design, typed, value, field);
-      const name = paramName(address);
+      const name = design.variants.find((one) => paramName(one) === paramName(address))?.param ?? paramName(address);
       return { name, param: declared[name] ?? fieldParam(design, address) };
     },
     check: (values) => checkTogether(design, values),

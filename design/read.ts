@@ -15,6 +15,7 @@ import type {
   Values,
   Variant,
 } from './design.ts';
+import { storedKey, storedValue } from './aliases.ts';
 import { PROMISES } from './check-form.ts';
 import { DEFAULT_RUN, DOCUMENT, NETWORK, SECTIONS } from './design-form.ts';
 import { FAULTS } from './fault-form.ts';
@@ -66,6 +67,7 @@ class Reader {
   private readonly strangers: string[] = [];
   /** Paths of the fields that unknown ones were probably meant to be; `*` where nothing is near. */
   private readonly guesses = new Set<string>();
+  private spelling = '';
   private partNames: readonly string[] = [];
 
   constructor(source: string) {
@@ -157,7 +159,8 @@ class Reader {
       return values;
     }
     for (const pair of node.items) {
-      const key = plainName(keyOf(pair));
+      const key = storedKey(owner.kind, plainName(keyOf(pair)));
+      this.spelling = plainName(keyOf(pair));
       // As in Compose files, top-level keys that begin with `x-` only hold anchors.
       if (path.length === 0 && keyOf(pair).startsWith('x-')) continue;
       const at = [...path, key];
@@ -219,7 +222,7 @@ class Reader {
     const address = { ...owner, field: name };
     if (wrong >= 0) this.wrong(node, path, `expected ${read[wrong]?.expected}, got ${texts[wrong]}`);
     else if (new Set(texts).size < texts.length) this.wrong(node, path, 'expected different values');
-    else this.variants.push({ param: paramName(address), ...address, texts, values });
+    else this.variants.push({ param: paramName({ ...address, field: this.spelling }), ...address, texts, values });
     return values[0];
   }
 
@@ -254,9 +257,9 @@ class Reader {
 
   private part(name: string, node: Node | null, path: Path, own: readonly string[]): PartDesign[] {
     const kinds = [...Object.keys(PARTS), ...own];
-    const said = isMap(node) ? node.get('is', true) : undefined;
+    const said = isMap(node) ? (node.get('type', true) ?? node.get('is', true)) : undefined;
     const is = isScalar(said) ? plainName(String(said.value)) : undefined;
-    const kind = kinds.find((one) => plainName(one) === is);
+    const kind = kinds.find((one) => plainName(one) === is) ?? storedValue('type', is ?? '');
     if (!isMap(node) || kind === undefined) {
       const what =
         is === undefined
@@ -309,7 +312,8 @@ class Reader {
     const path = ['faults', index];
     this.place(path, node);
     const keys = isMap(node) ? node.items.map((pair) => keyOf(pair)) : [];
-    const kindOf = (key: string): string => plainName(key).replaceAll(' ', '-');
+    const kindOf = (key: string): string =>
+      (storedValue('fault', plainName(key)) ?? plainName(key)).replaceAll(' ', '-');
     const key = keys.find((one) => Object.hasOwn(FAULTS, kindOf(one)));
     if (key === undefined || !isMap(node)) {
       const other = keys.find((one) => !['at', 'for'].includes(plainName(one)));
@@ -328,7 +332,7 @@ class Reader {
     const field = isMap(node) && node.items.length === 1 ? node.items[0] : undefined;
     const given = plainValue(field?.value);
     const names = typeof given === 'string' ? [given] : given;
-    if (field === undefined || plainName(keyOf(field)) !== 'broken' || !isTextList(names)) {
+    if (field === undefined || storedKey('expect', plainName(keyOf(field))) !== 'broken' || !isTextList(names)) {
       this.wrong(node, ['expect'], 'expected `broken:` and the promises that are, such as [latency]');
       return [];
     }

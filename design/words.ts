@@ -186,12 +186,17 @@ export interface Objective {
   readonly share: number;
   readonly within: number;
 }
-export const objective = phrase<Objective>('`99% within 250ms`', `(${NUMBER}) ?% within (${SPAN})`, ([share, text]) => {
-  const within = above0(span(text));
-  return within === undefined || Number(share) <= 0 || Number(share) > 100
-    ? undefined
-    : { share: Number(share) / 100, within };
-});
+export const objective = phrase<Objective>(
+  '`99% within 250ms`',
+  `(?:(${NUMBER}) ?% within |p(${NUMBER}) ?<=? ?)(${SPAN})`,
+  ([percentage, percentile, text]) => {
+    const share = percentage ?? percentile;
+    const within = above0(span(text));
+    return within === undefined || Number(share) <= 0 || Number(share) > 100
+      ? undefined
+      : { share: Number(share) / 100, within };
+  },
+);
 
 export interface Breaker {
   readonly failures: number;

@@ -1,20 +1,21 @@
-question: The next version of the shop fails nine requests in ten. Do all copies get it?
-run: 30s
+question: A new version of the shop fails 90% of requests.
+  Does the rollout reach every instance?
+duration: 30s
 
-parts:
-  customers: { is: clients, rate: 200/s, calls: { front: { timeout: 500ms } } }
-  front: { is: balancer, probes: every 100ms, calls: shop }
-  shop: { is: server, copies: 8, work: exponential 4ms, calls: stock }
-  stock: { is: store }
+components:
+  customers: { type: clients, rate: 200/s, calls: { front: { timeout: 500ms } } }
+  front: { type: load balancer, health check: every 100ms, calls: shop }
+  shop: { type: server, instances: 8, service time: exponential 4ms, calls: stock }
+  stock: { type: kv store }
 
   next:
-    is: release
-    of: shop
+    type: release
+    target: shop
     at: 5s
-    strategy: rolling | canary # does anybody look before all copies have it?
-    errors: 90%
+    strategy: rolling | canary # a canary is evaluated before the other instances are updated
+    error rate: 90%
 
-promises:
-  latency: 99% within 250ms
+checks:
+  latency: p99 <= 250ms
 
-expect: { broken: [latency] }
+expect: { violated: [latency] }

@@ -1,23 +1,23 @@
-question: Billing crashes between a bill and the note of how far it has read.
-  Has each order one bill?
-run: 20s
+question: Billing crashes between writing a bill and committing its offset.
+  Is each order billed exactly once?
+duration: 20s
 
-parts:
-  customers: { is: clients, rate: 40/s, until: 6s, calls: { orders: { retries: 2 } } }
-  orders: { is: log }
+components:
+  customers: { type: clients, rate: 40/s, until: 6s, calls: { orders: { retries: 2 } } }
+  orders: { type: partitioned log }
 
   billing:
-    is: processor
-    follows: orders
-    work: 20ms
-    commits: after | together # apart from the bills, or in one transaction with them?
+    type: log processor
+    source: orders
+    service time: 20ms
+    commit: after | transactional # commit offsets after the bills, or in the same transaction
 
 faults:
   - { pause: billing, at: 3s, for: 600ms }
   - { crash: billing, at: 3700ms, for: 200ms }
   - { crash: orders.brokers.1, at: 5s, for: 1s }
 
-promises:
-  effects: once each
+checks:
+  effects: exactly once
 
-expect: { broken: [effects] }
+expect: { violated: [effects] }

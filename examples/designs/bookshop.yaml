@@ -1,46 +1,46 @@
 question: The primary of the order database crashes.
-  How long do readers wait, and does a written order vanish?
-run: 30s
+  How long does failover take, and is an acknowledged write lost?
+duration: 30s
 
-parts:
+components:
   readers:
-    is: clients
+    type: clients
     rate: 200/s
     reads: 85%
     keys: 800
     calls:
       front: { timeout: 800ms, retries: 1 }
 
-  front: { is: balancer, calls: shop }
+  front: { type: load balancer, calls: shop }
 
   shop:
-    is: server
-    copies: 3
+    type: server
+    instances: 3
     cores: 2
-    work: lognormal median 2ms p99 15ms
+    service time: lognormal median 2ms p99 15ms
     calls:
       orders:
-        cached in: shelf
+        cache: shelf
         timeout: 300ms
 
   shelf:
-    is: cache
-    holds: 400 keys
-    expires: 15s
+    type: cache
+    capacity: 400 keys
+    ttl: 15s
 
   orders:
-    is: store
+    type: kv store
     replicas: 1, async
-    failover: after 4s | after 1s # and if somebody notices sooner?
-    work: exponential 5ms
+    failover: after 4s | after 1s # compare slow and fast failure detection
+    service time: exponential 5ms
     cores: 4
 
 faults:
   - { crash: orders.1, at: 10s, for: 10s }
 
-promises:
-  latency: 97% within 300ms
+checks:
+  latency: p97 <= 300ms
   recovery: within 5s
   writes: never lost
 
-expect: { broken: [latency] }
+expect: { violated: [latency] }

@@ -1,39 +1,39 @@
-question: Everybody wants the front page, and it has just expired.
-  Who loads it?
-run: 20s
+question: A popular page expires from the cache while the database is slow.
+  Does single flight prevent a cache stampede?
+duration: 20s
 
-parts:
+components:
   crowd:
-    is: clients
+    type: clients
     rate: 220/s
     keys: 4
     calls:
       site: { timeout: 600ms }
 
   site:
-    is: server
+    type: server
     cores: 4
-    work: 1ms
+    service time: 1ms
     calls:
       articles:
-        cached in: memory
+        cache: memory
         timeout: 600ms
 
   memory:
-    is: cache
-    expires: 1500ms
-    on miss: everybody loads | one loads
+    type: cache
+    ttl: 1500ms
+    single flight: no | yes
 
-  articles: # some 110 pages a second
-    is: store
+  articles: # capacity: about 110 requests per second
+    type: kv store
     cores: 4
-    work: exponential 36ms
+    service time: exponential 36ms
 
 faults:
   - { slow: articles, by: 8x, at: 6s, for: 3s }
 
-promises:
-  latency: 90% within 250ms
+checks:
+  latency: p90 <= 250ms
   recovery: within 4s
 
-expect: { broken: [latency, recovery] }
+expect: { violated: [latency, recovery] }

@@ -1,22 +1,22 @@
-question: A worker that counts clicks by the second keeps crashing.
-  Does each click count once?
-run: 10s
+question: A worker that counts clicks per second is in a crash loop.
+  Is each click counted exactly once?
+duration: 10s
 
-parts:
-  visitors: { is: clients, rate: 50/s, keys: 5, until: 6s, calls: clicks }
-  clicks: { is: stream, checkpoints: every 1s }
+components:
+  visitors: { type: clients, rate: 50/s, keys: 5, until: 6s, calls: clicks }
+  clicks: { type: stream, checkpoint interval: 1s }
 
   counts:
-    is: windows
-    follows: clicks
+    type: window aggregator
+    source: clicks
     size: 1s
-    copies: 2
-    answers: at once | with checkpoint # sooner, or only what a crash cannot take back?
+    instances: 2
+    emit: immediately | on checkpoint # immediate results are emitted again after a crash
 
 faults:
   - { crash loop: counts.1, every: 700ms, down: 50ms, at: 2s, for: 3s }
 
-promises:
-  windows: each event once
+checks:
+  windows: exactly once
 
-expect: { broken: [windows] }
+expect: { violated: [windows] }

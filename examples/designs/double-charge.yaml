@@ -1,37 +1,37 @@
-question: The card company answers late for three minutes.
-  Who pays twice?
-run: 12m
+question: The payment provider is slow for three minutes.
+  Are customers charged twice?
+duration: 12m
 
-parts:
+components:
   checkout:
-    is: clients
+    type: clients
     rate: 90/m
     until: 8m
     calls: bills
 
   bills:
-    is: queue
-    redeliver: after 20s
-    give up: after 6 deliveries
+    type: queue
+    visibility timeout: 20s
+    max attempts: 6
 
   cashier:
-    is: workers
-    copies: 3
-    at once: 4
-    takes from: bills
+    type: workers
+    instances: 3
+    concurrency: 4
+    queue: bills
     calls:
       cards: { timeout: 8s }
 
   cards:
-    is: payments
-    work: lognormal median 250ms p99 1500ms
-    keys: ignored | durable # does it know a charge that it has seen before?
+    type: payment service
+    service time: lognormal median 250ms p99 1500ms
+    idempotency keys: ignored | durable # durable keys let the provider detect a retry
 
 faults:
   - { slow: cards, by: 15s, at: 2m, for: 3m }
 
-promises:
+checks:
   messages: never lost
   payments: charged once
 
-expect: { broken: [payments] }
+expect: { violated: [payments] }

@@ -1,24 +1,24 @@
-question: A shop that is told of parcels is away for a while.
-  Does it hear of each in the end?
-run: 20s
+question: A shop that receives delivery webhooks is down for three seconds.
+  Does it receive every event eventually?
+duration: 20s
 
-parts:
-  parcels: { is: clients, rate: 30/s, until: 12s, calls: carrier }
+components:
+  parcels: { type: clients, rate: 30/s, until: 12s, calls: carrier }
 
   carrier:
-    is: webhooks
+    type: webhook sender
     calls:
       shop: { timeout: 200ms, retries: 3 | 40, backoff: 300ms }
 
   shop:
-    is: endpoint
-    work: 4ms
-    answers: when stored
+    type: webhook receiver
+    service time: 4ms
+    ack: after storing
 
 faults:
   - { crash: shop, at: 4s, for: 3s }
 
-promises:
-  effects: once each
+checks:
+  effects: exactly once
 
-expect: { broken: [effects] }
+expect: { violated: [effects] }

@@ -1,30 +1,30 @@
 question: A stock service is slow for two seconds.
-  Why is the shop still down ten seconds later?
-run: 24s
+  Does a retry storm keep the shop down afterwards?
+duration: 24s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 110/s
     calls:
       web: { timeout: 300ms, retries: 3 | 1, backoff: 20ms }
 
   web:
-    is: server
+    type: server
     cores: 4
-    work: 1ms
+    service time: 1ms
     calls:
       stock: { timeout: 300ms }
 
-  stock: # can do 280 requests a second, not more
-    is: server
+  stock: # capacity: about 280 requests per second
+    type: server
     cores: 2
-    work: exponential 7ms
+    service time: exponential 7ms
 
 faults:
   - { slow: stock, by: 12x, at: 6s, for: 2s }
 
-promises:
+checks:
   recovery: within 6s
 
-expect: { broken: [recovery] }
+expect: { violated: [recovery] }

@@ -1,29 +1,29 @@
-question: The card company takes seconds, and billing dies meanwhile.
-  Is each order paid once, and does each customer hear of it?
-run: 40s
+question: Billing crashes while the payment provider is slow.
+  Is each order charged once, and is each customer notified?
+duration: 40s
 
-parts:
-  shop: { is: clients, rate: 12/s, until: 25s, calls: orders }
-  orders: { is: event store }
+components:
+  shop: { type: clients, rate: 12/s, until: 25s, calls: orders }
+  orders: { type: event store }
 
   billing:
-    is: reactor
-    follows: orders
-    remembers: first | afterwards # when does it write down how far it has come?
-    appends: paid
+    type: event handler
+    source: orders
+    checkpoint: before | after # save the position before or after handling an event
+    emits: paid
     calls:
       cards: { timeout: 4s }
 
-  notices: { is: reactor, follows: orders, reacts to: paid, calls: post }
-  cards: { is: payments, work: lognormal median 250ms p99 2s }
-  post: { is: courier }
+  notices: { type: event handler, source: orders, event type: paid, calls: post }
+  cards: { type: payment service, service time: lognormal median 250ms p99 2s }
+  post: { type: courier }
 
 faults:
   - { slow: cards, by: 4x, at: 5s, for: 8s }
   - { crash: billing, at: 9s, for: 500ms }
 
-promises:
+checks:
   payments: charged once
-  effects: once each
+  effects: exactly once
 
-expect: { broken: [effects] }
+expect: { violated: [effects] }

@@ -1,31 +1,31 @@
-question: A worker sleeps while its lock runs out.
-  Does it write over the work of the next one?
-run: 18s
+question: A worker is paused until its lock lease expires.
+  Can it overwrite the work of the next lock holder?
+duration: 18s
 
-parts:
+components:
   editors:
-    is: workers
-    copies: 3
-    locks: page
-    work: 3ms
+    type: workers
+    instances: 3
+    lock: page
+    service time: 3ms
     calls:
       keeper: { timeout: 150ms }
       page: { timeout: 100ms }
 
   keeper:
-    is: lock service
-    copies: 3
+    type: lock service
+    instances: 3
     lease: 800ms
 
   page:
-    is: store
-    checks tokens: no | yes # a store can refuse whoever comes too late
+    type: kv store
+    fencing: no | yes # with fencing tokens, the store rejects a former lock holder
 
 faults:
   - { pause: editors.1, at: 4s, for: 1500ms }
   - { crash: keeper.2, at: 11s, for: 2s }
 
-promises:
-  locks: one holder at a time
+checks:
+  locks: mutual exclusion
 
-expect: { broken: [locks] }
+expect: { violated: [locks] }

@@ -1,38 +1,38 @@
-question: The shop dies between its database and its queue.
-  Is every order billed once?
-run: 16s
+question: The shop crashes between committing an order and publishing its event.
+  Is every order billed exactly once?
+duration: 16s
 
-parts:
+components:
   customers:
-    is: clients
+    type: clients
     rate: 40/s
     until: 11s
     calls:
       shop: { timeout: 300ms, retries: 3 }
 
   shop:
-    is: outbox service
-    tells: after commit | by outbox # its own call, or a row beside the order?
+    type: outbox service
+    publish: after commit | outbox # a dual write, or a transactional outbox
     calls: [orders, events]
 
-  orders: { is: database }
-  relay: { is: relay, calls: [orders, events] }
-  events: { is: queue, redeliver: after 500ms }
+  orders: { type: sql database }
+  relay: { type: outbox relay, calls: [orders, events] }
+  events: { type: queue, visibility timeout: 500ms }
 
   billing:
-    is: workers
-    takes from: events
+    type: workers
+    queue: events
     inbox: yes
-    at once: 4
+    concurrency: 4
     calls: bills
 
-  bills: { is: database }
+  bills: { type: sql database }
 
 faults:
   - { link delay: '* -> shop', by: 20ms, at: 3s, for: 4s }
   - { crash loop: shop, every: 500ms, down: 100ms, at: 3s, for: 4s }
 
-promises:
-  effects: once each
+checks:
+  effects: exactly once
 
-expect: { broken: [effects] }
+expect: { violated: [effects] }

@@ -1,25 +1,25 @@
-question: Everything is on one machine.
-  What becomes of the site when that goes?
-run: 8s
+question: The whole site runs on one server.
+  What happens when that server fails?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { web: { retries: 1 } }
 
   web:
-    is: server
+    type: server
     cores: 2
-    work: exponential 5ms
-    fails: every 99h
+    service time: exponential 5ms
+    mtbf: 99h
     calls:
       mail: { for: writes }
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

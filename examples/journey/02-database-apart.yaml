@@ -1,32 +1,32 @@
-question: The database gets a machine of its own.
-  Is the site safer now?
-run: 8s
+question: The database moves to its own server.
+  Does availability improve?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { web: { retries: 1 } }
 
   web:
-    is: server
+    type: server
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
       database:
       mail: { for: writes }
 
   database:
-    is: store
+    type: kv store
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

@@ -1,40 +1,40 @@
-question: A balancer sends each visitor to one of two web servers.
-  May one of them go?
-run: 8s
+question: A load balancer spreads visitors over two web servers.
+  Does the site survive the failure of one?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { balancer: { retries: 1 } }
 
   balancer:
-    is: balancer
-    probes: every 200ms
-    fails: every 999h
+    type: load balancer
+    health check: every 200ms
+    mtbf: 999h
     calls: web
 
   web:
-    is: server
-    copies: 2
+    type: server
+    instances: 2
     sessions: in memory
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
       database:
       mail: { for: writes }
 
   database:
-    is: store
+    type: kv store
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

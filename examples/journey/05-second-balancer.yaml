@@ -1,42 +1,42 @@
-question: The balancer is the last machine that nobody stands in for.
-  Is a second one worth it?
-run: 8s
+question: The load balancer is the last single point of failure.
+  Is a second one worth its cost?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { balancer: { retries: 1 } }
 
   balancer:
-    is: balancer
-    copies: 2
-    probes: every 200ms
-    fails: every 999h
+    type: load balancer
+    instances: 2
+    health check: every 200ms
+    mtbf: 999h
     calls: web
 
   web:
-    is: server
-    copies: 2
+    type: server
+    instances: 2
     sessions: in memory
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
       database:
       mail: { for: writes }
 
   database:
-    is: store
+    type: kv store
     replicas: 1, async
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

@@ -1,47 +1,47 @@
-question: A cache answers what was asked a moment ago.
-  What is left for the database, and what if the cache goes?
-run: 8s
+question: A cache serves repeated reads.
+  How much load still reaches the database, and what happens when the cache fails?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { balancer: { retries: 1 } }
 
   balancer:
-    is: balancer
-    copies: 2
-    probes: every 200ms
-    fails: every 999h
+    type: load balancer
+    instances: 2
+    health check: every 200ms
+    mtbf: 999h
     calls: web
 
   web:
-    is: server
-    copies: 2
+    type: server
+    instances: 2
     sessions: in memory
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
-      database: { cached in: cache }
+      database: { cache: cache }
       mail: { for: writes }
 
   cache:
-    is: cache
-    expires: 1s
-    fails: every 99h
+    type: cache
+    ttl: 1s
+    mtbf: 99h
 
   database:
-    is: store
+    type: kv store
     replicas: 1, async
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

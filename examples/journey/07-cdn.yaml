@@ -1,53 +1,53 @@
-question: A content delivery network answers near the visitors.
-  What is left for the site?
-run: 8s
+question: A CDN serves cached responses close to the visitors.
+  How much load still reaches the site?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { edges: { retries: 1 } }
 
   edges:
-    is: cdn
-    copies: 2
-    expires: 1s
+    type: cdn
+    instances: 2
+    ttl: 1s
     calls: balancer
 
   balancer:
-    is: balancer
-    copies: 2
-    probes: every 200ms
-    fails: every 999h
+    type: load balancer
+    instances: 2
+    health check: every 200ms
+    mtbf: 999h
     calls: web
 
   web:
-    is: server
-    copies: 2
+    type: server
+    instances: 2
     sessions: in memory
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
-      database: { cached in: cache }
+      database: { cache: cache }
       mail: { for: writes }
 
   cache:
-    is: cache
-    expires: 1s
-    fails: every 99h
+    type: cache
+    ttl: 1s
+    mtbf: 99h
 
   database:
-    is: store
+    type: kv store
     replicas: 1, async
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

@@ -1,64 +1,64 @@
-question: Every second machine moves to another data centre.
-  May one of the two burn down?
-run: 8s
+question: Half of the servers move to a second data centre.
+  Does the site survive the loss of either one?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { edges: { retries: 1 } }
 
   edges:
-    is: cdn
-    copies: 2
-    expires: 1s
+    type: cdn
+    instances: 2
+    ttl: 1s
     calls: balancer
 
   balancer:
-    is: balancer
-    copies: 2
+    type: load balancer
+    instances: 2
     zones: [east, west]
-    probes: every 200ms
-    fails: every 999h
+    health check: every 200ms
+    mtbf: 999h
     calls: web
 
   web:
-    is: server
-    copies: 2
+    type: server
+    instances: 2
     zones: [east, west]
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
       sessions:
-      database: { cached in: cache }
+      database: { cache: cache }
       mail: { for: writes }
 
   sessions:
-    is: store
+    type: kv store
     replicas: 1, async
     zones: [east, west]
-    work: 200us
-    fails: every 199h
+    service time: 200us
+    mtbf: 199h
 
   cache:
-    is: cache
+    type: cache
     zones: east
-    expires: 1s
-    fails: every 99h
+    ttl: 1s
+    mtbf: 99h
 
   database:
-    is: store
+    type: kv store
     replicas: 1, async
     zones: [east, west]
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms

@@ -1,90 +1,90 @@
-question: Somebody watches the site, and machines are replaced by themselves.
-  How much of an hour’s repair was waiting?
-run: 8s
+question: Monitoring detects failed servers and replaces them automatically.
+  How much does faster repair improve availability?
+duration: 8s
 
-parts:
+components:
   visitors:
-    is: clients
+    type: clients
     rate: 200/s | 2000/s
     reads: 90%
     keys: 500
     calls: { edges: { retries: 1 } }
 
   edges:
-    is: cdn
-    copies: 2
-    expires: 1s
+    type: cdn
+    instances: 2
+    ttl: 1s
     calls: balancer
 
   balancer:
-    is: balancer
-    copies: 2
+    type: load balancer
+    instances: 2
     zones: [east, west]
-    probes: every 200ms
-    fails: every 999h
+    health check: every 200ms
+    mtbf: 999h
     calls: web
 
   web:
-    is: server
-    copies: 2
+    type: server
+    instances: 2
     zones: [east, west]
     cores: 2
-    work: exponential 2ms
-    fails: every 99h
+    service time: exponential 2ms
+    mtbf: 99h
     calls:
       sessions:
-      database: { cached in: cache }
+      database: { cache: cache }
       letters: { for: writes }
 
   sessions:
-    is: store
+    type: kv store
     replicas: 1, async
     zones: [east, west]
-    work: 200us
-    fails: every 199h
+    service time: 200us
+    mtbf: 199h
 
   cache:
-    is: cache
+    type: cache
     zones: east
-    expires: 1s
-    fails: every 99h
+    ttl: 1s
+    mtbf: 99h
 
   database:
-    is: store
+    type: kv store
     shards: 2
     replicas: 1, async
     zones: [east, west]
     cores: 2
-    work: exponential 3ms
-    fails: every 199h
+    service time: exponential 3ms
+    mtbf: 199h
 
   letters:
-    is: queue
+    type: queue
     zones: east
-    fails: every 199h
+    mtbf: 199h
 
   clerks:
-    is: workers
-    copies: 2
+    type: workers
+    instances: 2
     zones: [east, west]
-    at once: 10
-    takes from: letters
-    fails: every 99h
+    concurrency: 10
+    queue: letters
+    mtbf: 99h
     calls: mail
 
-  watch: # sees what visitors see, so it misses failures that redundancy hides
-    is: monitor
-    probes: every 250ms
+  watch: # probes the site as a visitor does, so it misses failures that redundancy hides
+    type: monitor
+    probe interval: 250ms
     calls: edges
 
-  health checks: # probes each machine, and has failed ones replaced
-    is: monitor
-    probes: every 250ms
-    repairs: within 6m
+  health checks: # probes each server and replaces the failed ones
+    type: monitor
+    probe interval: 250ms
+    repair time: 6m
     calls: [balancer, web, sessions, database, letters]
 
-  mail: # a provider’s, and slow
-    is: server
+  mail: # a slow third-party service
+    type: server
     cores: 100
-    costs: 0
-    work: exponential 30ms
+    cost: 0
+    service time: exponential 30ms
