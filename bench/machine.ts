@@ -1,6 +1,6 @@
 /** What the numbers belong to. */
 import { arch, availableParallelism, cpus, platform, release, totalmem } from 'node:os';
-import { VERSION } from '../sim/version.ts';
+import { VERSION } from '../sim/run/version.ts';
 
 export interface Machine {
   readonly orrery: string;

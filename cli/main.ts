@@ -1,6 +1,6 @@
 /** One command line from its words to its exit code, which is the class of what happened (exit-codes.ts). */
 import yargs from 'yargs';
-import { VERSION } from '../sim/version.ts';
+import { VERSION } from '../sim/run/version.ts';
 import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
 import { ASKS_COMPLETION, completions } from './commands/completion.ts';
 import { Exit, ExitCode } from './host/exit-codes.ts';

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /** The command line. Trivial flags are answered before yargs is loaded (it costs about 100 ms). */
-import { VERSION } from '../sim/version.ts';
+import { VERSION } from '../sim/run/version.ts';
 import { keepCompiled, optimiseLater } from './host/v8-settings.ts';
 import { restartWhenNeeded } from './host/node-flags.ts';
 import { oldBuildWarning } from './host/stale-build.ts';

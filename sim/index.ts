@@ -28,7 +28,7 @@ export * as maths from './base/maths.ts';
 // Randomness
 export type { RandomSource } from './random/random-source.ts';
 export { RandomStream } from './random/stream.ts';
-export { KeyedDraws } from './random/keyed-draws.ts';
+export { KeyedDraws } from './random/keyed-random.ts';
 export {
   constant,
   uniform,
@@ -87,7 +87,7 @@ export { World } from './world/world.ts';
 
 // History, trace, metrics
 export type { Operation, Outcome } from './history/operation.ts';
-export { awaitedFrom } from './metrics/awaited-from.ts';
+export { awaitedFrom } from './metrics/latency-start.ts';
 export { clientGroups, clientNodeOf, userRequests } from './history/client-groups.ts';
 export type { ClientRecovery } from './check/client-recovery.ts';
 export type { Invocation } from './history/history.ts';
@@ -101,7 +101,7 @@ export { nearest } from './base/nearest.ts';
 export { numberWithin, shareOf, wholeNumber, type NumberRange } from './base/numbers.ts';
 export { oneOf } from './base/one-of.ts';
 export { checkOptions, renamedTo, type OptionFields, type RenamedOption } from './base/options.ts';
-export { withFunctions } from './base/with-functions.ts';
+export { withFunctions } from './base/check-methods.ts';
 
 // Scenarios and runs
 export {
@@ -121,7 +121,7 @@ export {
   type ParamScale,
   type ParamSpecs,
   type ParamsOf,
-} from './params.ts';
+} from './run/params.ts';
 export {
   defineScenario,
   holds,
@@ -130,10 +130,10 @@ export {
   type Scenario,
   type ScenarioSpec,
   type WorldBuilder,
-} from './scenario.ts';
-export { run, type RunOptions } from './run.ts';
-export { nemesisOf, topologyOf, type NemesisOf } from './topology-of.ts';
-export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './result.ts';
+} from './run/scenario.ts';
+export { run, type RunOptions } from './run/run.ts';
+export { nemesisOf, topologyOf, type NemesisOf } from './run/topology-of.ts';
+export { RESULT_SCHEMA_VERSION, type FaultOutcome, type NetworkTotals, type RunResult } from './run/result.ts';
 export {
   parseRepro,
   replay,
@@ -143,15 +143,15 @@ export {
   type ReplayOutcome,
   type Repro,
   type ReproSource,
-} from './repro.ts';
+} from './run/repro.ts';
 export type { LinkTraffic, Traffic, TrafficOptions } from './world/traffic.ts';
-export type { OperationLimits } from './world/withholding.ts';
+export type { OperationLimits } from './world/operation-limits.ts';
 
 export { DEFAULT_LIMITS, type Limits } from './kernel/limits.ts';
 export { runUntil, type EngineStatistics } from './kernel/engine.ts';
 export { START_UP_FAILURE, type ReportsStartUp, type StartUpFailure } from './check/core/start-up.ts';
-export { VERSION } from './version.ts';
-export { defineConfig, type ProjectConfig } from './project-config.ts';
+export { VERSION } from './run/version.ts';
+export { defineConfig, type ProjectConfig } from './run/project-config.ts';
 
 // Rooms with a door of their own: orrery/faults, orrery/check, orrery/search, orrery/experiment
 export * from './faults/index.ts';

@@ -5,7 +5,7 @@
 import { defineScenario, exponential, holds, ms, s, sometimes, type NodeRef, type Scenario } from '../../sim/index.ts';
 import { kvClient, primaryReplica, primaryStore, type ReplicaProtocol } from '../../models/index.ts';
 import { replicatedGroupChecks } from '../../scenarios/worlds/replicated-group.ts';
-import { run } from '../../sim/run.ts';
+import { run } from '../../sim/run/run.ts';
 import { contest } from '../contest.ts';
 import type { Row } from '../row.ts';
 import { perRound, spreadOf } from '../statistics.ts';

@@ -6,7 +6,7 @@ import { constant, defineScenario, exponential, holds, s, sometimes, us, type Sc
 import { client } from '../../models/client/client.ts';
 import { openLoop } from '../../models/client/workload.ts';
 import { serverNode, type ServiceProtocol } from '../../models/server/server.ts';
-import { run } from '../../sim/run.ts';
+import { run } from '../../sim/run/run.ts';
 import { Trace } from '../../sim/trace/trace.ts';
 import { contest, type Contestant } from '../contest.ts';
 import type { Line, Row, Scale } from '../row.ts';

@@ -1,6 +1,6 @@
 /** What a run takes before its first event and after its last: a short run must not pay for a long one. */
 import { World } from '../../sim/index.ts';
-import { run } from '../../sim/run.ts';
+import { run } from '../../sim/run/run.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import type { Scenario } from '../../sim/index.ts';
 import { contest } from '../contest.ts';

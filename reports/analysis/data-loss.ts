@@ -3,7 +3,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { LossCause } from '../../sim/check/core/loss.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { askedText } from './operation-text.ts';
 import { remembered } from '../base/memoize.ts';
 import { readerOf } from './trace-reader.ts';

@@ -1,6 +1,6 @@
 /** What part a fault had in the failure, in a word or two. */
 import { inForceAtFailure, type Headline } from './headline.ts';
-import type { FaultOutcome } from '../../sim/result.ts';
+import type { FaultOutcome } from '../../sim/run/result.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 
 export interface FaultPart {

@@ -2,7 +2,7 @@
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Status, Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { lossesOf, type Loss } from './data-loss.ts';
 import { counted, instant, length } from '../base/quantity.ts';
 import { remembered } from '../base/memoize.ts';

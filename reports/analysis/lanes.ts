@@ -1,6 +1,6 @@
 /** The lanes of the space-time diagram: which nodes, in which order. Nodes on one side of a partition stand together. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
 import { contradiction, hostOf, inForceAt, type Step } from './steps.ts';
 import { leadingVerdict } from './headline.ts';

@@ -1,5 +1,5 @@
 /** What nodes have come to by the end of a run, for people. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
 
 export interface NodeFigures {

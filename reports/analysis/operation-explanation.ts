@@ -6,7 +6,7 @@ import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Loss as Lost } from '../../sim/check/core/loss.ts';
 import type { Verdict, Witness } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { lossesOf } from './data-loss.ts';
 import { answerText, askedText } from './operation-text.ts';

@@ -1,5 +1,5 @@
 /** Names the outcome of a run: its verdicts combined with what the scenario expects. Every report uses these words. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { caughtText } from './headline.ts';
 
 export type RunOutcome =

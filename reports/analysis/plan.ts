@@ -1,5 +1,5 @@
 /** Everything that decides a run, as plain data: what a page runs again, changed or not. */
-import type { Repro } from '../../sim/repro.ts';
+import type { Repro } from '../../sim/run/repro.ts';
 
 export type Plan = Pick<
   Repro,

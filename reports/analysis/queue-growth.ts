@@ -1,6 +1,6 @@
 /** When a queue grew beyond everything before: the mark of an overload that feeds itself. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
 
 export interface QueueGrowth {

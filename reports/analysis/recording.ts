@@ -1,6 +1,6 @@
 /** Which stretch of a run its trace covers, and which stretch is worth covering when the whole would be too much. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { firstUnanswered } from './failed-operations.ts';
 

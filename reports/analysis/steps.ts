@@ -6,7 +6,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { faultLine, type Loss } from './data-loss.ts';
 import { answerText, askedText, isAnswered, isRead } from './operation-text.ts';

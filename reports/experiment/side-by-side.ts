@@ -1,6 +1,6 @@
 /** Two designs under the same draws, side by side: the same axes left and right, the same faults, and each pair of runs joined. */
 import type { Comparison, ComparedFigure } from '../../sim/experiment/compare.ts';
-import type { Course } from '../../sim/experiment/course.ts';
+import type { Course } from '../../sim/experiment/time-series.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import { escapeMarkup, html, isolated, Markup } from '../base/markup.ts';
 import { FAULT_HUES } from '../html/page-data.ts';

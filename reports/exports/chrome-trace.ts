@@ -5,7 +5,7 @@
  * A process for the nodes with a track a node, and one for their phases, the clients' operations, the faults and the gauges. A
  * message is an arrow between two slices of 1 µs; what happens within a handler takes no virtual time.
  */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER } from '../../sim/base/time.ts';
 import { answerText, askedText } from '../analysis/operation-text.ts';
 import { recordedTrace } from './recorded-trace.ts';

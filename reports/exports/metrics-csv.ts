@@ -4,7 +4,7 @@
  * mark has a line for each change: its instant, and the state as the value.
  */
 
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { csvLine } from '../base/csv.ts';
 
 const HEADER = ['scenario', 'seed', 'scope', 'name', 'kind', 'statistic', 'at_us', 'value'];

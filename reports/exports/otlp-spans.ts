@@ -7,7 +7,7 @@
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { askedText, answerText } from '../analysis/operation-text.ts';

@@ -1,6 +1,6 @@
 /** The trace that an export needs. */
 import { ConfigError } from '../../sim/base/errors.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';
 
 /** Throws ConfigError when the run was not recorded. */

@@ -3,7 +3,7 @@
  * a line of text and a line `node {"node":n,…}`. ShiViz's own default expression reads it:
  * `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
  */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
 import { recordedTrace } from './recorded-trace.ts';
 

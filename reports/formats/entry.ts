@@ -1,5 +1,5 @@
 import type { NecessityRow } from '../../sim/search/necessity.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { RunSummary } from '../summary/summary-data.ts';
 import type { RunWarning } from '../summary/warnings.ts';
 

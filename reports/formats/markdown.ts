@@ -1,5 +1,5 @@
 /** report.md for one run: the verdict, what happened, the faults, and the events around the failure, in text. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
 import { failureInstants, headline, inForceAtFailure } from '../analysis/headline.ts';
 import { operationStories } from '../analysis/operation-explanation.ts';

@@ -1,6 +1,6 @@
 /** Every check and its verdict. */
 import type { Verdict } from '../../sim/check/core/verdict.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
 import { grouped, withUnits } from '../base/quantity.ts';

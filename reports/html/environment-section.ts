@@ -1,5 +1,5 @@
 /** Section L: what ran, what is not modelled, what is missing from this page. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { sessionCount } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';

@@ -1,5 +1,5 @@
 /** Section C: the faults that were planned, when, and whether they changed anything. */
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultPart, neededTitle, partTitle } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { headline, inForceAtFailure, type Headline } from '../analysis/headline.ts';

@@ -1,5 +1,5 @@
 /** The map of the system: drawn here for the instant that tells most, and by the page's script for any other. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { frameOf } from '../map/frame.ts';
 import { mapFigure } from '../map/svg.ts';

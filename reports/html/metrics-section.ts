@@ -1,5 +1,5 @@
 /** Section G: latency, rate and goodput, queue lengths. The table is plain HTML; the charts are drawn by the script. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { latencyTable, type LatencyRow } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { nodeFigures } from '../analysis/node-metrics-table.ts';

@@ -1,7 +1,7 @@
 /** Operations as bars, a line for each client: what is legal, what contradicts it, and the first that cannot come next. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { bentAxis, type BentAxis } from './nonlinear-axis.ts';
 import { clipped, html, Markup } from '../base/markup.ts';
 import { isAnswered, isRead } from '../analysis/operation-text.ts';

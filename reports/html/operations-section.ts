@@ -1,7 +1,7 @@
 /** Section H: clients' operations with the checks' reasons: what is legal, the first that cannot come next, and why. */
 import type { Edge } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import {
   operationStories,

@@ -1,6 +1,6 @@
 /** What a page's script needs besides the trace; embedded as JSON by the report, read by the page. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { type Charts, chartsOf } from '../analysis/charts.ts';
 import { faultPart } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';

@@ -1,5 +1,5 @@
 /** What the nodes' programs have written, and what each has at the end of the run. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 

@@ -3,7 +3,7 @@
  * The verdict, what happened, the faults and the limits are plain HTML; diagram, events and charts are drawn by the script from
  * data embedded in the page. With the simulator and the scenario aboard, the page runs the run again and compares digests.
  */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';

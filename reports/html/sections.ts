@@ -1,5 +1,5 @@
 /** The parts of a page that tell of one run in plain HTML: written by the report, and written again by the page after a re-run. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { checksSection } from './checks-section.ts';
 import { environmentSection } from './environment-section.ts';

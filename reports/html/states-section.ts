@@ -1,6 +1,6 @@
 /** Named states over time as strips, with the faults behind them: breakers, limiters, pools. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { html, isolated, Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { counted, instant } from '../base/quantity.ts';

@@ -1,5 +1,5 @@
 import type { Status } from '../../sim/check/core/verdict.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { outcomeOf } from '../analysis/outcome.ts';
 

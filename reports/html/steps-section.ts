@@ -1,5 +1,5 @@
 /** Section B: what happened, as numbered steps. Each is a button that jumps to the same number in the diagram. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { instant } from '../base/quantity.ts';
 import type { Step } from '../analysis/steps.ts';

@@ -1,5 +1,5 @@
 /** The summary of a run: client groups, components, the bottleneck and the warnings. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { clientTable, componentTable, formatBottleneck, formatSpan, type SummaryTable } from '../summary/tables.ts';

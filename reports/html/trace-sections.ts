@@ -1,5 +1,5 @@
 /** Sections D and I: the space-time diagram and the list of events, both drawn by the script from the trace. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { headline } from '../analysis/headline.ts';
 import { counted, instant } from '../base/quantity.ts';

@@ -1,5 +1,5 @@
 /** Section A: the property, the sentence, what identifies the run, the command that runs it again. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { failureInstants, headline } from '../analysis/headline.ts';
 import type { HtmlOptions } from './report.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';

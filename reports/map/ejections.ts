@@ -1,6 +1,6 @@
 /** When load balancers kept requests from a node: read from their recorded states, since only they know. */
 import type { Micros } from '../../sim/base/time.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 import { remembered } from '../base/memoize.ts';
 

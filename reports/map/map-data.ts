@@ -5,8 +5,8 @@
  * their numbers only.
  */
 import type { Micros } from '../../sim/base/time.ts';
-import { awaitedFrom } from '../../sim/metrics/awaited-from.ts';
-import type { RunResult } from '../../sim/result.ts';
+import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { hostOf } from '../analysis/steps.ts';
 import { around, type Bins, countsIn } from './bins.ts';

@@ -1,5 +1,5 @@
 /** Runs the recorded run again in this page, and says whether it came to the same digest. Then the past can be changed. */
-import type { Repro } from '../../sim/repro.ts';
+import type { Repro } from '../../sim/run/repro.ts';
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';

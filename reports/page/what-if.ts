@@ -1,5 +1,5 @@
 /** Changing the past: the reader's edits become a plan, the plan a run, the run what the page shows. */
-import type { Repro } from '../../sim/repro.ts';
+import type { Repro } from '../../sim/run/repro.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { editTexts, faultsOf, typed, withFaultField, withFaultSwitched, withWindow } from '../analysis/plan-edits.ts';
 import { ConfigError } from '../../sim/base/errors.ts';

@@ -1,6 +1,6 @@
 /** An exploration of orders in words that text, Markdown and page share. */
-import type { OrderFinding } from '../../sim/search/orders/order-finding.ts';
-import type { OrderSummary } from '../../sim/search/orders/explore-orders.ts';
+import type { OrderFinding } from '../../sim/search/order-finding.ts';
+import type { OrderSummary } from '../../sim/search/explore-orders.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
 import type { OrderReport } from './order-entry.ts';
 

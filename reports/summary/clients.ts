@@ -2,10 +2,10 @@
 import type { NeverBegun } from '../../sim/check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { awaitedFrom } from '../../sim/metrics/awaited-from.ts';
+import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { loadedInterval } from '../../sim/metrics/loaded-interval.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { groupNodes } from './node-groups.ts';
 import { greatest, latencySummary, perSecond, sum, type NodeMetrics } from './node-metrics.ts';
 import type { ClientSummary, OutcomeCounts, RecoverySummary, TimeSpan } from './summary-data.ts';

@@ -1,6 +1,6 @@
 /** Summarises each component: throughput, utilisation, queues, cache hit rate, retry amplification and background jobs. */
 import { clientGroups } from '../../sim/history/client-groups.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import type { LinkTraffic } from '../../sim/world/traffic.ts';
 import { countOutcomes } from './clients.ts';
 import { groupNodes, isControlRole } from './node-groups.ts';

@@ -1,5 +1,5 @@
 /** Turns the result of a run into its summary. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { findBottleneck } from './bottleneck.ts';
 import { summariseClients } from './clients.ts';
 import { summariseComponents } from './components.ts';

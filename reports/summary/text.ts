@@ -1,5 +1,5 @@
 /** Lays out the summary of a run for the terminal. Every line is indented and at most 120 columns wide. */
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { printable } from '../base/markup.ts';
 import type { Paint } from '../base/paint.ts';
 import { withUnits } from '../base/quantity.ts';

@@ -1,6 +1,6 @@
 /** Warns about parts of a scenario that a run did not test: faults without an effect, and components without traffic. */
 import { clientNodeOf } from '../../sim/history/client-groups.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { Traffic } from '../../sim/world/traffic.ts';
 import { MAX_COMPONENTS } from './components.ts';
 import { groupNodes, isControlRole, type NodeGroup } from './node-groups.ts';

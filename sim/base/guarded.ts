@@ -1,5 +1,5 @@
 import { AssertionError } from './assert.ts';
-import { atOnce, PromiseError } from './at-once.ts';
+import { atOnce, PromiseError } from './synchronous.ts';
 import { ConfigError, SimulationError } from './errors.ts';
 
 /** Bad input, or a fault of ours. */

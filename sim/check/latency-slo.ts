@@ -8,7 +8,7 @@ import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
-import { awaitedFrom } from '../metrics/awaited-from.ts';
+import { awaitedFrom } from '../metrics/latency-start.ts';
 import type { Check, RunView } from './core/check.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';

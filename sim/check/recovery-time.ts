@@ -10,7 +10,7 @@
  */
 import { instantText, s, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import { awaitedFrom } from '../metrics/awaited-from.ts';
+import { awaitedFrom } from '../metrics/latency-start.ts';
 import type { NeverBegun } from './core/unsent-requests.ts';
 
 /** The share of baseline goodput that counts as recovered. The manual documents these values in docs/checks.md. */

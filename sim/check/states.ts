@@ -5,7 +5,7 @@
  * They are evaluated whenever an event has been handled on a node that they watch: between two such instants the states that they
  * read cannot change. `eventually` also looks when its time begins, as the last fault heals.
  */
-import { atOnce } from '../base/at-once.ts';
+import { atOnce } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';

@@ -6,10 +6,10 @@
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
-import { hasOpenParams } from '../params.ts';
-import type { Scenario } from '../scenario.ts';
+import { hasOpenParams } from '../run/params.ts';
+import type { Scenario } from '../run/scenario.ts';
 import type { Estimate } from './estimate.ts';
-import { KnownFigures } from './known-figures.ts';
+import { KnownFigures } from './known-metrics.ts';
 import { loadAxis, type LoadAxis } from './load-axis.ts';
 import { isMet, type Objective } from './objective.ts';
 import { replicate, type PlaceOptions, type Replicated, type ReplicationOptions } from './replications.ts';

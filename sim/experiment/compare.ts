@@ -4,9 +4,9 @@
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { estimate, type Estimate } from './estimate.ts';
-import { KnownFigures } from './known-figures.ts';
+import { KnownFigures } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface Design {

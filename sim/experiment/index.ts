@@ -14,7 +14,7 @@ export {
   type PartCopies,
 } from './measure-availability.ts';
 export type { Estimate } from './estimate.ts';
-export { figuresOf, type FigureOptions, type Figures } from './figures.ts';
+export { figuresOf, type FigureOptions, type Figures } from './run-metrics.ts';
 export { objectiveText, parseObjective, type Objective } from './objective.ts';
 export type { Answers, Replicated, ReplicationOptions } from './replications.ts';
 export {

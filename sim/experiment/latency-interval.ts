@@ -14,9 +14,9 @@
 import { ln, sqrt } from '../base/maths.ts';
 import type { Micros } from '../base/time.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 import { estimate, studentT, Z_975, type Estimate } from './estimate.ts';
-import { BATCHES, Persistence, type BatchVariation } from './persistence.ts';
+import { BATCHES, Persistence, type BatchVariation } from './batch-means.ts';
 
 const OVERALL = 'latency.mean';
 

@@ -1,8 +1,8 @@
 /** The parameter that a capacity search varies: its range, and how an amount becomes its value. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
-import { findParam, hasOpenParams, readParams, type Param, type ParamScale } from '../params.ts';
-import type { Scenario } from '../scenario.ts';
+import { findParam, hasOpenParams, readParams, type Param, type ParamScale } from '../run/params.ts';
+import type { Scenario } from '../run/scenario.ts';
 import type { CapacityOptions } from './capacity.ts';
 
 export interface LoadAxis {

@@ -12,11 +12,11 @@ import { s, type Micros } from '../base/time.ts';
 import { crash, trafficSpike } from '../faults/index.ts';
 import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
-import { awaitedFrom } from '../metrics/awaited-from.ts';
-import type { RunResult } from '../result.ts';
-import { run } from '../run.ts';
-import type { Scenario } from '../scenario.ts';
-import { figuresOf } from './figures.ts';
+import { awaitedFrom } from '../metrics/latency-start.ts';
+import type { RunResult } from '../run/result.ts';
+import { run } from '../run/run.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { figuresOf } from './run-metrics.ts';
 
 /** The copies of one part, which stand in for each other. Plain data. */
 export interface PartCopies {

@@ -2,7 +2,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { durationText, parseDuration } from '../base/time.ts';
 import type { Estimate } from './estimate.ts';
-import { isDuration } from './figures.ts';
+import { isDuration } from './run-metrics.ts';
 
 export interface Objective {
   readonly figure: string;

@@ -7,13 +7,13 @@ import type { OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, parseDuration, type Duration } from '../base/time.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
-import type { RunResult } from '../result.ts';
-import { run } from '../run.ts';
-import type { Scenario } from '../scenario.ts';
-import { type Course, CourseOf } from './course.ts';
+import type { RunResult } from '../run/result.ts';
+import { run } from '../run/run.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { type Course, CourseOf } from './time-series.ts';
 import type { Estimate } from './estimate.ts';
-import { figuresOf, isDuration, type Figures } from './figures.ts';
-import { isTotal, KnownFigures } from './known-figures.ts';
+import { figuresOf, isDuration, type Figures } from './run-metrics.ts';
+import { isTotal, KnownFigures } from './known-metrics.ts';
 import { LatencyIntervals } from './latency-interval.ts';
 
 export interface ReplicationOptions {

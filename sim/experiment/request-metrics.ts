@@ -3,10 +3,10 @@ import { NEVER, type Micros } from '../base/time.ts';
 import type { NeverBegun } from '../check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
-import { awaitedFrom } from '../metrics/awaited-from.ts';
+import { awaitedFrom } from '../metrics/latency-start.ts';
 import { Histogram, type Summary } from '../metrics/histogram.ts';
 import { loadedInterval } from '../metrics/loaded-interval.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 
 export const STATISTICS = ['mean', 'p50', 'p90', 'p95', 'p99', 'max'] as const satisfies readonly (keyof Summary)[];
 

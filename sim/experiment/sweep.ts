@@ -2,9 +2,9 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
-import { findParam, readParams } from '../params.ts';
-import type { Scenario } from '../scenario.ts';
-import { KnownFigures } from './known-figures.ts';
+import { findParam, readParams } from '../run/params.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { KnownFigures } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface SweepOptions extends ReplicationOptions {

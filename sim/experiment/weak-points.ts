@@ -12,10 +12,10 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 import { schedule } from '../faults/core/schedule.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
-import type { RunResult } from '../result.ts';
-import { run } from '../run.ts';
-import type { Scenario } from '../scenario.ts';
-import { topologyOf } from '../topology-of.ts';
+import type { RunResult } from '../run/result.ts';
+import { run } from '../run/run.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { topologyOf } from '../run/topology-of.ts';
 import { blowsAt, faultsOf, sharedBlows, type InjectedFault } from './injected-faults.ts';
 
 export interface WeakPointsOptions {

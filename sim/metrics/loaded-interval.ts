@@ -1,6 +1,6 @@
 /** The part of a run in which clients offered load. Rates are measured over it, so that idle time at the start and the end does not dilute them. */
 import type { Micros } from '../base/time.ts';
-import { awaitedFrom } from './awaited-from.ts';
+import { awaitedFrom } from './latency-start.ts';
 
 type Request = Parameters<typeof awaitedFrom>[0] & { readonly completedAt: Micros };
 

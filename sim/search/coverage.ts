@@ -7,7 +7,7 @@
 import { byName } from '../base/by-name.ts';
 import { parseSchedule } from '../faults/core/schedule.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../faults/nemesis/family.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 import { familyOf } from './families.ts';
 import { mapMerged, type Counts } from './merge.ts';
 

@@ -6,9 +6,9 @@
  * look. Run the second one in a fresh worker to find what a worn process hides.
  */
 import { canonicalJson } from '../base/json.ts';
-import type { Scenario } from '../scenario.ts';
-import type { RunResult } from '../result.ts';
-import { run } from '../run.ts';
+import type { Scenario } from '../run/scenario.ts';
+import type { RunResult } from '../run/result.ts';
+import { run } from '../run/run.ts';
 import type { TraceData } from '../trace/trace.ts';
 import { optionsOf, type Trial } from './trial.ts';
 

@@ -1,6 +1,6 @@
 /** A whole search: schedules are run, failures minimised and grouped, and everything that was seen is summed up. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { Findings } from './findings.ts';
 import { investigate } from './investigate.ts';
 import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions, type SearchOutcome } from './search.ts';

@@ -24,20 +24,20 @@ export {
 } from './inevitability.ts';
 export { investigate, type InvestigateOptions, type Investigated } from './investigate.ts';
 export { minimise, type Minimised, type MinimiseOptions } from './minimise.ts';
-export { owedSince } from './owed.ts';
+export { owedSince } from './liveness-start.ts';
 export { necessity, type NecessityOptions, type NecessityRow } from './necessity.ts';
-export { exhaustive, type ExhaustiveOptions } from './orders/exhaustive.ts';
+export { exhaustive, type ExhaustiveOptions } from './exhaustive-orders.ts';
 export {
   exploreOrders,
   searchOrders,
   type ExploreOrdersOptions,
   type OrderOutcome,
   type OrderSummary,
-} from './orders/explore-orders.ts';
-export type { OrderFinding } from './orders/order-finding.ts';
-export { pct, pctBound, type PctOptions } from './orders/pct.ts';
-export { randomOrder, type RandomOrderOptions } from './orders/random-order.ts';
-export type { Chooser, Course, Explored, Strategy } from './orders/strategy.ts';
+} from './explore-orders.ts';
+export type { OrderFinding } from './order-finding.ts';
+export { pct, pctBound, type PctOptions } from './pct.ts';
+export { randomOrder, type RandomOrderOptions } from './random-order.ts';
+export type { Chooser, Course, Explored, Strategy } from './order-strategy.ts';
 export { searchSchedules, SearchSpace, type SearchOptions, type SearchOutcome } from './search.ts';
 export type { SearchRestrictions } from './restrictions.ts';
 export { mergeSummaries, SEARCH_SCHEMA_VERSION, type Finding, type SearchSummary } from './summary.ts';

@@ -10,7 +10,7 @@ import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { answerOf } from './oracle.ts';
 import { attempt, type Trial } from './trial.ts';
 import { wilson, type Proportion } from './wilson.ts';

@@ -3,17 +3,17 @@ import { isCheckNamed } from '../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { parseSchedule, scheduleJson } from '../faults/core/schedule.ts';
-import { reproOf } from '../repro.ts';
-import { topologyOf } from '../topology-of.ts';
+import { reproOf } from '../run/repro.ts';
+import { topologyOf } from '../run/topology-of.ts';
 import { evenly, inevitability, type Inevitability } from './inevitability.ts';
 import { minimise, type Minimised } from './minimise.ts';
 import type { NecessityRow } from './necessity.ts';
-import { withoutNeedless } from './needless.ts';
+import { withoutNeedless } from './unnecessary-faults.ts';
 import type { SearchOutcome, SearchSpace } from './search.ts';
 import { causesOf, signatureOf } from './signature.ts';
 import type { Finding } from './summary.ts';
 import type { ErrorText } from './trial.ts';
-import { wayOf } from './way.ts';
+import { wayOf } from './violation-kind.ts';
 
 export interface InvestigateOptions {
   /** Runs spent on minimising. Default 300; 0: it is shown as it was drawn. */

@@ -8,15 +8,15 @@
  * violate the property both times, to the same digest, is not given out.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
-import type { RunResult } from '../result.ts';
-import type { Scenario } from '../scenario.ts';
+import type { RunResult } from '../run/result.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { dropOneByOne, removeFaults, roundTimes, shortenFaults, weakenFaults } from './minimise-faults.ts';
 import { flattenNoise, removeNodes, withholdOperations } from './minimise-world.ts';
 import { Minimiser, type Axis } from './minimiser.ts';
 import { answerOf, Oracle, type OracleOptions } from './oracle.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { attempt, type Attempt, type Trial } from './trial.ts';
-import { wayOf } from './way.ts';
+import { wayOf } from './violation-kind.ts';
 
 export interface MinimiseOptions extends Omit<OracleOptions, 'budget'> {
   /** Runs at most, besides the two that verify the result. Default 300. */

@@ -2,8 +2,8 @@
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
-import type { Scenario } from '../scenario.ts';
-import { topologyOf } from '../topology-of.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { topologyOf } from '../run/topology-of.ts';
 import type { Oracle } from './oracle.ts';
 import { keyOf, type Trial } from './trial.ts';
 

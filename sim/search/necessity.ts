@@ -2,9 +2,9 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { faultText, withoutFault } from '../faults/core/schedule.ts';
 import { faultJson } from '../faults/core/fault-json.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { answerOf } from './oracle.ts';
-import { owedSince } from './owed.ts';
+import { owedSince } from './liveness-start.ts';
 import { attempt, type Trial } from './trial.ts';
 
 export interface NecessityRow {

@@ -1,8 +1,8 @@
 /** The three-way oracle of the minimiser: the same failure, no failure, or another one. It remembers what it has seen. */
 import { ConfigError } from '../base/errors.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { attempt, ENDS_WITHOUT_ERROR, failuresOf, keyOf, undecidedIn, type Attempt, type Trial } from './trial.ts';
-import { wayOf } from './way.ts';
+import { wayOf } from './violation-kind.ts';
 
 /**
  * `same`: the property is violated; `other`: it is not, but another one is; `undecided`: nobody can tell; `impossible`: there is

@@ -5,7 +5,7 @@ import { FAULT_FAMILIES, type FaultFamily } from '../faults/nemesis/family.ts';
 import { RELEASE_EFFECTS, resolveLimits, type ReleaseEffect } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { PROFILES } from '../faults/nemesis/profiles.ts';
-import type { NemesisOf } from '../topology-of.ts';
+import type { NemesisOf } from '../run/topology-of.ts';
 
 /** How a scenario narrows a search, compared with a scenario that has no `nemesis` field. */
 export interface SearchRestrictions {

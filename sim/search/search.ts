@@ -10,14 +10,14 @@ import { ConfigError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
-import { readParams } from '../params.ts';
+import { readParams } from '../run/params.ts';
 import { RandomStream } from '../random/stream.ts';
-import type { Scenario } from '../scenario.ts';
-import { nemesisOf, type NemesisOf } from '../topology-of.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from './coverage.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
 import { attempt, failuresOf, undecidedIn, unjudgedIn, type Attempt, type Trial } from './trial.ts';
-import { wayOf } from './way.ts';
+import { wayOf } from './violation-kind.ts';
 
 export interface SearchOptions {
   /** Every schedule and every run's seed derive from it. */

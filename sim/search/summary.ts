@@ -1,7 +1,7 @@
 /** What a search leaves behind: plain, versioned data. Summaries of shards are merged into one. */
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
-import type { Repro } from '../repro.ts';
+import type { Repro } from '../run/repro.ts';
 import { mergeCoverage, neverFired, unexercised, type Coverage, type Reach, type UnexercisedCell } from './coverage.ts';
 import type { Inevitability } from './inevitability.ts';
 import type { Minimised } from './minimise.ts';

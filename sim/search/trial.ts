@@ -4,10 +4,10 @@ import type { Micros } from '../base/time.ts';
 import type { Status, Verdict } from '../check/core/verdict.ts';
 import { scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import { canonicalJson } from '../base/json.ts';
-import type { RunResult } from '../result.ts';
-import { run, type RunOptions } from '../run.ts';
-import type { Scenario } from '../scenario.ts';
-import type { OperationLimits } from '../world/withholding.ts';
+import type { RunResult } from '../run/result.ts';
+import { run, type RunOptions } from '../run/run.ts';
+import type { Scenario } from '../run/scenario.ts';
+import type { OperationLimits } from '../world/operation-limits.ts';
 
 export interface Trial {
   readonly seed: string;

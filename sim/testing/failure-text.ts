@@ -1,5 +1,5 @@
 /** What a failed expectation says: what is wrong, under which faults, and how to see it again. */
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { durationText, instantText } from '../base/time.ts';
 

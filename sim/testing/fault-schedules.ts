@@ -5,8 +5,8 @@ import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { profileNamed } from '../faults/nemesis/profiles.ts';
 import { knownFrom } from '../faults/core/targets.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
-import type { Scenario } from '../scenario.ts';
-import { nemesisOf, type NemesisOf } from '../topology-of.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewer, milder } from './shrink-schedule.ts';
 

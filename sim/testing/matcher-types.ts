@@ -4,7 +4,7 @@
  * wherever this package lies. Vitest's own `Matchers` has other type parameters in version 5 than before, so it cannot be extended for both.
  */
 import type {} from 'expect';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 
 export interface ReplayOptions {
   /**

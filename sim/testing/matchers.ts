@@ -3,7 +3,7 @@ import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 import { commandOf, failureText } from './failure-text.ts';
 import type { HoldOptions, ReplayOptions } from './matcher-types.ts';
 

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { ConfigError } from '../base/errors.ts';
 import { ms } from '../base/time.ts';
-import type { Param } from '../params.ts';
-import type { Scenario } from '../scenario.ts';
-import { nemesisOf } from '../topology-of.ts';
+import type { Param } from '../run/params.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { nemesisOf } from '../run/topology-of.ts';
 import type { Arbitrary } from './arbitrary.ts';
 
 export type ScenarioParams = Readonly<Record<string, unknown>>;

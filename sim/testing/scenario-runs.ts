@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import type { RunOptions } from '../run.ts';
-import type { Scenario } from '../scenario.ts';
+import type { RunOptions } from '../run/run.ts';
+import type { Scenario } from '../run/scenario.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { faultSchedules, type FaultSchedulesOptions } from './fault-schedules.ts';
 import { scenarioParams } from './scenario-params.ts';

@@ -7,7 +7,7 @@
  *
  * Either way the reply is the return value, and what is sent never aliases the state: copy it out first (`copyOf`).
  */
-import { checkActor } from './actor-form.ts';
+import { checkActor } from './check-actor.ts';
 import type { Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Context } from './context.ts';

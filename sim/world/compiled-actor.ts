@@ -1,6 +1,6 @@
 /** An actor's handlers in arrays by message and timer number, so that dispatch does not look up names. */
 import type { Actor, Books, Flow } from './actor.ts';
-import { checkActor } from './actor-form.ts';
+import { checkActor } from './check-actor.ts';
 import type { Context } from './context.ts';
 
 export type Step = (state: unknown, payload: unknown, ctx: Context<unknown>) => unknown;

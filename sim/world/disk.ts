@@ -12,7 +12,7 @@ import { NEVER, us, type Micros } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
 import { exponential } from '../random/distribution.ts';
 import type { Distribution } from '../random/distribution-spec.ts';
-import { KeyedDraws } from '../random/keyed-draws.ts';
+import { KeyedDraws } from '../random/keyed-random.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
 import { RandomStream } from '../random/stream.ts';
 import { CallError } from './call-error.ts';

@@ -9,7 +9,7 @@ import type { Flow } from './actor.ts';
 import { CallError } from './call-error.ts';
 import type { Node } from './node.ts';
 import { Op, type Waiter } from './op.ts';
-import { OperationWithheld } from './withholding.ts';
+import { OperationWithheld } from './operation-limits.ts';
 
 /** Told how a flow ended. */
 export interface FlowEnd {

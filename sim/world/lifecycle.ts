@@ -7,8 +7,8 @@ import { CallOp } from './call.ts';
 import type { DiskLoss } from './disk.ts';
 import type { Effect } from './effect.ts';
 import type { Node } from './node.ts';
-import { loseUnsent, sendUnsent } from './unsent.ts';
-import { OperationWithheld } from './withholding.ts';
+import { loseUnsent, sendUnsent } from './unsent-messages.ts';
+import { OperationWithheld } from './operation-limits.ts';
 import type { World } from './world.ts';
 
 /** Makes the state and runs `start`. `fresh`: the very first boot; otherwise recovery from the disk. */

@@ -11,7 +11,7 @@
  */
 import type { Micros } from '../base/time.ts';
 import type { Sampler } from '../random/sampler.ts';
-import { KeyedDraws } from '../random/keyed-draws.ts';
+import { KeyedDraws } from '../random/keyed-random.ts';
 import type { Effect } from './effect.ts';
 import type { Node } from './node.ts';
 import type { Envelope } from './network.ts';

@@ -12,7 +12,7 @@
  * Simplified: no handshake, no window, acknowledgements are free.
  */
 import { NEVER, type Micros } from '../base/time.ts';
-import { KeyedDraws } from '../random/keyed-draws.ts';
+import { KeyedDraws } from '../random/keyed-random.ts';
 import { PairKeys } from '../random/pair-keys.ts';
 import { mix } from '../random/mix.ts';
 import { giveUpStream } from './broken-connection.ts';
@@ -23,7 +23,7 @@ import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
 import type { Node } from './node.ts';
 import { isPooled, RESET_AFTER, retransmissionDelay, retransmitAlone } from './pooled-connections.ts';
-import { keepsBack } from './unsent.ts';
+import { keepsBack } from './unsent-messages.ts';
 import type { World } from './world.ts';
 
 /** A message on its way. */

@@ -12,7 +12,7 @@ import type { Micros } from '../base/time.ts';
 import { ms, parseDuration, type Duration } from '../base/time.ts';
 import type { Distribution } from '../random/distribution-spec.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
-import type { KeyedDraws } from '../random/keyed-draws.ts';
+import type { KeyedDraws } from '../random/keyed-random.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Actor, NodeRef } from './actor.ts';
 import type { CompiledActor } from './compiled-actor.ts';
@@ -30,7 +30,7 @@ import { NodeClock, type ClockOptions } from './node-clock.ts';
 import { NtpClient, type NtpOptions } from './ntp.ts';
 import { Supervisor, type SupervisorOptions } from './supervisor.ts';
 import { Release } from './release.ts';
-import type { Unsent } from './unsent.ts';
+import type { Unsent } from './unsent-messages.ts';
 import { Pool } from './pool.ts';
 import type { World } from './world.ts';
 

@@ -12,7 +12,7 @@ import type { EventQueue } from '../kernel/event-queue.ts';
 import type { StatePatch, Trace } from '../trace/trace.ts';
 import { CallError } from './call-error.ts';
 import type { Node } from './node.ts';
-import { OperationWithheld } from './withholding.ts';
+import { OperationWithheld } from './operation-limits.ts';
 
 enablePatches();
 enableMapSet();

@@ -29,7 +29,7 @@ import { Network } from './network.ts';
 import { nominalLatencies } from './nominal-latency.ts';
 import { Node, type NodeOptions } from './node.ts';
 import { NodeColumns, PAUSED, WATCHED } from './node-columns.ts';
-import { checkNodeOptions } from './node-fields.ts';
+import { checkNodeOptions } from './check-node-options.ts';
 import type { Op } from './op.ts';
 import { RecordedPath } from './recorded-path.ts';
 import { alarm, ArmedTimers, cancelTimer, disarmAll, retimeNode } from './timers.ts';
@@ -37,7 +37,7 @@ import { Topology, type NetworkOptions } from './topology.ts';
 import { Tracer } from './tracer.ts';
 import { trafficCounts, type TrafficCounts, type TrafficOptions } from './traffic.ts';
 import { Output, type PrintedLine } from './output.ts';
-import { OperationWithheld, Withholding, type OperationLimits } from './withholding.ts';
+import { OperationWithheld, Withholding, type OperationLimits } from './operation-limits.ts';
 
 export interface WorldOptions {
   /** Everything that is drawn derives from it. */

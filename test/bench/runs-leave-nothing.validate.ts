@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { scenarios } from '../../scenarios/index.ts';
 import { s, type Scenario } from '../../sim/index.ts';
-import { run } from '../../sim/run.ts';
+import { run } from '../../sim/run/run.ts';
 
 /**
  * A long run in turn with fifty short ones, until a thousand short ones are done; in a process of its own, because objects can be

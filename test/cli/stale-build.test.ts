@@ -19,7 +19,7 @@ beforeEach(() => {
   for (const folder of ['sim', 'bench', 'scripts', 'dist']) mkdirSync(join(root, folder));
   writeFileSync(join(root, 'scripts/build.mjs'), '');
   const built = Object.fromEntries(
-    ['bench/row.ts', 'sim/run.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
+    ['bench/row.ts', 'sim/run/run.ts', 'sim/world.ts'].map((file) => [file, digestOf(file)]),
   );
   for (const file of Object.keys(built)) writeFileSync(join(root, file), file);
   writeFileSync(join(root, 'dist/build.json'), JSON.stringify(built));
@@ -31,19 +31,19 @@ test('a checkout as it was built has changed nothing', () => {
 });
 
 test('sources that were edited or taken away after the build are named, and benchmarks are not', () => {
-  write('sim/run.ts', 'edited');
+  write('sim/run/run.ts', 'edited');
   write('bench/row.ts', 'edited');
   rmSync(join(root, 'sim/world.ts'));
-  expect(changedSources(root)).toEqual(['sim/run.ts', 'sim/world.ts']);
+  expect(changedSources(root)).toEqual(['sim/run/run.ts', 'sim/world.ts']);
 });
 
 test('a source that was written again as it was has not changed', () => {
-  write('sim/run.ts', 'sim/run.ts');
+  write('sim/run/run.ts', 'sim/run/run.ts');
   expect(changedSources(root)).toEqual([]);
 });
 
 test('an installed package has nothing to build from', () => {
-  write('sim/run.ts', 'edited');
+  write('sim/run/run.ts', 'edited');
   rmSync(join(root, 'scripts'), { recursive: true });
   expect(changedSources(root)).toEqual([]);
 });

@@ -4,7 +4,7 @@ import { ms, NEVER, s } from '../../sim/base/time.ts';
 import * as make from '../../sim/random/distribution.ts';
 import type { Distribution, DistributionSpec } from '../../sim/random/distribution-spec.ts';
 import { toDistribution } from '../../sim/random/parse-distribution.ts';
-import { KeyedDraws } from '../../sim/random/keyed-draws.ts';
+import { KeyedDraws } from '../../sim/random/keyed-random.ts';
 import { compile } from '../../sim/random/sampler.ts';
 import { normalQuantile, normalShare } from '../../sim/random/standard-normal.ts';
 import { RandomStream } from '../../sim/random/stream.ts';

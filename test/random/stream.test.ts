@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { KeyedDraws } from '../../sim/random/keyed-draws.ts';
+import { KeyedDraws } from '../../sim/random/keyed-random.ts';
 import { PairKeys } from '../../sim/random/pair-keys.ts';
 import type { RandomSource } from '../../sim/random/random-source.ts';
 import { RandomStream } from '../../sim/random/stream.ts';

@@ -6,7 +6,7 @@ import { lanesOf } from '../../reports/analysis/lanes.ts';
 import { pageData } from '../../reports/html/page-data.ts';
 import type { Loss, LossCause } from '../../sim/check/core/loss.ts';
 import type { Verdict, Witness } from '../../sim/check/core/verdict.ts';
-import type { FaultOutcome, RunResult } from '../../sim/result.ts';
+import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';
 import { Trace } from '../../sim/trace/trace.ts';
 import { ACKNOWLEDGED, HEALED, SPLIT, staleRead, WRONG } from '../support/register-result.ts';

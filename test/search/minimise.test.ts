@@ -39,7 +39,7 @@ import {
   type Scenario,
   type Trial,
 } from '../../sim/index.ts';
-import { withoutNeedless } from '../../sim/search/needless.ts';
+import { withoutNeedless } from '../../sim/search/unnecessary-faults.ts';
 import { ALONE, BOTH_DOWN, pair, unlucky } from './toy-designs.ts';
 
 const trialOf = (faults: readonly Fault[], params: Trial['params'] = { nodes: 6 }): Trial => ({

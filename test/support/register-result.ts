@@ -4,7 +4,7 @@
  */
 import { Metrics } from '../../sim/metrics/metrics.ts';
 import { History } from '../../sim/history/history.ts';
-import type { RunResult } from '../../sim/result.ts';
+import type { RunResult } from '../../sim/run/result.ts';
 import { Trace } from '../../sim/trace/trace.ts';
 
 export type Naming = (name: string) => string;

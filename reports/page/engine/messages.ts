@@ -3,7 +3,7 @@ import type { Status } from '../../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../../sim/trace/trace.ts';
-import type { Repro } from '../../../sim/repro.ts';
+import type { Repro } from '../../../sim/run/repro.ts';
 import type { Parting } from '../../analysis/first-difference.ts';
 import type { PageData } from '../../html/page-data.ts';
 import type { Parts } from '../../html/sections.ts';

@@ -2,7 +2,7 @@
 import { guarded } from '../../base/guarded.ts';
 import type { Micros } from '../../base/time.ts';
 import { neverBegun, type NeverBegun } from './unsent-requests.ts';
-import { waitingAt } from '../../world/waiting.ts';
+import { waitingAt } from '../../world/load-backlog.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { Node } from '../../world/node.ts';
 import type { Observer, World } from '../../world/world.ts';

@@ -9,7 +9,7 @@
  */
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import { awaitedFrom } from '../../metrics/awaited-from.ts';
+import { awaitedFrom } from '../../metrics/latency-start.ts';
 
 /** Evenly spaced requests of one client, due at `first`, `first + every`, …; none is answered by `until`. */
 export interface NeverBegun {

@@ -1,5 +1,5 @@
 /** The form of checks and of their verdicts, looked at wherever an author's come in: a check that answers nonsense must not count as held. */
-import { atOnce } from '../../base/at-once.ts';
+import { atOnce } from '../../base/synchronous.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { guarded } from '../../base/guarded.ts';
 import { hint } from '../../base/nearest.ts';

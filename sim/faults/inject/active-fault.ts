@@ -1,6 +1,6 @@
 /** A fault in force: its effect, its random streams, what it does later on, and how everything is undone at its end. */
 import { NEVER, type Micros } from '../../base/time.ts';
-import { KeyedDraws } from '../../random/keyed-draws.ts';
+import { KeyedDraws } from '../../random/keyed-random.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Effect } from '../../world/effect.ts';
 import type { Node } from '../../world/node.ts';

@@ -1,6 +1,6 @@
 /** How faults of nodes, and of many nodes at once, take hold. */
 import { unreachable } from '../../base/assert.ts';
-import type { KeyedDraws } from '../../random/keyed-draws.ts';
+import type { KeyedDraws } from '../../random/keyed-random.ts';
 import { compile, type Sampler } from '../../random/sampler.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { Cpu } from '../../world/cpu.ts';

@@ -1,11 +1,11 @@
 /** Scenarios with clients owe recovery, whatever else they check: once the last fault has healed, goodput comes back. */
-import { ConfigError } from './base/errors.ts';
-import { durationText, s, type Micros } from './base/time.ts';
-import type { Check } from './check/core/check.ts';
-import { GOODPUT_RETURNS, goodputReturns, wantedIn } from './check/goodput.ts';
-import type { Verdict } from './check/core/verdict.ts';
-import { userRequests } from './history/client-groups.ts';
-import type { Operation } from './history/operation.ts';
+import { ConfigError } from '../base/errors.ts';
+import { durationText, s, type Micros } from '../base/time.ts';
+import type { Check } from '../check/core/check.ts';
+import { GOODPUT_RETURNS, goodputReturns, wantedIn } from '../check/goodput.ts';
+import type { Verdict } from '../check/core/verdict.ts';
+import { userRequests } from '../history/client-groups.ts';
+import type { Operation } from '../history/operation.ts';
 import type { Scenario } from './scenario.ts';
 
 /** Goodput after the faults is measured over at least this long. */

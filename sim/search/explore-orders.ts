@@ -5,20 +5,20 @@
  * order that starves somebody for a while breaks any promise of progress. What a strategy does in run k may depend on the runs
  * before it, so one exploration is not split over workers; other seeds, schedules and parameters are.
  */
-import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { ConfigError } from '../../base/errors.ts';
-import type { Fault } from '../../faults/core/fault.ts';
-import { schedule, scheduleJson, type FaultSchedule } from '../../faults/core/schedule.ts';
-import { readParams } from '../../params.ts';
-import type { Scenario } from '../../scenario.ts';
-import { VERSION } from '../../version.ts';
-import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from '../../world/director.ts';
-import { World } from '../../world/world.ts';
-import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from '../coverage.ts';
-import { outcomeFrom, type SearchOutcome } from '../search.ts';
-import { attempt, isProgress, type ErrorText, type Trial } from '../trial.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { ConfigError } from '../base/errors.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import { schedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
+import { readParams } from '../run/params.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { VERSION } from '../run/version.ts';
+import { orderRules, type ChosenOrder, type OrderOptions, type OrderRules } from '../world/director.ts';
+import { World } from '../world/world.ts';
+import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from './coverage.ts';
+import { outcomeFrom, type SearchOutcome } from './search.ts';
+import { attempt, isProgress, type ErrorText, type Trial } from './trial.ts';
 import { describeOrder, Scribe, type OrderFinding } from './order-finding.ts';
-import type { Course, Strategy } from './strategy.ts';
+import type { Course, Strategy } from './order-strategy.ts';
 
 export interface ExploreOrdersOptions {
   /** Of the runs, and of what the strategy draws. */

@@ -1,15 +1,15 @@
 /** A scenario: a named question about a design, with the world that it is asked of, the faults, the checks, the expected answer. */
-import { atOnce } from './base/at-once.ts';
-import { ConfigError } from './base/errors.ts';
-import { refuseUnknownFields } from './base/known-fields.ts';
-import { parseDuration, s, type Duration, type Micros } from './base/time.ts';
-import type { Check } from './check/core/check.ts';
-import type { Fault } from './faults/core/fault.ts';
-import type { NemesisLimits } from './faults/nemesis/limits.ts';
-import { PROFILES, profileNamed } from './faults/nemesis/profiles.ts';
-import type { Limits } from './kernel/limits.ts';
+import { atOnce } from '../base/synchronous.ts';
+import { ConfigError } from '../base/errors.ts';
+import { refuseUnknownFields } from '../base/known-fields.ts';
+import { parseDuration, s, type Duration, type Micros } from '../base/time.ts';
+import type { Check } from '../check/core/check.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import type { NemesisLimits } from '../faults/nemesis/limits.ts';
+import { PROFILES, profileNamed } from '../faults/nemesis/profiles.ts';
+import type { Limits } from '../kernel/limits.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
-import type { World } from './world/world.ts';
+import type { World } from '../world/world.ts';
 
 /** What `build` may use of the world. */
 export type WorldBuilder = Pick<World, 'refs' | 'ref' | 'node' | 'links' | 'random' | 'seed'>;

@@ -1,9 +1,9 @@
 /** Compares the verdicts of a run with what its scenario expects. */
-import { ConfigError } from './base/errors.ts';
-import { hint } from './base/nearest.ts';
-import { isCheckNamed } from './check/core/check-id.ts';
-import { GOODPUT_RETURNS } from './check/goodput.ts';
-import type { Verdict } from './check/core/verdict.ts';
+import { ConfigError } from '../base/errors.ts';
+import { hint } from '../base/nearest.ts';
+import { isCheckNamed } from '../check/core/check-id.ts';
+import { GOODPUT_RETURNS } from '../check/goodput.ts';
+import type { Verdict } from '../check/core/verdict.ts';
 import type { RunResult } from './result.ts';
 import type { Expectation } from './scenario.ts';
 

@@ -14,11 +14,11 @@
  * alternative count towards k, because at the others there is nothing to constrain. Each drop and duplicate happens at a decision
  * drawn from the k: each divides the bound by k once more.
  */
-import { wholeNumber } from '../../base/numbers.ts';
-import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { RandomStream } from '../../random/stream.ts';
-import type { Alternative, OrderRules, Position } from '../../world/director.ts';
-import type { Chooser, Strategy } from './strategy.ts';
+import { wholeNumber } from '../base/numbers.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { RandomStream } from '../random/stream.ts';
+import type { Alternative, OrderRules, Position } from '../world/director.ts';
+import type { Chooser, Strategy } from './order-strategy.ts';
 
 export interface PctOptions {
   /** How many runs. Default 1,000. */

@@ -4,19 +4,19 @@
  * The schedule is written out in full: pin the schedule, not the seed, to keep a bug.
  */
 import * as v from 'valibot';
-import { recordOf } from './base/record-schema.ts';
-import { ConfigError } from './base/errors.ts';
-import { checkOptions, type OptionFields } from './base/options.ts';
-import { checkIdOf, isCheckNamed } from './check/core/check-id.ts';
-import { parseSchedule } from './faults/core/schedule.ts';
-import type { Alike } from './faults/schemas/same-type.ts';
-import type { Streams } from './random/seed-key.ts';
+import { recordOf } from '../base/record-schema.ts';
+import { ConfigError } from '../base/errors.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { checkIdOf, isCheckNamed } from '../check/core/check-id.ts';
+import { parseSchedule } from '../faults/core/schedule.ts';
+import type { Alike } from '../faults/schemas/same-type.ts';
+import type { Streams } from '../random/seed-key.ts';
 import type { RunResult } from './result.ts';
 import { run, type RunOptions } from './run.ts';
 import type { Scenario } from './scenario.ts';
-import { following, orderRules, type Director, type OrderOptions } from './world/director.ts';
+import { following, orderRules, type Director, type OrderOptions } from '../world/director.ts';
 import { VERSION } from './version.ts';
-import type { OperationLimits } from './world/withholding.ts';
+import type { OperationLimits } from '../world/operation-limits.ts';
 
 /** Version 1 (engine 0.1.0) has no `streams`: it is of the first ones. */
 const REPRO_SCHEMA_VERSION = 2;

@@ -1,9 +1,9 @@
 /** Takes out the faults of a finding that its own necessity table calls needless: a budget that ran out may have left some. */
 import { withoutFault } from '../faults/core/schedule.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario } from '../run/scenario.ts';
 import { minimise, type Minimised } from './minimise.ts';
 import { necessity, type NecessityOptions, type NecessityRow } from './necessity.ts';
-import { owedSince } from './owed.ts';
+import { owedSince } from './liveness-start.ts';
 
 export interface Needed {
   readonly minimised: Minimised;

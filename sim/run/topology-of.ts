@@ -1,15 +1,15 @@
 /** What a nemesis needs to know of a scenario: its world is built, and not run. */
-import { guarded } from './base/guarded.ts';
-import type { Micros } from './base/time.ts';
-import { scheduleStream, drawSchedule } from './faults/nemesis/generate-schedule.ts';
-import type { NemesisLimits } from './faults/nemesis/limits.ts';
-import type { NemesisProfile } from './faults/nemesis/profile.ts';
-import { profileNamed } from './faults/nemesis/profiles.ts';
-import type { NemesisTopology } from './faults/nemesis/topology.ts';
-import type { FaultSchedule } from './faults/core/schedule.ts';
+import { guarded } from '../base/guarded.ts';
+import type { Micros } from '../base/time.ts';
+import { scheduleStream, drawSchedule } from '../faults/nemesis/generate-schedule.ts';
+import type { NemesisLimits } from '../faults/nemesis/limits.ts';
+import type { NemesisProfile } from '../faults/nemesis/profile.ts';
+import { profileNamed } from '../faults/nemesis/profiles.ts';
+import type { NemesisTopology } from '../faults/nemesis/topology.ts';
+import type { FaultSchedule } from '../faults/core/schedule.ts';
 import { readParams } from './params.ts';
 import type { Scenario } from './scenario.ts';
-import { World } from './world/world.ts';
+import { World } from '../world/world.ts';
 
 export interface NemesisOf {
   readonly topology: NemesisTopology;

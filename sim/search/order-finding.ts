@@ -1,13 +1,13 @@
 /** A violation that an order has brought about: with as few deviations as will do, in words, and as a repro. */
-import { isCheckNamed } from '../../check/core/check-id.ts';
-import type { Repro } from '../../repro.ts';
-import { reproOf } from '../../repro.ts';
-import type { Scenario } from '../../scenario.ts';
-import { following, type Alternative, type ChosenOrder, type Director } from '../../world/director.ts';
-import { ddmin } from '../ddmin.ts';
-import { answerOf } from '../oracle.ts';
-import { wayOf } from '../way.ts';
-import { attempt, type Attempt, type ErrorText, type Trial } from '../trial.ts';
+import { isCheckNamed } from '../check/core/check-id.ts';
+import type { Repro } from '../run/repro.ts';
+import { reproOf } from '../run/repro.ts';
+import type { Scenario } from '../run/scenario.ts';
+import { following, type Alternative, type ChosenOrder, type Director } from '../world/director.ts';
+import { ddmin } from './ddmin.ts';
+import { answerOf } from './oracle.ts';
+import { wayOf } from './violation-kind.ts';
+import { attempt, type Attempt, type ErrorText, type Trial } from './trial.ts';
 
 export interface OrderFinding {
   /** Name of the violated check. */

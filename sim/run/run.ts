@@ -1,19 +1,19 @@
 /** `run`: the one function that simulates. Pure: the same scenario, seed, parameters and faults give the same result everywhere. */
-import { checkOptions, type OptionFields } from './base/options.ts';
-import { ConfigError, SimulationError } from './base/errors.ts';
-import { guarded, isNoFaultOfTheRun } from './base/guarded.ts';
-import type { Micros } from './base/time.ts';
-import { startUpVerdicts } from './check/core/start-up.ts';
-import { CheckBoard, type RunSpan } from './check/core/check-runner.ts';
-import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from './check/core/applicability.ts';
-import type { FaultlessRun } from './check/core/check.ts';
-import { withoutFaults } from './check/core/not-evaluated.ts';
-import type { Verdict } from './check/core/verdict.ts';
-import { checksFrom } from './check/core/validation.ts';
-import { clientRecoveries, type ClientRecovery } from './check/client-recovery.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { ConfigError, SimulationError } from '../base/errors.ts';
+import { guarded, isNoFaultOfTheRun } from '../base/guarded.ts';
+import type { Micros } from '../base/time.ts';
+import { startUpVerdicts } from '../check/core/start-up.ts';
+import { CheckBoard, type RunSpan } from '../check/core/check-runner.ts';
+import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from '../check/core/applicability.ts';
+import type { FaultlessRun } from '../check/core/check.ts';
+import { withoutFaults } from '../check/core/not-evaluated.ts';
+import type { Verdict } from '../check/core/verdict.ts';
+import { checksFrom } from '../check/core/validation.ts';
+import { clientRecoveries, type ClientRecovery } from '../check/client-recovery.ts';
 import { compareExpectation } from './expectation-outcome.ts';
-import type { Fault } from './faults/core/fault.ts';
-import { Injector } from './faults/inject/injector.ts';
+import type { Fault } from '../faults/core/fault.ts';
+import { Injector } from '../faults/inject/injector.ts';
 import {
   faultText,
   wholeFaultText,
@@ -23,28 +23,28 @@ import {
   scheduleJson,
   targetsOf,
   type FaultSchedule,
-} from './faults/core/schedule.ts';
-import { runUntil, type EngineStatistics } from './kernel/engine.ts';
-import { limitsFrom, type Limits } from './kernel/limits.ts';
-import { OwedRecovery } from './owed-recovery.ts';
-import { neverBegun } from './check/core/unsent-requests.ts';
+} from '../faults/core/schedule.ts';
+import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
+import { limitsFrom, type Limits } from '../kernel/limits.ts';
+import { OwedRecovery } from './required-recovery.ts';
+import { neverBegun } from '../check/core/unsent-requests.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
-import { seedFor, type Streams } from './random/seed-key.ts';
+import { seedFor, type Streams } from '../random/seed-key.ts';
 import { holds, type Scenario } from './scenario.ts';
-import { StateDigest } from './trace/state-digest.ts';
-import { Trace, type TraceOptions } from './trace/trace.ts';
+import { StateDigest } from '../trace/state-digest.ts';
+import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
-import { assertConserved } from './world/conservation.ts';
-import { isWorldAtWork, namingTheLast, presentEventText } from './world/event-text.ts';
-import { measureFigures } from './world/node-figures.ts';
-import type { Node } from './world/node.ts';
-import { waitingAt } from './world/waiting.ts';
-import { World } from './world/world.ts';
-import type { ChosenOrder, Director } from './world/director.ts';
-import { runDirected } from './world/directed-run.ts';
-import type { TrafficOptions } from './world/traffic.ts';
-import type { OperationLimits } from './world/withholding.ts';
+import { assertConserved } from '../world/conservation.ts';
+import { isWorldAtWork, namingTheLast, presentEventText } from '../world/event-text.ts';
+import { measureFigures } from '../world/node-metrics.ts';
+import type { Node } from '../world/node.ts';
+import { waitingAt } from '../world/load-backlog.ts';
+import { World } from '../world/world.ts';
+import type { ChosenOrder, Director } from '../world/director.ts';
+import { runDirected } from '../world/directed-run.ts';
+import type { TrafficOptions } from '../world/traffic.ts';
+import type { OperationLimits } from '../world/operation-limits.ts';
 
 export interface RunOptions {
   /** Everything drawn derives from it. Required: nothing is ever drawn from the host. */

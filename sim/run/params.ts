@@ -1,8 +1,8 @@
 /** Parameters of a scenario: typed, with defaults and bounds, readable from the command line. */
-import { ConfigError } from './base/errors.ts';
-import { hint } from './base/nearest.ts';
-import { checkOptions, type OptionFields } from './base/options.ts';
-import { durationText, parseDuration, type Duration, type Micros } from './base/time.ts';
+import { ConfigError } from '../base/errors.ts';
+import { hint } from '../base/nearest.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 
 export interface Param<T> {
   readonly kind: 'count' | 'number' | 'flag' | 'duration' | 'choice' | 'text';

@@ -1,18 +1,18 @@
 /** What a run leaves behind: plain, versioned data. Every report, the replay and the page read this and nothing else. */
-import type { Micros } from './base/time.ts';
-import type { Verdict, Status } from './check/core/verdict.ts';
-import type { Operation } from './history/operation.ts';
-import type { ClientRecovery } from './check/client-recovery.ts';
-import type { Sighting } from './faults/inject/phase-coverage.ts';
-import type { EngineStatistics } from './kernel/engine.ts';
-import type { NeverBegun } from './check/core/unsent-requests.ts';
-import type { MetricsJson } from './metrics/metrics.ts';
-import type { TraceData } from './trace/trace.ts';
-import type { ChosenOrder } from './world/director.ts';
-import type { ClockTurn } from './world/node-clock.ts';
-import type { PrintedLines } from './world/output.ts';
-import type { Traffic } from './world/traffic.ts';
-import type { OperationLimits } from './world/withholding.ts';
+import type { Micros } from '../base/time.ts';
+import type { Verdict, Status } from '../check/core/verdict.ts';
+import type { Operation } from '../history/operation.ts';
+import type { ClientRecovery } from '../check/client-recovery.ts';
+import type { Sighting } from '../faults/inject/phase-coverage.ts';
+import type { EngineStatistics } from '../kernel/engine.ts';
+import type { NeverBegun } from '../check/core/unsent-requests.ts';
+import type { MetricsJson } from '../metrics/metrics.ts';
+import type { TraceData } from '../trace/trace.ts';
+import type { ChosenOrder } from '../world/director.ts';
+import type { ClockTurn } from '../world/node-clock.ts';
+import type { PrintedLines } from '../world/output.ts';
+import type { Traffic } from '../world/traffic.ts';
+import type { OperationLimits } from '../world/operation-limits.ts';
 
 /** Bumped when a field changes its meaning. */
 export const RESULT_SCHEMA_VERSION = 1;

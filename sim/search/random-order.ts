@@ -1,8 +1,8 @@
 /** Random orders: at each step every alternative is equally likely. The baseline that other strategies are measured against. */
-import { wholeNumber } from '../../base/numbers.ts';
-import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { RandomStream } from '../../random/stream.ts';
-import type { Strategy } from './strategy.ts';
+import { wholeNumber } from '../base/numbers.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { RandomStream } from '../random/stream.ts';
+import type { Strategy } from './order-strategy.ts';
 
 export interface RandomOrderOptions {
   /** How many runs. Default 1,000. */

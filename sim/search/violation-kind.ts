@@ -3,7 +3,7 @@
  * Minimising must not lead from the one to the other, and a search tells them apart.
  */
 import { isCheckNamed } from '../check/core/check-id.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 
 /** Kinds of witnesses that one mistake leaves behind, depending on who looks when. */
 const ALIKE: readonly string[] = ['stale-read', 'new-old-inversion', 'unexplained', 'exhausted', 'order'];

@@ -11,10 +11,10 @@
  * Where two prefixes lead to the same state (see OrderState), what follows is explored once. That is partial-order reduction by
  * remembering: the second prefix still has to be run to find out. The memory needed is a prefix for each alternative not yet tried.
  */
-import { numberWithin, wholeNumber } from '../../base/numbers.ts';
-import { checkOptions, type OptionFields } from '../../base/options.ts';
-import { SimulationError } from '../../base/errors.ts';
-import type { Chooser, Course, Explored, Strategy } from './strategy.ts';
+import { numberWithin, wholeNumber } from '../base/numbers.ts';
+import { checkOptions, type OptionFields } from '../base/options.ts';
+import { SimulationError } from '../base/errors.ts';
+import type { Chooser, Course, Explored, Strategy } from './order-strategy.ts';
 
 export interface ExhaustiveOptions {
   /** Most runs; beyond them the exploration is incomplete. Default 100,000. */

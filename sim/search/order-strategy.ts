@@ -1,5 +1,5 @@
 /** What a strategy is: it says how each run of an exploration decides. */
-import type { Alternative, OrderRules, Position } from '../../world/director.ts';
+import type { Alternative, OrderRules, Position } from '../world/director.ts';
 
 /** Decides one run: as `Director.choose`. */
 export type Chooser = (alternatives: readonly Alternative[], position: Position) => number;

@@ -1,9 +1,9 @@
 /** How the runs of one design went over time, taken together: what was asked, what came of it, how long it took. */
 import { NEVER, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
-import { awaitedFrom } from '../metrics/awaited-from.ts';
+import { awaitedFrom } from '../metrics/latency-start.ts';
 import { Histogram } from '../metrics/histogram.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 
 export interface Course {
   readonly bucketUs: Micros;

@@ -1,6 +1,6 @@
 /** What nodes have come to by the end of a run: in the result, in experiments and in every report. */
 import { describe, expect, test } from '@jest/globals';
-import { figuresOf } from '../sim/experiment/figures.ts';
+import { figuresOf } from '../sim/experiment/run-metrics.ts';
 import {
   crash,
   defineActor,

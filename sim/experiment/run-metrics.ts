@@ -10,7 +10,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Micros } from '../base/time.ts';
 import { Histogram, type Summary } from '../metrics/histogram.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
-import type { RunResult } from '../result.ts';
+import type { RunResult } from '../run/result.ts';
 import { requestMetrics, STATISTICS } from './request-metrics.ts';
 
 /** Figures by name, in a fixed order. A figure that a run has no data for is absent. */

@@ -5,7 +5,7 @@
 import { sqrt } from '../base/maths.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import { awaitedFrom } from '../metrics/awaited-from.ts';
+import { awaitedFrom } from '../metrics/latency-start.ts';
 
 /** Each run is cut into this many batches of equal length. */
 export const BATCHES = 10;

@@ -1,7 +1,7 @@
 /** Which figures the runs of an experiment have: a name that none has is a mistake and not a nought. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
-import type { Figures } from './figures.ts';
+import type { Figures } from './run-metrics.ts';
 import { STATISTICS } from './request-metrics.ts';
 
 const SHOWN = 12;
