@@ -1,14 +1,23 @@
 /** A log-structured merge-tree merges its tables while power fails, rows are removed, and the disk falls behind. */
-import { always, diskSlow, holds, s, violates } from '../sim/index.ts';
+import { always, diskSlow, goodputReturns, holds, ms, s, violates, type Check } from '../sim/index.ts';
 import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
 import { oneDiskNemesis } from './worlds/one-disk.ts';
 import { sharing } from './worlds/sharing.ts';
-import { OPENS, powerFlickers, slowDisks, slowDisksChecks } from './worlds/slow-disks.ts';
+import { OPENS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
 
 const SMALL: LsmOptions = { memoryRows: 4, gather: 2, ratio: 2, stopFrom: 3 };
 /** When writes are stopped, one more memory table may be full already. */
 const MOST_TABLES = 4;
 const FEW_TABLES = `a read has at most ${MOST_TABLES} unmerged tables to look into`;
+
+const checks = (built: SlowDisks): readonly Check[] => [
+  always(
+    FEW_TABLES,
+    (view) => (view.state<EngineStoreState<LsmState>>(built.store)?.engine.levels[0]?.length ?? 0) <= MOST_TABLES,
+    { roles: ['store'] },
+  ),
+  ...slowDisksChecks(built),
+];
 
 const design = sharing({
   seed: 'hasty-merge',
@@ -20,14 +29,7 @@ const design = sharing({
     diskSlow({ node: store, at: s(1), for: s(7), factor: 6 }),
     powerFlickers(store, s(8), s(6.5)),
   ],
-  checks: (built) => [
-    always(
-      FEW_TABLES,
-      (view) => (view.state<EngineStoreState<LsmState>>(built.store)?.engine.levels[0]?.length ?? 0) <= MOST_TABLES,
-      { roles: ['store'] },
-    ),
-    ...slowDisksChecks(built),
-  ],
+  checks,
   nemesis: oneDiskNemesis,
 });
 
@@ -58,6 +60,9 @@ export default [
     question:
       'Does a merge-tree stay right and quick when it keeps tables and tombstones while they are needed, and lets writes wait?',
     with: {},
+    recovery: false,
+    // After a long partition, a connection retransmits up to 3 s later.
+    checks: (built) => [...checks(built), goodputReturns({ within: ms(3250) })],
     expect: holds(),
   }),
 ];
