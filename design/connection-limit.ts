@@ -1,5 +1,5 @@
 /** The value of a database's `connections`. */
-import { count, type Word } from './words.ts';
+import { count, type Word } from './core/value-types.ts';
 
 /** More connections than any run opens. */
 const UNLIMITED = 1_000_000_000;

@@ -2,8 +2,8 @@
 export {
   /** @deprecated Use `designToTypeScript`. */
   designToTypeScript as explained,
-} from './explain.ts';
+} from './to-typescript.ts';
 export {
   /** @deprecated Use `defineComponent`. */
   defineComponent as definePart,
-} from './own-part.ts';
+} from './framework/custom-component.ts';

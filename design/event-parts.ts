@@ -8,7 +8,7 @@ import type { Paging } from '../models/isolation/page-reader.ts';
 import type { TransactionalStoreProtocol } from '../models/isolation/store-protocol.ts';
 import type { QueueProtocol } from '../models/queue/work-queue.ts';
 import type { WebhookProtocol } from '../models/webhooks/webhook-protocol.ts';
-import type { CallDesign, PartDesign } from './design.ts';
+import type { CallDesign, PartDesign } from './language/topology.ts';
 import {
   callsOf,
   cpuOf,
@@ -21,8 +21,8 @@ import {
   type AnyOptions,
   type Builder,
   type Site,
-} from './site.ts';
-import type { Breaker } from './words.ts';
+} from './framework/calls.ts';
+import type { Breaker } from './core/value-types.ts';
 
 /** The first node of this kind that a part calls. */
 const calledOf = <P>(part: PartDesign, is: string, site: Site): NodeRef<P> | undefined =>

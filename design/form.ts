@@ -1,6 +1,6 @@
 /** The fields of each component type and of calls. The reader, its errors and the JSON Schema are derived from these tables. */
 import { connectionLimit } from './connection-limit.ts';
-import { field, needed, type Fields } from './field.ts';
+import { field, needed, type Fields } from './core/field.ts';
 import {
   after,
   allowance,
@@ -21,7 +21,7 @@ import {
   soon,
   text,
   yes,
-} from './words.ts';
+} from './core/value-types.ts';
 
 /** What stands on an arrow. */
 export const CALL: Fields = {

@@ -3,9 +3,9 @@ import { s, type Micros, type NodeRef } from '../sim/index.ts';
 import type { BalancerPolicy } from '../models/balancer/policy.ts';
 import type { UpstreamProtocol } from '../models/cdn/upstreams.ts';
 import type { ComponentProtocol } from '../models/base/component-request.ts';
-import type { CallDesign } from './design.ts';
+import type { CallDesign } from './language/topology.ts';
 import { toldBy } from './release-parts.ts';
-import { CDN_TTL, node, nodesNamed, valueOf, type Builder } from './site.ts';
+import { CDN_TTL, node, nodesNamed, valueOf, type Builder } from './framework/calls.ts';
 
 const POLICIES = {
   'round robin': 'roundRobin',

@@ -13,17 +13,22 @@ export type {
   Problem,
   PromiseDesign,
   Variant,
-} from './design.ts';
-export { defineComponent, type OwnPart, type OwnPartSite } from './own-part.ts';
-export { restingOn, withoutClients, withWritesAsDo } from './composed-checks.ts';
-export type { BacklogSource } from './backlog.ts';
-export { effectsOnce, messagesKept, type EffectsOnceOptions, type MessagesKeptOptions } from './delivery-checks.ts';
-export { queueDelay, type QueueDelayOptions } from './queue-delay-check.ts';
-export { withinScope, type RequestScope } from './request-scope.ts';
-export { designToTypeScript } from './explain.ts';
+} from './language/topology.ts';
+export { defineComponent, type OwnPart, type OwnPartSite } from './framework/custom-component.ts';
+export { restingOn, withoutClients, withWritesAsDo } from './checks/composed-checks.ts';
+export type { BacklogSource } from './checks/backlog.ts';
+export {
+  effectsOnce,
+  messagesKept,
+  type EffectsOnceOptions,
+  type MessagesKeptOptions,
+} from './checks/delivery-checks.ts';
+export { queueDelay, type QueueDelayOptions } from './checks/queue-delay.ts';
+export { withinScope, type RequestScope } from './checks/request-scope.ts';
+export { designToTypeScript } from './to-typescript.ts';
 export { designFromCompose } from './from-compose.ts';
 export { machinesOf, type PartMachines } from './machines.ts';
-export { noLateWriter, type LateWriterOptions } from './no-late-writer.ts';
+export { noLateWriter, type LateWriterOptions } from './checks/stale-lock-writes.ts';
 export {
   charges,
   engineValues,
@@ -36,8 +41,8 @@ export {
   storedValues,
   streamedEvents,
   thingsSent,
-} from './readings.ts';
+} from './checks/state-readers.ts';
 export { readDocument, type Reading as DocumentReading } from './read.ts';
 export { scenarioOf } from './scenario.ts';
-export { documentSchema } from './schema.ts';
+export { documentSchema } from './language/schema.ts';
 export * from './deprecated.ts';

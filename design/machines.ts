@@ -1,9 +1,9 @@
 /** The machines of a document: what each part has, how often it fails, what it costs. */
 import { hours, type Micros, type PartCopies } from '../sim/index.ts';
 import { repaired } from '../models/estimates/availability.ts';
-import { chosen, nodesOf, type Design, type PartDesign, type Values } from './design.ts';
-import { monitoredRepairs } from './detection.ts';
-import { coresOf } from './site.ts';
+import { chosen, nodesOf, type Design, type PartDesign, type Values } from './language/topology.ts';
+import { monitoredRepairs } from './failure-detection.ts';
+import { coresOf } from './framework/calls.ts';
 
 /** The copies of one part; `up` 1: they never fail, or are somebody else's. */
 export interface PartMachines extends PartCopies {

@@ -77,10 +77,10 @@ import { sessionWindows, slidingWindows, tumblingWindows } from '../models/strea
 import { windowsAddUp } from '../models/streaming/windows-add-up.ts';
 import { webhookReceiver } from '../models/webhooks/webhook-receiver.ts';
 import { webhookSender } from '../models/webhooks/webhook-sender.ts';
-import { restingOn } from './composed-checks.ts';
-import { effectsOnce, messagesKept } from './delivery-checks.ts';
-import { noLateWriter } from './no-late-writer.ts';
-import { queueDelay } from './queue-delay-check.ts';
+import { restingOn } from './checks/composed-checks.ts';
+import { effectsOnce, messagesKept } from './checks/delivery-checks.ts';
+import { noLateWriter } from './checks/stale-lock-writes.ts';
+import { queueDelay } from './checks/queue-delay.ts';
 import {
   charges,
   engineValues,
@@ -92,8 +92,8 @@ import {
   storedValues,
   streamedEvents,
   thingsSent,
-} from './readings.ts';
-import { withinScope } from './request-scope.ts';
+} from './checks/state-readers.ts';
+import { withinScope } from './checks/request-scope.ts';
 
 /** Those that the door `orrery` offers; the others are behind `orrery/models`. */
 export const ENGINE = {

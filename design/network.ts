@@ -1,7 +1,7 @@
 /** The network of a YAML design. */
 import type { NodeRef } from '../sim/index.ts';
-import type { PartDesign, Values } from './design.ts';
-import { nodesNamed, type Site } from './site.ts';
+import type { PartDesign, Values } from './language/topology.ts';
+import { nodesNamed, type Site } from './framework/calls.ts';
 
 /** Links are TCP streams, so a caller notices a process that is down. Calls use a connection pool. */
 export const networkOf = ({ latency, 'between zones': zones, 'between regions': regions }: Values): object => ({

@@ -1,12 +1,12 @@
 /** The parameters of a design. Fields with variants are declared, so that they are listed; every other field is an open parameter. */
 import { choice, ConfigError, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
-import { isNamed } from './check-form.ts';
-import type { Design, FieldAddress, Values } from './design.ts';
-import { paramName, siteAt } from './field-address.ts';
-import { scaleOf } from './field-scale.ts';
-import type { FieldSite } from './field-value.ts';
-import { paramText, readParam, resolveParam } from './overrides.ts';
-import { problemsWithParams } from './validate.ts';
+import { isNamed } from './core/scoped-target.ts';
+import type { Design, FieldAddress, Values } from './language/topology.ts';
+import { paramName, siteAt } from './language/field-address.ts';
+import { scaleOf } from './language/field-scale.ts';
+import type { FieldSite } from './language/field-value.ts';
+import { paramText, readParam, resolveParam } from './language/overrides.ts';
+import { problemsWithParams } from './validation/validate.ts';
 
 export function paramsOf(design: Design): ParamSpecs {
   const declared: ParamSpecs = Object.fromEntries(

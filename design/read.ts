@@ -14,23 +14,23 @@ import type {
   Problem,
   Values,
   Variant,
-} from './design.ts';
+} from './language/topology.ts';
 import { storedKey, storedValue } from './aliases.ts';
-import { PROMISES } from './check-form.ts';
-import { DEFAULT_RUN, DOCUMENT, NETWORK, SECTIONS } from './design-form.ts';
-import { FAULTS } from './fault-form.ts';
-import { faultFields, targetField } from './fault-target.ts';
-import type { Field, Fields } from './field.ts';
-import { paramName, partFields, plainName } from './field-address.ts';
-import { readFieldText, readFieldValue, VARIANTS, type FieldSite } from './field-value.ts';
+import { PROMISES } from './core/scoped-target.ts';
+import { DEFAULT_RUN, DOCUMENT, NETWORK, SECTIONS } from './language/top-level.ts';
+import { FAULTS } from './language/fault-types.ts';
+import { faultFields, targetField } from './language/fault-target.ts';
+import type { Field, Fields } from './core/field.ts';
+import { paramName, partFields, plainName } from './language/field-address.ts';
+import { readFieldText, readFieldValue, VARIANTS, type FieldSite } from './language/field-value.ts';
 import { CALL, PARTS } from './form.ts';
-import type { Unread } from './known.ts';
-import { formatLimit, LIMITS } from './limits.ts';
-import { meant } from './meant.ts';
-import { modulePath } from './module-path.ts';
-import { isNone } from './special-values.ts';
-import { problemsAsWritten, problemsOfVariants } from './validate.ts';
-import { keyOf, parseTree, plainValue } from './yaml-tree.ts';
+import type { Unread } from './framework/validation.ts';
+import { formatLimit, LIMITS } from './core/limits.ts';
+import { meant } from './core/suggestions.ts';
+import { modulePath } from './language/module-path.ts';
+import { isNone } from './core/special-values.ts';
+import { problemsAsWritten, problemsOfVariants } from './validation/validate.ts';
+import { keyOf, parseTree, plainValue } from './core/yaml-tree.ts';
 
 export interface Reading {
   /** What could be read. Not fit to run while there are problems. */

@@ -2,8 +2,17 @@
 import { ms, s, type Distribution, type Micros, type NodeRef } from '../sim/index.ts';
 import type { DeployProtocol } from '../models/deployment/versioned-server.ts';
 import type { AlertProtocol } from '../models/monitoring/monitor.ts';
-import type { PartDesign } from './design.ts';
-import { callsOf, cpuOf, node, nodesNamed, valueOf, type AnyOptions, type Builder, type Site } from './site.ts';
+import type { PartDesign } from './language/topology.ts';
+import {
+  callsOf,
+  cpuOf,
+  node,
+  nodesNamed,
+  valueOf,
+  type AnyOptions,
+  type Builder,
+  type Site,
+} from './framework/calls.ts';
 
 /** What a server runs until then. */
 const FIRST = 'first';

@@ -1,5 +1,5 @@
 /** What the clients of a document ask for: where something is stored they read and write it, elsewhere each request has an effect. */
-import type { PartDesign } from './design.ts';
+import type { PartDesign } from './language/topology.ts';
 
 type Parts = ReadonlyMap<string, PartDesign>;
 

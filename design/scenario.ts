@@ -1,15 +1,15 @@
 /** The scenario that a document describes. */
 import { ConfigError, defineScenario, holds, violates, type Scenario } from '../sim/index.ts';
-import { chosen, nodesAt, type Design, type Values } from './design.ts';
-import { faultsOf } from './faults.ts';
+import { chosen, nodesAt, type Design, type Values } from './language/topology.ts';
+import { faultsOf } from './build/faults.ts';
 import { MODELS } from './models.ts';
 import { networkOf } from './network.ts';
-import { isAsWritten, withParams } from './overrides.ts';
-import type { OwnPart } from './own-part.ts';
+import { isAsWritten, withParams } from './language/overrides.ts';
+import type { OwnPart } from './framework/custom-component.ts';
 import { paramsOf } from './parameters.ts';
-import { placePart, refsOf } from './parts.ts';
-import { checksOf, expectedOf } from './promises.ts';
-import type { Site } from './site.ts';
+import { placePart, refsOf } from './build/nodes.ts';
+import { checksOf, expectedOf } from './build/checks.ts';
+import type { Site } from './framework/calls.ts';
 
 /** `own`: the user's own parts, by the word that stands after `is`. */
 export function scenarioOf(design: Design, own: Readonly<Record<string, OwnPart>> = {}): Scenario {

@@ -2,9 +2,9 @@
 import { constant, ms, type Distribution, type Micros, type NodeRef } from '../sim/index.ts';
 import { partitionsOf } from '../models/log/cluster-metadata.ts';
 import type { Windowing } from '../models/streaming/windowing.ts';
-import type { PartDesign } from './design.ts';
+import type { PartDesign } from './language/topology.ts';
 import type { Models } from './models.ts';
-import { node, nodesNamed, valueOf, type Builder, type Site } from './site.ts';
+import { node, nodesNamed, valueOf, type Builder, type Site } from './framework/calls.ts';
 
 /** The form has checked what kind they are. */
 const all = (site: Site, name: string): readonly NodeRef<never>[] =>

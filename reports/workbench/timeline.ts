@@ -1,5 +1,5 @@
 /** Answers and latency over time, with the faults as bands. Drawn once for a run and a width: what stands at an instant is the page's to move. */
-import { isNamed } from '../../design/check-form.ts';
+import { isNamed } from '../../design/core/scoped-target.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { around } from '../map/bins.ts';

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError, run, SimulationError } from '../../sim/index.ts';
 import { designToTypeScript, machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
-import { paramNames } from '../../design/field-address.ts';
+import { paramNames } from '../../design/language/field-address.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
 
 const designWith = (parts: string, rest = ''): string =>

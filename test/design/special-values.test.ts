@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import { ConfigError, readParams, run, type RunResult } from '../../sim/index.ts';
 import { documentSchema, designToTypeScript, scenarioOf } from '../../design/index.ts';
-import { addressOf, paramNames, siteAt } from '../../design/field-address.ts';
+import { addressOf, paramNames, siteAt } from '../../design/language/field-address.ts';
 import { PARTS } from '../../design/form.ts';
-import { specialValues } from '../../design/special-values.ts';
+import { specialValues } from '../../design/core/special-values.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
 
 const designWith = (parts: string, rest = ''): string =>

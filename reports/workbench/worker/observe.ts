@@ -1,7 +1,7 @@
 /** One run of a design, and what the page shows of it. */
 import { awaitedFrom, run, type Fault, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Design } from '../../../design/index.ts';
-import { nodesOf } from '../../../design/design.ts';
+import { nodesOf } from '../../../design/language/topology.ts';
 import type { Bins } from '../../map/bins.ts';
 import { mapOf, type MapData, type MapPart } from '../../map/map-data.ts';
 import { withUnits } from '../../base/quantity.ts';

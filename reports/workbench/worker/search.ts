@@ -3,7 +3,7 @@
  * it the smallest schedule. Everything drawn can be written into the document.
  */
 import { nemesisOf, parseFault, type Fault, type NemesisProfile, type Scenario } from '../../../sim/index.ts';
-import { nodesOf, type Design } from '../../../design/design.ts';
+import { nodesOf, type Design } from '../../../design/language/topology.ts';
 import type { FoundFault, Kept, Told } from '../messages.ts';
 import { brokenWith } from './observe.ts';
 

@@ -1,0 +1,69 @@
+/** Fields as quantities that `capacity` can search: rates, counts, durations, percentages and factors. */
+import { durationText, ms, type ParamScale } from '../../sim/index.ts';
+import { LIMITS } from '../core/limits.ts';
+import { FOREVER } from '../core/special-values.ts';
+import * as words from '../core/value-types.ts';
+
+type Unit = Omit<ParamScale, 'start'>;
+
+const suffixed = (unit: string, isWhole: boolean): Unit => ({
+  unit,
+  isWhole,
+  valueAt: (amount) => `${amount}${unit}`,
+  amountOf(text) {
+    const amount = text.endsWith(unit) ? text.slice(0, text.length - unit.length) : text;
+    return /^\d+(?:\.\d+)? ?$/.test(amount) ? Number(amount) : undefined;
+  },
+});
+
+const RATE: Unit = {
+  ...suffixed('/s', false),
+  amountOf: (text) => words.rates.read(text)?.[0]?.[1] ?? suffixed('/s', false).amountOf(text),
+};
+const TIME: Unit = {
+  unit: 'us',
+  isWhole: true,
+  valueAt: (amount) => (amount > ms(1) && amount % ms(1) !== 0 ? `${amount / ms(1)}ms` : durationText(amount)),
+  amountOf: (text) => words.duration.read(text),
+};
+
+/** A distribution keeps its shape: the amount is its mean, or the median of a lognormal one. */
+function distributionScale(written: unknown): ParamScale {
+  const { kind, value, mean, min = 0, max = 0, median = 1, p99 = 1 } = (written ?? {}) as Shape;
+  const time = (amount: number): string => TIME.valueAt(Math.round(amount));
+  const middle = (min + max) / 2;
+  if (kind === 'exponential') return { ...TIME, start: mean as number, valueAt: (n) => `exponential ${time(n)}` };
+  if (kind === 'logNormal')
+    return { ...TIME, start: median, valueAt: (n) => `lognormal median ${time(n)} p99 ${time((n * p99) / median)}` };
+  if (kind === 'uniform' && middle > 0) {
+    const valueAt = (n: number): string => `between ${time((n * min) / middle)} and ${time((n * max) / middle)}`;
+    return { ...TIME, start: Math.round(middle), valueAt };
+  }
+  return { ...TIME, start: value || ms(1) };
+}
+
+type Shape = { readonly kind?: string } & Partial<Record<'value' | 'mean' | 'min' | 'max' | 'median' | 'p99', number>>;
+
+/** `written`: the field's value in the file, if any. Undefined for a field that is no quantity. */
+export function scaleOf(word: words.Word, written: unknown): ParamScale | undefined {
+  if (word === words.distribution) return distributionScale(written);
+  if (word === words.rates) {
+    const peak = ((written ?? []) as words.RateSteps).reduce((most, [, rate]) => Math.max(most, rate), 0);
+    return { ...RATE, start: peak || 10 };
+  }
+  if (word === words.allowance) {
+    const { rate = 10, per = 1e6 } = (written ?? {}) as Partial<words.Allowance>;
+    return { ...RATE, isWhole: true, start: Math.ceil((rate * 1e6) / per) };
+  }
+  const { factor, delay } = (written ?? {}) as { readonly factor?: number; readonly delay?: number };
+  if (delay !== undefined) return { ...TIME, start: delay };
+  const amount = typeof written === 'number' && written > 0 ? written : factor;
+  // The unit is found by trying one value of each, which also covers fields with a word of their own.
+  const reads = (text: string): boolean => word.read(text) !== undefined;
+  if (reads('any text')) return undefined;
+  if (reads('2x')) return { ...suffixed('x', false), start: amount ?? 1 };
+  if (reads('2%')) return { ...suffixed('%', false), start: (amount ?? 0.01) * 100 };
+  if (reads('2ms')) return { ...TIME, start: amount !== undefined && amount < FOREVER ? amount : ms(100) };
+  if (reads('2')) return { ...suffixed('', true), start: amount !== undefined && amount < LIMITS.count ? amount : 1 };
+  return undefined;
+}

@@ -1,0 +1,84 @@
+/** Checks a design as a whole, as written and under parameters: first its size, then the consistency of its fields. */
+import { inconsistencies } from './consistency.ts';
+import { nodesOf, type Design, type FaultDesign, type Values, type Variant } from '../language/topology.ts';
+import { pathOf } from '../language/field-address.ts';
+import type { Inconsistency, Unread } from '../framework/validation.ts';
+import { formatLimit, LIMITS } from '../core/limits.ts';
+import { withParams } from '../language/overrides.ts';
+import { sizeProblems } from './size-limits.ts';
+import { isDisabled } from '../core/special-values.ts';
+
+const ALL_READ: Unread = { parts: [], has: () => false };
+
+/** `variants`: alternatives that count as part of the design, for example when a fault names a copy that only one of them has. */
+function problemsOf(effective: Design, variants: readonly Variant[], unread: Unread): readonly Inconsistency[] {
+  const tooLarge = sizeProblems(effective);
+  if (tooLarge.length > 0) return tooLarge;
+  return inconsistencies(
+    {
+      ...effective,
+      faults: effective.faults.map((fault) => (isDisabled(fault) ? { ...fault, values: {} } : fault)),
+      variants: variants.map((variant) => ({ ...variant, values: variant.values.filter((value) => value !== null) })),
+    },
+    unread,
+  );
+}
+
+export function problemsAsWritten(design: Design, unread: Unread): readonly Inconsistency[] {
+  const alternatives = design.variants.reduce((sum, { texts }) => sum + texts.length, 0);
+  if (alternatives > LIMITS.variants) {
+    const message = `expected at most ${formatLimit(LIMITS.variants)} values written with | in one design`;
+    return [{ path: pathOf(design.variants.at(-1) as Variant), message }];
+  }
+  return problemsOf(withParams(design, {}), design.variants, unread);
+}
+
+/** Checks each alternative with the first values of all other fields. Combinations are checked when they are chosen. */
+export const problemsOfVariants = (design: Design): readonly Inconsistency[] =>
+  design.variants.flatMap(({ param, texts }) =>
+    texts.slice(1).flatMap((text) =>
+      problemsWithParams(design, { [param]: text }).map(({ path, message }) => ({
+        path,
+        message: `with ${param}=${text}: ${message}`,
+      })),
+    ),
+  );
+
+const NODE_COUNTS: readonly string[] = ['copies', 'replicas', 'shards'];
+
+/** Where a parameter leaves a component with one node, `api.1` still names that node. */
+function withSoleCopies(design: Design): Design {
+  const sole = new Map(
+    design.parts.filter((part) => nodesOf(part).length === 1).map(({ name }) => [`${name}.1`, name]),
+  );
+  const renamed = (name: string): string => sole.get(name) ?? name;
+  const faults = design.faults.map((fault): FaultDesign => ({
+    ...fault,
+    on: fault.on.map((target) => (typeof target === 'string' ? renamed(target) : target.map(renamed))),
+  }));
+  return { ...design, faults };
+}
+
+/** The problems that these parameters add to a valid design. Throws ConfigError for an unknown name or an invalid value. */
+export function problemsWithParams(design: Design, params: Values): readonly Inconsistency[] {
+  const effective = withParams(design, params);
+  const tooLarge = sizeProblems(effective);
+  if (tooLarge.length > 0) return tooLarge;
+  const valueOf = ({ param, texts }: Variant): string => String(params[param] ?? texts[0]);
+  const declared = design.variants.filter((variant) => variant.texts.includes(valueOf(variant)));
+  // `problemsAsWritten` has accepted the alternatives of components and calls in any combination, unless one removes the field.
+  const accepted = declared.filter(
+    (variant) =>
+      variant.param in params &&
+      (valueOf(variant) === variant.texts[0] || (variant.section === undefined && !variant.values.includes(null))),
+  );
+  if (accepted.length === Object.keys(params).length) return [];
+  const counts = declared.filter(({ field }) => NODE_COUNTS.includes(field));
+  // `expect` describes the design as written only.
+  const problemsIn = (one: Design) => problemsOf({ ...withSoleCopies(one), broken: [] }, counts, ALL_READ);
+  const problems = problemsIn(effective);
+  if (problems.length === 0) return [];
+  const baseline = withParams(design, Object.fromEntries(accepted.map((one) => [one.param, valueOf(one)])));
+  const before = new Set(problemsIn(baseline).map(({ path }) => path));
+  return problems.filter(({ path }) => !before.has(path));
+}

@@ -1,0 +1,472 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, test } from '@jest/globals';
+import fc from 'fast-check';
+import { FAULT_KINDS, run } from '../../sim/index.ts';
+import { designFromCompose, designToTypeScript, readDocument, scenarioOf } from '../../design/index.ts';
+import { PROMISES } from '../../design/core/scoped-target.ts';
+import { NETWORK } from '../../design/language/top-level.ts';
+import { FAULTS } from '../../design/language/fault-types.ts';
+import { CALL, CALLERS, PARTS } from '../../design/form.ts';
+
+const STORM = `
+question: The database is slow for three seconds. Does the service come back by itself?
+run: 14s
+parts:
+  app: { is: clients, rate: 150/s, calls: { checkout: { timeout: 250ms, retries: 4 | 0, backoff: 10ms } } }
+  checkout: { is: server, cores: 4, work: 1ms, calls: database }
+  database: { is: server, cores: 2, work: exponential 8ms }
+faults:
+  - { slow: database, by: 10x, at: 4s, for: 3s }
+promises:
+  recovery: within 5s
+`;
+
+const complaints = (source) =>
+  readDocument(source, 'design').problems.map(
+    ({ line, column, path, message }) => `${line}:${column} ${path}: ${message}`,
+  );
+const scenarioIn = (source) => {
+  const { design, problems } = readDocument(source, 'design');
+  expect(problems).toEqual([]);
+  return scenarioOf(design);
+};
+
+describe('a document', () => {
+  test('is a scenario whose variants are parameters', () => {
+    const scenario = scenarioIn(STORM);
+    expect(scenario.params['app.checkout.retries']?.choices).toEqual(['4', '0']);
+    const statusWith = (retries) =>
+      run(scenario, { seed: '1', params: { 'app.checkout.retries': retries } }).verdicts.map(({ check, status }) => [
+        check,
+        status,
+      ]);
+    expect(statusWith('4')).toEqual([['recovery', 'violated']]);
+    expect(statusWith('0')).toEqual([['recovery', 'held']]);
+  });
+
+  test('tells everything that is wrong at once, with its place and what was probably meant', () => {
+    const source = `question: x
+parts:
+  a: { is: clients, rate: 5, calls: b }
+  b: { is: server, copys: 3, cals: a }
+  c: { is: cash }
+faults:
+  - { crsh: b, at: 1s, for: 2s }
+`;
+    expect(complaints(source)).toEqual([
+      '3:27 parts.a.rate: expected 250/s, or steps such as [100/s, 1000/s from 10s]',
+      '4:20 parts.b.copys: there is no field copys; did you mean copies?',
+      '4:30 parts.b.cals: there is no field cals; did you mean calls?',
+      expect.stringContaining('5:12 parts.c.is: nothing is called cash; did you mean cache?'),
+      expect.stringContaining('7:5 faults.0: expected a kind of fault; did you mean crash?'),
+    ]);
+  });
+
+  test('tells names that nobody has beside fields that are wrong', () => {
+    const source = `question: x
+parts:
+  a: { is: clients, rate: 5, calls: bb }
+  b: { is: server, copys: 3, calls: databse }
+  database: { is: store }
+faults:
+  - { crash: databse, at: 1s, for: 2s }
+promises: { payments: charged once }
+expect: { broken: [paymants] }
+`;
+    expect(complaints(source)).toEqual([
+      '3:27 parts.a.rate: expected 250/s, or steps such as [100/s, 1000/s from 10s]',
+      '3:37 parts.a.calls.bb: there is no part bb; did you mean b?',
+      '4:20 parts.b.copys: there is no field copys; did you mean copies?',
+      '4:37 parts.b.calls.databse: there is no part databse; did you mean database?',
+      '7:7 faults.0.crash: there is no part databse; did you mean database?',
+      '8:13 promises.payments: nobody can keep it: expected a part that is payments',
+      '9:1 expect: paymants is not promised; did you mean payments?',
+    ]);
+  });
+
+  test.each([
+    ['a call', 'a: { is: clients, rate: 5/s, cals: b }\n  b: { is: server, copies: 3 }'],
+    ['the kind of the part that is called', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: sorver }'],
+    ['how many copies there are', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copys: 3 }'],
+    ['a promise', 'a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server, copies: 3 }', 'latncy'],
+  ])('says of %s that it is wrong, and not what follows from that', (_what, parts, latency = 'latency') => {
+    const source = `question: x
+parts:
+  ${parts}
+faults: [{ crash: b.3, at: 1s }]
+promises: { ${latency}: 90% within 1s }
+expect: { broken: [latency] }
+`;
+    expect(complaints(source)).toHaveLength(1);
+  });
+
+  test.each(['{ slow: b, by: 0x, at: 1s }', '{ link delay: a -> b, by: 0ms, at: 1s }'])(
+    'says at its place that %s does nothing',
+    (fault) => {
+      const source = `question: x\nparts:\n  a: { is: clients, rate: 5/s, calls: b }\n  b: { is: server }\nfaults: [${fault}]\n`;
+      expect(complaints(source)).toEqual([expect.stringContaining('faults.0.by: expected a factor')]);
+    },
+  );
+
+  test.each([
+    [
+      'a ring of calls',
+      'b: { is: server, calls: c }\n  c: { is: server, calls: b }',
+      'calls go round and never end: b → c → b',
+    ],
+    [
+      'a cache that is none',
+      'b: { is: server, calls: { d: { cached in: e } } }\n  d: { is: store }\n  e: { is: queue }',
+      'e is no cache but queue',
+    ],
+    [
+      'a cache that only a variant has',
+      'b: { is: server, calls: { d: { cached in: c | e } } }\n  c: { is: cache }\n  d: { is: store }',
+      'there is no part e',
+    ],
+    [
+      'a queue that only a variant takes from',
+      'b: { is: queue }\n  c: { is: workers, takes from: b | bb }',
+      'there is no part bb; did you mean b?',
+    ],
+    [
+      'a part that is called like a shard',
+      'b: { is: server, calls: d }\n  d: { is: store, shards: 1 | 2 }\n  d-2: { is: store }',
+      'a shard of d is called so',
+    ],
+    [
+      'a part that nobody has',
+      'b: { is: server, calls: databse }\n  database: { is: store }',
+      'there is no part databse; did you mean database?',
+    ],
+    [
+      'workers that are called',
+      'b: { is: server, calls: w }\n  w: { is: workers }',
+      'workers take from a queue, and nobody calls them: call the queue',
+    ],
+  ])('names %s', (_what, parts, message) => {
+    const source = `question: x\nparts:\n  a: { is: clients, rate: 5/s, calls: b }\n  ${parts}\n`;
+    expect(complaints(source).join('\n')).toContain(message);
+  });
+
+  test('names a copy that is not there, a fault after the end, and a promise that nobody can keep', () => {
+    const source = `${STORM}  writes: never lost\n`.replace(
+      'slow: database, by: 10x, at: 4s',
+      'slow: database.9, by: 10x, at: 20s',
+    );
+    expect(complaints(source)).toEqual([
+      '9:7 faults.0.slow: there is no copy database.9; there are database',
+      '9:34 faults.0.at: it begins after the end of the run',
+      '12:3 promises.writes: nobody can keep it: expected a part that is store or database',
+    ]);
+  });
+
+  test('leads what a model refuses back to the part that it is about', () => {
+    const { design } = readDocument(STORM, 'design');
+    const parts = design.parts.map((part) => (part.name === 'database' ? { ...part, values: { cores: 0 } } : part));
+    expect(() => run(scenarioOf({ ...design, parts }), { seed: '1' })).toThrow(
+      /^line 7, parts\.database: server\.servers: got 0/,
+    );
+  });
+
+  test.each([
+    ['letter case', 'run: 14s', 'Run: 14S'],
+    ['dashes for spaces', 'cores: 2', 'cores: "2"'],
+    ['a decimal comma', 'run: 14s', 'run: 14,0 s'],
+    ['a narrow space', 'work: 1ms', 'work: 1\u202fms'],
+    ['a byte order mark', '\nquestion', '\ufeffquestion'],
+    ['carriage returns', '\n', '\r\n'],
+    ['single carriage returns', '\n', '\r'],
+    ['a fence around it', '\nquestion', '```yaml\nquestion'],
+    ['wide letters', 'is: server', 'is: ｓｅｒｖｅｒ'],
+    ['empty rows', '\nparts:', '\n\n   \n\nparts:'],
+  ])('means the same with %s', (_what, from, to) => {
+    const { places: _, ...design } = readDocument(STORM, 'design').design;
+    const { design: other, problems } = readDocument(STORM.replaceAll(from, to), 'design');
+    expect(problems).toEqual([]);
+    expect({ ...other, places: undefined }).toEqual({ ...design, places: undefined });
+  });
+
+  test('says that a comma ends a value between braces', () => {
+    expect(complaints(STORM.replace('work: 1ms', 'work: 1,5ms')).join()).toContain('a comma ends the value before it');
+  });
+
+  test('says where a tab indents', () => {
+    expect(complaints('question: x\nparts:\n\ta: { is: server }\n').join()).toMatch(/^3:1.*[Tt]ab/);
+  });
+
+  test('never throws, whatever is typed', () => {
+    const pieces = fc.constantFrom(
+      'parts',
+      'is',
+      ':',
+      ' ',
+      '\n',
+      '  ',
+      '{',
+      '}',
+      '[',
+      ']',
+      ',',
+      '-',
+      '&a',
+      '*a',
+      '|',
+      '"',
+      '#',
+      '?',
+      '~',
+      '1ms',
+      'constructor',
+      '__proto__',
+      'calls',
+      '\t',
+      '!!x',
+      '%',
+    );
+    fc.assert(
+      fc.property(fc.array(pieces, { maxLength: 30 }), fc.nat(STORM.length), (typed, at) => {
+        const source = STORM.slice(0, at) + typed.join('') + STORM.slice(at);
+        const { problems } = readDocument(source, 'design');
+        for (const { line, column, length } of problems)
+          expect(Math.min(line, column, length)).toBeGreaterThanOrEqual(1);
+      }),
+      { numRuns: 400 },
+    );
+  });
+});
+
+describe('the form', () => {
+  test('has every kind of fault', () => {
+    expect(Object.keys(FAULTS).toSorted()).toEqual([...FAULT_KINDS].toSorted());
+  });
+
+  const SAMPLES = {
+    by: { slow: '10x', 'link-delay': '20ms', 'clock-offset': '-2s', 'clock-step': '200ms' },
+    every: '2s',
+    down: '100ms',
+    mtbf: '200ms',
+    mttr: '100ms',
+    up: '500ms',
+    probability: '10%',
+    extra: '5ms',
+    'bytes per second': '10 MB/s',
+    ppm: 100,
+    share: '50%',
+    errors: '50%',
+  };
+  const TARGETS = {
+    nodes: 'api',
+    together: '[api.1, db]',
+    clients: 'app',
+    link: 'api -> db',
+    sides: '[[api.1], [db, api.2]]',
+    pairs: '[[api.1, db]]',
+    zone: 'east',
+    region: 'here',
+  };
+
+  test.each(FAULT_KINDS)('makes a fault of the kind %s that does something', (kind) => {
+    const { target, fields, isInstant } = FAULTS[kind];
+    const given = Object.entries(fields)
+      .filter(([, { isRequired }]) => isRequired)
+      .map(([name]) => `${name}: ${typeof SAMPLES[name] === 'object' ? (SAMPLES[name][kind] ?? '4x') : SAMPLES[name]}`);
+    const fault = [
+      `${kind.replaceAll('-', ' ')}: ${TARGETS[target]}`,
+      'at: 2s',
+      ...(isInstant ? [] : ['for: 1s']),
+      ...given,
+    ];
+    const scenario = scenarioIn(`
+question: x
+run: 4s
+parts:
+  app: { is: clients, rate: 50/s, reads: 50%, calls: api }
+  api: { is: server, copies: 2, zones: [east, west], region: here, calls: db }
+  db: { is: store, zones: east, region: here }
+faults: [{ ${fault.join(', ')} }]
+promises: { latency: 1% within 1s }
+`);
+    const { schedule, operations } = run(scenario, { seed: '1' });
+    expect(schedule.length).toBeGreaterThan(0);
+    expect(schedule.every((one) => one.kind === kind)).toBe(true);
+    expect(operations.some(({ outcome }) => outcome === 'ok')).toBe(true);
+  });
+
+  // A projection takes no writes, and a card provider answers its ledger only: shop-parts.test.ts.
+  const CALLED = Object.keys(PARTS).filter(
+    (kind) =>
+      ![
+        'clients',
+        'workers',
+        'cache',
+        'relay',
+        'reactor',
+        'monitor',
+        'release',
+        'projection',
+        'card provider',
+        'windows',
+        'processor',
+        'page reader',
+      ].includes(kind),
+  );
+  const NEEDS = {
+    limiter: 'lets in: 1000/s',
+    balancer: '',
+    server: '',
+    warehouse: 'stock: 1000',
+    'card ledger': 'calls: cards',
+  };
+  const pairs = CALLERS.filter((kind) => kind !== 'monitor').flatMap((caller) =>
+    CALLED.map((callee) => [caller, callee]),
+  );
+
+  test.each(pairs)('puts %s before %s, and requests get through', (caller, callee) => {
+    const before = CALLERS.includes(callee) ? 'calls: end' : callee === 'outbox service' ? 'calls: base' : '';
+    const front = { workers: 'queue', clients: 'back', reactor: 'log' }[caller] ?? 'front';
+    const takes = { reactor: 'follows: log' }[caller] ?? NEEDS[caller];
+    const locks = callee === 'lock service';
+    const lines = [
+      `app: { is: clients, rate: 20/s, reads: 50%, calls: ${front} }`,
+      caller === 'workers'
+        ? `front: { is: workers, takes from: queue, calls: [back${locks ? ', end' : ''}]${locks ? ', locks: page' : ''} }\n  queue: { is: queue }`
+        : caller === 'clients'
+          ? 'spare: { is: store }'
+          : `front: { is: ${caller}, ${[takes, 'calls: back'].filter(Boolean).join(', ')} }`,
+      `back: { is: ${callee}${[NEEDS[callee], before]
+        .filter(Boolean)
+        .map((text) => `, ${text}`)
+        .join('')} }`,
+      'end: { is: store }',
+      'log: { is: event store }',
+      ...(callee === 'card ledger' ? ['cards: { is: card provider }'] : []),
+      ...(callee === 'outbox service'
+        ? ['base: { is: database }', 'later: { is: queue }', 'relay: { is: relay, calls: [base, later] }']
+        : []),
+    ];
+    const scenario = scenarioIn(
+      `question: x\nrun: 5s\nparts:\n  ${lines.join('\n  ')}\npromises: { latency: 90% within 1s }\n`,
+    );
+    const { verdicts, operations, traffic } = run(scenario, { seed: '1', traffic: true });
+    expect(verdicts.map(({ status }) => status)).toEqual(['held']);
+    const through = traffic.links.filter(
+      ({ from, to }) => from === (caller === 'clients' ? 'app' : 'front') && to.startsWith('back'),
+    );
+    expect(through.flatMap(({ answered }) => answered ?? []).reduce((sum, n) => sum + n, 0)).toBeGreaterThan(20);
+    const done = operations.filter(
+      ({ f, outcome }) => (f === 'process') === (caller === 'workers') && outcome === 'ok',
+    );
+    expect(done.length).toBeGreaterThan(20);
+  });
+});
+
+describe('what surrounds documents', () => {
+  test('the manual names every field', () => {
+    const manual = readFileSync('docs/designs.md', 'utf8');
+    const fields = [...Object.values(PARTS), CALL, NETWORK, PROMISES].flatMap((table) => Object.keys(table));
+    expect(fields.filter((field) => !manual.includes(`\`${field}`))).toEqual([]);
+  });
+
+  test('explained as TypeScript a document is the same scenario', async () => {
+    const { design } = readDocument(STORM, 'design');
+    const scenario = await imported(designToTypeScript(design, { 'app.checkout.retries': '0' }));
+    const written = run(scenario, { seed: '1' });
+    const read = run(scenarioOf(design), { seed: '1', params: { 'app.checkout.retries': '0' } });
+    expect(written.digest).toBe(read.digest);
+    expect(written.verdicts.map(({ check, status }) => [check, status])).toEqual([['recovery', 'held']]);
+  });
+
+  test.each(['unbilled-order', 'slow-provider', 'missed-parcel', 'bad-release', 'counted-twice', 'billed-twice'])(
+    'so is %s',
+    async (file) => {
+      const source = readFileSync(`examples/designs/${file}.yaml`, 'utf8').replace(/run: .*/, 'run: 9s');
+      const { design } = readDocument(source.replaceAll(/until: \d+s/g, 'until: 6s').replace('at: 9s', 'at: 5s'), file);
+      const written = run(await imported(designToTypeScript(design)), { seed: '1' });
+      expect(written.digest).toBe(run(scenarioOf(design), { seed: '1' }).digest);
+    },
+  );
+
+  test('parts may be called like models, and like words of the language', async () => {
+    const source = `question: x
+run: 4s
+parts:
+  client: { is: clients, rate: 50/s, calls: limiter }
+  limiter: { is: limiter, lets in: 100/s, calls: Übergabe }
+  Übergabe: { is: server, calls: [payments, package] }
+  payments: { is: payments }
+  package: { is: courier }
+  node: { is: monitor, calls: limiter }
+promises: { payments: charged once, effects: once each }
+`;
+    const written = run(await imported(designToTypeScript(readDocument(source, 'design').design)), { seed: '1' });
+    expect(written.digest).toBe(run(scenarioIn(source), { seed: '1' }).digest);
+  });
+
+  test('what a document expects is said of its first variants: others may mend it', async () => {
+    const source = `question: Does a second server help?
+run: 8s
+parts:
+  users: { is: clients, rate: 50/s, calls: { front: { retries: 2, backoff: 10ms } } }
+  front: { is: balancer, calls: api }
+  api: { is: server, copies: 1 | 2 }
+faults: [{ crash: api.1, at: 3s, for: 3s }]
+promises: { latency: 90% within 100ms }
+expect: { broken: latency }
+`;
+    const outcome = (scenario, copies) => {
+      const { status, expectation } = run(scenario, { seed: '1', params: copies });
+      return [status, expectation.met, expectation.text];
+    };
+    const scenario = scenarioIn(source);
+    expect(outcome(scenario, {})).toEqual(['violated', true, 'violates latency']);
+    expect(outcome(scenario, { 'api.copies': '2' })).toEqual(['held', true, 'may violate latency']);
+    const { design } = readDocument(source, 'design');
+    const mended = await imported(designToTypeScript(design, { 'api.copies': '2' }));
+    expect(outcome(mended, {})).toEqual(['held', true, 'may violate latency']);
+  });
+
+  test('a compose file in which each service needs all before it is read at once', () => {
+    const services = Array.from({ length: 40 }, (_, i) => {
+      const needs = Array.from({ length: i }, (_need, j) => `s${j}`);
+      return `  s${i}: { build: ., depends_on: [${needs.join(', ')}] }`;
+    });
+    expect(designFromCompose(`services:\n${services.join('\n')}\n`)).toContain('s39:');
+  });
+
+  test('a compose file gives a design that runs', () => {
+    const text = designFromCompose(`
+services:
+  web: { image: "nginx:1.25", depends_on: [api] }
+  api: { build: ., deploy: { replicas: 3 }, environment: ["DATABASE_URL=postgres://u:p@db:5432/x", "REDIS=redis://cache"] }
+  worker: { build: ., depends_on: { rabbit: {}, db: {} } }
+  db: { image: "postgres:16", depends_on: [api] }
+  cache: { image: redis }
+  rabbit: { image: "rabbitmq:3" }
+`);
+    expect(text).toContain('cached in: cache');
+    expect(text).toContain('takes from: rabbit');
+    const scenario = scenarioIn(text);
+    const { operations } = run(scenario, { seed: '1' });
+    expect(operations.filter(({ outcome }) => outcome === 'ok').length).toBeGreaterThan(2_000);
+  });
+});
+
+/** The scenario of a text that imports from the doors. */
+async function imported(code) {
+  const folder = mkdtempSync(join(tmpdir(), 'orrery-explained-'));
+  try {
+    const doors = { orrery: 'sim/index.ts', 'orrery/models': 'compat/models.ts' };
+    const text = code.replaceAll(
+      /from '(orrery[^']*)'/g,
+      (_all, door) => `from ${JSON.stringify(pathToFileURL(resolve(doors[door])).href)}`,
+    );
+    writeFileSync(join(folder, 'design.ts'), text);
+    return (await import(pathToFileURL(join(folder, 'design.ts')).href)).default;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
