@@ -1,5 +1,5 @@
 /**
- * The public door of the engine.
+ * The main entry point: the simulation engine.
  *
  * @module orrery
  */
@@ -96,7 +96,7 @@ export { Digest, textDigest } from './trace/digest.ts';
 export { Histogram, type Summary } from './metrics/histogram.ts';
 export { Metrics, type MetricsJson } from './metrics/metrics.ts';
 
-// Reading of options
+// Option validation
 export { nearest } from './base/nearest.ts';
 export { numberWithin, shareOf, wholeNumber, type NumberRange } from './base/numbers.ts';
 export { oneOf } from './base/one-of.ts';
@@ -153,7 +153,7 @@ export { START_UP_FAILURE, type ReportsStartUp, type StartUpFailure } from './ch
 export { VERSION } from './run/version.ts';
 export { defineConfig, type ProjectConfig } from './run/project-config.ts';
 
-// Rooms with a door of their own: orrery/faults, orrery/check, orrery/search, orrery/experiment
+// Modules that also have their own entry point: orrery/faults, orrery/check, orrery/search, orrery/experiment
 export * from './faults/index.ts';
 export * from './check/index.ts';
 export * from './search/index.ts';

@@ -1,6 +1,9 @@
 import { recognisable } from './brand.ts';
 
-/** A broken invariant of Orrery itself. Assertions stay on, and carry values. */
+/**
+ * Signals a bug in Orrery itself: an internal invariant is broken. Assertions are always enabled, and their messages
+ * include the values.
+ */
 export class AssertionError extends Error {
   static {
     recognisable(this, 'AssertionError');
@@ -17,7 +20,7 @@ export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }
 
-/** The exhaustive end of a switch: compiles only when every case is handled. */
+/** Asserts that a `switch` is exhaustive. A call in the `default` branch compiles only if every case is handled. */
 export function unreachable(value: never): never {
   throw new AssertionError(`unreachable: ${String(value)}`);
 }

@@ -1,16 +1,17 @@
 /**
- * Classes that all copies of Orrery in a process share.
+ * Makes `instanceof` work across multiple copies of Orrery in one process.
  *
- * A process may hold the engine twice: a scenario file that brings its own, a package that is installed in two places, a test runner
- * that loads modules anew. An error made by one copy is then no instance of the other's class of that name. So the prototypes of such
- * classes carry a registered symbol, the same in every copy, and `instanceof` looks for it where the ordinary answer is no.
+ * A process can load the engine twice: a scenario file bundles its own copy, the package is installed in two places, or
+ * a test runner reloads modules. An error from one copy is then not an instance of the other copy's class. To fix this,
+ * the prototype carries a registered symbol that is the same in every copy, and `instanceof` looks for it when the
+ * ordinary test fails.
  */
 
 const isOrdinaryInstance = Function.prototype[Symbol.hasInstance];
 
 /**
- * To be called in a static block of the class: makes `instanceof` accept what any copy's class of this name has made.
- * A no takes several times as long as the ordinary one: this is for errors, not for what is asked at every event.
+ * Makes `instanceof` accept instances of the class with this name from any copy of Orrery. Call it in a static block of
+ * the class. A negative test is several times slower than usual, so use it for errors and not on hot paths.
  */
 export function recognisable(type: abstract new (...args: never[]) => object, name: string): void {
   const brand = Symbol.for(`orrery.${name}`);
@@ -18,7 +19,7 @@ export function recognisable(type: abstract new (...args: never[]) => object, na
   Object.defineProperty(type, Symbol.hasInstance, {
     value(this: unknown, value: unknown): boolean {
       if (isOrdinaryInstance.call(this, value)) return true;
-      // Derived classes inherit this function, and an instance of their base class is none of theirs.
+      // Subclasses inherit this function, but an instance of the base class is not an instance of a subclass.
       return (
         this === type &&
         typeof value === 'object' &&

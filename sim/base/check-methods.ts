@@ -1,7 +1,13 @@
-/** Options that another function makes: neither its name nor the function itself must stand for what it makes. */
+/**
+ * Validates options that must be created by a factory. A common mistake is to pass the factory, or its name, instead of
+ * its result.
+ */
 import { ConfigError } from './errors.ts';
 
-/** `value`, which must be an object with these functions. Throws ConfigError naming `field`. */
+/**
+ * Returns `value` after checking that it is an object with the given methods.
+ * @throws ConfigError for `field` if it is not.
+ */
 export function withFunctions<T>(
   value: T,
   functions: readonly (keyof T & string)[],

@@ -1,10 +1,10 @@
-/** Errors for callers. A bug in Orrery itself is an AssertionError (assert.ts). */
+/** The errors that callers can handle. A bug in Orrery itself is an AssertionError (assert.ts). */
 import { recognisable } from './brand.ts';
 
 const shown = (value: unknown): string => {
   let text: string | undefined;
   try {
-    // JSON has no name for some numbers.
+    // JSON cannot represent NaN, Infinity or bigints.
     text = typeof value === 'bigint' ? `${value}n` : typeof value === 'number' ? String(value) : JSON.stringify(value);
   } catch {
     text = undefined;
@@ -13,14 +13,14 @@ const shown = (value: unknown): string => {
   return text.length > 120 ? `${text.slice(0, 117)}...` : text;
 };
 
-/** Bad input: names the field, the value and what was expected. The command line turns it into exit code 2. */
+/** Reports invalid input. The message names the field, its value and what was expected. The CLI exits with code 2. */
 export class ConfigError extends Error {
   static {
     recognisable(this, 'ConfigError');
   }
 
   readonly field: string;
-  /** What was there. */
+  /** The invalid value. */
   readonly value: unknown;
   readonly expected: string;
 
@@ -33,13 +33,13 @@ export class ConfigError extends Error {
   }
 }
 
-/** The simulated program did something that cannot go on: a limit was passed, a handler threw, a message has no handler. */
+/** Reports that a run cannot continue, because a limit was exceeded, a handler threw or a message has no handler. */
 export class SimulationError extends Error {
   static {
     recognisable(this, 'SimulationError');
   }
 
-  /** Which rule was broken: `max-events`, `livelock`, `handler`, ... */
+  /** The rule that was broken, such as `max-events`, `livelock` or `handler`. */
   readonly rule: string;
 
   constructor(rule: string, message: string, options?: ErrorOptions) {

@@ -2,13 +2,14 @@ import { AssertionError } from './assert.ts';
 import { atOnce, PromiseError } from './synchronous.ts';
 import { ConfigError, SimulationError } from './errors.ts';
 
-/** Bad input, or a fault of ours. */
+/** Returns true for invalid input and for bugs in Orrery. Neither is a failure of the simulated system. */
 export const isNoFaultOfTheRun = (error: unknown): boolean =>
   error instanceof ConfigError || error instanceof AssertionError;
 
 /**
- * Runs what the scenario's author wrote: whatever it throws becomes a SimulationError that says where. Errors that `passes` go on as they
- * are, by default those that are no fault of the run. A promise is refused.
+ * Calls user code, and wraps any exception in a SimulationError that says where it was thrown. Errors for which
+ * `passes` returns true are rethrown unchanged: by default, invalid input and bugs in Orrery.
+ * @throws ConfigError if the code returns a promise.
  */
 export function guarded<T>(
   where: string | (() => string),

@@ -1,27 +1,30 @@
 /**
- * Canonical text and deep copies of plain state: JSON values, plus Map, Set, undefined and non-finite numbers.
+ * Canonical JSON and deep copies of plain data: JSON values, plus Map, Set, undefined and non-finite numbers.
  *
- * Canonical text sorts object keys, so two states that are equal as data have equal text whatever the order in which their
- * fields were made. Maps and Sets keep insertion order: a simulation makes them in a deterministic order, and code may
- * depend on it.
+ * Canonical JSON sorts object keys, so equal states have equal text regardless of the order in which their fields were
+ * created. Maps and Sets keep their insertion order, because a simulation fills them deterministically and code may
+ * depend on that order.
  */
 import { SimulationError } from './errors.ts';
 import { RecordShapes } from './record-shapes.ts';
 
-/** State that is heavier than plain data: it says itself what its snapshot is. */
+/** State that is not plain data, such as a class instance. It provides its own snapshot. */
 export interface Opaque {
-  /** A plain-data picture of the value, for digests and reports. */
+  /** Returns the value as plain data, for digests and reports. */
   snapshot(): unknown;
 }
 
 export const isOpaque = (value: object): value is Opaque => typeof (value as Partial<Opaque>).snapshot === 'function';
 
-/** Canonical JSON text of a plain value. Throws SimulationError for functions, symbols and cycles. */
+/**
+ * Serialises plain data as JSON with sorted keys.
+ * @throws SimulationError if the value contains a function, a symbol or a cycle.
+ */
 export function canonicalJson(value: unknown): string {
   return typeof value === 'object' && value !== null ? new CanonicalWriter().object(value, 1) : scalar(value);
 }
 
-/** Text that JSON writes as it is. */
+/** Matches strings that need no escaping in JSON. */
 const PLAIN = /^[ !#-[\]-~]*$/;
 
 function scalar(value: unknown): string {
@@ -43,27 +46,33 @@ function scalar(value: unknown): string {
   }
 }
 
-/** Throws SimulationError for a value nested so deep that it must be a cycle. */
+/** Throws SimulationError if a value is nested so deeply that it is probably cyclic. */
 export function checkDepth(depth: number): void {
   if (depth > 100)
-    throw new SimulationError('plain-data', 'state and payloads are plain data: nested over 100 deep, or a cycle');
+    throw new SimulationError(
+      'plain-data',
+      'state and payloads must be plain data: found a cycle, or more than 100 levels of nesting',
+    );
 }
 
-/** Throws the SimulationError for something that is no plain data. */
+/** Throws the SimulationError for a value that is not plain data. */
 export function refuseUnplain(value: unknown): never {
-  throw new SimulationError('plain-data', `state and payloads are plain data: found a ${typeof value}`);
+  throw new SimulationError('plain-data', `state and payloads must be plain data: found a ${typeof value}`);
 }
 
-/** A list of texts and whole numbers, which JSON writes as `scalar` does, and in one piece: the lists that transactions read. */
+/**
+ * Detects a list of strings and integers, such as a transaction's read. `JSON.stringify` writes it in one call, with
+ * the same result as `scalar`.
+ */
 function isLongAndFlat(items: readonly unknown[]): boolean {
   if (items.length < 4) return false;
   for (const item of items) if (typeof item !== 'string' && !(Number.isInteger(item) && item !== 0)) return false;
   return true;
 }
 
-/** Writes one value. Texts are joined by `+`, which V8 does without copying. */
+/** Serialises one value. It joins strings with `+`, which V8 does without copying. */
 class CanonicalWriter {
-  /** Each sorted key, quoted, with its colon. */
+  /** Caches each sorted key with its quotes and colon. */
   private readonly shapes = new RecordShapes((key) => `${JSON.stringify(key)}:`);
 
   object(value: object, depth: number): string {
@@ -107,8 +116,9 @@ class CanonicalWriter {
 }
 
 /**
- * A deep copy of plain data, for what leaves a state: `ctx.send(ref, 'log', { entries: copyOf(state.log) })`.
- * Works on raw state and on immer drafts alike. Opaque values are copied by their snapshot.
+ * Returns a deep copy of plain data. Use it for any part of the state that is sent:
+ * `ctx.send(ref, 'log', { entries: copyOf(state.log) })`. It works on both raw state and immer drafts. An `Opaque`
+ * value is replaced by its snapshot.
  */
 export function copyOf<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value;
@@ -134,7 +144,7 @@ function copyObject(value: object): unknown {
   const keys = Object.keys(value);
   if (prototype === null || keys.length > MOST_FIELDS || keys.includes('__proto__'))
     return copyTable(value as Record<string, unknown>, keys, prototype === null);
-  // A spread is quick only where it meets few hidden classes, and all of them come here.
+  // A spread is fast only at a call site that sees few hidden classes, and this one sees all of them.
   const copy = Object.assign({}, value) as Record<string, unknown>;
   for (const key in copy) {
     const field = copy[key];
@@ -155,16 +165,16 @@ function copySet(set: ReadonlySet<unknown>): Set<unknown> {
   return copy;
 }
 
-/** A record with more fields than this is taken for a table of things by their names: it has no hidden class worth keeping. */
+/** An object with more fields than this is treated as a dictionary, whose hidden class is not worth keeping. */
 const MOST_FIELDS = 24;
 
-/** Copying all fields at once takes up to five times as long here. */
+/** Copies a dictionary key by key. `Object.assign` is up to five times slower here. */
 function copyTable(
   table: Readonly<Record<string, unknown>>,
   keys: readonly string[],
   inheritsNothing: boolean,
 ): unknown {
-  // Without a prototype an object is a hash table from the start, and a key called __proto__ is a key.
+  // An object without a prototype is a hash table from the start, and treats `__proto__` as an ordinary key.
   const copy = Object.create(null) as Record<string, unknown>;
   for (const key of keys) copy[key] = copyOf(table[key]);
   return inheritsNothing ? copy : (Object.setPrototypeOf(copy, Object.prototype) as unknown);

@@ -1,8 +1,10 @@
-/** Options that are misspelt must not be overlooked. */
+/** Detects misspelt option names. */
 import { ConfigError } from './errors.ts';
 import { hint } from './nearest.ts';
 
-/** Throws ConfigError naming `where` and the first field of `value` that is not known. */
+/**
+ * Throws ConfigError for the first field of `value` that is not in `known`. The error's field name starts with `where`.
+ */
 export function refuseUnknownFields(value: object, known: readonly string[], where: string): void {
   for (const [field, given] of Object.entries(value)) {
     if (!known.includes(field)) {

@@ -1,6 +1,6 @@
-/** The name that was probably meant. */
+/** "Did you mean" suggestions for misspelt names. */
 
-/** Insertions, deletions, substitutions and swaps of neighbours that turn `a` into `b` (optimal string alignment). */
+/** Returns the edit distance: insertions, deletions, substitutions and transpositions (optimal string alignment). */
 function distance(a: string, b: string): number {
   let beforeLast: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
@@ -20,7 +20,10 @@ function distance(a: string, b: string): number {
   return last[b.length] as number;
 }
 
-/** The known name closest to `given`, the first of equals; undefined when none is close (a third of its letters, at least 2). */
+/**
+ * Returns the known name that is closest to `given`, or the first of them in a tie. Returns undefined if every name
+ * needs more edits than a third of the length of `given`. Two edits are always allowed.
+ */
 export function nearest(given: string, known: readonly string[]): string | undefined {
   if (given.length > 64) return undefined;
   let best: string | undefined;
@@ -32,7 +35,7 @@ export function nearest(given: string, known: readonly string[]): string | undef
   return best;
 }
 
-/** `, did you mean "n1"?` or nothing. */
+/** Returns a suffix for an error message, such as `; did you mean "n1"?`, or an empty string. */
 export function hint(given: unknown, known: readonly string[]): string {
   const close = typeof given === 'string' ? nearest(given, known) : undefined;
   return close === undefined || close === given ? '' : `; did you mean ${JSON.stringify(close)}?`;

@@ -1,7 +1,7 @@
-/** Numbers that callers give, with their bounds: whole ones, shares, and any others. */
+/** Range checks for numeric options. */
 import { ConfigError } from './errors.ts';
 
-/** Which numbers will do. */
+/** The allowed range of a number. */
 export interface NumberRange {
   /** The smallest allowed value. */
   readonly min?: number;
@@ -18,16 +18,20 @@ export interface NumberRange {
 }
 
 /**
- * `value`, which must be a whole number in the range: at least 1 unless it says otherwise. Throws ConfigError naming `field`;
- * `what` says what is counted: `a whole number of requests`.
+ * Returns `value` after checking that it is an integer in the range. The default minimum is 1. `what` describes the
+ * value in the error message, such as `a number of requests`.
+ * @throws ConfigError for `field` if the check fails.
  */
-export function wholeNumber(value: number, field: string, range: NumberRange = {}, what = 'a whole number'): number {
+export function wholeNumber(value: number, field: string, range: NumberRange = {}, what = 'an integer'): number {
   const { min = range.least ?? 1, max = range.most ?? Number.MAX_VALUE } = range;
   if ((Number.isInteger(value) || value === Infinity) && value >= min && value <= max) return value;
   throw new ConfigError(field, value, `${what}${rangeText({ ...range, min, max })}`);
 }
 
-/** `value`, which must be a number in the range, finite unless `most` is Infinity. Throws ConfigError naming `field`. */
+/**
+ * Returns `value` after checking that it is a number in the range. It must be finite unless `max` is Infinity.
+ * @throws ConfigError for `field` if the check fails.
+ */
 export function numberWithin(value: number, field: string, range: NumberRange, what = 'a number'): number {
   const { min = range.least ?? -Number.MAX_VALUE, max = range.most ?? Number.MAX_VALUE } = range;
   const { above = -Infinity, below = Infinity } = range;
@@ -36,14 +40,17 @@ export function numberWithin(value: number, field: string, range: NumberRange, w
   throw new ConfigError(field, value, `${what}${rangeText(range)}`);
 }
 
-/** `value`, which must be a share from 0 to 1. Throws ConfigError naming `field`. */
+/**
+ * Returns `value` after checking that it is a fraction from 0 to 1.
+ * @throws ConfigError for `field` if it is not.
+ */
 export const shareOf = (value: number, field: string): number =>
-  numberWithin(value, field, { min: 0, max: 1 }, 'a share');
+  numberWithin(value, field, { min: 0, max: 1 }, 'a fraction');
 
-/** ` from 1 to 5`, ` above 0, at most 1`, ` of at least 1, or Infinity`. */
+/** Describes a range for an error message: ` from 1 to 5`, ` above 0, at most 1`, ` of at least 1, or Infinity`. */
 function rangeText(range: NumberRange): string {
   const { min = range.least ?? -Infinity, max = range.most ?? Number.MAX_VALUE, above, below } = range;
-  // What is beyond the whole numbers that are exact is a bound of the machine's, and tells nobody anything.
+  // A maximum at or above the largest safe integer is a machine limit, which is not worth showing.
   const ends = max <= Number.MAX_SAFE_INTEGER - 1;
   const endless = max === Infinity ? ', or Infinity' : '';
   if (above !== undefined) {

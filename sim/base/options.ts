@@ -1,15 +1,18 @@
 /**
- * Options: objects whose fields have names. A misspelt one must not be overlooked, and a missing one says what it should be.
+ * Validates options objects: it rejects unknown fields, and describes required fields that are missing.
  *
- * The fields are listed beside the type, and the compiler compares: an option that is added to one only does not compile.
+ * Each options type has a table of its fields. The compiler compares the two, so an option that is added to only one of
+ * them does not compile.
  */
 import { ConfigError } from './errors.ts';
 import { refuseUnknownFields } from './known-fields.ts';
 
-/** Every key of `T`, of all its members if it is a union. */
+/** The keys of `T`. For a union, the keys of all its members. */
 type KeyOf<T> = T extends unknown ? keyof T : never;
 
-/** The words for what must be given. What they begin with is checked. */
+/**
+ * The description of a required option. If it starts with "a function" or "a list", the value's type is checked too.
+ */
 type Expected<V> = [V] extends [(...args: never[]) => unknown]
   ? `a function ${string}`
   : [V] extends [readonly unknown[]]
@@ -50,7 +53,7 @@ export function checkOptions<T>(
     throw new ConfigError(where, given, `an object with the fields ${current().join(', ')}`);
   }
   let options = (given ?? {}) as Readonly<Record<string, unknown>>;
-  // A large world asks this of a hundred thousand nodes: no list is made unless something is wrong.
+  // This runs for each of up to 100,000 nodes, so it allocates no list unless there is an error.
   for (const field in options) {
     if (!Object.hasOwn(options, field)) continue;
     if (!Object.hasOwn(known, field)) refuseUnknownFields({ [field]: options[field] }, current(), where);

@@ -1,4 +1,7 @@
-/** What phases mean to a reader: who leads, who is down. Protocols keep their papers' words, so both are lists of words. */
+/**
+ * Classifies node phases for reports: leading, changing or down. Each protocol uses the terms of its paper, so the
+ * classes are word lists.
+ */
 
 export type PhaseRank = 'leading' | 'changing' | 'down' | 'ordinary';
 
@@ -9,7 +12,7 @@ const DOWN = /^(crashed|restarting|gone|down|stopped)$/;
 
 const ACTIVITY = /^(idle|serving|waiting|busy|working|sleeping|ready|polling|listening|processing|running|up)$/i;
 
-/** What a node does from one moment to the next, not what it is. */
+/** Returns true if the phase is a short-lived activity, such as `idle` or `busy`, and not a role. */
 export const isActivity = (phase: string): boolean => ACTIVITY.test(phase);
 
 export function phaseRank(phase: string): PhaseRank {

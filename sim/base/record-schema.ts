@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 
 /**
- * A record whose keys are names that others choose. valibot's own leaves out `constructor`, `prototype` and `__proto__`: a parameter
- * called so would be lost without a word.
+ * Creates a schema for a record with user-chosen keys. valibot's `record` drops `constructor`, `prototype` and
+ * `__proto__`, so a parameter with such a name would be lost silently.
  */
 export const recordOf = <T>(value: v.GenericSchema<unknown, T>) =>
   v.pipe(

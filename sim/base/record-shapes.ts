@@ -1,16 +1,16 @@
-/** The keys of a record as it has them, their sorted order, and something made of each sorted key. */
+/** The keys of a record in their original and in sorted order, and a cached value for each sorted key. */
 interface Shape<T> {
   readonly keys: readonly string[];
   readonly sorted: readonly string[];
   readonly parts: readonly T[];
 }
 
-/** Shapes of one depth: a log has records of a few kinds in turn. */
+/** The number of shapes cached per depth. A log typically alternates between a few kinds of record. */
 const KEPT = 6;
 
 /**
- * The sorted keys of records. The entries of a log, the rows of a table all have the same keys, so the last shapes of each depth
- * are kept and sorting is done once: a third of the cost of walking a state.
+ * Caches the sorted keys of records. Log entries and table rows all have the same keys, so keeping the most recent
+ * shapes at each depth avoids repeated sorting, which is a third of the cost of traversing a state.
  */
 export class RecordShapes<T> {
   private readonly make: (key: string) => T;

@@ -1,6 +1,6 @@
 /**
- * Whether two plain values are seen to be equal without writing them as text: records and arrays of scalars, however deep. An
- * undefined field is as good as an absent one. False for Maps, Sets and other objects: those need a closer look.
+ * Compares nested records and arrays of scalars without serialising them. An undefined field equals an absent one.
+ * Returns false for distinct Maps, Sets and other objects, which the caller must compare in another way.
  */
 export function isSameData(a: unknown, b: unknown): boolean {
   if (a === b) return true;

@@ -1,13 +1,16 @@
 import { ConfigError } from './errors.ts';
 
-/** The scenario is wrong whatever the run: no finding of one of them. */
+/** Reports that user code returned a promise. This is a mistake in the scenario, and not a failure of one run. */
 export class PromiseError extends ConfigError {}
 
-/** `value`, unless it is a promise: a run waits for nothing of the host. Throws ConfigError naming `field`. */
+/**
+ * Returns `value` after checking that it is not a promise, because a run never waits for the host.
+ * @throws ConfigError for `field` if it is one.
+ */
 export function atOnce<T>(value: T, field: string | (() => string)): T {
   if (typeof value !== 'object' || Object.prototype.toString.call(value) !== '[object Promise]') return value;
-  // Nobody will wait for it: should it be rejected, that must not end the process.
+  // The promise is never awaited. Without a handler, its rejection would terminate the process.
   (value as { catch(handle: () => void): unknown }).catch(() => undefined);
   const name = typeof field === 'string' ? field : field();
-  throw new PromiseError(name, 'a promise', 'a value at once: a run waits for nothing of the host, so no async here');
+  throw new PromiseError(name, 'a promise', 'a synchronous result: a run cannot wait for the host, so remove async');
 }

@@ -9,7 +9,7 @@ import { awaitedFrom } from '../metrics/latency-start.ts';
 
 /** Each run is cut into this many batches of equal length. */
 export const BATCHES = 10;
-/** Fewer say nothing of what is usual. */
+/** With fewer runs, the correlation cannot be estimated reliably. */
 const FEWEST_RUNS = 3;
 /**
  * Above this correlation the runs are too short for the corrections of latency-interval.ts to give 95 % coverage. It means that a batch is
@@ -33,7 +33,7 @@ export interface BatchVariation {
 
 const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
-/** Gathers runs one after the other; keeps a few numbers of each. */
+/** Collects the batch means of successive runs, without keeping the runs. */
 export class Persistence {
   readonly #runs: Batches[] = [];
 

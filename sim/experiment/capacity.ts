@@ -1,7 +1,7 @@
 /**
- * Capacity: the highest load at which every objective is met, by bisection. It takes for granted that more load never makes an
- * objective easier to meet; the list of probes shows whether that was so. Where the load has no bounds, as in a YAML design, the search
- * starts at the written value and doubles or halves it until the answer is bracketed.
+ * Capacity search: finds the highest load that meets every objective, by bisection. It assumes that more load never
+ * makes an objective easier to meet, and the list of probes shows whether that was true. If the load has no bounds, as
+ * in a YAML design, the search starts at the configured value and doubles or halves it until the result is bracketed.
  */
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -15,22 +15,34 @@ import { isMet, type Objective } from './objective.ts';
 import { replicate, type PlaceOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface CapacityOptions extends Omit<ReplicationOptions, 'figures'> {
-  /** The parameter that is the load: a `count`, a `number`, or a rate, count or duration in a YAML design. */
+  /**
+   * The name of the parameter that sets the load: a `count`, a `number`, or a rate, count or duration in a YAML design.
+   */
   readonly load: string;
-  /** Least and most load tried, below each other. Default: the parameter's bounds. Text may have a unit: `20/s`, `5ms`. */
+  /**
+   * The lowest load to try. It must be below `to`. A string may have a unit: `20/s`, `5ms`.
+   * @defaultValue The parameter's minimum.
+   */
   readonly from?: number | string;
   readonly to?: number | string;
-  /** A load whose result is too close to a limit to decide is run again with more replications, up to this many. Default: `replications`. */
+  /**
+   * The maximum number of replications for a load whose result is too close to a limit to decide.
+   * @defaultValue The value of `replications`.
+   */
   readonly maxReplications?: number;
-  /** At least one. */
+  /** The service level objectives (SLOs) that must all be met. At least one is required. */
   readonly objectives: readonly Objective[];
-  /** Stops when the answer is known to this share of itself, above 0 and below 1; default 0.02. Whole numbers for a count. */
+  /**
+   * The relative precision at which the search stops, above 0 and below 1. A `count` parameter is searched in integer
+   * steps.
+   * @defaultValue `0.02`
+   */
   readonly precision?: number;
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
 const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
-  seed: 'a text, from which everything drawn derives',
+  seed: 'a string that seeds all randomness',
   replications: true,
   faults: true,
   warmUp: true,
@@ -46,34 +58,38 @@ const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
 
 export interface Probe extends Replicated {
   readonly load: number;
-  /** The load as the parameter's value, where that is text: `70/s`. */
+  /** The parameter's value for this load, if it is a string such as `70/s`. */
   readonly value?: string;
   readonly met: boolean;
-  /** Objectives that were not met. */
+  /** The objectives that were not met. */
   readonly missed: readonly Objective[];
 }
 
 export interface Capacity {
-  /** The highest load that met all objectives; undefined when not even the least did. */
+  /** The highest load that met all objectives, or undefined if even the lowest load did not. */
   readonly highest: number | undefined;
-  /** The lowest load above it that did not; undefined when the most tried did. */
+  /** The lowest load that missed an objective, or undefined if even the highest load met them all. */
   readonly lowestMissed: number | undefined;
   /** The unit of the loads, if they have one: `/s`, `us`, `%` or `x`. */
   readonly unit?: string;
 }
 
-/** Yields each probe, and returns the answer. Throws ConfigError. */
+/**
+ * Finds the highest load at which a scenario meets its service level objectives. Yields each load that it tries, and
+ * returns the result.
+ * @throws ConfigError if an option is invalid.
+ */
 export function* capacity(scenario: Scenario, options: CapacityOptions): Generator<Probe, Capacity, void> {
   checkOptions(options, CAPACITY_OPTIONS, 'capacity');
   const { objectives, precision = 0.02, maxReplications } = options;
   const axis = loadAxis(scenario, options);
   if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');
-  numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a share');
+  numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a fraction');
   if (maxReplications !== undefined) wholeNumber(maxReplications, 'maxReplications', { max: 100_000 });
   const known = new KnownFigures();
   // A YAML design names its client groups. Client nodes in code are often one population, and the worst of them would only measure chance.
   const forObjectives = hasOpenParams(scenario.params);
-  // Only the lowest load must yield every figure: under overload there may be no latency at all.
+  // Only the lowest load must produce every metric. Under overload there may be no latency samples at all.
   const probe = (load: number): Probe =>
     probeAt(scenario, options, { axis, load }, { known, overloaded: load !== axis.from, forObjectives });
   const answer = yield* bisect(yield* bracket(axis, probe), { axis, precision }, probe);

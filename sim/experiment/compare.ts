@@ -1,6 +1,7 @@
 /**
- * Two designs under the same draws: replication k of both has the same seed, and what is judged is the mean of the differences
- * (a paired-t interval: Law, Simulation Modeling and Analysis, §10.2), which is much narrower than two intervals apart.
+ * Compares two designs with common random numbers: replication k of both has the same seed. The result is the mean of
+ * the paired differences, with a paired-t interval (Law, Simulation Modeling and Analysis, §10.2), which is much
+ * narrower than two separate intervals.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -14,15 +15,15 @@ export interface Design {
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
-const DESIGN: OptionFields<Design> = { scenario: 'a scenario, such as defineScenario makes', params: true };
+const DESIGN: OptionFields<Design> = { scenario: 'a scenario created by defineScenario', params: true };
 
 export interface ComparedFigure {
   readonly name: string;
   readonly first: Estimate;
   readonly second: Estimate;
-  /** Second minus first, pair by pair, over the pairs in which both have data. */
+  /** The second value minus the first, over the pairs of runs in which both have data. */
   readonly difference: Estimate;
-  /** Whether the interval of the difference lies on one side of zero. */
+  /** The conclusion: `higher` or `lower` if the confidence interval of the difference excludes zero. */
   readonly secondIs: 'higher' | 'lower' | 'the same' | 'not shown to differ';
 }
 
@@ -32,14 +33,18 @@ export interface Comparison {
   readonly figures: readonly ComparedFigure[];
 }
 
-/** Throws ConfigError for fewer than two replications, and as `replicate` does. */
+/**
+ * Runs two designs with the same seeds and compares their metrics, with confidence intervals.
+ * @throws ConfigError if there are fewer than two replications, or if an option, a parameter or a metric name is
+ * invalid.
+ */
 export function compareDesigns(first: Design, second: Design, options: ReplicationOptions): Comparison {
   checkOptions(options, REPLICATION_OPTIONS, 'compareDesigns');
   checkOptions(first, DESIGN, 'compareDesigns: first');
   checkOptions(second, DESIGN, 'compareDesigns: second');
   const { replications = 5 } = options;
   if (replications < 2)
-    throw new ConfigError('replications', replications, 'at least 2: one pair says nothing about chance');
+    throw new ConfigError('replications', replications, 'at least 2: one pair of runs gives no confidence interval');
   const known = new KnownFigures();
   const [a, b] = [first, second].map(({ scenario, params = {} }) =>
     replicate(scenario, params, { ...options, course: true }, { known }),

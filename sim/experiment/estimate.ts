@@ -1,7 +1,7 @@
 /** A mean with its confidence interval, from independent replications. */
 
 export interface Estimate {
-  /** Replications that gave the figure. */
+  /** The number of replications that produced the metric. */
   readonly n: number;
   readonly mean: number;
   /** Half the width of the 95 % confidence interval of the mean (Student's t, corrected for skew and initialisation bias for a mean latency); Infinity for fewer than two replications. */
@@ -10,11 +10,11 @@ export interface Estimate {
   readonly max: number;
 }
 
-/** NaN for all figures of nothing. */
+/** Returns the mean of the values with its confidence interval. If there are no values, every statistic is NaN. */
 export function estimate(figures: readonly number[]): Estimate {
   const n = figures.length;
   let [mean, squares, min, max] = [0, 0, Infinity, -Infinity];
-  // Welford (1962): no cancellation however large the mean.
+  // Welford's algorithm (1962) avoids cancellation even if the mean is large.
   for (const [i, figure] of figures.entries()) {
     const from = figure - mean;
     mean += from / (i + 1);
@@ -36,7 +36,10 @@ const T_975: readonly number[] = [
 /** The 0.975 quantile of the standard normal distribution. */
 export const Z_975 = 1.959964;
 
-/** Beyond the table by the expansion of Cornish and Fisher, right to four places. */
+/**
+ * Returns the 0.975 quantile of Student's t. Beyond the table it uses the Cornish-Fisher expansion, which is accurate
+ * to four decimals.
+ */
 export function studentT(degrees: number): number {
   const known = T_975[degrees - 1];
   if (known !== undefined) return known;

@@ -1,5 +1,5 @@
 /**
- * Experiments: figures of a run, sweeps, comparisons of designs, and the load that one bears.
+ * Experiments: run metrics, parameter sweeps, design comparisons, capacity search and single points of failure.
  *
  * @module orrery/experiment
  */

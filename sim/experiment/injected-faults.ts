@@ -1,4 +1,4 @@
-/** What a scan for weak points does to a system: to whom, and as which faults. */
+/** The faults that a weak-point scan injects, and the nodes that they target. */
 import { ms, type Micros } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import { clog, crash, diskSlow, fsyncFail, isolate, linkDelay, partition, pause, slow } from '../faults/index.ts';
@@ -7,28 +7,34 @@ import type { NemesisNode } from '../faults/nemesis/topology.ts';
 export const BLOWS = ['kill', 'pause', 'slow', 'cut off'] as const;
 export type BlowKind = (typeof BLOWS)[number];
 
-/** Something that several parts depend on. */
+/** A resource that several components depend on. */
 export type SharedThing =
-  /** A place; the program and configuration of all parts with one role; or what only their owner knows of, such as a certificate. */
+  /**
+   * A zone, a region, the code and configuration of all nodes with one role, or a user-declared dependency such as a
+   * certificate.
+   */
   { readonly is: 'zone' | 'region' | 'role' | 'named'; readonly name: string } | { readonly is: 'network' | 'disks' };
 
-/** What is done to a system. Plain data. */
+/** A fault that a weak-point scan injects, as plain data. */
 export interface InjectedFault {
   readonly kind: BlowKind;
-  /** The nodes that it strikes. */
+  /** The nodes that the fault targets. */
   readonly nodes: readonly string[];
-  /** What they have in common; absent for a part or a pair. */
+  /** The resource that the nodes share. It is absent for a single component or a pair. */
   readonly shared?: SharedThing;
 }
 
-/** One blow of each kind. */
+/** Returns one fault of each kind for these nodes. */
 export const blowsAt = (
   nodes: readonly string[],
   shared?: SharedThing,
   kinds: readonly BlowKind[] = BLOWS,
 ): InjectedFault[] => kinds.map((kind) => ({ kind, nodes, ...(shared && { shared }) }));
 
-/** At zones and regions where the world has several, at roles with several copies, at the network and at the disks. */
+/**
+ * Returns the faults of shared resources: each zone and region if there are several, each role with several instances,
+ * the network and the disks.
+ */
 export function sharedBlows(parts: readonly NemesisNode[], world: readonly NemesisNode[]): InjectedFault[] {
   const groups = (is: 'zone' | 'region' | 'role', nameOf: (node: NemesisNode) => string): InjectedFault[] =>
     [...new Set(parts.map(nameOf))].flatMap((name) => {
@@ -36,7 +42,7 @@ export function sharedBlows(parts: readonly NemesisNode[], world: readonly Nemes
       const isEverywhere = world.every((node) => nameOf(node) === name);
       return nodes.length < 2 || isEverywhere ? [] : blowsAt(nodes, { is, name });
     });
-  // A zone's name means something within its region only.
+  // A zone's name is unique only within its region.
   const hasRegions = new Set(world.map(({ region }) => region)).size > 1;
   const all = parts.map(({ id }) => id);
   if (all.length === 0) return [];
@@ -63,7 +69,7 @@ export function faultsOf(
     );
   if (is === 'network' && kind === 'pause') return [clog({ nodes, ...window })];
   if (is === 'network' && kind === 'slow') return [linkDelay({ from: '*', to: '*', ...window, extra: LATER })];
-  // Those in one place still reach each other.
+  // Nodes in the same zone or region can still reach each other.
   if ((is === 'zone' || is === 'region') && kind === 'cut off')
     return [partition({ groups: [nodes, ['*']], ...window })];
   return nodes.map((node) => {

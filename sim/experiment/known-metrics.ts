@@ -1,4 +1,4 @@
-/** Which figures the runs of an experiment have: a name that none has is a mistake and not a nought. */
+/** Tracks the metric names that an experiment's runs produce, so that a misspelt name is an error instead of a zero. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import type { Figures } from './run-metrics.ts';
@@ -7,7 +7,10 @@ import { STATISTICS } from './request-metrics.ts';
 const SHOWN = 12;
 const STATISTIC = new RegExp(`\\.(${STATISTICS.join('|')})$`);
 
-/** Whether a figure of this name is a counter's total: a run in which it never counted has 0 of it, and no such counter. */
+/**
+ * Returns true if the name refers to a counter's total. A counter that was never incremented is missing from a run, and
+ * counts as 0.
+ */
 export const isTotal = (name: string): boolean => name.includes('/') && !STATISTIC.test(name);
 
 export class KnownFigures {
@@ -17,7 +20,7 @@ export class KnownFigures {
     for (const name of figures.keys()) this.names.add(name);
   }
 
-  /** Throws ConfigError for the first of `wanted` that no run had. */
+  /** Throws ConfigError for the first name in `wanted` that no run produced. */
   check(wanted: readonly string[]): void {
     const { names } = this;
     const unknown = wanted.find((name) => !names.has(name));
@@ -28,8 +31,8 @@ export class KnownFigures {
       'figures',
       unknown,
       known.length === 0
-        ? 'nothing: these runs have neither operations nor measurements'
-        : `a figure that a run has: ${some}${known.length > SHOWN ? ', …' : ''}${hint(unknown, known)}`,
+        ? 'no metric: these runs have neither operations nor measurements'
+        : `a metric that the runs produce: ${some}${known.length > SHOWN ? ', …' : ''}${hint(unknown, known)}`,
     );
   }
 }

@@ -26,7 +26,7 @@ const CORRELATION_TIMES = 3;
 /** Collects the batch means behind each mean latency that an experiment reports. */
 export class LatencyIntervals {
   readonly #overall = new Persistence();
-  /** By metric name. Only the metrics that were asked for are kept. */
+  /** The batch means by metric name. Only the requested metrics are kept. */
   readonly #scoped: ReadonlyMap<string, Persistence>;
   readonly #warmUp: Micros;
   #batchLength: Micros = 1;

@@ -9,26 +9,31 @@ export interface LoadAxis {
   /** The canonical name of the parameter. */
   readonly name: string;
   readonly unit: string;
-  /** Undefined: the search finds the bound. */
+  /** The bounds of the search. If one is undefined, the search finds it. */
   readonly from: number | undefined;
   readonly to: number | undefined;
   /** The first load to try. */
   readonly start: number;
   valueAt(load: number): number | string;
-  /** A load close to this one that the parameter can have, with no more digits than `precision` needs. */
+  /** Rounds a load to a valid value of the parameter, with no more digits than `precision` needs. */
   rounded(load: number, precision: number): number;
-  /** `target`, or a load on the way there if the scenario rejects it; `load` itself if it rejects them all. */
+  /**
+   * Returns `target`, or an intermediate load if the scenario rejects `target`. Returns `load` if it rejects them all.
+   */
   towards(load: number, target: number): number;
 }
 
 type AxisOptions = Pick<CapacityOptions, 'load' | 'from' | 'to' | 'params'>;
 
-/** Throws ConfigError. */
+/**
+ * Creates the axis for the load parameter.
+ * @throws ConfigError if the parameter or its range is invalid.
+ */
 export function loadAxis(scenario: Scenario, options: AxisOptions): LoadAxis {
   const { name, param } = loadParam(scenario, options.load);
   for (const [other, value] of Object.entries(options.params ?? {})) {
     if (value !== undefined && findParam(scenario.params, other, value).name === name)
-      throw new ConfigError(`params.${other}`, value, 'no value of its own: it is the load');
+      throw new ConfigError(`params.${other}`, value, 'no value, because the search varies this parameter');
   }
   const axis =
     param.scale === undefined ? numericAxis(name, param, options) : scaledAxis(scenario, name, param.scale, options);
@@ -49,7 +54,7 @@ function loadParam({ params }: Scenario, load: string): ReturnType<typeof findPa
   }
   if (Object.hasOwn(params, load) && isNumeric(params[load])) return findParam(params, load, load);
   const numeric = Object.keys(params).filter((name) => isNumeric(params[name]));
-  const expected = `a parameter that is a number: ${numeric.join(', ') || 'there is none'}${hint(load, numeric)}`;
+  const expected = `a numeric parameter: ${numeric.join(', ') || 'there is none'}${hint(load, numeric)}`;
   throw new ConfigError('load', load, expected);
 }
 
@@ -57,7 +62,7 @@ function numericAxis(name: string, param: Param<unknown>, options: AxisOptions):
   const bound = (field: 'from' | 'to', own: number | undefined): number => {
     const given = options[field] ?? own;
     if (given === undefined)
-      throw new ConfigError(field, undefined, `a number: the parameter ${name} has no bound of its own`);
+      throw new ConfigError(field, undefined, `a number, because the parameter ${name} declares no such bound`);
     return param.parse(given, field) as number;
   };
   const from = bound('from', param.bounds?.min);
@@ -73,7 +78,7 @@ function numericAxis(name: string, param: Param<unknown>, options: AxisOptions):
   };
 }
 
-/** How often a step beyond the scenario's limits is halved. */
+/** The maximum number of times that a step beyond the scenario's limits is halved. */
 const SHORTENINGS = 4;
 
 function scaledAxis(scenario: Scenario, name: string, scale: ParamScale, options: AxisOptions): LoadAxis {

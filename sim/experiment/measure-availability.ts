@@ -1,10 +1,13 @@
 /**
- * What a system bears, and how available that makes it: its machines fail one after another, alone and in pairs, a data centre goes, a crowd comes.
+ * Measures availability by fault injection: machines fail singly and in pairs, a data centre fails, and a traffic spike
+ * arrives.
  *
- * Machines fail so rarely that a run would have to last for years to see what their failures cost. So each failure is forced in a run of its own, with the same
- * seed, and counts as often as it happens (stratified sampling): with machines that fail independently of each other, availability is the sum over who is down
- * of how likely that is, times the share of requests that is answered then. What stands in for each other are the copies of one part; parts multiply. Three
- * copies down at once count as nobody answered. What a failover itself costs is told, and is nothing beside an outage of an hour.
+ * Machine failures are so rare that a run would have to simulate years to observe them. Instead, each failure is forced
+ * in a separate run with the same seed, and weighted by its probability (stratified sampling). Machines are assumed to
+ * fail independently. Availability is then the sum, over the sets of failed machines, of the set's probability times
+ * the success rate while it is down. The instances of one component are redundant, and the availabilities of components
+ * multiply. Three failed instances count as a total outage. Requests lost during failover are reported but not
+ * included, because they are negligible next to an outage of an hour.
  */
 import { pow } from '../base/maths.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -18,17 +21,17 @@ import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { figuresOf } from './run-metrics.ts';
 
-/** The copies of one part, which stand in for each other. Plain data. */
+/** The redundant instances of one component, as plain data. */
 export interface PartCopies {
   readonly part: string;
   readonly nodes: readonly string[];
-  /** Share of the time that each of them is up, 0…1. 1: its failures are somebody else's. */
+  /** The fraction of time that each instance is up, from 0 to 1. Use 1 if its failures are accounted for elsewhere. */
   readonly up: number;
-  /** None has a role of its own, so that it does not matter which of them fails. */
+  /** Whether the instances are interchangeable, so that it does not matter which one fails. */
   readonly alike: boolean;
 }
 
-/** Machines that go together: a data centre. */
+/** A data centre: a group of machines that fail together. */
 export interface DataCentre {
   readonly name: string;
   readonly nodes: readonly string[];
@@ -37,17 +40,26 @@ export interface DataCentre {
 export interface EnduranceOptions {
   readonly machines: readonly PartCopies[];
   readonly sites: readonly DataCentre[];
-  /** So many times the load comes at once. Default 5. */
+  /**
+   * The factor by which the traffic spike multiplies the load.
+   * @defaultValue `5`
+   */
   readonly crowd?: number;
-  /** Default: the scenario's. */
+  /**
+   * The seed of every run.
+   * @defaultValue The scenario's seed.
+   */
   readonly seed?: string;
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Counters of nodes that say what a fault costs besides answers. */
+  /**
+   * The names of node counters to report for each fault, to show costs other than failed requests.
+   * @defaultValue None.
+   */
   readonly counters?: readonly string[];
 }
 
 const OPTIONS: OptionFields<EnduranceOptions> = {
-  machines: 'a list of parts with their machines',
+  machines: 'a list of components with their machines',
   sites: 'a list of data centres',
   crowd: true,
   seed: true,
@@ -55,50 +67,56 @@ const OPTIONS: OptionFields<EnduranceOptions> = {
   counters: true,
 };
 
-/** What became of one fault. */
+/** The result of one injected fault. */
 export interface FaultTrial {
   readonly kind: 'machines' | 'site' | 'crowd';
-  /** The part or the data centre; empty for a crowd. */
+  /** The name of the component or data centre. It is empty for a traffic spike. */
   readonly name: string;
-  /** Machines that were down. */
+  /** The machines that were down. */
   readonly nodes: readonly string[];
-  /** Share of the requests that was answered when whoever takes over had had the time to do so. */
+  /**
+   * The fraction of requests that succeeded in the second half of the fault, after a failover has had time to complete.
+   */
   readonly answered: number;
-  /** The same share for each client group. `answered` is the lowest of them. */
+  /** The same fraction for each client group. `answered` is the lowest of them. */
   readonly answeredByGroup: Readonly<Record<string, number>>;
-  /** Requests that failed, from the beginning of the fault to the end of the run, and would not have without it. */
+  /** The number of failed requests in excess of the baseline, from the start of the fault to the end of the run. */
   readonly lost: number;
-  /** Of so many. */
+  /** The total number of requests in that period. */
   readonly of: number;
-  /** By how much the counters grew that were asked for. */
+  /** The increase of each requested counter over the baseline. */
   readonly counted: Readonly<Record<string, number>>;
 }
 
 export interface Endurance {
-  /** Share of the requests that is answered while nothing fails. */
+  /** The fraction of requests that succeed without faults. */
   readonly answered: number;
-  /** The p99 latency of the slowest client group while nothing fails, µs. */
+  /** The p99 latency of the slowest client group without faults, in µs. */
   readonly p99: Micros;
-  /** Requests a second. */
+  /** The load in requests per second. */
   readonly load: number;
-  /** The part whose processors have most to do, and which share of their time. */
+  /** The component with the highest CPU utilisation, and that utilisation. */
   readonly busiest: { readonly part: string; readonly share: number } | undefined;
-  /** The share of requests that succeed in the long run, given the machines' failure rates, in the worst client group. */
+  /** The long-run fraction of requests that succeed in the worst client group, given the machines' failure rates. */
   readonly availability: number;
   readonly trials: readonly FaultTrial[];
-  /** The run in which nothing fails. */
+  /** The baseline run, without faults. */
   readonly calm: RunResult;
 }
 
-/** Nobody asks before groups have elected their leaders. */
+/** The time that replica groups get to elect their leaders before requests count. */
 const WARM_UP = s(1);
 
-/** Strikes a scenario, whose own faults are left out. Throws ConfigError. */
+/**
+ * Estimates the availability of a scenario by failing its machines and data centres in turn. The scenario's own faults
+ * are ignored.
+ * @throws ConfigError if an option is invalid.
+ */
 export function measureAvailability(scenario: Scenario, options: EnduranceOptions): Endurance {
   checkOptions(options, OPTIONS, 'measureAvailability');
   const { machines, sites, crowd = 5, seed = scenario.seed, params = {}, counters = [] } = options;
   const own = new Set(machines.flatMap(({ nodes }) => nodes));
-  // Parts that ask for something themselves, such as workers, are no users.
+  // Components that send requests themselves, such as workers, are not users.
   const runWith = (faults: FaultSchedule, traffic = false): RunResult => {
     const result = run(scenario, { seed, params, faults, traffic });
     return {
@@ -159,7 +177,10 @@ export function measureAvailability(scenario: Scenario, options: EnduranceOption
   };
 }
 
-/** Which machines of a part are tried together: one, then two; each of them where it matters which. */
+/**
+ * Returns the sets of a component's machines to fail: one, then two. All combinations are tried unless the machines are
+ * interchangeable.
+ */
 function setsDown({ nodes, alike, up }: PartCopies): readonly (readonly string[])[] {
   if (up === 1) return nodes.map((node) => [node]).slice(0, alike ? 1 : undefined);
   if (alike) return [nodes.slice(0, 1), ...(nodes.length > 1 ? [nodes.slice(0, 2)] : [])];
@@ -167,7 +188,7 @@ function setsDown({ nodes, alike, up }: PartCopies): readonly (readonly string[]
   return [...nodes.map((node) => [node]), ...pairs];
 }
 
-/** `usual` is the share of the group's requests that succeed without any failure. */
+/** Returns the availability for one client group. `usual` is the group's success rate without faults. */
 function availabilityOf(
   group: string,
   usual: number,
@@ -181,7 +202,7 @@ function availabilityOf(
   );
 }
 
-/** The share that is answered, on average over how many of the part's machines are down. */
+/** Returns the expected success rate, averaged over the number of the component's machines that are down. */
 function expected({ nodes, up }: PartCopies, trials: readonly FaultTrial[], usual: number): number {
   const n = nodes.length;
   const own = trials.filter((trial) => trial.nodes.every((node) => nodes.includes(node)));
@@ -198,7 +219,7 @@ function expected({ nodes, up }: PartCopies, trials: readonly FaultTrial[], usua
 const requestsIn = ({ operations }: RunResult, from: Micros, to: Micros): RunResult['operations'] =>
   operations.filter((one) => awaitedFrom(one) >= from && awaitedFrom(one) < to);
 
-/** The share of requests that succeeded, in the worst client group or in the group `name`. */
+/** Returns the fraction of requests that succeeded, in the worst client group or in the group `name`. */
 function answeredIn(result: RunResult, [from, to]: readonly [Micros, Micros], name?: string): number {
   const groups = [...clientGroups(requestsIn(result, from, to))].filter(
     ([group]) => name === undefined || group === name,
@@ -213,7 +234,7 @@ const failedFrom = (result: RunResult, at: Micros): number =>
 const total = ({ metrics }: RunResult, counter: string): number =>
   metrics.counters.reduce((sum, { name, value }) => (name === counter ? sum + value : sum), 0);
 
-/** From the first request to the last: nobody asks in the last second. */
+/** Returns the time from the first request to the last. Clients are idle during the last second of the run. */
 function spanOf({ operations }: RunResult): Micros {
   const [first, last] = [operations[0], operations.at(-1)];
   return first === undefined || last === undefined ? 0 : Math.max(1, awaitedFrom(last) - awaitedFrom(first));

@@ -1,6 +1,7 @@
 /**
- * Independent replications of a run. Replication k of everything that is compared has the same seed, and with it the same draws of
- * every stream that both have: common random numbers, so that differences are those of the designs, not of luck.
+ * Independent replications of a run. Replication k of every compared configuration has the same seed, and therefore the
+ * same values from every random stream that they share. With these common random numbers, differences come from the
+ * designs and not from chance.
  */
 import { wholeNumber } from '../base/numbers.ts';
 import type { OptionFields } from '../base/options.ts';
@@ -17,22 +18,37 @@ import { isTotal, KnownFigures } from './known-metrics.ts';
 import { LatencyIntervals } from './latency-interval.ts';
 
 export interface ReplicationOptions {
-  /** Replication k has the seed `<seed>/<k>`. */
+  /** The base seed. Replication k uses the seed `<seed>/<k>`. */
   readonly seed: string;
-  /** Independent runs, 1 to 100,000; default 5. Intervals need two. */
+  /**
+   * The number of independent runs, from 1 to 100,000. A confidence interval needs at least two.
+   * @defaultValue `5`
+   */
   readonly replications?: number;
-  /** Names of figures (see figures.ts). Default: those of clients' operations. */
+  /**
+   * The names of the metrics to report (see run-metrics.ts).
+   * @defaultValue Goodput, success rate and latency of the clients' requests.
+   */
   readonly figures?: readonly string[];
-  /** Instead of the scenario's own. */
+  /**
+   * The faults to inject.
+   * @defaultValue The scenario's own faults.
+   */
   readonly faults?: FaultSchedule;
-  /** Operations meant to begin before this are left out of the figures. Default 0. */
+  /**
+   * The warm-up period. Operations that were due before it ends are excluded from the metrics.
+   * @defaultValue `0`
+   */
   readonly warmUp?: Duration;
-  /** Also say how the runs went over time. Default false. */
+  /**
+   * Whether to also return load, goodput and latency as time series.
+   * @defaultValue `false`
+   */
   readonly course?: boolean;
 }
 
 export const REPLICATION_OPTIONS: OptionFields<ReplicationOptions> = {
-  seed: 'a text, from which everything drawn derives',
+  seed: 'a string that seeds all randomness',
   replications: true,
   figures: true,
   faults: true,
@@ -40,7 +56,7 @@ export const REPLICATION_OPTIONS: OptionFields<ReplicationOptions> = {
   course: true,
 };
 
-/** How often the runs of a place answered what. */
+/** The number of runs with each status. A run without checks counts as undecided. */
 export interface Answers {
   readonly held: number;
   readonly violated: number;
@@ -50,19 +66,22 @@ export interface Answers {
 export interface Replicated {
   readonly params: Readonly<Record<string, unknown>>;
   readonly answers: Answers;
-  /** Figures of each replication, by name; NaN where a run had no data, 0 where a counter never counted. */
+  /**
+   * The value of each metric in each replication. It is NaN if a run had no data, and 0 if a counter was never
+   * incremented.
+   */
   readonly runs: Readonly<Record<string, readonly number[]>>;
-  /** Names of the figures and parameters that are durations, in µs. */
+  /** The names of the metrics and parameters that are durations, in µs. */
   readonly durations: readonly string[];
-  /** Over the runs that had data. */
+  /** The estimate of each metric, over the runs that had data. */
   readonly figures: Readonly<Record<string, Estimate>>;
-  /** The runs are too short for their load: the intervals are narrower than they say. */
+  /** Set if the runs are too short for their load, so that the confidence intervals are too narrow. */
   readonly narrow?: true;
-  /** When it was asked for. */
+  /** The time series, if they were requested. */
   readonly course?: Course;
 }
 
-/** Figures that every run with clients has. */
+/** The metrics that every run with clients has. */
 const DEFAULT_FIGURES: readonly string[] = [
   ...['goodput', 'ok', 'latency.mean', 'latency.p50', 'latency.p95', 'latency.p99', 'latency.max'],
 ];
@@ -72,17 +91,29 @@ function replicationsOf({ replications = 5 }: ReplicationOptions): number {
   return replications;
 }
 
-/** What is compared with others. */
+/** Settings for one of several configurations that an experiment compares. */
 export interface PlaceOptions {
-  /** Figures of all places. Whether a counter that was asked for ever counted is to be seen, and said, when all have run. */
+  /**
+   * Collects the metric names of all configurations. A requested counter is reported as unknown only if none of them
+   * produced it.
+   */
   readonly known?: KnownFigures;
-  /** No figure at all is an answer, too. Default false. */
+  /**
+   * Whether missing metrics are a valid result, as under overload.
+   * @defaultValue `false`
+   */
   readonly overloaded?: boolean;
-  /** Measures as an SLO does: see `FigureOptions.forObjectives`. Default false. */
+  /**
+   * Measures as an SLO does: see `FigureOptions.forObjectives`.
+   * @defaultValue `false`
+   */
   readonly forObjectives?: boolean;
 }
 
-/** Runs one design so many times. Throws ConfigError for bad options, bad parameters, and figures that no run has. */
+/**
+ * Runs the replications of one configuration.
+ * @throws ConfigError if an option or parameter is invalid, or if no run produces a requested metric.
+ */
 export function replicate(
   scenario: Scenario,
   params: Readonly<Record<string, unknown>>,
@@ -90,7 +121,7 @@ export function replicate(
   { known, overloaded = false, forObjectives = false }: PlaceOptions = {},
 ): Replicated {
   const { seed, figures: names = DEFAULT_FIGURES, faults } = options;
-  if (seed === '') throw new ConfigError('seed', seed, 'a non-empty text');
+  if (seed === '') throw new ConfigError('seed', seed, 'a non-empty string');
   const warmUp = parseDuration(options.warmUp ?? 0, 'warmUp');
   const answers = { held: 0, violated: 0, undecided: 0 };
   const all: Figures[] = [];
@@ -103,7 +134,11 @@ export function replicate(
     course?.add(last);
     intervals.add(last);
     if (warmUp > 0 && warmUp >= last.engine.reached)
-      throw new ConfigError('warmUp', options.warmUp, `less than the ${durationText(last.engine.reached)} of the run`);
+      throw new ConfigError(
+        'warmUp',
+        options.warmUp,
+        `less than the run's duration of ${durationText(last.engine.reached)}`,
+      );
     all.push(figuresOf(last, { warmUp, forObjectives }));
   }
   const value = (one: Figures, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);

@@ -1,10 +1,15 @@
 /**
- * A run in figures, by name. Of every run, from its user requests (background jobs are left out): `ok`, `fail`, `info` (shares), `throughput` and `goodput`
- * (operations answered and answered ok, a second), `latency.mean`, `.p50`, `.p90`, `.p95`, `.p99`, `.max` (µs, operations that ended
- * ok, from when the client meant to begin). Requests that were due and never begun count as `info`, and with the time that they had waited.
- * Of each client group: `<group>/availability`, `/throughput`, `/goodput` and `/latency.*`. Of its measurements: `<scope>/<name>` (a counter's total), `.mean` and `.max` (gauges),
- * `.mean`, `.p50` … `.max` (histograms, in their own unit); `*` in the place of the scope takes all scopes together: sums of counters,
- * merged histograms. A counter that never counted in a run is 0 there. What actors give as figures: `<scope>/<name>`, NaN where it cannot be known.
+ * The metrics of a run, by name.
+ *
+ * - User requests (background jobs are excluded): `ok`, `fail` and `info` are fractions. `throughput` and `goodput` are
+ *   responses and successful responses per second. `latency.mean`, `.p50`, `.p90`, `.p95`, `.p99` and `.max` are in µs,
+ *   for successful requests, measured from their intended start. Requests that were due but never sent count as `info`,
+ *   with the time that they had waited.
+ * - Each client group: `<group>/availability`, `/throughput`, `/goodput` and `/latency.*`.
+ * - Node metrics: `<scope>/<name>` is a counter's total, or 0 if it was never incremented. Gauges have `.mean` and
+ *   `.max`. Histograms have `.mean` and `.p50` … `.max`, in their own unit. The scope `*` sums the counters and merges
+ *   the histograms of all scopes.
+ * - Values from an actor's `figures`: `<scope>/<name>`, or NaN if unknown.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Micros } from '../base/time.ts';
@@ -13,11 +18,14 @@ import type { MetricsJson } from '../metrics/metrics.ts';
 import type { RunResult } from '../run/result.ts';
 import { requestMetrics, STATISTICS } from './request-metrics.ts';
 
-/** Figures by name, in a fixed order. A figure that a run has no data for is absent. */
+/** The metrics of a run by name, in a fixed order. A metric without data is absent. */
 export type Figures = ReadonlyMap<string, number>;
 
 export interface FigureOptions {
-  /** Operations meant to begin before this instant are left out. Default 0. Measurements of nodes always cover the whole run. */
+  /**
+   * The end of the warm-up. Operations that were due earlier are excluded. Node metrics always cover the whole run.
+   * @defaultValue `0`
+   */
   readonly warmUp?: Micros;
   /**
    * Measures as an SLO does: latency and error rate are those of the worst client group, and a failed request counts as late in every percentile.
@@ -28,7 +36,7 @@ export interface FigureOptions {
 
 const FIGURE_OPTIONS: OptionFields<FigureOptions> = { warmUp: true, forObjectives: true };
 
-/** Figures that are durations in µs. */
+/** Returns true if the metric is a duration in µs. */
 export const isDuration = (name: string): boolean => /(^|\/)latency\./.test(name);
 
 export function figuresOf(result: RunResult, options: FigureOptions = {}): Figures {

@@ -1,4 +1,4 @@
-/** A grid of parameters, each place of it replicated with the same seeds. */
+/** Parameter sweeps: every point of a grid is replicated with the same seeds. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
@@ -8,24 +8,32 @@ import { KnownFigures } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface SweepOptions extends ReplicationOptions {
-  /** Values by parameter; every combination is run. The first parameter varies slowest. At most 10,000 places. */
+  /**
+   * The values of each parameter to vary. Every combination is run, up to 10,000. The first parameter varies slowest.
+   */
   readonly grid: Readonly<Record<string, readonly unknown[]>>;
-  /** The same for all places. */
+  /**
+   * The values of the parameters that do not vary.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
 const SWEEP_OPTIONS: OptionFields<SweepOptions> = { ...REPLICATION_OPTIONS, grid: 'values by parameter', params: true };
-/** All options of a sweep will do to ask for its places. */
+/** Accepts all options of a sweep, but does not require the seed. */
 const PLACE_OPTIONS = { ...SWEEP_OPTIONS, seed: true } as const;
 
 export interface SweepPlace extends Replicated {
-  /** Values of the parameters that vary. */
+  /** The values of the varied parameters at this point. */
   readonly at: Readonly<Record<string, unknown>>;
 }
 
 const MOST_PLACES = 10_000;
 
-/** Yields one place after the other. All places are checked before the first run; throws ConfigError. */
+/**
+ * Runs a scenario for every combination of parameter values, and yields the results one by one.
+ * @throws ConfigError before the first run if any combination is invalid.
+ */
 export function* sweep(scenario: Scenario, options: SweepOptions): Generator<SweepPlace, void, void> {
   checkOptions(options, SWEEP_OPTIONS, 'sweep');
   const known = new KnownFigures();
@@ -34,7 +42,10 @@ export function* sweep(scenario: Scenario, options: SweepOptions): Generator<Swe
   known.check(options.figures ?? []);
 }
 
-/** Every combination, with its values as the scenario's parameters read them. Throws ConfigError. */
+/**
+ * Returns every combination of the grid's values, parsed by the scenario's parameters.
+ * @throws ConfigError if the grid is invalid.
+ */
 export function placesOf(scenario: Scenario, options: Pick<SweepOptions, 'grid' | 'params'>): SweepPlace['at'][] {
   checkOptions(options, PLACE_OPTIONS, 'placesOf');
   const { grid, params = {} } = options;
@@ -63,7 +74,8 @@ export function placesOf(scenario: Scenario, options: Pick<SweepOptions, 'grid' 
   const texts = new Set<string>();
   for (const place of all) {
     const { size } = texts;
-    if (texts.add(canonicalJson(place)).size === size) throw new ConfigError('grid', place, 'each combination once');
+    if (texts.add(canonicalJson(place)).size === size)
+      throw new ConfigError('grid', place, 'no duplicate combinations');
   }
   return all;
 }

@@ -1,4 +1,4 @@
-/** How the runs of one design went over time, taken together: what was asked, what came of it, how long it took. */
+/** Time series of offered load, goodput and latency, aggregated over the runs of one design. */
 import { NEVER, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/latency-start.ts';
@@ -7,13 +7,13 @@ import type { RunResult } from '../run/result.ts';
 
 export interface Course {
   readonly bucketUs: Micros;
-  /** Operations begun, and ended ok, a second: means over the runs. */
+  /** The operations started (`offered`) and succeeded (`good`) per second, averaged over the runs. */
   readonly offered: readonly number[];
   readonly good: readonly number[];
-  /** Latency of those that ended ok, µs, of all runs together; null where there were too few to tell. */
+  /** The latency percentiles of successful operations in all runs, in µs. A bucket with too few samples is null. */
   readonly p50: readonly (number | null)[];
   readonly p99: readonly (number | null)[];
-  /** Windows of the faults of the last run that had an effect. */
+  /** The time windows of the faults that had an effect in the last run. */
   readonly faults: readonly {
     readonly id: string;
     readonly text: string;
@@ -25,10 +25,10 @@ export interface Course {
 }
 
 const BUCKETS = 60;
-/** Operations that a bucket needs for its percentiles. */
+/** The minimum number of operations in a bucket for its percentiles to be reported. */
 const ENOUGH = 20;
 
-/** Gathers runs one after the other; keeps no run. */
+/** Aggregates successive runs without keeping them. */
 export class CourseOf {
   private runs = 0;
   private end: Micros = 0;
@@ -41,7 +41,7 @@ export class CourseOf {
   add({ operations, engine, faults }: RunResult): void {
     this.runs++;
     this.end = Math.max(this.end, engine.reached);
-    // The first run sets the width: runs of one design last alike.
+    // The first run sets the bucket width, because runs of one design have similar durations.
     if (this.bucketUs === 0) this.bucketUs = Math.max(1, Math.ceil(engine.reached / BUCKETS));
     for (const one of userRequests(operations)) {
       const { completedAt, outcome } = one;

@@ -1,10 +1,11 @@
 /**
- * What goes when a part of a system does: each part is killed, paused, slowed and cut off in turn, then what parts share, and each pair; clients say
- * what they miss.
+ * Finds single points of failure. Each component is killed, paused, slowed and isolated in turn, then each shared
+ * resource, then each pair of components. The impact is measured at the clients.
  *
- * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A component is a single point of
- * failure if almost no request of some client group succeeds during the second half of the fault, when a failover has had time to complete.
- * Background jobs are not user requests. Clients are never faulted.
+ * Every run has the same seed and one long fault in the middle, and is compared with the baseline run without it. A
+ * component is a single point of failure if almost no request of some client group succeeds during the second half of
+ * the fault, when a failover has had time to complete. Background jobs are not user requests. Clients are never
+ * faulted.
  */
 import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -19,18 +20,31 @@ import { topologyOf } from '../run/topology-of.ts';
 import { blowsAt, faultsOf, sharedBlows, type InjectedFault } from './injected-faults.ts';
 
 export interface WeakPointsOptions {
-  /** Default: the scenario's. */
+  /**
+   * The seed of every run.
+   * @defaultValue The scenario's seed.
+   */
   readonly seed?: string;
   readonly params?: Readonly<Record<string, unknown>>;
-  /** When it strikes. Default: after a quarter of the run. */
+  /**
+   * The time at which each fault starts.
+   * @defaultValue A quarter of the run's duration.
+   */
   readonly at?: Duration;
-  /** For how long. Default: two fifths of the run. */
+  /**
+   * The duration of each fault.
+   * @defaultValue Two fifths of the run's duration.
+   */
   readonly for?: Duration;
-  /** What parts share and the world does not show, by name: `{ certificate: ['lb1', 'lb2'] }`. Default: nothing. */
+  /**
+   * Shared dependencies that the topology does not show, each with the nodes that use it:
+   * `{ certificate: ['lb1', 'lb2'] }`.
+   * @defaultValue None.
+   */
   readonly shared?: Readonly<Record<string, readonly string[]>>;
   /**
    * The client groups whose requests count.
-   * @defaultValue every group, each evaluated separately
+   * @defaultValue Every group, each evaluated separately.
    */
   readonly clients?: readonly string[];
 }
@@ -44,42 +58,47 @@ const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
   clients: true,
 };
 
-/** The run without a blow, as far as others are held against it, and when they strike. Plain data. */
+/**
+ * A summary of the run without faults, and the time window of the faults that are compared with it. It is plain data.
+ */
 export interface Unharmed {
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;
   readonly at: Micros;
   readonly for: Micros;
   readonly end: Micros;
-  /** When operations were answered, in order. */
+  /** The times at which requests succeeded, in ascending order. */
   readonly answers: readonly Micros[];
-  /** The same for each client group that counts. */
+  /** The same times for each client group that counts. */
   readonly groups: Readonly<Record<string, readonly Micros[]>>;
   readonly shared: NonNullable<WeakPointsOptions['shared']>;
-  /** Nodes that are left alone. */
+  /** The client nodes, which are never faulted. */
   readonly clients: readonly string[];
-  /** Checks that are violated anyway. */
+  /** The checks that are violated even without a fault. */
   readonly violated: readonly string[];
 }
 
 export interface Damage extends InjectedFault {
-  /** Answers fewer than without the blow, from then on. */
+  /** The number of successful requests lost compared with the baseline, from the start of the fault. */
   readonly lost: number;
-  /** Of so many. */
+  /** The number of successful requests of the baseline in that period. */
   readonly of: number;
   readonly takesDown: boolean;
-  /** The client groups that it takes down, if others are still served. */
+  /** The client groups that lose service, if others are still served. */
   readonly downFor?: readonly string[];
   /** The recovery time of the slowest client group. `never`: it does not recover in this run. `unknown`: it cannot be measured. */
   readonly backAfter: Micros | 'never' | 'unknown';
-  /** Names of the checks that it broke. */
+  /** The names of the checks that the fault caused to be violated. */
   readonly broke: readonly string[];
 }
 
-/** Below this share of the answers nobody would speak of a service. */
+/** A client group is down if it gets less than this fraction of its baseline successes. */
 const NEXT_TO_NOBODY = 0.1;
 
-/** Runs the scenario without its faults. Throws ConfigError when it has nobody who asks for anything. */
+/**
+ * Runs the scenario without its faults, as the baseline of a weak-point scan.
+ * @throws ConfigError if an option is invalid, or if no request succeeds during the second half of the fault window.
+ */
 export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {}): Unharmed {
   checkOptions(options, WEAK_POINTS_OPTIONS, 'weakPoints');
   const { seed = scenario.seed, params = {}, shared = {} } = options;
@@ -98,7 +117,7 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
     throw new ConfigError(
       `weakPoints.${field}`,
       given,
-      `a time that is over before the run: ${time} is not, of ${durationText(end)}`,
+      `a fault that ends before the run does: ${time} is not less than ${durationText(end)}`,
     );
   }
   const result = run(scenario, { seed, params, faults: [] });
@@ -110,14 +129,14 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
     throw new ConfigError(
       'scenario',
       scenario.name,
-      'one whose clients are answered at that time: else nothing can be missed',
+      'a scenario with successful requests during the fault window; without them no impact can be measured',
     );
   const byRole = nodes.filter(({ role }) => role === 'client').map(({ id }) => id);
   const clients = byRole.some((id) => asking.includes(id)) ? byRole : asking;
   return { seed, params, at, for: length, end, answers, groups, shared, clients, violated: violatedIn(result) };
 }
 
-/** When the requests of each of these client groups succeeded, in order. */
+/** Returns the sorted times at which the requests of each of these client groups succeeded. */
 function answersIn({ operations }: RunResult, names: readonly string[]): Unharmed['groups'] {
   const succeeded = clientGroups(operations.filter(({ outcome }) => outcome === 'ok'));
   const instantsOf = (name: string): Micros[] => (succeeded.get(name) ?? []).map(({ completedAt }) => completedAt);
@@ -132,7 +151,7 @@ const merged = (groups: Unharmed['groups']): Micros[] =>
 const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
 
-/** Each part in turn, and each thing that parts share. */
+/** Returns the faults to try for each component and for each shared resource. */
 export function singleBlows(scenario: Scenario, { params, clients, shared }: Unharmed): readonly InjectedFault[] {
   const { nodes } = topologyOf(scenario, params);
   const parts = nodes.filter(({ id }) => !clients.includes(id));
@@ -143,16 +162,16 @@ export function singleBlows(scenario: Scenario, { params, clients, shared }: Unh
   ];
 }
 
-/** Each pair of parts of which neither takes the service down by itself. */
+/** Returns the faults to try for each pair of components of which neither is a single point of failure. */
 export function pairBlows(singles: readonly Damage[]): readonly InjectedFault[] {
   const alone = singles.filter(({ shared }) => shared === undefined);
   const weak = new Set(alone.flatMap(({ nodes, takesDown }) => (takesDown ? nodes : [])));
-  // Sorted, since threads end their runs in any order.
+  // Sorted, because worker threads finish their runs in any order.
   const left = [...new Set(alone.flatMap(({ nodes }) => nodes))].filter((node) => !weak.has(node)).sort();
   return left.flatMap((first, i) => left.slice(i + 1).flatMap((second) => blowsAt([first, second])));
 }
 
-/** Strikes once, and says what became of it. */
+/** Runs the scenario with one injected fault, and measures its impact against the baseline. */
 export function faultImpact(scenario: Scenario, blow: InjectedFault, without: Unharmed): Damage {
   const { seed, params, at, for: length, end, violated } = without;
   const result = run(scenario, { seed, params, faults: schedule(faultsOf(blow, { at, for: length })) });
@@ -174,7 +193,7 @@ export function faultImpact(scenario: Scenario, blow: InjectedFault, without: Un
   };
 }
 
-/** How many lie in `[from, to)`. */
+/** Counts the instants in `[from, to)`. */
 const between = (instants: readonly Micros[], from: Micros, to: Micros): number =>
   placeOf(instants, to) - placeOf(instants, from);
 
@@ -196,11 +215,14 @@ function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[])
   return times.length === 0 ? 'unknown' : Math.max(...times);
 }
 
-/** The worst first. */
+/** Compares fault impacts for sorting, most severe first. */
 export const bySeverity = (a: Damage, b: Damage): number =>
   Number(b.takesDown) - Number(a.takesDown) || a.nodes.length - b.nodes.length || b.lost - a.lost;
 
-/** All blows one after the other, the worst first. */
+/**
+ * Finds single points of failure by injecting faults into each component, shared resource and pair. Returns the
+ * impacts, most severe first.
+ */
 export function weakPoints(scenario: Scenario, options: WeakPointsOptions = {}): readonly Damage[] {
   const without = baselineRun(scenario, options);
   const singles = singleBlows(scenario, without).map((blow) => faultImpact(scenario, blow, without));

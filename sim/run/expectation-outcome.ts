@@ -19,7 +19,10 @@ function matching<T extends Named>(checks: readonly T[], name: string): readonly
 const titlesOf = (verdicts: readonly Verdict[], status: Verdict['status']): readonly string[] =>
   verdicts.filter((one) => one.status === status).map(({ check }) => check);
 
-/** `skipped` lists the checks that did not apply to the run. Throws ConfigError if the expectation names an unknown check. */
+/**
+ * Compares the verdicts with the expectation. `skipped` lists the checks that did not apply to the run.
+ * @throws ConfigError if the expectation names an unknown check.
+ */
 export function compareExpectation(
   expected: Expectation,
   verdicts: readonly Verdict[],

@@ -1,4 +1,4 @@
-/** Parameters of a scenario: typed, with defaults and bounds, readable from the command line. */
+/** Scenario parameters. They are typed, have defaults and bounds, and can be set from the command line. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -7,15 +7,18 @@ import { durationText, parseDuration, type Duration, type Micros } from '../base
 export interface Param<T> {
   readonly kind: 'count' | 'number' | 'flag' | 'duration' | 'choice' | 'text';
   readonly default: T;
-  /** What it means, with bounds, for `--help`. */
+  /** The description for `--help`, including the bounds. */
   readonly doc: string;
-  /** The smallest and the largest number, where they are declared. */
+  /** The minimum and maximum of a numeric parameter, if declared. */
   readonly bounds?: { readonly min?: number; readonly max?: number };
-  /** The words of a choice. */
+  /** The allowed values of a `choice` parameter. */
   readonly choices?: readonly T[];
-  /** Present when the values are text that stands for a quantity, such as `70/s`. */
+  /** Present if the values are strings that represent a quantity, such as `70/s`. */
   readonly scale?: ParamScale;
-  /** Reads a value, also from text. Throws ConfigError naming `field`. */
+  /**
+   * Parses a value, which may be a string.
+   * @throws ConfigError for `field` if the value is invalid.
+   */
   parse(value: unknown, field: string): T;
 }
 
@@ -27,9 +30,9 @@ export interface ParamScale {
   readonly isWhole: boolean;
   /** The amount at which a search starts. */
   readonly start: number;
-  /** The parameter's value for an amount. */
+  /** Returns the parameter's value for an amount. */
   valueAt(amount: number): string;
-  /** The amount that a text such as `70/s` stands for; undefined if it is not one. */
+  /** Parses a string such as `70/s`. Returns undefined if it is not a valid amount. */
   amountOf(text: string): number | undefined;
 }
 
@@ -37,9 +40,15 @@ export type ParamSpecs = Readonly<Record<string, Param<unknown>>>;
 export type ParamsOf<D> = { readonly [K in keyof D]: D[K] extends Param<infer T> ? T : never };
 
 export interface Bounds {
-  /** Smallest value (included). */
+  /**
+   * The smallest allowed value.
+   * @defaultValue `0` for a `count`, and no limit for a `number`.
+   */
   readonly min?: number;
-  /** Largest value (included). */
+  /**
+   * The largest allowed value.
+   * @defaultValue No limit.
+   */
   readonly max?: number;
   readonly doc?: string;
 }
@@ -57,7 +66,7 @@ const boundsText = ({ min, max }: Bounds): string =>
 
 const numeric = (kind: 'count' | 'number', fallback: number, bounds: Bounds): Param<number> => {
   checkOptions(bounds, BOUNDS, kind);
-  const expected = (kind === 'count' ? 'a whole number' : 'a number') + boundsText(bounds);
+  const expected = (kind === 'count' ? 'an integer' : 'a number') + boundsText(bounds);
   const parse = (value: unknown, field: string): number => {
     const n = typeof value === 'string' && /^-?\d+(\.\d+)?(e-?\d+)?$/i.test(value.trim()) ? Number(value) : value;
     const ok =
@@ -79,14 +88,14 @@ const numeric = (kind: 'count' | 'number', fallback: number, bounds: Bounds): Pa
   };
 };
 
-/** A whole number; at least 0 unless bounds say otherwise. */
+/** Declares an integer parameter with a default value. Its minimum is 0 unless `bounds` sets another. */
 export const count = (fallback: number, bounds: Bounds = {}): Param<number> =>
   numeric('count', fallback, { min: 0, ...bounds });
 
-/** A finite number. */
+/** Declares a parameter that is a finite number, with a default value. */
 export const number = (fallback: number, bounds: Bounds = {}): Param<number> => numeric('number', fallback, bounds);
 
-/** true or false. */
+/** Declares a boolean parameter with a default value. */
 export const flag = (fallback: boolean, doc = ''): Param<boolean> => ({
   kind: 'flag',
   default: fallback,
@@ -98,7 +107,7 @@ export const flag = (fallback: boolean, doc = ''): Param<boolean> => ({
   },
 });
 
-/** A duration. */
+/** Declares a duration parameter with a default value. */
 export const span = (fallback: Duration, doc = ''): Param<Micros> => ({
   kind: 'duration',
   default: parseDuration(fallback, 'default'),
@@ -107,7 +116,10 @@ export const span = (fallback: Duration, doc = ''): Param<Micros> => ({
     parseDuration(typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value, field),
 });
 
-/** One of a few words. `const`: else they widen to `string` where a list of parameters is expected. */
+/**
+ * Declares a parameter that is one of a fixed set of strings, with a default value. `const` keeps the type from
+ * widening to `string`.
+ */
 export const choice = <const T extends string>(fallback: T, values: readonly T[], doc = ''): Param<T> => ({
   kind: 'choice',
   default: fallback,
@@ -121,9 +133,15 @@ export const choice = <const T extends string>(fallback: T, values: readonly T[]
 
 /** Parameters that a scenario accepts without declaring them, such as every field of a YAML design. They have no defaults. */
 export interface OpenParams {
-  /** The parameter with its canonical name, which may be a declared one. Throws ConfigError naming `field` if there is none. */
+  /**
+   * Returns the parameter and its canonical name, which may be that of a declared parameter.
+   * @throws ConfigError for `field` if there is none.
+   */
   find(name: string, value: unknown, field: string): NamedParam;
-  /** Checks the values of all parameters together. Throws ConfigError. */
+  /**
+   * Validates the values of all parameters together.
+   * @throws ConfigError if the combination is invalid.
+   */
   check(values: Readonly<Record<string, unknown>>): void;
 }
 
@@ -132,19 +150,24 @@ export interface NamedParam {
   readonly param: Param<unknown>;
 }
 
-/** A registered symbol: scenarios and the engine that runs them may come from different bundles. */
+/** The symbol is registered because a scenario and the engine that runs it may come from different bundles. */
 const OPEN = Symbol.for('orrery.openParams');
 
 const openParamsOf = (specs: ParamSpecs): OpenParams | undefined => (specs as { readonly [OPEN]?: OpenParams })[OPEN];
 
-/** The declared parameters plus open ones. Only the declared ones are enumerable, so lists and forms show only those. */
+/**
+ * Adds open parameters to the declared ones. Only the declared ones are enumerable, so lists and forms show only those.
+ */
 export const withOpenParams = <D extends ParamSpecs>(declared: D, open: OpenParams): D =>
   Object.defineProperty({ ...declared }, OPEN, { value: open });
 
-/** Whether a scenario accepts parameters that it does not declare. */
+/** Returns true if a scenario accepts parameters that it does not declare. */
 export const hasOpenParams = (specs: ParamSpecs): boolean => openParamsOf(specs) !== undefined;
 
-/** The declared or open parameter with this name. Throws ConfigError naming `field` and `value` if there is none. */
+/**
+ * Returns the declared or open parameter with this name.
+ * @throws ConfigError for `field` if there is none.
+ */
 export function findParam(specs: ParamSpecs, name: string, value: unknown, field = `params.${name}`): NamedParam {
   if (Object.hasOwn(specs, name)) return { name, param: specs[name] as Param<unknown> };
   const open = openParamsOf(specs);
@@ -157,7 +180,10 @@ export function findParam(specs: ParamSpecs, name: string, value: unknown, field
   );
 }
 
-/** Fills in defaults and checks what is given. Throws ConfigError naming an unknown or wrong parameter. */
+/**
+ * Parses the given parameter values and fills in the defaults.
+ * @throws ConfigError if a parameter is unknown or invalid.
+ */
 export function readParams<D extends ParamSpecs>(specs: D, given: Readonly<Record<string, unknown>> = {}): ParamsOf<D> {
   const parsed = new Map<string, unknown>();
   for (const [typed, value] of Object.entries(given)) {

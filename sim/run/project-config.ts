@@ -1,22 +1,43 @@
-/** What can be configured in a project: the default export of `orrery.config.ts`, `.js` or `.mjs`, or the content of `orrery.config.json`. */
+/**
+ * The project configuration: the default export of `orrery.config.ts`, `.js` or `.mjs`, or the content of
+ * `orrery.config.json`.
+ */
 
 type Reporter = 'list' | 'json' | 'junit' | 'html' | 'github' | 'silent';
 
-/** Paths are seen from the folder of the configuration. What is given on the command line goes first. */
+/** The settings of a project. Paths are relative to the configuration file. Command-line flags take precedence. */
 export interface ProjectConfig {
-  /** Patterns of scenario files, such as `designs/*.ts`; `!pattern` leaves some out. Default: every `*.orrery.ts`, `.js`, `.yaml` of the project. */
+  /**
+   * Glob patterns for scenario files, such as `designs/*.ts`. A pattern that starts with `!` excludes files.
+   * @defaultValue Every `*.orrery.ts`, `.js` and `.yaml` file in the project.
+   */
   readonly scenarios?: string | readonly string[];
-  /** Folder for pages and repro files. Default `orrery-report`. */
+  /**
+   * The output folder for HTML reports and repro files.
+   * @defaultValue `'orrery-report'`
+   */
   readonly out?: string;
-  /** What `orrery run` reports with; `name=path` writes to a file. Default `list`. */
+  /**
+   * The reporters of `orrery run`. `name=path` writes to a file.
+   * @defaultValue `['list']`
+   */
   readonly reporters?: readonly (Reporter | `${Reporter}=${string}`)[];
-  /** Threads at most. Default: one for each core. */
+  /**
+   * The maximum number of worker threads.
+   * @defaultValue One per CPU core.
+   */
   readonly jobs?: number;
-  /** Host time that one run of `orrery run` may take, such as `30s`. Default `10m`. */
+  /**
+   * The maximum wall-clock time for each run of `orrery run`, such as `30s`.
+   * @defaultValue `'10m'`
+   */
   readonly limit?: string;
-  /** What pages carry. Default `recorded`. */
+  /**
+   * The content of HTML reports: the `recorded` trace, or only the `seed`, from which the browser replays the run.
+   * @defaultValue `'recorded'`
+   */
   readonly pages?: 'recorded' | 'seed';
 }
 
-/** Gives back what it is given: with it, an editor knows the fields. */
+/** Returns its argument unchanged. It gives editors the type of the configuration. */
 export const defineConfig = (config: ProjectConfig): ProjectConfig => config;

@@ -1,7 +1,6 @@
 /**
- * Repro files: everything that is needed to run a run again, and to see whether it is still the same.
- *
- * The schedule is written out in full: pin the schedule, not the seed, to keep a bug.
+ * Repro files. A repro holds everything needed to repeat a run and to check that the result is unchanged. It contains
+ * the full fault schedule, because a schedule reproduces a bug more reliably than the seed that generated it.
  */
 import * as v from 'valibot';
 import { recordOf } from '../base/record-schema.ts';
@@ -18,51 +17,54 @@ import { following, orderRules, type Director, type OrderOptions } from '../worl
 import { VERSION } from './version.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
-/** Version 1 (engine 0.1.0) has no `streams`: it is of the first ones. */
+/** Version 1 (engine 0.1.0) has no `streams` field, and implies `streams: 1`. */
 const REPRO_SCHEMA_VERSION = 2;
 
-/** Everything that is needed to run a run again, as plain data. */
+/** Everything needed to reproduce a run, as plain data. */
 export type Repro = {
   schemaVersion: 1 | typeof REPRO_SCHEMA_VERSION;
   /** The scenario's name. */
   scenario: string;
-  /** The user's own scenario file, when it is not a bundled one: relative to the repro, with `/` between folders. */
+  /**
+   * The path of the scenario file, unless the scenario is bundled. It is relative to the repro and uses `/` as its
+   * separator.
+   */
   file?: string | undefined;
-  /** The same as it was named on the command line. */
+  /** The path of the scenario file as it was given on the command line. */
   given?: string | undefined;
   params: { [name: string]: unknown };
   seed: string;
-  /** How the seed becomes draws. A repro of version 1 has the streams 1. */
+  /** The version of the algorithm that derives random streams from the seed. It is 1 for a version 1 repro. */
   streams?: Streams | undefined;
-  /** The faults, each as JSON. */
+  /** The fault schedule, as JSON. */
   schedule: unknown[];
-  /** Latencies at their nominal values. */
+  /** Set if network latencies were fixed at their means. */
   noise?: 'nominal' | undefined;
-  /** Operations that clients may begin, when not all. */
+  /** The limits on client operations, if any. */
   limited?: ReproLimits | undefined;
-  /** Progress is owed from this instant on, µs, when not from where the last fault has healed. */
+  /** The time from which liveness is required, in µs, if it is not the time at which the last fault healed. */
   owedFrom?: number | undefined;
-  /** What a director decided, when there was one. */
+  /** The event order that a director chose, if there was one. */
   order?: ReproOrder | undefined;
   status: 'held' | 'violated' | 'undecided';
-  /** Ids of the violated checks, sorted. A title is a valid id too. */
+  /** The sorted ids of the violated checks. A title is a valid id too. */
   violated: string[];
-  /** How many operations clients began. */
+  /** The number of operations that clients started. */
   operations: number;
-  /** Of the whole run: 16 hexadecimal digits. */
+  /** The digest of the whole run, as 16 hexadecimal digits. */
   digest: string;
-  /** Version of the engine that ran it. */
+  /** The version of the engine that recorded the run. */
   engine: string;
-  /** Digest of the scenario's code, when it came from a file. */
+  /** The digest of the scenario's code, if it came from a file. */
   code?: string | undefined;
-  /** What else the run depends on, such as the files of its programs, each with its version or digest. */
+  /** Other inputs of the run, such as program files, each with its version or digest. */
   uses?: { [name: string]: string } | undefined;
 };
 
 type ReproLimits = {
-  /** No operation begins at this instant or later, µs. */
+  /** No operation starts at or after this time, in µs. */
   before?: number | undefined;
-  /** How many operations each client may begin, by its name. */
+  /** The maximum number of operations for each client, by name. */
   perClient?: { [client: string]: number } | undefined;
 };
 
@@ -73,7 +75,7 @@ type ReproOrder = {
   drops: number;
   duplicates: number;
   choices: number;
-  /** The index of what was chosen at each decision; zeros at the end are left out. */
+  /** The index of the alternative chosen at each decision. Trailing zeros are omitted. */
   taken: number[];
 };
 
@@ -122,7 +124,7 @@ const violatedIn = (result: RunResult): string[] =>
     .map(checkIdOf)
     .sort();
 
-/** Where a scenario came from that is not a bundled one: see the fields of a repro with these names. */
+/** The origin of a scenario that is not bundled. See the fields of `Repro` with the same names. */
 export interface ReproSource {
   readonly file?: string | undefined;
   readonly given?: string | undefined;
@@ -131,7 +133,7 @@ export interface ReproSource {
 
 const REPRO_SOURCE: OptionFields<ReproSource> = { file: true, given: true, code: true };
 
-/** The repro of a run. */
+/** Creates a repro from the result of a run. */
 export function reproOf(result: RunResult, source: ReproSource = {}): Repro {
   checkOptions(source, REPRO_SOURCE, 'reproOf');
   return {
@@ -164,14 +166,17 @@ function expectedBy(issue: v.BaseIssue<unknown>): string {
   if (issue.type !== 'strict_object') return issue.expected ?? issue.message;
   return issue.expected === 'never'
     ? `one of the fields ${Object.keys(schema.entries).join(', ')}`
-    : 'this field to be there';
+    : 'a value for this required field';
 }
 
-/** The streams of a repro: version 1 says nothing of them. */
+/** Returns the streams version of a repro. A version 1 repro does not record it. */
 const streamsOf = ({ schemaVersion, streams }: Pick<Repro, 'schemaVersion' | 'streams'>): Streams =>
   streams ?? (schemaVersion === 1 ? 1 : 2);
 
-/** Reads a repro of any version, and gives one of today's. Throws ConfigError naming the field. */
+/**
+ * Parses a repro of any schema version and upgrades it to the current one.
+ * @throws ConfigError if a field is invalid.
+ */
 export function parseRepro(value: unknown, where = 'repro'): Repro {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw new ConfigError(where, value, 'a repro: an object with scenario, seed, schedule and more');
@@ -191,7 +196,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
     throw new ConfigError(
       `${where}.violated`,
       violated,
-      status === 'violated' ? 'the checks that were' : `none, as status is ${status}`,
+      status === 'violated' ? 'the ids of the violated checks' : `none, as status is ${status}`,
     );
   try {
     parseSchedule(parsed.output.schedule);
@@ -203,7 +208,10 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
   return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro) };
 }
 
-/** What of a run's options is neither seed nor parameters nor faults: pass it on when a result or a repro is run again. */
+/**
+ * Returns the run options of a result or repro other than seed, parameters and faults. Pass them to `run` to repeat the
+ * run.
+ */
 export function variationOf({
   noise,
   streams,
@@ -242,8 +250,8 @@ export interface Replay {
 const REPLAY_OPTIONS: OptionFields<Pick<RunOptions, 'record' | 'limits'>> = { record: true, limits: true };
 
 /**
- * Runs a repro again and says what has become of it. Where a changed design does not have what the recorded order chose, it goes on
- * as usual there.
+ * Runs a repro again and reports whether the outcome has changed. If the design has changed and a recorded ordering
+ * choice is no longer available, the default choice is used.
  */
 export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOptions, 'record' | 'limits'> = {}): Replay {
   checkOptions(options, REPLAY_OPTIONS, 'replay');

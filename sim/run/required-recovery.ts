@@ -1,4 +1,7 @@
-/** Scenarios with clients owe recovery, whatever else they check: once the last fault has healed, goodput comes back. */
+/**
+ * The default recovery check. In addition to its own checks, a scenario with clients must recover its goodput after the
+ * last fault heals.
+ */
 import { ConfigError } from '../base/errors.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import type { Check } from '../check/core/check.ts';
@@ -8,24 +11,24 @@ import { userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Goodput after the faults is measured over at least this long. */
+/** The minimum period over which goodput is measured after the faults. */
 const SHORTEST_AFTERMATH: Micros = s(1);
 
 export class OwedRecovery {
-  /** Those of the scenario, and the one that it owes when it has none of its own. */
+  /** The scenario's checks, plus the default recovery check unless it declares its own. */
   readonly checks: readonly Check[];
-  /** Why nobody can say whether it recovers; undefined when somebody can, or when it owes no recovery. */
+  /** The reason why recovery cannot be evaluated. It is undefined if it can, or if recovery is not required. */
   unjudged: string | undefined;
   private readonly end: Micros;
-  /** From when on goodput has to be back; undefined when it is not judged, or the scenario itself asks for it. */
+  /** The time from which goodput must have recovered. It is undefined unless the default check was added. */
   private readonly from: Micros | undefined;
 
-  /** Throws ConfigError when two checks have one name. */
+  /** @throws ConfigError if two checks have the same name. */
   constructor(scenario: Scenario, checks: readonly Check[], healed: Micros | undefined, end: Micros) {
     const names = checks.map((check) => check.name);
     const ids = checks.map(({ name, id = name }) => id);
     const twice = [names, ids].flatMap((all) => all.filter((name, i) => all.indexOf(name) !== i))[0];
-    if (twice !== undefined) throw new ConfigError(`scenario ${scenario.name}: checks`, twice, 'each name once');
+    if (twice !== undefined) throw new ConfigError(`scenario ${scenario.name}: checks`, twice, 'unique check names');
     this.checks = checks;
     this.end = end;
     const { recovery } = scenario;
@@ -38,10 +41,10 @@ export class OwedRecovery {
     }
   }
 
-  /** The verdicts, without that on a recovery which nobody asked for: neither the scenario nor, after the faults, its clients. */
+  /** Returns the verdicts, without the default recovery check if clients sent no requests after the recovery period. */
   judged(verdicts: readonly Verdict[], operations: readonly Operation[]): readonly Verdict[] {
     if (this.from === undefined || wantedIn(userRequests(operations), this.from, this.end) > 0) return verdicts;
-    if (operations.length > 0) this.unjudged = 'clients asked for nothing that long after the faults';
+    if (operations.length > 0) this.unjudged = 'clients sent no requests after the recovery period';
     return verdicts.filter(({ check }) => check !== GOODPUT_RETURNS);
   }
 }

@@ -1,4 +1,4 @@
-/** What a run leaves behind: plain, versioned data. Every report, the replay and the page read this and nothing else. */
+/** The result of a run, as plain, versioned data. It is the only input of every report and of replay. */
 import type { Micros } from '../base/time.ts';
 import type { Verdict, Status } from '../check/core/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -14,23 +14,25 @@ import type { PrintedLines } from '../world/output.ts';
 import type { Traffic } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
-/** Bumped when a field changes its meaning. */
+/** The version of the result's schema. It is incremented when a field changes its meaning. */
 export const RESULT_SCHEMA_VERSION = 1;
 
 export interface FaultOutcome {
   readonly id: string;
-  /** One line for people. */
+  /** A one-line description of the fault. */
   readonly text: string;
-  /** The same with all names, where that line has only a few of them. */
+  /** The description with all node names, if `text` abbreviates them. */
   readonly whole?: string;
   readonly at: Micros;
-  /** Absent when it lasts to the end of the run or has no length. */
+  /** The end of the fault. It is absent if the fault is instantaneous or lasts until the end of the run. */
   readonly until?: Micros;
-  /** Names of the nodes that it aims at. */
+  /** The names of the nodes that the fault targets. */
   readonly nodes: readonly string[];
-  /** Deliveries, timers, reads and lifecycles that it changed. 0: the planned fault had no effect. */
+  /**
+   * The number of deliveries, timers, reads and lifecycle events that the fault changed. 0 means that it had no effect.
+   */
   readonly effects: number;
-  /** What its targets were doing when it began and when it ended, each once. */
+  /** The distinct roles and phases of the targets when the fault started and ended. */
   readonly struck?: readonly Sighting[];
 }
 
@@ -48,20 +50,20 @@ export interface RunResult {
   readonly scenario: string;
   readonly question: string;
   readonly params: Readonly<Record<string, unknown>>;
-  /** Names of the parameters that are durations, in µs. */
+  /** The names of the parameters that are durations, in µs. */
   readonly durations?: readonly string[];
   readonly seed: string;
-  /** Present when the seed became draws as in version 0.1.0. */
+  /** Present if the random streams were derived from the seed as in version 0.1.0. */
   readonly streams?: 1;
-  /** Present when latencies were at their nominal values. */
+  /** Present if network latencies were fixed at their means. */
   readonly noise?: 'nominal';
-  /** Present when operations were withheld from clients: which they could begin. */
+  /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
-  /** Present when progress was owed from another instant on than that at which the last fault had healed, µs. */
+  /** The time from which liveness was required, in µs, if it is not the time at which the last fault healed. */
   readonly owedFrom?: Micros;
-  /** Present when a director decided what happened next: how it decided. */
+  /** The event order that a director chose, if there was one. */
   readonly order?: ChosenOrder;
-  /** The schedule that ran, as `parseSchedule` reads it. */
+  /** The fault schedule, in the format that `parseSchedule` reads. */
   readonly schedule: readonly unknown[];
   readonly faults: readonly FaultOutcome[];
   readonly healedAt?: Micros;
@@ -71,14 +73,14 @@ export interface RunResult {
   readonly baseline?: true;
   /** Checks that have no verdict because they do not apply to a run without faults. Absent if there are none. */
   readonly notApplicable?: readonly { readonly check: string; readonly id: string }[];
-  /** violated if any check is; else undecided if any is; else held. */
+  /** `violated` if any check is violated, otherwise `undecided` if any is undecided, otherwise `held`. */
   readonly status: Status;
   readonly verdicts: readonly Verdict[];
   readonly expectation: {
     readonly text: string;
     readonly met: boolean;
     readonly why: string;
-    /** Names of the checks that are to be violated, what the scenario demonstrates first; none when all are to hold. */
+    /** The checks that are expected to be violated, the main one first. It is empty if all are expected to hold. */
     readonly checks?: readonly string[];
   };
   readonly nodes: readonly {
@@ -88,27 +90,30 @@ export interface RunResult {
     readonly region: string;
     readonly phase: string;
     readonly status: string;
-    /** What it has at the end of the run, when its actor tells: open connections, files. */
+    /** The node's resources at the end of the run, such as open connections and files, if its actor reports them. */
     readonly inventory?: Readonly<Record<string, readonly string[]>>;
-    /** How its clock went, when the run was recorded and the clock did not show true time throughout. */
+    /** The changes of the node's clock, if the run was recorded and the clock ever differed from true time. */
     readonly clock?: readonly ClockTurn[];
   }[];
-  /** What nodes were doing whenever a fault began or ended, and at the end of the run: each role and phase once. */
+  /** The distinct roles and phases that nodes had when any fault started or ended, and at the end of the run. */
   readonly phases?: readonly Sighting[];
   readonly operations: readonly Operation[];
-  /** Requests that were due and never begun, because their client still waited in an outage; absent when there are none. */
+  /**
+   * The requests that were due but never sent, because their client was still waiting during an outage. Absent if there
+   * are none.
+   */
   readonly neverBegun?: readonly NeverBegun[];
-  /** What it depends on beside the scenario's code, by name, each with its version or digest; absent when there is nothing. */
+  /** The run's inputs other than the scenario's code, each with its version or digest. Absent if there are none. */
   readonly uses?: Readonly<Record<string, string>>;
-  /** What the nodes' programs have printed; absent when none has. */
+  /** The output that the nodes' programs printed. Absent if there is none. */
   readonly output?: PrintedLines;
   readonly metrics: MetricsJson;
   readonly network: NetworkTotals;
   readonly engine: EngineStatistics;
-  /** Present when it was counted. */
+  /** The traffic counts per link, if they were enabled. */
   readonly traffic?: Traffic;
   readonly trace?: TraceData;
   readonly digest: string;
-  /** What a careful reader should know before trusting the verdicts: failures that nobody handled, checks that could not be made. */
+  /** Caveats about the verdicts, such as unhandled failures and checks that could not be evaluated. */
   readonly warnings: readonly string[];
 }

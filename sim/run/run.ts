@@ -1,4 +1,7 @@
-/** `run`: the one function that simulates. Pure: the same scenario, seed, parameters and faults give the same result everywhere. */
+/**
+ * `run`, the only function that simulates. It is pure: the same scenario, seed, parameters and faults give the same
+ * result on every machine.
+ */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import { guarded, isNoFaultOfTheRun } from '../base/guarded.ts';
@@ -47,37 +50,68 @@ import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
 export interface RunOptions {
-  /** Everything drawn derives from it. Required: nothing is ever drawn from the host. */
+  /** The seed from which all randomness derives. It is required, because a run never uses the host's randomness. */
   readonly seed: string;
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Replaces the scenario's own faults. */
+  /**
+   * The faults to inject.
+   * @defaultValue The scenario's own faults.
+   */
   readonly faults?: readonly Fault[];
   /**
    * Treats a run with `faults: []` as the baseline: the scenario's `expect` is ignored, and so are `sometimes` checks that were not met.
    * @defaultValue true if the scenario has faults of its own
    */
   readonly baseline?: boolean;
-  /** Record a trace with every node's state changes: true, or what to keep of it. Default false, the fast path. */
+  /**
+   * Whether to record a trace of events and state changes. An object limits what is kept. Runs without a trace are
+   * faster.
+   * @defaultValue `false`
+   */
   readonly record?: boolean | TraceOptions;
-  /** Count calls and messages by link and time, into `traffic` of the result. It changes no digest. Default: as `record`, so false on the fast path. */
+  /**
+   * Whether to count calls and messages by link and time, in the result's `traffic`. This does not change the digest.
+   * @defaultValue `true` if the run is recorded, otherwise `false`.
+   */
   readonly traffic?: boolean | TrafficOptions;
   readonly limits?: Partial<Limits>;
-  /** Latencies drawn, or each at its mean: to see whether a failure needs the luck of the network. Default `drawn`. */
+  /**
+   * Whether network latencies are sampled (`drawn`) or fixed at their means (`nominal`). It shows whether a failure
+   * depends on jitter.
+   * @defaultValue `'drawn'`
+   */
   readonly noise?: 'drawn' | 'nominal';
-  /** Operations that clients may begin: to see whether a failure needs the others. Default: all. */
+  /**
+   * Limits the operations that clients may start. It shows which operations a failure depends on.
+   * @defaultValue No limit.
+   */
   readonly operations?: OperationLimits;
-  /** Decides the order of arrivals and timers, instead of the latencies that are drawn. Default: nobody. */
+  /**
+   * A scheduler that chooses the order of message arrivals and timers.
+   * @defaultValue None: sampled latencies determine the order.
+   */
   readonly director?: Director;
-  /** From `at` on everything is drawn again, as `salt` (a whole number) says: the same past, another future. */
+  /**
+   * Reseeds all random streams at time `at` with the integer `salt`. The run has the same past and a different future.
+   * @defaultValue No reseeding.
+   */
   readonly redraw?: { readonly at: Micros; readonly salt: number };
-  /** Progress is owed from this instant on, µs: to judge a run without some faults as the one with them. Default: when the last fault has healed. */
+  /**
+   * The time from which liveness is required, in µs. It lets a run with fewer faults be checked in the same way as the
+   * original.
+   * @defaultValue The time at which the last fault heals.
+   */
   readonly owedFrom?: Micros;
-  /** How the seed becomes draws: 1 as version 0.1.0 did, for runs that it recorded. Default 2. */
+  /**
+   * The version of the algorithm that derives random streams from the seed. Use 1 to repeat runs that Orrery 0.1.0
+   * recorded.
+   * @defaultValue `2`
+   */
   readonly streams?: Streams;
 }
 
 const RUN_OPTIONS: OptionFields<RunOptions> = {
-  seed: 'a text, from which everything drawn derives',
+  seed: 'a string that seeds all randomness',
   params: true,
   faults: true,
   baseline: true,
@@ -93,13 +127,15 @@ const RUN_OPTIONS: OptionFields<RunOptions> = {
 };
 
 /**
- * Runs a scenario. Throws ConfigError for bad parameters or faults and SimulationError when the simulated program breaks a
- * rule or passes a limit; a violated property is not an error but part of the result.
+ * Runs a deterministic simulation of a scenario and evaluates its checks. A violated check is part of the result, and
+ * not an error.
+ * @throws ConfigError if a parameter or fault is invalid.
+ * @throws SimulationError if the simulated program breaks a rule or exceeds a limit.
  */
 export function run(scenario: Scenario, options: RunOptions): RunResult {
   checkOptions(options, RUN_OPTIONS, 'run');
   const { seed, record = false, redraw } = options;
-  if (typeof seed !== 'string' || seed === '') throw new ConfigError('seed', seed, 'a non-empty text');
+  if (typeof seed !== 'string' || seed === '') throw new ConfigError('seed', seed, 'a non-empty string');
   const limits = limitsFrom({ ...scenario.limits, ...options.limits });
   const params = readParams(scenario.params, options.params);
   const end = guarded('duration', () => scenario.duration(params));
@@ -174,7 +210,7 @@ function worldOf(options: RunOptions, trace: Trace | undefined, { maxPending }: 
   return new World({ seed: seedFor(seed, streams), trace, maxPending, noise, operations, traffic });
 }
 
-/** Handles every event until `end`, in the order of their instants or of who directs. */
+/** Handles every event until `end`, in time order or in the order that the director chooses. */
 function played(
   world: World,
   { operations, director }: RunOptions,
@@ -190,12 +226,15 @@ function played(
           ? { engine: runUntil(world.queue, end, limits, dispatch), order: undefined }
           : runDirected(world, director, end, limits, dispatch),
       ),
-    // A value that we refuse an actor is its failure, as any other.
+    // A ConfigError caused by an actor's own code is a failure of the run, like any other exception.
     (error) => isNoFaultOfTheRun(error) && isWorldAtWork(world),
   );
 }
 
-/** The same run without faults and checks; undefined when it breaks off. Nobody chooses its order: that was chosen for the other events. */
+/**
+ * Repeats the run without faults and checks, and returns undefined if it aborts. The director is dropped, because its
+ * choices apply to other events.
+ */
 function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefined {
   const { director: _, ...options } = given;
   const unjudged: Scenario = { ...scenario, checks: () => [], expect: () => ({ kind: 'holds' }), recovery: false };
@@ -216,15 +255,17 @@ function warningsOf(
 ): string[] {
   const warnings: string[] = [];
   const { count, first } = world.unhandled;
-  if (count > 0)
-    warnings.push(`${count} background flows ended with a failure that they did not handle, the first of ${first}`);
-  if (verdicts.length === 0) warnings.push('no check judged this run');
-  if (recovery.unjudged !== undefined) warnings.push(`recovery was not judged: ${recovery.unjudged}`);
+  if (count > 0) warnings.push(`${count} background flows ended with an unhandled failure; the first was in ${first}`);
+  if (verdicts.length === 0) warnings.push('no check was evaluated in this run');
+  if (recovery.unjudged !== undefined) warnings.push(`recovery was not evaluated: ${recovery.unjudged}`);
   for (const { id, at } of planned) if (at >= end) warnings.push(`${id} begins after the end of the run`);
   return warnings;
 }
 
-/** An answer that takes so many of its user's usual intervals is no longer one of the ordinary ups and downs of a busy service. */
+/**
+ * A response that takes this many of its user's usual request intervals indicates an outage, and not normal variation
+ * under load.
+ */
 const OUTAGE = 30;
 
 interface Finished {
@@ -308,7 +349,7 @@ function conclude(
   };
 }
 
-/** The fields of a result that say what the checks found and whether the scenario expected it. */
+/** Returns the fields of a result that say what the checks found and whether the scenario expected it. */
 function answerOf(
   scenario: Scenario,
   { params, verdicts, recoveries, isBaseline, notApplicable }: Finished,
@@ -324,7 +365,7 @@ function answerOf(
   };
 }
 
-/** Violated if any check is; else undecided if any is; else held. */
+/** Returns `violated` if any check is violated, otherwise `undecided` if any is undecided, otherwise `held`. */
 const statusOf = (verdicts: readonly Verdict[]): RunResult['status'] =>
   (['violated', 'undecided'] as const).find((status) => verdicts.some((one) => one.status === status)) ?? 'held';
 
@@ -369,7 +410,7 @@ function faultOutcome(fault: Fault, injector: Injector, world: World): FaultOutc
   };
 }
 
-/** Every event as it was handled, then the state and the disk that each node ended with. */
+/** Returns the run's digest, which covers every handled event and then the final state and disk of each node. */
 function digestOf(world: World): string {
   const states = new StateDigest(world.digest);
   for (const node of world.nodes) {

@@ -1,4 +1,6 @@
-/** What a nemesis needs to know of a scenario: its world is built, and not run. */
+/**
+ * The information that the nemesis (the random fault generator) needs about a scenario. The world is built but not run.
+ */
 import { guarded } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
 import { scheduleStream, drawSchedule } from '../faults/nemesis/generate-schedule.ts';
@@ -13,21 +15,27 @@ import { World } from '../world/world.ts';
 
 export interface NemesisOf {
   readonly topology: NemesisTopology;
-  /** The scenario's limits; `quietAfter` leaves time for the recovery that it owes. */
+  /** The scenario's limits on faults. `quietAfter` leaves time for the required recovery. */
   readonly limits: NemesisLimits;
-  /** The profiles that its claims cover. */
+  /** The fault profiles under which the scenario's checks are expected to apply. */
   readonly profiles: readonly NemesisProfile[];
-  /** Schedule `k` of `seed`: always the same. */
+  /** Generates fault schedule number `k` for `seed`. The result is deterministic. */
   draw(profile: NemesisProfile, seed: string, k: number): FaultSchedule;
 }
 
-/** Time to heal and then to show it: a quarter of the run, or the recovery owed and an eighth of the run; at most 60 % of the run. */
+/**
+ * Returns the fault-free time at the end of a run: a quarter of the run or, if longer, the recovery time plus an
+ * eighth. It is at most 60 % of the run.
+ */
 const quietAfter = (recovery: Micros | false, end: Micros): Micros => {
   const owed = recovery === false ? 0 : recovery + Math.ceil(end / 8);
   return Math.min(Math.floor(end * 0.6), Math.max(Math.ceil(end / 4), owed));
 };
 
-/** The nemesis's view of a scenario. Throws ConfigError for bad parameters. */
+/**
+ * Returns the topology, limits and profiles for generating random faults for a scenario.
+ * @throws ConfigError if a parameter is invalid.
+ */
 export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, unknown>>): NemesisOf {
   const params = readParams(scenario.params, given);
   const end = guarded('duration', () => scenario.duration(params));
@@ -51,6 +59,6 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
   };
 }
 
-/** The nodes of a scenario's world and the length of its run. */
+/** Returns the nodes of a scenario and the duration of its run. */
 export const topologyOf = (scenario: Scenario, params?: Readonly<Record<string, unknown>>): NemesisTopology =>
   nemesisOf(scenario, params).topology;

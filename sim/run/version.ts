@@ -1,2 +1,4 @@
-/** Version of the engine: part of every result and repro. Equal to package.json's (a test holds them together). */
+/**
+ * The engine's version, which every result and repro includes. A test keeps it equal to the version in package.json.
+ */
 export const VERSION = '0.3.0';
