@@ -1,6 +1,6 @@
 /**
- * The door of the reports: results in, text out.
- *
+ * Reporters that format results as terminal text, JSON, JUnit XML, Markdown and HTML, and exporters for traces and
+ * metrics.
  * @module orrery/reports
  */
 export type { BrokenEntry, ReportEntry, RunEntry } from './formats/entry.ts';

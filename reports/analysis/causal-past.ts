@@ -1,6 +1,7 @@
 /**
- * The causal past of an event: everything that could have had a part in it (Lamport's happened-before). Within a node what came
- * earlier precedes what came later; a message's sending precedes its arrival, an event what it scheduled.
+ * Computes the causal past of an event: every event that could have influenced it (Lamport's happened-before relation).
+ * Events on one node are ordered by time, a send precedes its delivery, and an event precedes the events that it
+ * schedules.
  */
 
 export interface CausalColumns {
@@ -9,14 +10,14 @@ export interface CausalColumns {
   readonly sending: ArrayLike<number>;
 }
 
-/** `flags[row]` is 1 for the rows of the past, the row itself included. */
+/** Returns flags indexed by row: 1 for `row` itself and for every row in its causal past. */
 export function causalPast({ node, cause, sending }: CausalColumns, row: number): Uint8Array {
   const flags = new Uint8Array(node.length + 1);
   if (row < 1 || row > node.length) return flags;
-  /** By node: everything up to this row is in the past. */
+  /** For each node, the last row that is known to be in the causal past. */
   const reached = new Map<number, number>();
   flags[row] = 1;
-  // Causes come before their effects, so one pass backwards finds all.
+  // Causes precede their effects, so one backward pass is enough.
   for (let at = row; at > 0; at--) {
     const i = at - 1;
     const where = node[i] as number;

@@ -1,8 +1,8 @@
 /**
- * Series for the charts: latency percentiles, rates, queue lengths over virtual time.
+ * Builds the data series for the charts: latency percentiles, rates and queue lengths over virtual time.
  *
- * A percentile of a handful of operations is noise that looks like a fact, so a bucket gives percentiles only from
- * ENOUGH_OPERATIONS on; the operations of thinner buckets are shown one by one.
+ * A percentile of a few samples is mostly noise, so a bucket has percentiles only if it contains at least
+ * ENOUGH_OPERATIONS operations. The operations of sparser buckets are plotted as individual points.
  */
 import { userRequests } from '../../sim/history/client-groups.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
@@ -17,7 +17,7 @@ import { niceWidth } from '../base/nice-width.ts';
 import { isQueue } from './queue-growth.ts';
 import { hostOf } from './steps.ts';
 
-/** Operations that a bucket needs before its percentiles are drawn. */
+/** The minimum number of operations in a bucket for its percentiles to be plotted. */
 const ENOUGH_OPERATIONS = 200;
 const MOST_BUCKETS = 120;
 const FEWEST_BUCKETS = 8;
@@ -28,18 +28,18 @@ type Column = readonly (number | null)[];
 
 export interface LatencySeries {
   readonly bucketUs: Micros;
-  /** Middle of each bucket. */
+  /** The midpoint of each bucket. */
   readonly at: readonly Micros[];
-  /** µs; null where the bucket is too thin. */
+  /** Latency in µs, or null where the bucket has too few operations. */
   readonly p50: Column;
   readonly p95: Column;
   readonly p99: Column;
   readonly max: Column;
-  /** Operations of thin buckets: completion and latency. */
+  /** The completion time and latency of each operation in a sparse bucket. */
   readonly points: readonly (readonly [Micros, Micros])[];
-  /** Points left out because there were more than can be drawn. */
+  /** The number of points that were dropped to stay within the drawing limit. */
   readonly pointsOmitted: number;
-  /** When clients gave up. */
+  /** The times at which operations timed out. */
   readonly timeouts: readonly Micros[];
 }
 
@@ -55,16 +55,16 @@ export interface RateSeries {
 export interface LevelLine {
   readonly name: string;
   readonly bucketUs: Micros;
-  /** The greatest level in each bucket; of shares the mean. */
+  /** The maximum value in each bucket, or the mean for a utilisation. */
   readonly values: readonly number[];
 }
 
-/** Levels of one unit, on one chart. */
+/** A chart of gauges that have the same unit. */
 export interface LevelChart {
   readonly title: string;
-  /** What one is. */
+  /** The unit shown on the y axis. */
   readonly unit: string;
-  /** Levels are shares of what would be full, from 0 to 1. */
+  /** True if the values are fractions of a capacity, from 0 to 1. */
   readonly share: boolean;
   readonly series: readonly LevelLine[];
   readonly omitted: number;
@@ -75,7 +75,7 @@ export interface LatencyRow {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
-  /** µs, of those that succeeded. */
+  /** Latency of the successful operations, in µs. */
   readonly p50: Micros;
   readonly p95: Micros;
   readonly p99: Micros;
@@ -105,7 +105,10 @@ export function chartsOf(result: RunResult): Charts {
 
 const succeeded = (operations: readonly Operation[]): Operation[] => operations.filter((op) => op.outcome === 'ok');
 
-/** The narrowest width at which most operations are in thick buckets; narrow all the same when that would leave too few. */
+/**
+ * Returns the narrowest bucket width at which most operations fall into dense buckets. If that would leave too few
+ * buckets, returns a narrow width anyway.
+ */
 function latencyWidth(operations: readonly Operation[], end: Micros): Micros {
   for (let width = niceWidth(end / MOST_BUCKETS); end / width >= FEWEST_BUCKETS; width = niceWidth(width + 1)) {
     const counts = Array.from({ length: Math.ceil((end + 1) / width) }, () => 0);
@@ -172,7 +175,7 @@ function rateOf(operations: readonly Operation[], end: Micros): RateSeries {
 
 type Gauge = MetricsJson['gauges'][number];
 
-/** The gauges with a series that went highest; those that never moved tell nothing. */
+/** Charts the gauges with the highest values. Gauges that stayed at zero are omitted. */
 function levelsOf({ metrics }: RunResult): readonly LevelChart[] {
   const moved = metrics.gauges.filter((gauge) => gauge.series !== undefined && gauge.max > 0);
   const kindOf = ({ name, capacity = Infinity }: Gauge): string =>
@@ -180,9 +183,9 @@ function levelsOf({ metrics }: RunResult): readonly LevelChart[] {
   const of = (kind: string): readonly Gauge[] => moved.filter((gauge) => kindOf(gauge) === kind);
   return [
     levelChart('Queues', 'waiting', of('queue')),
-    levelChart('Utilisation', 'share of the servers at work', of('share'), true),
-    levelChart('Busy', 'at work', of('busy')),
-    levelChart('Other levels', 'level', of('other')),
+    levelChart('Utilisation', 'fraction of servers busy', of('share'), true),
+    levelChart('Busy', 'in progress', of('busy')),
+    levelChart('Other gauges', 'level', of('other')),
   ].filter((chart) => chart.series.length > 0);
 }
 
@@ -193,7 +196,7 @@ function levelChart(title: string, unit: string, gauges: readonly Gauge[], share
   return { title, unit, share, series, omitted: ranked.length - series.length };
 }
 
-/** More buckets than this are not told apart on a chart. */
+/** The maximum number of buckets that a chart can show distinctly. */
 const MOST_LEVELS = 256;
 
 function levelLine({ scope, name, capacity = 1, series }: Gauge, share: boolean): LevelLine {
@@ -209,7 +212,7 @@ function levelLine({ scope, name, capacity = 1, series }: Gauge, share: boolean)
   return { name: [scope, what].filter((part) => part !== '').join(' '), bucketUs: bucketUs * merged, values: shown };
 }
 
-/** Latency by operation, over the whole run. */
+/** Returns latency statistics for each operation name over the whole run. */
 export function latencyTable(operations: readonly Operation[]): readonly LatencyRow[] {
   const names = [...new Set(operations.map((op) => op.f))].sort();
   return names.map((f) => {
@@ -228,7 +231,7 @@ export function latencyTable(operations: readonly Operation[]): readonly Latency
   });
 }
 
-/** Sessions of clients, by the node that they run on. */
+/** Counts the client sessions and the nodes that they run on. */
 export const sessionCount = (operations: readonly Operation[]): { clients: number; hosts: number } => {
   const clients = new Set(operations.map((op) => op.client));
   return { clients: clients.size, hosts: new Set([...clients].map(hostOf)).size };

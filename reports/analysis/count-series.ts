@@ -1,4 +1,4 @@
-/** What nodes count over time, such as attempts and retries, added up over all nodes: the rate of each. */
+/** Rates of counters such as attempts and retries, summed over all nodes. */
 import type { Micros } from '../../sim/base/time.ts';
 import { niceWidth } from '../base/nice-width.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
@@ -11,12 +11,12 @@ export interface CountSeries {
 
 const MOST = 6;
 
-/** Undefined when nobody counts. */
+/** Returns undefined if no counter has a non-zero time series. */
 export function countSeries({ counters }: MetricsJson, end: Micros): CountSeries | undefined {
   const kept = counters.filter(({ series, value }) => series !== undefined && value > 0);
   if (kept.length === 0) return undefined;
   const widest = Math.max(...kept.map(({ series }) => series?.bucketUs ?? 1));
-  // Whole buckets, about a hundred of them.
+  // Use a multiple of the widest source bucket, giving about 100 buckets.
   const bucketUs = widest * Math.max(1, Math.round(niceWidth(end / 100) / widest));
   const names = [...new Set(kept.map(({ name }) => name))];
   const totals = names.map((name) => ({ name, perSecond: ratesOf(name, kept, bucketUs) }));

@@ -1,4 +1,4 @@
-/** Losses in words: what a client had been told is done, and what undid it. */
+/** Describes data loss: an operation that was acknowledged to a client, and the event that lost it. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { LossCause } from '../../sim/check/core/loss.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
@@ -11,15 +11,15 @@ import { readerOf } from './trace-reader.ts';
 export interface Loss {
   readonly at: Micros;
   readonly node: string;
-  /** What happened, as a sentence without its full stop. */
+  /** A description of the loss, as a sentence without a full stop. */
   readonly text: string;
-  /** The fault that did it, which the text names. */
+  /** The id of the fault that caused the loss. `text` mentions it. */
   readonly fault?: string;
-  /** The row of the trace, 0 when there is none. */
+  /** The trace row of the loss, or 0 if it was not recorded. */
   readonly row: number;
 }
 
-/** What lost the first operation that a verdict calls lost, where that is known. */
+/** For each verdict that reports lost operations, returns the cause of the first loss, if it is known. */
 export const lossesOf = remembered(
   (result: RunResult): ReadonlyMap<Verdict, Loss> =>
     new Map(
@@ -33,16 +33,16 @@ export const lossesOf = remembered(
 
 function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
   const { at, node } = cause;
-  const among = `${askedText(lost)} among it`;
+  const among = `including ${askedText(lost)}`;
   if (cause.kind === 'failover') {
     const { was, became } = cause;
-    const text = `${node} becomes ${became} (was ${was}) and gives up what the others do not have, ${among}`;
+    const text = `${node} becomes ${became} (was ${was}) and discards its unreplicated data, ${among}`;
     return { at, node, text, row: rowOf(result, 'phase', cause) };
   }
   const [crash, ...others] = cause.faults.flatMap((id) => result.faults.find((fault) => fault.id === id) ?? []);
   const named = crash === undefined ? `${node} crashes` : faultLine(crash);
   const why = others.length === 0 ? '' : ` because of ${others.map(faultLine).join(' and ')}`;
-  const text = `${named}: what ${node} had not ${why === '' ? 'synced' : `on its disk${why}`} is gone, ${among}`;
+  const text = `${named}: ${node} loses the data that it had not ${why === '' ? 'synced' : `persisted${why}`}, ${among}`;
   return { at, node, text, row: rowOf(result, 'crash', cause), ...(crash === undefined ? {} : { fault: crash.id }) };
 }
 
@@ -54,5 +54,5 @@ function rowOf({ trace }: RunResult, kind: 'phase' | 'crash', { at, node }: Loss
   return 0;
 }
 
-/** `f1: partition …`, unless the text names the fault already. */
+/** Returns the fault's description, prefixed with its id unless it already starts with it: `f1: partition …`. */
 export const faultLine = ({ id, text }: FaultOutcome): string => (text.startsWith(id) ? text : `${id}: ${text}`);

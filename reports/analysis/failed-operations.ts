@@ -1,7 +1,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 
-/** Operations that clients did not get done in a window, in the order in which they learned it. */
+/** Returns the operations that failed or timed out between `from` and `to`, in order of completion. */
 export const unansweredIn = (operations: readonly Operation[], from: Micros, to: Micros): readonly Operation[] =>
   operations
     .filter((op) => op.completedAt >= from && op.completedAt <= to && (op.outcome === 'info' || op.outcome === 'fail'))

@@ -1,22 +1,29 @@
-/** What part a fault had in the failure, in a word or two. */
+/** Describes the role of a fault in a failure. */
 import { inForceAtFailure, type Headline } from './headline.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 
 export interface FaultPart {
   readonly inForce: boolean;
-  /** `in force`, `lost it`, `over`, `not yet`; empty when there was no failure, or nothing to say. */
+  /**
+   * One of `active`, `caused the loss`, `ended` or `not started`. Empty if the run did not fail or the fault had no
+   * effect.
+   */
   readonly text: string;
 }
 
 export function faultPart(fault: FaultOutcome, told: Headline): FaultPart {
   const { at, loss } = told;
   if (at === undefined) return { inForce: false, text: '' };
-  if (inForceAtFailure(fault, told)) return { inForce: true, text: loss?.fault === fault.id ? 'lost it' : 'in force' };
-  return { inForce: false, text: fault.at > at ? 'not yet' : fault.effects === 0 ? '' : 'over' };
+  if (inForceAtFailure(fault, told))
+    return { inForce: true, text: loss?.fault === fault.id ? 'caused the loss' : 'active' };
+  return { inForce: false, text: fault.at > at ? 'not started' : fault.effects === 0 ? '' : 'ended' };
 }
 
-/** From what became of the run without each fault. One without which the run was undecided may be needed or not. */
+/**
+ * Returns the heading of the fault table, given the outcome of the run without each fault. If such a run was undecided,
+ * the fault may or may not be needed.
+ */
 export function neededTitle(withoutEach: readonly NecessityRow['without'][]): string {
   const needed = withoutEach.filter((became) => became === 'passes' || became === 'other failure').length;
   const undecided = withoutEach.filter((became) => became === 'undecided').length;
@@ -26,6 +33,6 @@ export function neededTitle(withoutEach: readonly NecessityRow['without'][]): st
   return `Faults: ${needed} of ${withoutEach.length} ${needed === 1 ? 'is' : 'are'} needed for this failure${more}`;
 }
 
-/** Of a loss everything from the acknowledgement on may have had a part in it. */
+/** Returns the heading of the role column. For data loss, any fault after the acknowledgement may have contributed. */
 export const partTitle = ({ acknowledged, loss }: Headline): string =>
   acknowledged === undefined ? 'at the failure' : `from acknowledgement to ${loss === undefined ? 'the end' : 'loss'}`;

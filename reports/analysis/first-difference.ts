@@ -1,21 +1,21 @@
-/** Where two runs part: the first event that one has and the other has not. */
+/** Finds the first event at which two runs diverge. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { TraceData } from '../../sim/trace/trace.ts';
 import { rowText } from './row-text.ts';
 import { TraceReader, type TraceRow } from './trace-reader.ts';
 
 export interface Parting {
-  /** Row and text in either run; absent: that one had ended, or its recording had. */
+  /** The diverging event in each run. Absent if that run, or its recording, had already ended. */
   readonly first?: { readonly row: number; readonly at: Micros; readonly text: string };
   readonly second?: { readonly row: number; readonly at: Micros; readonly text: string };
-  /** Events that are the same in both before. */
+  /** The number of identical events before the divergence. */
   readonly same: number;
 }
 
-/** A fault's own beginning and end are what was changed, not what became of it. */
+/** The start and end of a fault are the edit itself, not a consequence of it, so they are skipped. */
 const isPlanned = ({ kind }: TraceRow): boolean => kind === 'fault-begin' || kind === 'fault-end';
 
-/** Undefined when every event is the same. */
+/** Returns undefined if all events are identical. */
 export function firstDifference(first: TraceData, second: TraceData): Parting | undefined {
   const [a, b] = [new TraceReader(first), new TraceReader(second)];
   let [i, j, same] = [1, 1, 0];

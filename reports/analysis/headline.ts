@@ -1,4 +1,4 @@
-/** What a reader must learn first: the property, and the sentence that names the two facts that contradict it. */
+/** The headline of a run: the leading check and one sentence that explains its verdict. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Status, Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -9,28 +9,33 @@ import { remembered } from '../base/memoize.ts';
 
 export interface Headline {
   readonly status: Status;
-  /** The verdict that it is about; absent when everything held. */
+  /** The verdict that the headline describes. Absent if all checks held. */
   readonly verdict?: Verdict;
   readonly sentence: string;
-  /** The first event that no legal behaviour explains; of a loss, the instant that lost it, if that is known. */
+  /**
+   * The time of the first event that no valid behaviour explains. For data loss, the time of the loss, if it is known.
+   */
   readonly at?: Micros;
-  /** Of a loss: the operation that was acknowledged, and lost later. */
+  /** For data loss, the operation that was acknowledged and later lost. */
   readonly acknowledged?: Operation;
-  /** Of a loss: what lost it, if that is known. */
+  /** For data loss, its cause, if it is known. */
   readonly loss?: Loss;
 }
 
-/** Safety with a witness explains most, then what never happened, then service levels. */
+/** Verdict kinds, most informative first: safety checks with a witness, then liveness, then SLOs. */
 const EXPLAINS: readonly Verdict['kind'][] = ['history', 'always', 'eventually', 'slo', 'sometimes'];
 
 const rank = (verdict: Verdict): number =>
   (verdict.witness === undefined ? EXPLAINS.length : 0) + EXPLAINS.indexOf(verdict.kind);
 
-/** The violated verdict that the expectation names first, else the earliest, else the one that explains most. */
+/**
+ * Returns the verdict to report first: the one that the expectation names first, otherwise the earliest, otherwise the
+ * most informative.
+ */
 export function leadingVerdict(result: RunResult): Verdict | undefined {
   const candidates = result.verdicts.filter((verdict) => verdict.status === result.status);
   if (result.status === 'held') return undefined;
-  // Results of version 0.1 do not list them: there the earliest leads.
+  // Results from version 0.1 do not list the expected checks, so the earliest verdict leads.
   const expected = result.expectation.checks ?? [];
   const place = ({ check }: Verdict): number => (expected.includes(check) ? expected.indexOf(check) : NEVER);
   return candidates.toSorted(
@@ -42,7 +47,7 @@ export const headline = remembered((result: RunResult): Headline => {
   const verdict = leadingVerdict(result);
   if (verdict === undefined) {
     const { met, text } = result.expectation;
-    // What was to break and did not is the news.
+    // If the run was expected to fail but passed, the headline says so.
     const sentence = met ? heldSentence(result) : `${heldSentence(result)} The scenario expects a run that ${text}.`;
     return { status: result.status, sentence };
   }
@@ -59,7 +64,7 @@ export const headline = remembered((result: RunResult): Headline => {
   };
 });
 
-/** When it failed, as names and instants: a loss has two. */
+/** Returns the labelled times of the failure. Data loss has two: the acknowledgement and the loss. */
 export function failureInstants({
   at,
   acknowledged,
@@ -69,17 +74,20 @@ export function failureInstants({
   if (acknowledged === undefined) return [['failed at', instant(at)]];
   return [
     ['acknowledged at', instant(acknowledged.completedAt)],
-    loss === undefined ? ['gone', 'by the end of the run'] : ['lost at', instant(loss.at)],
+    loss === undefined ? ['lost', 'by the end of the run'] : ['lost at', instant(loss.at)],
   ];
 }
 
-/** `at 5.2000 s`, `acknowledged at 4.7096 s, lost at 5.0000 s`. */
+/** Formats the time of the failure: `at 5.2000 s`, or `acknowledged at 4.7096 s, lost at 5.0000 s`. */
 export const failureText = (told: Headline): string =>
   failureInstants(told)
     .map(([name, at]) => `${name === 'failed at' ? 'at' : name} ${at}`)
     .join(', ');
 
-/** Whether a fault was in force when it failed: of a loss, at any time from the acknowledgement to the loss, or to the end. */
+/**
+ * Returns true if the fault was active at the time of the failure. For data loss, any time counts from the
+ * acknowledgement to the loss, or to the end of the run if the time of the loss is unknown.
+ */
 export function inForceAtFailure(fault: FaultOutcome, { at, acknowledged, loss }: Headline): boolean {
   if (at === undefined || fault.effects === 0) return false;
   const to = acknowledged === undefined ? at : (loss?.at ?? NEVER);
@@ -88,12 +96,12 @@ export function inForceAtFailure(fault: FaultOutcome, { at, acknowledged, loss }
 
 function heldSentence(result: RunResult): string {
   const { verdicts, operations, engine, faults } = result;
-  const checks = verdicts.length === 0 ? 'No check was asked' : `${counted(verdicts.length, 'check')} held`;
-  const under = faults.length === 0 ? 'without faults' : `under ${counted(faults.length, 'fault')}`;
+  const checks = verdicts.length === 0 ? 'No checks were run' : `${counted(verdicts.length, 'check')} held`;
+  const under = faults.length === 0 ? 'without faults' : `with ${counted(faults.length, 'fault')}`;
   return `${checks} over ${counted(operations.length, 'operation')} and ${length(engine.reached)} of virtual time, ${under}.`;
 }
 
-/** `caught by linearizable`: which checks caught what, for one line. */
+/** Summarises the verdicts in one line, such as `violated: linearizable` or `3 checks held`. */
 export function caughtText(result: RunResult): string {
   const names = (status: Status): string[] => result.verdicts.filter((v) => v.status === status).map((v) => v.check);
   const violated = names('violated');

@@ -1,4 +1,4 @@
-/** The lanes of the space-time diagram: which nodes, in which order. Nodes on one side of a partition stand together. */
+/** Selects and orders the lanes of the space-time diagram. Nodes on the same side of a partition are adjacent. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
@@ -8,13 +8,13 @@ import { leadingVerdict } from './headline.ts';
 export interface Lane {
   readonly node: string;
   readonly role: string;
-  /** Invokes operations. */
+  /** True if the node invokes operations. */
   readonly client: boolean;
-  /** How its clock went, when it did not show true time throughout. */
+  /** The history of the node's clock, if it ever differed from true time. */
   readonly clock?: readonly ClockTurn[];
 }
 
-/** More lanes than this cannot be told apart on a screen; the nodes that matter are kept. */
+/** The maximum number of lanes that fit on a screen. The most relevant nodes are kept. */
 const MOST_LANES = 48;
 
 export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): readonly Lane[] {
@@ -26,19 +26,19 @@ export function lanesOf(result: RunResult, steps: readonly Step[], at: Micros): 
     client: clients.has(id),
     ...(clock === undefined ? {} : { clock }),
   }));
-  // By name within a side and a kind: the same place in every run of a scenario.
+  // Sort by name within each group, so that a node has the same position in every run of a scenario.
   return lanes.toSorted(
     (a, b) => Number(a.client) - Number(b.client) || side(a.node) - side(b.node) || byName(a.node, b.node),
   );
 }
 
-/** `n2` before `n10`. */
+/** Compares names in natural order: `n2` before `n10`. */
 function byName(a: string, b: string): number {
   const [left, right] = [a, b].map((name) => name.replace(/\d+/g, (digits) => digits.padStart(12, '0')));
   return left === right ? 0 : (left as string) < (right as string) ? -1 : 1;
 }
 
-/** 0 for the nodes that the partition in force at `at` cuts off, 1 for the others. */
+/** Returns a function that gives 0 for the nodes isolated by the partition active at `at`, and 1 for the others. */
 function sideOf(result: RunResult, at: Micros): (node: string) => number {
   const cutting = result.faults.filter((fault) => fault.effects > 0 && isCut(fault, result));
   const fault = cutting.find((cut) => inForceAt(cut, at)) ?? cutting.findLast((cut) => cut.at <= at);
@@ -72,7 +72,7 @@ function smallestSide(fault: FaultOutcome, result: RunResult): readonly string[]
   return named.toSorted((a, b) => a.length - b.length)[0] ?? [];
 }
 
-/** The nodes of a fault that its band is drawn on: the side that is cut off, or all that it aims at. */
+/** Returns the nodes on which a fault's band is drawn: the isolated side of a partition, or else all target nodes. */
 export function bandNodes(fault: FaultOutcome, result: RunResult): readonly string[] {
   return isCut(fault, result) ? smallestSide(fault, result) : fault.nodes;
 }

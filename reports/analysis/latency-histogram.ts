@@ -1,14 +1,14 @@
-/** How long operations took, as bars: so many to each stretch of time, stretches of equal length on a logarithmic axis. */
+/** Latency histograms with buckets of equal width on a logarithmic axis. */
 import type { Micros } from '../../sim/base/time.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
 
 export interface LatencyHistogram {
-  /** Name of the operation. */
+  /** The name of the operation. */
   readonly f: string;
   readonly count: number;
-  /** Lower end of the first bar, µs, and how often it doubles from bar to bar. */
+  /** The lower bound of the first bar, in µs. The bound doubles `octavesPerBar` times from one bar to the next. */
   readonly from: Micros;
   readonly octavesPerBar: number;
   readonly counts: readonly number[];
@@ -19,10 +19,10 @@ export interface LatencyHistogram {
 
 const MOST_OPERATIONS = 4;
 const BARS = 40;
-/** A histogram of fewer tells nothing that a table does not. */
+/** The minimum sample size. With fewer samples, a histogram adds nothing to the table. */
 const FEWEST = 30;
 
-/** The operations that were asked for most, of those that succeeded. */
+/** Returns histograms for the most frequent operations. Only successful operations count. */
 export function latencyHistograms(operations: readonly Operation[]): readonly LatencyHistogram[] {
   const byName = new Map<string, number[]>();
   for (const one of operations) {

@@ -1,17 +1,17 @@
-/** What a node's own clock shows at an instant, and its leases by that clock. */
+/** Computes a node's local clock readings at a given time, and formats its leases by that clock. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
 import { instant, length } from '../base/quantity.ts';
 
 export interface OwnClock {
-  /** The clock that timers and leases run on, µs. */
+  /** The monotonic clock, which timers and leases use, in µs. */
   readonly monotonic: number;
   readonly wall: number;
-  /** Local µs per true µs of the first. */
+  /** The rate of the monotonic clock, in local µs per true µs. */
   readonly rate: number;
 }
 
-/** `turns`: of a clock that did not show true time throughout. */
+/** Returns the clock readings at `at`. `turns` is undefined for a clock that always showed true time. */
 export function ownClock(turns: readonly ClockTurn[] | undefined, at: Micros): OwnClock {
   const turn = turns?.findLast(([since]) => since <= at);
   if (turn === undefined) return { monotonic: at, wall: at, rate: 1 };
@@ -28,28 +28,28 @@ const skewText = (reading: number, at: Micros): string => {
   return skew === 0 ? '' : `, ${length(Math.abs(skew))} ${skew < 0 ? 'behind' : 'ahead'}`;
 };
 
-/** Lines such as `3.2037 s, 1.0873 s behind, runs ×0.7`, by clock; none for a clock that shows true time. */
+/** Returns one line for each skewed clock, such as `3.2037 s, 1.0873 s behind, rate ×0.7`. */
 export function clockLines(clock: OwnClock, at: Micros): readonly (readonly [name: string, text: string])[] {
   const { monotonic, wall, rate } = clock;
   const lines: [string, string][] = [];
-  const speed = rate === 1 ? '' : rate === 0 ? ', stands still' : `, runs ×${Number(rate.toPrecision(4))}`;
+  const speed = rate === 1 ? '' : rate === 0 ? ', stopped' : `, rate ×${Number(rate.toPrecision(4))}`;
   if (monotonic !== at || rate !== 1)
-    lines.push(['its clock', `${instant(monotonic)}${skewText(monotonic, at)}${speed}`]);
+    lines.push(['local clock', `${instant(monotonic)}${skewText(monotonic, at)}${speed}`]);
   if (wall !== monotonic) lines.push(['wall clock', `${wallText(wall)}${skewText(wall, at)}`]);
   return lines;
 }
 
 const wallText = (reading: number): string => (reading < 0 ? `−${instant(-reading)}` : instant(reading));
 
-/** Fields of states that are instants on the node's own clock. */
+/** Matches the names of state fields that hold a time on the node's local clock. */
 const IS_INSTANT = /(At|Since|Until|Deadline|Expiry|Expires|^due|^until)$/;
 const IS_LEASE = /(Until|expiresAt|Deadline|Expiry|Expires|^until)$/;
 
-/** A field's value as an instant, with what is left of a lease; undefined for anything else. */
+/** Formats a state field as a time, with the remaining time if it is a lease. Returns undefined for other fields. */
 export function instantField(name: string, text: string, { monotonic }: OwnClock): string | undefined {
   const value = Number(text);
   if (!IS_INSTANT.test(name) || !Number.isFinite(value) || value < 1_000) return undefined;
   if (!IS_LEASE.test(name)) return instant(value);
   const left = Math.round(value - monotonic);
-  return `${instant(value)}, ${left > 0 ? `${length(left)} left` : `over for ${length(-left)}`} by its clock`;
+  return `${instant(value)}, ${left > 0 ? `${length(left)} left` : `expired ${length(-left)} ago`} by its clock`;
 }

@@ -1,10 +1,10 @@
-/** What nodes have come to by the end of a run, for people. */
+/** Formats the metrics that each node reports at the end of a run. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
 
 export interface NodeFigures {
   readonly node: string;
-  /** In the order of their names. */
+  /** The node's metrics, sorted by name. */
   readonly figures: readonly (readonly [name: string, value: string])[];
 }
 
@@ -18,6 +18,6 @@ export function nodeFigures({ metrics }: Pick<RunResult, 'metrics'>): readonly N
   return [...nodes].map(([node, figures]) => ({ node, figures }));
 }
 
-/** Three digits; all of a large number's. */
+/** Rounds to three significant digits, or to an integer from 1,000 upwards. */
 const figureText = (value: number): string =>
   Math.abs(value) >= 1_000 ? grouped(Math.round(value)) : String(Number(value.toPrecision(3)));

@@ -1,6 +1,7 @@
 /**
- * Why a verdict is what it is, told with clients' operations: what is legal by itself, the first operation that cannot come
- * next, and why it cannot. What is legal comes from the check; where it says nothing of that, its operations alone are told.
+ * Explains a verdict in terms of client operations: the valid prefix of the history, the first operation that cannot
+ * follow it, and the reason. The check supplies the valid prefix. If it does not, only the operations in its witness
+ * are shown.
  */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Loss as Lost } from '../../sim/check/core/loss.ts';
@@ -15,46 +16,49 @@ import { counted, grouped, instant, length, withUnits } from '../base/quantity.t
 import { remembered } from '../base/memoize.ts';
 import { contradiction, hostOf } from './steps.ts';
 
-/** legal: explained; evidence: contradicts the illegal one; illegal: cannot come next; beside: was under way at the failure. */
+/**
+ * The role of an operation in an explanation: `legal` is in the valid prefix, `illegal` cannot follow that prefix,
+ * `evidence` contradicts the illegal operation, and `beside` was in progress around the time of the failure.
+ */
 export type Standing = 'legal' | 'evidence' | 'illegal' | 'beside';
 
 export interface StoryBar {
   readonly op: Operation;
   readonly standing: Standing;
-  /** Whether it certainly happened. */
+  /** True if the operation definitely took effect. */
   readonly certain: boolean;
-  /** Where it stands among the legal ones, and an instant at which it can have taken effect. */
+  /** The position in the valid order. `point` is a time at which the operation could have taken effect. */
   readonly place?: number;
   readonly point?: Micros;
 }
 
 export interface OperationStory {
   readonly check: string;
-  /** By invocation. */
+  /** The operations, in order of invocation. */
   readonly bars: readonly StoryBar[];
-  /** Sessions, those of the contradiction first. */
+  /** The client sessions, starting with those involved in the violation. */
   readonly clients: readonly string[];
-  /** What is said beside it: name and text. */
+  /** The labelled lines of text shown next to the chart. */
   readonly lines: readonly (readonly [name: string, text: string])[];
-  /** The instant of the failure, as far as these operations tell of it. */
+  /** The time of the failure, as far as these operations show it. */
   readonly at: Micros;
-  /** What the standings mean here. */
+  /** The legend text for each role. */
   readonly words: Readonly<Record<Standing, string>>;
-  /** Operations of the check that are not shown. */
+  /** The number of the check's operations that are not shown. */
   readonly omitted: number;
 }
 
 const WORDS: OperationStory['words'] = {
-  legal: 'legal',
-  evidence: 'contradicts it',
-  illegal: 'cannot come next',
-  beside: 'at the time',
+  legal: 'valid',
+  evidence: 'conflicts with it',
+  illegal: 'first invalid operation',
+  beside: 'concurrent',
 };
 
 const MOST_BARS = 24;
 const MOST_STORIES = 3;
 
-/** One for every violated check that can be told with operations, the leading one first. */
+/** Returns an explanation for each violated check that involves operations, starting with the leading verdict. */
 export const operationStories = remembered((result: RunResult): readonly OperationStory[] => {
   const leading = headline(result).verdict;
   const others = result.verdicts.filter(
@@ -77,7 +81,8 @@ function storyOf(result: RunResult, verdict: Verdict): OperationStory | undefine
   return namedStory(verdict, witness, named, culprit);
 }
 
-// ── A history that is legal up to an operation ────────────────────────────────────────────────────────────────────────
+// ── Histories with a valid prefix
+// ─────────────────────────────────────────────────────────────────────────────────────
 
 function explainedStory(
   { operations }: RunResult,
@@ -91,7 +96,7 @@ function explainedStory(
   const certain = certainty(witness);
   const evidence = named.filter((op) => op !== culprit).slice(1 - MOST_BARS);
   const told = new Set(named);
-  // The neighbours of the contradiction, the latest first.
+  // Fill the remaining space with the valid operations closest to the violation.
   const others = order.map((id) => operations[id] as Operation).filter((op) => !told.has(op));
   const shown = others.slice(Math.min(others.length, Math.max(0, others.length - MOST_BARS + named.length)));
   const bar = (op: Operation, standing: Standing): StoryBar => {
@@ -107,16 +112,18 @@ function explainedStory(
   const on = culprit.key === '' ? '' : ` on ${culprit.key}`;
   return story(verdict, witness, bars, legal - shown.length - evidence.length, [
     [
-      'legal so far',
-      `${counted(legal, 'operation')}${on} that ended before; the dots show an order in which the last of them can have happened`,
+      'valid prefix',
+      `${counted(legal, 'operation')}${on} that completed earlier; the dots show a valid order for the last of them`,
     ],
-    ['cannot come next', operationLine(culprit)],
+    ['first invalid operation', operationLine(culprit)],
     ['because', becauseText(culprit, witness)],
     ...indefiniteLines(witness),
   ]);
 }
 
-/** As early as the order allows: each not before the one before it, nor before its own invocation. */
+/**
+ * Returns the earliest possible linearization points: each is no earlier than the previous one or its own invocation.
+ */
 function pointsOf(order: readonly number[], operations: readonly Operation[]): Micros[] {
   let latest = 0;
   return order.map((id) => (latest = Math.max(latest, operations[id]?.invokedAt ?? 0)));
@@ -128,8 +135,8 @@ function becauseText({ key, f, output }: Operation, { facts, sentence }: Witness
   const values = legal.slice(0, 5).map(valueText).join(' or ');
   const object = key === '' ? 'the object' : key;
   return f === 'read' || f === 'cas'
-    ? `${object} could only be ${values} there, not ${valueText(facts?.['observed'] ?? output)}`
-    : `it could have returned ${values} there, not ${valueText(output)}`;
+    ? `${object} could only be ${values} at that point, not ${valueText(facts?.['observed'] ?? output)}`
+    : `it could have returned ${values} at that point, not ${valueText(output)}`;
 }
 
 function indefiniteLines({ facts }: Witness): [string, string][] {
@@ -142,9 +149,13 @@ function indefiniteLines({ facts }: Witness): [string, string][] {
   );
 }
 
-// ── A limit ───────────────────────────────────────────────────────────────────────────────────────────────────────────
+// ── Limits
+// ────────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** All lie wholly in one stretch: when one more than is allowed has ended, it is one too many, whichever took effect when. */
+/**
+ * All these operations lie entirely within one time window. The limit is therefore exceeded as soon as `allowed + 1` of
+ * them have completed, whatever the order in which they took effect.
+ */
 function limitStory(verdict: Verdict, witness: Witness, named: readonly Operation[]): OperationStory {
   const { allowed, from, to } = witness.facts as { allowed: number; from?: number; to?: number };
   const first = named[allowed];
@@ -155,12 +166,17 @@ function limitStory(verdict: Verdict, witness: Witness, named: readonly Operatio
     certain: true,
   }));
   const stretch = typeof from === 'number' && typeof to === 'number' ? ` in ${length(to - from)}` : '';
-  const words = { ...WORDS, evidence: 'beyond the limit', illegal: 'one too many' };
+  const words = { ...WORDS, evidence: 'over the limit', illegal: 'first over the limit' };
   const told = { ...witness, at: first?.completedAt ?? witness.at };
   const lines = [
-    ['legal so far', `the first ${counted(allowed, 'operation')} of the stretch that begins at ${instant(from ?? 0)}`],
-    ...(first === undefined ? [] : [['cannot come next', `${operationLine(first)}: number ${allowed + 1}`] as const]),
-    ['because', `${allowed} are allowed, and ${named.length} were let through${stretch}`],
+    [
+      'within the limit',
+      `the first ${counted(allowed, 'operation')} in the window that starts at ${instant(from ?? 0)}`,
+    ],
+    ...(first === undefined
+      ? []
+      : [['first over the limit', `${operationLine(first)}: number ${allowed + 1}`] as const]),
+    ['because', `the limit is ${allowed}, but ${named.length} were admitted${stretch}`],
   ] as const;
   return { ...story(verdict, told, bars, named.length - bars.length, lines), words };
 }
@@ -182,7 +198,7 @@ function namedStory(
   return story(verdict, witness, bars, named.length - bars.length, [['because', withUnits(witness.sentence)]]);
 }
 
-/** Each was acknowledged, and is nowhere at the end. */
+/** Explains operations that were acknowledged but are missing at the end of the run. */
 function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: Lost): OperationStory {
   const bars = contradiction(verdict, result.operations)
     .slice(0, MOST_BARS)
@@ -191,18 +207,21 @@ function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: 
   const lines = [
     [
       'acknowledged',
-      `${counted(lost.acknowledged, 'operation')}; ${grouped(lost.count)} of them left no trace at the end`,
+      `${counted(lost.acknowledged, 'operation')}; ${grouped(lost.count)} of them are missing at the end`,
     ],
     ...(loss === undefined ? [] : [['lost', `at ${instant(loss.at)}: ${loss.text}`] as const]),
     ['because', withUnits(witness.sentence)],
   ] as const;
   return {
     ...story(verdict, witness, bars, lost.count - bars.length, lines),
-    words: { ...WORDS, illegal: 'acknowledged, and lost' },
+    words: { ...WORDS, illegal: 'acknowledged but lost' },
   };
 }
 
-/** A check of states names no operations: what the clients of the named nodes were doing then. */
+/**
+ * An invariant's witness has no operations, so this shows what the clients of the affected nodes were doing at the
+ * time.
+ */
 function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witness): OperationStory | undefined {
   const { at, nodes = [] } = witness;
   if (verdict.kind !== 'always') return undefined;
@@ -216,7 +235,7 @@ function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witne
   if (near.length === 0) return undefined;
   const bars = near.map((op): StoryBar => ({ op, standing: 'beside', certain: op.outcome === 'ok' }));
   return story(verdict, witness, bars, 0, [
-    ['the check', 'judges what nodes hold, not what clients see: these operations were under way around it'],
+    ['note', 'this check examines node state, not client operations; these operations ran closest to the violation'],
     ['because', withUnits(witness.sentence)],
   ]);
 }
@@ -226,9 +245,9 @@ function certainty({ mandatory, operations }: Witness): (op: Operation) => boole
   return ({ id }) => sure.has(id);
 }
 
-/** `c2 read x → c1.142, 3.0773 to 3.0778 s, from n2`. */
+/** Formats an operation: `c2 read x → c1.142, 3.0773 s to 3.0778 s, from n2`. */
 export function operationLine(op: Operation): string {
-  const end = op.completedAt >= NEVER ? 'never ended' : `to ${instant(op.completedAt)}`;
+  const end = op.completedAt >= NEVER ? 'never completed' : `to ${instant(op.completedAt)}`;
   const by = op.node === undefined ? '' : `, from ${op.node}`;
   return `${op.client} ${askedText(op)} → ${answerText(op)}, ${instant(op.invokedAt)} ${end}${by}`;
 }

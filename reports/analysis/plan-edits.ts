@@ -1,40 +1,43 @@
-/** Changes to the plan of a run, as a reader makes them: faults switched off or moved, another seed, other parameters. */
+/** Edits that a user can make to the plan of a run: disabling or moving faults, and changing the seed or parameters. */
 import { durationText, type Micros } from '../../sim/base/time.ts';
 import { clipped } from '../base/markup.ts';
 import type { Plan } from './plan.ts';
 
-/** A fault as a schedule writes it. */
+/** A fault in the JSON form that a schedule uses. */
 export type PlannedFault = Readonly<Record<string, unknown>> & { readonly id: string };
 
 export const faultsOf = ({ schedule }: Plan): readonly PlannedFault[] => schedule as readonly PlannedFault[];
 
-/** The plan with a fault of `from` taken out, or put back in. */
+/** Returns the plan with a fault of `from` removed or restored. */
 export function withFaultSwitched(plan: Plan, from: Plan, id: string, on: boolean): Plan {
   const others = faultsOf(plan).filter((fault) => fault.id !== id);
   const back = faultsOf(from).filter((fault) => on && fault.id === id);
   return { ...plan, schedule: [...others, ...back] };
 }
 
-/** The plan with one field of one fault set. */
+/** Returns the plan with one field of one fault changed. */
 export const withFaultField = (plan: Plan, id: string, field: string, value: unknown): Plan => ({
   ...plan,
   schedule: faultsOf(plan).map((fault) => (fault.id === id ? { ...fault, [field]: value } : fault)),
 });
 
-/** The plan with a fault moved to another window; one that lasts to the end, or has no length, keeps that. */
+/**
+ * Returns the plan with a fault moved to another time window. A permanent or instantaneous fault only changes its
+ * start.
+ */
 export function withWindow(plan: Plan, id: string, at: Micros, until: Micros): Plan {
   const moved = withFaultField(plan, id, 'at', durationText(at));
   const lasts = faultsOf(plan).some((fault) => fault.id === id && fault['for'] !== undefined);
   return lasts ? withFaultField(moved, id, 'for', durationText(Math.max(1, until - at))) : moved;
 }
 
-/** Fields that say what a fault is, not how long or how strong. */
+/** Fields that identify a fault and cannot be edited. */
 const FIXED: ReadonlySet<string> = new Set(['id', 'kind']);
 
-/** A duration, also backwards: `-250ms`. */
+/** Matches a duration, which may be negative: `-250ms`. */
 const DURATION = /^-?\d+(\.\d+)?\s*(us|µs|ms|s|min|m|h)$/;
 
-/** Names of the fields that a form can hold: numbers, durations, yes or no. */
+/** Returns the names of the fields that a form can edit: numbers, durations and booleans. */
 export const editableFields = (fault: PlannedFault): readonly string[] =>
   Object.entries(fault)
     .filter(([name, value]) => !FIXED.has(name) && isEditable(value))
@@ -43,7 +46,7 @@ export const editableFields = (fault: PlannedFault): readonly string[] =>
 const isEditable = (value: unknown): boolean =>
   typeof value === 'number' || typeof value === 'boolean' || (typeof value === 'string' && DURATION.test(value));
 
-/** What a reader typed, as the kind of value that stood there. A bare number where a duration stood is seconds. */
+/** Parses user input as the same type as the previous value. A duration without a unit is in seconds. */
 export function typed(text: string, before: unknown): unknown {
   const word = text.trim();
   const number = word === '' ? NaN : Number(word);
@@ -57,8 +60,8 @@ const shown = (value: unknown): string =>
   clipped(typeof value === 'string' ? value : (JSON.stringify(value) ?? '–'), 80);
 
 /**
- * What was changed, in words: `without F1`, `F2 at 5s → 6s`, `seed a → b`. Empty: nothing. `durations`: names of the parameters
- * that are durations, in µs.
+ * Describes the differences between two plans: `without F1`, `F2 at 5s → 6s`, `seed a → b`. `durations` names the
+ * parameters that are durations in µs.
  */
 export function editTexts(from: Plan, to: Plan, durations: readonly string[] = []): readonly string[] {
   const kept = new Map(faultsOf(to).map((fault) => [fault.id, fault]));

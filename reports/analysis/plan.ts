@@ -1,4 +1,4 @@
-/** Everything that decides a run, as plain data: what a page runs again, changed or not. */
+/** All inputs that determine a run, as plain data. An HTML report replays a plan, with or without edits. */
 import type { Repro } from '../../sim/run/repro.ts';
 
 export type Plan = Pick<
@@ -6,7 +6,7 @@ export type Plan = Pick<
   'scenario' | 'params' | 'seed' | 'schedule' | 'noise' | 'streams' | 'limited' | 'owedFrom' | 'order'
 >;
 
-/** The plan of a recorded run. */
+/** Returns the plan of a recorded run. */
 export const planOf = ({
   scenario,
   params,

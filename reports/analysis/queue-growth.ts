@@ -1,4 +1,4 @@
-/** When a queue grew beyond everything before: the mark of an overload that feeds itself. */
+/** Detects a queue that grows far beyond its earlier length, which is a sign of self-sustaining overload. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
@@ -9,21 +9,22 @@ export interface QueueGrowth {
   readonly text: string;
 }
 
-/** Levels that count what waits. */
+/** Returns true if the gauge's name suggests a queue length. */
 export const isQueue = (name: string): boolean => /queue|backlog|pending|depth|inflight|in-flight|waiting/i.test(name);
 
-/** `cpu.queue` of `database` is `database's CPU queue`. */
+/** Formats a queue's name: `cpu.queue` of `database` becomes `database's CPU queue`. */
 const queueName = (scope: string, name: string): string => {
   const words = name.replace(/^cpu\./, 'CPU ').replaceAll(/[._-]/g, ' ');
   return scope === '' ? `the ${words}` : `${scope}'s ${words}`;
 };
 
-/** A queue below this is everyday. */
+/** Queues shorter than this are not reported. */
 const LEAST = 10;
 
 /**
- * The queue that grew most since `since`, at the round number that is a tenth of its peak or more, and at least twice what
- * it had reached before; undefined when none did. Precise to a bucket of the series.
+ * Finds the queue with the highest peak and the time after `since` at which it passed a threshold. The threshold is the
+ * power of ten one order of magnitude below the peak, and must be at least twice the earlier maximum. The time is
+ * accurate to one bucket. Returns undefined if no queue qualifies.
  */
 export function queueGrowth({ metrics }: RunResult, since: Micros): QueueGrowth | undefined {
   const grown = metrics.gauges.flatMap(({ scope, name, max: peak, series }) => {
@@ -41,6 +42,6 @@ export function queueGrowth({ metrics }: RunResult, since: Micros): QueueGrowth 
   const most = grown.toSorted((a, b) => b.peak - a.peak)[0];
   if (most === undefined) return undefined;
   const { scope, name, mark, at, drains, peak } = most;
-  const end = drains ? `, on its way to ${grouped(peak)}` : ' and does not drain';
-  return { at, node: scope, text: `${queueName(scope, name)} passes ${grouped(mark)}${end}` };
+  const end = drains ? ` and peaks at ${grouped(peak)}` : ' and does not drain';
+  return { at, node: scope, text: `${queueName(scope, name)} exceeds ${grouped(mark)}${end}` };
 }

@@ -1,23 +1,28 @@
-/** Which stretch of a run its trace covers, and which stretch is worth covering when the whole would be too much. */
+/** Determines which time window a trace covers, and which window to record when a run is too long to record in full. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { firstUnanswered } from './failed-operations.ts';
 
-/** The recorded window when it is not the whole run: outside it nothing is known, which is not the same as nothing happened. */
+/**
+ * Returns the recorded time window, or undefined if there is no trace or it covers the whole run. The trace says
+ * nothing about events outside the window.
+ */
 export function partlyRecorded({ trace, engine }: RunResult): readonly [from: Micros, to: Micros] | undefined {
   if (trace === undefined || (trace.from <= 0 && trace.to >= engine.reached)) return undefined;
   return [trace.from, Math.min(trace.to, engine.reached)];
 }
 
-/** Whether the trace can show what happened at this instant. */
+/** Returns true if the trace covers this time. */
 export const isRecorded = ({ trace }: RunResult, at: Micros): boolean =>
   trace !== undefined && at >= trace.from && at <= trace.to;
 
 /**
- * The stretch of length `span` that explains most. A service level fails long after its cause, so there it begins at the trigger,
- * the first fault, and is long enough for the first failure of a client; a loss is told by what follows the acknowledgement;
- * any other failure by what came before it.
+ * Chooses the most informative time window of length `span` to record.
+ *
+ * An SLO fails long after its cause, so its window starts just before the first fault and extends to the first failed
+ * operation. For data loss, the window covers the time after the acknowledgement. For other failures, it covers the
+ * time leading up to the failure.
  */
 export function worthRecording(result: RunResult, span: Micros): { readonly from: Micros; readonly to: Micros } {
   const { verdict, at, acknowledged, loss } = headline(result);

@@ -1,4 +1,4 @@
-/** One row of the trace in one line, the same in the page's list and in text. */
+/** Formats a trace row as one line. The event list and the text reports share this format. */
 import { printable } from '../base/markup.ts';
 import type { TraceRow } from './trace-reader.ts';
 
@@ -38,7 +38,7 @@ function describe(
     case 'note':
       return `${node}: ${label}`;
     case 'wake':
-      return `${node} goes on`;
+      return `${node} resumes`;
     case 'timer':
       return `${node} timer ${label}`;
     default:

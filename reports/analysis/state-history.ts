@@ -1,17 +1,17 @@
 /**
- * Every node's state at any row of a trace, from the recorded changes. Checkpoints on the way keep any instant near: a state is
- * the checkpoint before it with the few changes since, and shares with it whatever they did not touch.
+ * Reconstructs the state of any node at any trace row from the recorded patches. A state is the preceding checkpoint
+ * plus the few patches since, and it shares all unchanged objects with that checkpoint.
  */
 import { copyOf } from '../../sim/base/json.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
 
-/** Rows with changes of one node between two checkpoints. */
+/** The number of state-changing rows of one node between two checkpoints. */
 const SPACING = 400;
 
 interface NodeHistory {
-  /** Rows that changed the node's state, ascending. */
+  /** The rows that changed the node's state, in ascending order. */
   readonly rows: number[];
-  /** `checkpoints[k]`: the state after `k * SPACING` of these rows. */
+  /** `checkpoints[k]` is the state after the first `k * SPACING` of these rows. */
   readonly checkpoints: unknown[];
 }
 
@@ -29,7 +29,10 @@ export class StateHistory {
     for (const { rows } of this.nodes) rows.sort((a, b) => a - b);
   }
 
-  /** The state of a node (by its index) once the row has happened; undefined before it has one. To be read only: states share parts. */
+  /**
+   * Returns the state of the node with this index after `row`, or undefined if it has none yet. Do not modify the
+   * result, because states share objects.
+   */
   at(node: number, row: number): unknown {
     const history = this.nodes[node];
     if (history === undefined) return undefined;
@@ -39,7 +42,7 @@ export class StateHistory {
     return this.applied(history, checkpoint, count);
   }
 
-  /** What a row changed, with what was there before. */
+  /** Returns the changes that a row made, with the old and new values. */
   changes(
     row: number,
   ): readonly { readonly path: StatePatch['path']; readonly before: unknown; readonly after: unknown }[] {
@@ -54,7 +57,7 @@ export class StateHistory {
     }));
   }
 
-  /** The rows that set a field of a node's state, with what they set it to. */
+  /** Yields each row that assigned a field of a node's state, with the assigned value. */
   *settings(node: number, field: string): Generator<readonly [row: number, value: unknown]> {
     const { rows = [], checkpoints = [] } = this.nodes[node] ?? {};
     yield [0, valueAt(checkpoints[0], [field])];
@@ -66,7 +69,7 @@ export class StateHistory {
     }
   }
 
-  /** The last row up to `row` that changed the node's state; 0 when none did. */
+  /** Returns the last row up to `row` that changed the node's state, or 0 if there is none. */
   lastChange(node: number, row: number): number {
     const rows = this.nodes[node]?.rows ?? [];
     return rows[countUpTo(rows, row) - 1] ?? 0;
@@ -80,7 +83,7 @@ export class StateHistory {
     }
   }
 
-  /** A checkpoint with the changes after it up to the `count`th. */
+  /** Applies the patches from a checkpoint up to the node's `count`th change. */
   private applied({ rows, checkpoints }: NodeHistory, checkpoint: number, count: number): unknown {
     const change = new Change();
     let state = checkpoints[checkpoint];
@@ -91,7 +94,7 @@ export class StateHistory {
   }
 }
 
-/** How many of the ascending rows are at most `row`. */
+/** Counts the entries of a sorted list that are at most `row`. */
 function countUpTo(rows: readonly number[], row: number): number {
   let low = 0;
   let high = rows.length;
@@ -111,7 +114,7 @@ function child(value: unknown, step: Step): unknown {
   return (value as Record<Step, unknown>)[step];
 }
 
-/** Keys of Maps may be other than they read in a path: numbers as text. */
+/** Looks up a Map key by its string form, because a path may hold a numeric key as a string. */
 function keyed(map: ReadonlyMap<unknown, unknown>, step: Step): unknown {
   for (const [key, value] of map) if (String(key) === String(step)) return value;
   return undefined;
@@ -120,11 +123,14 @@ function keyed(map: ReadonlyMap<unknown, unknown>, step: Step): unknown {
 const valueAt = (state: unknown, path: StatePatch['path']): unknown =>
   path.reduce<unknown>((value, step) => child(value, step), state);
 
-/** Patches of one state after another: what a patch changes is copied first, level by level, unless that was done before. */
+/**
+ * Applies a series of patches with copy-on-write: each object on a patch's path is copied the first time that it
+ * changes.
+ */
 class Change {
   private readonly own = new WeakSet<object>();
 
-  /** Applies one change as immer reports it; the state that is given stays as it is. */
+  /** Applies one immer patch and returns the new state. Objects that this instance did not create are not modified. */
   patched(state: unknown, { op, path, value }: StatePatch): unknown {
     const last = path.at(-1);
     if (last === undefined) return copyOf(value);
@@ -136,7 +142,7 @@ class Change {
       parent = next;
     }
     if (parent instanceof Set) {
-      // Of a set the value counts, not its place.
+      // A Set is patched by value, not by position.
       if (op === 'remove') for (const item of parent) removeEqual(parent, item, value);
       else parent.add(copyOf(value));
     } else if (Array.isArray(parent)) patchArray(parent, op, last, value);
@@ -163,7 +169,7 @@ class Change {
 function place(parent: unknown, step: Step, value: unknown): void {
   if (parent instanceof Map) {
     let key: unknown = step;
-    // As in `keyed`.
+    // Match the key by its string form, as `keyed` does.
     if (!parent.has(step)) for (const other of parent.keys()) if (String(other) === String(step)) key = other;
     parent.set(key, value);
   } else if (typeof parent === 'object' && parent !== null) (parent as Record<Step, unknown>)[step] = value;

@@ -1,12 +1,15 @@
 /**
- * Named states over time: what actors mark themselves (`ctx.mark('breaker', 'open')`), and what gates in front of services are
- * seen to do by what they count. Of what happened within a five-hundredth of the run the gravest state is shown.
+ * Builds timelines of named states. States come from actors (`ctx.mark('breaker', 'open')`) or are inferred from the
+ * counters of admission gates such as rate limiters. Each 1/500 of the run shows the most severe state that occurred in
+ * it.
  */
 import type { Micros } from '../../sim/base/time.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
 import { length } from '../base/quantity.ts';
 
-/** calm: business as usual; bad: something is refused or cut off; wary: on the way from one to the other. */
+/**
+ * The severity of a state: `calm` is normal operation, `bad` rejects or isolates something, and `wary` is in between.
+ */
 export type Gravity = 'calm' | 'wary' | 'bad' | 'other';
 
 export interface StripSpan {
@@ -16,12 +19,12 @@ export interface StripSpan {
 }
 
 export interface StateStrip {
-  /** `n1 breaker`. */
+  /** The label, such as `n1 breaker`. */
   readonly name: string;
   readonly spans: readonly StripSpan[];
-  /** States by the time spent in them, the longest first, with their share of the time covered. */
+  /** The fraction of time spent in each state, largest first. */
   readonly shares: readonly { readonly state: string; readonly share: number }[];
-  /** How exact it is, when it is not exact. */
+  /** A note on the resolution, or an empty string if the timeline is exact. */
   readonly remark: string;
 }
 
@@ -32,7 +35,7 @@ export interface StateStrips {
 
 const MOST_STRIPS = 12;
 const COLUMNS = 500;
-/** Stretches that a gate's counts are added up over, at least this many in a run. */
+/** The approximate number of buckets into which a gate's counters are aggregated. */
 const GATE_BUCKETS = 100;
 
 const CALM = /^(closed|passing|admitting|up|healthy|normal|full|running|serving|steady|ok|idle|in-step|connected)$/i;
@@ -46,17 +49,17 @@ export const gravityOf = (state: string): Gravity =>
 const GRAVEST: readonly Gravity[] = ['calm', 'other', 'wary', 'bad'];
 const rank = (state: string): number => GRAVEST.indexOf(gravityOf(state));
 
-/** What gates count, and what they are doing then, the gravest first. */
+/** The counters of a rate limiter and the state that each implies, most severe first. */
 const LIMITER: readonly Counted[] = [
   ['failed-open', 'failing open'],
   ['failed-closed', 'failing closed'],
   ['limited', 'limiting'],
-  ['enqueued', 'lining up'],
+  ['enqueued', 'queueing'],
   ['admitted', 'passing'],
 ];
 type Counted = readonly [counter: string, state: string];
 
-/** `refused` alone, or of a named policy: `shedder refused`. */
+/** Matches the counter `refused`, optionally with the name of a policy: `shedder refused`. */
 const REFUSED = /^(?:(.+) )?refused$/;
 
 export function stateStrips(metrics: MetricsJson, end: Micros): StateStrips {
@@ -66,7 +69,7 @@ export function stateStrips(metrics: MetricsJson, end: Micros): StateStrips {
       scope === '' ? name : `${scope} ${name}`,
       spans,
       end,
-      grain === 0 ? '' : `without what lasted less than ${length(grain)}`,
+      grain === 0 ? '' : `states shorter than ${length(grain)} omitted`,
     );
   });
   const strips = [...marked, ...gateStrips(metrics, end)].filter(({ spans }) => spans.length > 0);
@@ -78,7 +81,7 @@ export function stateStrips(metrics: MetricsJson, end: Micros): StateStrips {
 
 type Counters = MetricsJson['counters'];
 
-/** Gates do not say what state they are in: what they count tells. */
+/** Infers the states of gates from their counters, because gates do not mark their states. */
 function gateStrips({ counters, marks = [] }: MetricsJson, end: Micros): StateStrip[] {
   const counting = counters.filter(({ series }) => series !== undefined);
   const limiters = counting.filter(({ name }) => name === 'admitted');
@@ -93,7 +96,7 @@ function gateStrips({ counters, marks = [] }: MetricsJson, end: Micros): StateSt
   return [...strips, ...refusing];
 }
 
-/** `otherwise`: the state while nothing of it is counted. */
+/** `otherwise` is the state for buckets in which none of the counters increased. */
 function gateStrip(
   label: string,
   scope: string,
@@ -116,7 +119,7 @@ function gateStrip(
     });
     spans.push({ from, to: Math.min(end, from + width), state: busy?.state ?? otherwise });
   }
-  return stripOf(label, spans, end, `seen per ${length(width)}`);
+  return stripOf(label, spans, end, `resolution ${length(width)}`);
 }
 
 function stripOf(name: string, exact: readonly StripSpan[], end: Micros, remark: string): StateStrip {
@@ -130,7 +133,7 @@ function stripOf(name: string, exact: readonly StripSpan[], end: Micros, remark:
   return { name, spans: drawn(exact, end), shares, remark };
 }
 
-/** Spans of whole columns, neighbours that are alike joined. */
+/** Snaps spans to whole columns and merges adjacent spans that have the same state. */
 function drawn(exact: readonly StripSpan[], end: Micros): StripSpan[] {
   const column = Math.max(1, end / COLUMNS);
   const gravest: (string | undefined)[] = [];

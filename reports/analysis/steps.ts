@@ -1,7 +1,7 @@
 /**
- * What happened, in four to seven numbered steps: the faults that mattered, the changes of role after them, the acknowledged
- * write, the wrong answer. Candidates are gathered from the faults' effects, the witness and the trace, each with a weight; the
- * heaviest are kept and told in the order of time. Without a trace the faults and operations are still told.
+ * Summarises a run in four to seven numbered steps: the relevant faults, the role changes after them, the acknowledged
+ * write and the wrong response. Candidate steps come from the faults, the witness and the trace. Each has a weight, and
+ * the heaviest are kept in chronological order. Without a trace, the steps still cover faults and operations.
  */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
@@ -11,7 +11,7 @@ import { headline } from './headline.ts';
 import { faultLine, type Loss } from './data-loss.ts';
 import { answerText, askedText, isAnswered, isRead } from './operation-text.ts';
 import { isActivity, phaseRank } from '../../sim/base/phases.ts';
-import { counted } from '../base/quantity.ts';
+import { counted, grouped } from '../base/quantity.ts';
 import { queueGrowth } from './queue-growth.ts';
 import { isRecorded } from './recording.ts';
 import { remembered } from '../base/memoize.ts';
@@ -21,26 +21,26 @@ import { unansweredIn } from './failed-operations.ts';
 export type StepKind = 'fault' | 'heal' | 'phase' | 'operation' | 'answer' | 'note' | 'violation' | 'end';
 
 export interface Step {
-  /** From 1, in order of time. */
+  /** The position in chronological order, starting at 1. */
   readonly number: number;
   readonly at: Micros;
   readonly kind: StepKind;
   readonly text: string;
-  /** The node where it happened; absent for what concerns the whole system. */
+  /** The node on which the step happened. Absent for system-wide steps. */
   readonly node?: string;
-  /** The row of the trace, 0 when there is none: nothing was recorded then. */
+  /** The trace row, or 0 if the step was not recorded. */
   readonly row: number;
-  /** The operation that it tells of. */
+  /** The id of the operation that the step describes. */
   readonly operation?: number;
-  /** The fault that it tells of. */
+  /** The id of the fault that the step describes. */
   readonly fault?: string;
 }
 
-/** The fewest told if there is anything to tell, and the most. */
+/** The target range for the number of steps. */
 const FEWEST_STEPS = 4;
 const MOST_STEPS = 7;
 
-/** Operations of a witness without reasons that are told one by one. */
+/** A witness without ordering constraints has its operations listed individually only up to this number. */
 const MOST_TOLD = 3;
 
 interface Candidate {
@@ -57,19 +57,22 @@ interface Candidate {
 interface Told {
   readonly result: RunResult;
   readonly reader: TraceReader | undefined;
-  /** The instant of the failure, or the end of the run. */
+  /** The time of the failure, or the end of the run. */
   readonly until: Micros;
   readonly verdict: Verdict | undefined;
-  /** Of a loss: the operation that was acknowledged, and what lost it. */
+  /** For data loss, the acknowledged operation. `loss` is the cause. */
   readonly acknowledged: Operation | undefined;
   readonly loss: Loss | undefined;
 }
 
-/** Whether the failure was decided after its instant: a history is judged as a whole, a state when it is reached. */
+/**
+ * Returns true if events after the failure can be relevant. A history is checked as a whole, but an invariant is
+ * checked immediately.
+ */
 const looksBack = ({ verdict, loss }: Told): boolean =>
   loss === undefined && (verdict === undefined || verdict.kind === 'history');
 
-/** Order of steps at one instant: causes first. */
+/** The order of simultaneous steps, with causes first. */
 const ORDER: readonly StepKind[] = ['fault', 'heal', 'phase', 'note', 'operation', 'answer', 'violation', 'end'];
 
 export const stepsOf = remembered((result: RunResult): readonly Step[] => {
@@ -93,7 +96,9 @@ export const stepsOf = remembered((result: RunResult): readonly Step[] => {
   return steps.map((step) => (step.row > 0 && !isRecorded(result, step.at) ? { ...step, row: 0 } : step));
 });
 
-/** The heaviest, without two that say the same; light ones only while there are few. */
+/**
+ * Selects the heaviest candidates, without duplicates. Light ones are used only to reach the minimum number of steps.
+ */
 function chosen(candidates: readonly Candidate[]): Candidate[] {
   const byWeight = candidates.toSorted((a, b) => b.weight - a.weight || a.at - b.at);
   const kept: Candidate[] = [];
@@ -104,7 +109,7 @@ function chosen(candidates: readonly Candidate[]): Candidate[] {
   return kept;
 }
 
-/** The last fault that is told says how many are not. */
+/** Appends the number of omitted faults to the last fault step. */
 function withOtherFaults(kept: readonly Candidate[], { result, until }: Told): Candidate[] {
   const named = new Set(kept.map((candidate) => candidate.fault));
   const others = result.faults.filter((fault) => fault.effects > 0 && !named.has(fault.id));
@@ -128,12 +133,12 @@ export const inForceAt = (fault: FaultOutcome, at: Micros): boolean =>
   fault.at <= at && (fault.until === undefined || fault.until >= at);
 
 /**
- * At most three: those in force at the failure first, then the latest. The next one after it is told more lightly: an
- * acknowledged message is lost by the crash that comes later.
+ * Returns up to three faults: those active at the failure first, then the most recent. The first fault after the
+ * failure gets a lower weight, because a later crash can lose an acknowledged message.
  */
 function faultSteps(told: Told): Candidate[] {
   const { result, until } = told;
-  // The fault that lost it is told by the loss itself.
+  // The loss step already names the fault that caused it.
   const effective = result.faults.filter((fault) => fault.effects > 0 && fault.id !== told.loss?.fault);
   const byRelevance = effective
     .filter((fault) => fault.at <= until)
@@ -174,7 +179,7 @@ function healSteps(told: Told): Candidate[] {
     {
       at,
       kind: 'heal',
-      text: 'The last fault has healed',
+      text: 'The last fault ends',
       row: reader?.firstAt(at) ?? 0,
       weight: at <= until ? 70 : looksBack(told) ? 54 : 20,
     },
@@ -184,8 +189,8 @@ function healSteps(told: Told): Candidate[] {
 // ── Roles ─────────────────────────────────────────────────────────────────────────────────────────────────────────────
 
 /**
- * Changes of phase after the first fault that is told: who came to lead, who stepped down. What follows the failure is told
- * too, more lightly: a lost write is lost by the change of leader that comes after its acknowledgement.
+ * Returns the phase changes after the first reported fault, such as a node becoming leader or stepping down. Changes
+ * after the failure get a lower weight, because a later leader change can lose an acknowledged write.
  */
 function phaseSteps(told: Told, since: Micros): Candidate[] {
   const { reader, until, result } = told;
@@ -224,13 +229,16 @@ function phaseStep(change: TraceRow, before: string, phases: ReadonlyMap<string,
 
 // ── The witness ───────────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** A client's operations are drawn on the lane of the node that it runs on. */
+/** Returns the node on which a client session runs. */
 export function hostOf(client: string): string {
   const slash = client.indexOf('/');
   return slash < 0 ? client : client.slice(0, slash);
 }
 
-/** The operations of the contradiction: the last one is the wrong answer, the others are what it contradicts. */
+/**
+ * Returns the witness's operations in order of completion. The last has the wrong response, and the others contradict
+ * it.
+ */
 export function contradiction(verdict: Verdict | undefined, operations: readonly Operation[]): readonly Operation[] {
   const named = (verdict?.witness?.operations ?? []).map((id) => operations[id]).filter((op) => op !== undefined);
   return named.toSorted((a, b) => a.completedAt - b.completedAt || a.completed - b.completed || a.id - b.id);
@@ -248,7 +256,7 @@ function witnessSteps(told: Told): Candidate[] {
     operations.at(-1);
   const edges = verdict.witness?.edges ?? [];
   const isDirect = (op: Operation): boolean => edges.some((edge) => edge.before === op.id && edge.after === last?.id);
-  // A crowd is evidence, not a story: then only what is tied to the wrong answer is told.
+  // If there are many operations, keep only those that are linked to the wrong response.
   const earlier = operations
     .filter((op) => op !== last && (isDirect(op) || edges.length > 0 || all.length <= MOST_TOLD))
     .toSorted((a, b) => Number(isDirect(b)) - Number(isDirect(a)) || b.completedAt - a.completedAt);
@@ -259,15 +267,15 @@ function witnessSteps(told: Told): Candidate[] {
   ];
 }
 
-/** The acknowledgement, and what lost it; when that is not known, the acknowledgement alone. */
+/** Returns the acknowledgement and the cause of the loss, or only the acknowledgement if the cause is unknown. */
 function lossSteps(told: Told, { check, witness }: Verdict, acknowledged: Operation): Candidate[] {
   const { loss } = told;
   const step = operationStep(told, acknowledged, loss === undefined ? 100 : 95);
   const violated = `“${check}” is violated`;
   if (loss === undefined)
-    return [{ ...step, kind: 'violation', text: `${step.text}, and at the end it is gone: ${violated}` }];
+    return [{ ...step, kind: 'violation', text: `${step.text}, but it is missing at the end: ${violated}` }];
   const lost = witness?.lost?.count ?? 1;
-  const among = lost > 1 ? `, the first of ${counted(lost, 'operation')} that are lost` : '';
+  const among = lost > 1 ? `, the first of ${counted(lost, 'lost operation')}` : '';
   return [
     { ...step, text: `${step.text}${among}` },
     { ...loss, kind: 'violation', text: `${loss.text}: ${violated}`, weight: 100 },
@@ -279,7 +287,7 @@ function operationStep({ reader, until }: Told, op: Operation, weight: number): 
   return {
     at: answered ? op.completedAt : op.invokedAt,
     kind: 'operation',
-    text: answered ? answeredText(op) : `${op.client} begins ${askedText(op)}`,
+    text: answered ? answeredText(op) : `${op.client} starts ${askedText(op)}`,
     node: hostOf(op.client),
     row: reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0,
     operation: op.id,
@@ -289,7 +297,7 @@ function operationStep({ reader, until }: Told, op: Operation, weight: number): 
 
 function answeredText(op: Operation): string {
   const by = op.node === undefined ? '' : ` from ${op.node}`;
-  if (op.outcome === 'fail') return `${op.client} is refused ${askedText(op)}: ${answerText(op)}`;
+  if (op.outcome === 'fail') return `${op.client}'s ${askedText(op)} is ${answerText(op)}`;
   if (isRead(op)) return `${op.client} gets ${answerText(op)} for ${askedText(op)}${by}`;
   if (op.output === undefined) {
     return op.node === undefined
@@ -299,7 +307,7 @@ function answeredText(op: Operation): string {
   return `${op.client} gets ${answerText(op)} for ${askedText(op)}${by}`;
 }
 
-/** The sending of the answer, on the side of the node that answered: there the wrong decision was made. */
+/** Returns the step in which the server sends the wrong response, because that is where the wrong decision was made. */
 function answerSteps({ reader }: Told, op: Operation): Candidate[] {
   const complete = reader?.operation(op.id, 'complete') ?? 0;
   if (reader === undefined || complete === 0 || (op.output === undefined && !isRead(op))) return [];
@@ -309,11 +317,11 @@ function answerSteps({ reader }: Told, op: Operation): Candidate[] {
     .map((row) => reader.row(row))
     .find((row) => row.kind === 'send' && row.peer === host);
   if (sending === undefined || sending.node === host) return [];
-  const text = `${sending.node} answers ${askedText(op)} with ${answerText(op)}`;
+  const text = `${sending.node} responds to ${askedText(op)} with ${answerText(op)}`;
   return [{ at: sending.at, kind: 'answer', text, node: sending.node, row: sending.row, operation: op.id, weight: 86 }];
 }
 
-/** The last row at an instant on one of these nodes, 0 when there is none. */
+/** Returns the last row at time `at` on one of these nodes, or 0 if there is none. */
 function rowOn(reader: TraceReader | undefined, at: Micros, nodes: readonly string[]): number {
   if (reader === undefined) return 0;
   let found = 0;
@@ -332,7 +340,7 @@ function violationStep({ reader, until }: Told, verdict: Verdict, last: Operatio
     : (witness?.events?.at(-1) ?? rowOn(reader, until, witness?.nodes ?? []));
   const undecided = verdict.status === 'undecided';
   const text = atOperation
-    ? `${answeredText(last)}${undecided ? `: undecided whether ${verdict.check}` : `, which violates “${verdict.check}”`}`
+    ? `${answeredText(last)}${undecided ? `: “${verdict.check}” is undecided` : `, which violates “${verdict.check}”`}`
     : `“${verdict.check}” is ${undecided ? 'undecided' : 'violated'}`;
   return {
     at: until,
@@ -345,9 +353,10 @@ function violationStep({ reader, until }: Told, verdict: Verdict, last: Operatio
   };
 }
 
-// ── What fills the rest ───────────────────────────────────────────────────────────────────────────────────────────────
+// ── Supporting steps
+// ──────────────────────────────────────────────────────────────────────────────────────────────────
 
-/** What the actors themselves said near the end, on the nodes that the witness names. */
+/** Returns the last notes that actors logged before the failure on the nodes in the witness. */
 function noteSteps({ reader, until, verdict, result }: Told, since: Micros): Candidate[] {
   if (reader === undefined || verdict === undefined) return [];
   const operations = contradiction(verdict, result.operations);
@@ -365,20 +374,20 @@ function noteSteps({ reader, until, verdict, result }: Told, since: Micros): Can
   }));
 }
 
-/** The first operation after the faults began that a client did not get done. */
+/** Returns the first operation that failed or timed out after the faults started. */
 function unansweredStep({ result, reader, until, verdict }: Told, since: Micros): Candidate[] {
   const gaveUp = unansweredIn(result.operations, since, until);
   const first = gaveUp[0];
   if (first === undefined) return [];
-  const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'operation')} that fail`;
-  const text = `${first.client}'s ${askedText(first)} gets ${answerText(first)}${others}`;
+  const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;
+  const text = `${first.client}'s ${askedText(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${answerText(first)}${others}`;
   const row = reader?.operation(first.id, 'complete') ?? 0;
-  // Of a service level it is the first sign.
+  // For an SLO, this is the first symptom.
   const weight = verdict?.kind === 'slo' ? 65 : 47;
   return [{ at: first.completedAt, kind: 'note', text, node: hostOf(first.client), row, operation: first.id, weight }];
 }
 
-/** A service level fails by a queue, mostly: when it outgrew everything before. */
+/** SLO violations are usually caused by a queue, so this reports when one grew far beyond its earlier length. */
 function queueStep({ result, reader, verdict }: Told, since: Micros): Candidate[] {
   const growth = verdict?.kind === 'slo' ? queueGrowth(result, since) : undefined;
   if (growth === undefined) return [];
@@ -392,7 +401,7 @@ function endStep({ result, verdict, reader }: Told): Candidate {
   return {
     at: result.engine.reached,
     kind: 'end',
-    text: `The run ends: ${counted(ok, 'operation')} succeeded of ${counted(result.operations.length, 'operation')}`,
+    text: `The run ends: ${grouped(ok)} of ${counted(result.operations.length, 'operation')} succeeded`,
     row: reader?.rows ?? 0,
     weight: verdict === undefined ? 80 : 10,
   };

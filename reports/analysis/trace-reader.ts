@@ -7,9 +7,9 @@ export interface TraceRow {
   readonly row: number;
   readonly at: Micros;
   readonly kind: TraceKind;
-  /** Node name, '' for none. */
+  /** The name of the node, or an empty string. */
   readonly node: string;
-  /** The other node of a message, '' for none. */
+  /** The other endpoint of a message, or an empty string. */
   readonly peer: string;
   readonly label: string;
   readonly cause: number;
@@ -17,12 +17,12 @@ export interface TraceRow {
   readonly detail: string | undefined;
 }
 
-/** Rows by the operations' ids. */
+/** Maps operation ids to trace rows. */
 type OperationRows = Readonly<Record<'invoke' | 'complete', Map<number, number>>>;
 
 export class TraceReader {
   readonly trace: TraceData;
-  /** Found when first asked for. */
+  /** Built on first use. */
   private operations: OperationRows | undefined = undefined;
 
   constructor(trace: TraceData) {
@@ -53,14 +53,14 @@ export class TraceReader {
     };
   }
 
-  /** Rows of these kinds, in order. */
+  /** Yields the rows of the given kinds in order. */
   *of(...kinds: readonly TraceKind[]): Generator<TraceRow> {
     const wanted = new Set(kinds.map((kind) => this.trace.kinds.indexOf(kind)));
     const { kind } = this.trace;
     for (let i = 0; i < kind.length; i++) if (wanted.has(kind[i] as number)) yield this.row(i + 1);
   }
 
-  /** The row of an operation's invocation or completion, 0 when it was not recorded. */
+  /** Returns the row of an operation's invocation or completion, or 0 if it was not recorded. */
   operation(id: number, kind: 'invoke' | 'complete'): number {
     this.operations ??= this.findOperations();
     return this.operations[kind].get(id) ?? 0;
@@ -80,14 +80,14 @@ export class TraceReader {
     return found;
   }
 
-  /** The row and what led to it, latest first, at most `most` rows. */
+  /** Returns the row and its chain of causes, latest first, up to `most` rows. */
   causes(row: number, most = 40): number[] {
     const chain: number[] = [];
     for (let at = row; at > 0 && chain.length < most; at = this.trace.cause[at - 1] ?? 0) chain.push(at);
     return chain;
   }
 
-  /** The row of the first event at or after an instant, or the last row; 0 when there is none. */
+  /** Returns the first row at or after `at`, or the last row if there is none. Returns 0 for an empty trace. */
   firstAt(at: Micros): number {
     const times = this.trace.at;
     let low = 0;
@@ -101,5 +101,5 @@ export class TraceReader {
   }
 }
 
-/** The reader that all parts of a report share. */
+/** Returns a cached reader, which all sections of a report share. */
 export const readerOf = remembered((trace: TraceData) => new TraceReader(trace));

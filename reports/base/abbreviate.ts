@@ -1,11 +1,11 @@
-/** A value of a state in one line, with the middle of what is long left out: of a list its end, which is what is new. */
+/** Abbreviates a state value to one line. Long collections show their last items, which are the newest. */
 import { canonicalJson } from '../../sim/base/json.ts';
 
 const LONGEST = 160;
 const LAST_ITEMS = 3;
-/** Objects with less room are not taken apart to show the ends of their lists. */
+/** An object is abbreviated field by field only if it has at least this many characters available. */
 const SHORTEST_PART = 60;
-/** Nor are those with more fields. */
+/** An object with more fields than this is truncated as a whole. */
 const MOST_FIELDS = 12;
 
 export function shortText(value: unknown, longest = LONGEST): string {
@@ -30,7 +30,7 @@ export function shortText(value: unknown, longest = LONGEST): string {
     longest >= SHORTEST_PART &&
     Object.keys(value).length <= MOST_FIELDS
   ) {
-    // Of a log in an object its end shows, not its beginning.
+    // Abbreviate each field, so that a nested log shows its end rather than its start.
     const entries = Object.entries(value).filter(([, part]) => part !== undefined);
     const room = Math.max(SHORTEST_PART / 2, longest / Math.max(1, entries.length));
     const parts = entries.map(([key, part]) => `${JSON.stringify(key)}:${shortText(part, room)}`);

@@ -1,6 +1,6 @@
 const ALPHABET = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
-/** Base64 (RFC 4648 §4, padded) without any host's API. */
+/** Encodes bytes as padded Base64 (RFC 4648 §4) without using a host API. */
 export function base64(bytes: Uint8Array): string {
   const parts: string[] = [];
   let text = '';

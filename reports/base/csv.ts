@@ -1,6 +1,7 @@
 /**
- * CSV as RFC 4180 has it: fields with commas, quotes or line breaks are quoted, lines end with CRLF. A text that a spreadsheet would take for a
- * formula begins with an apostrophe, which makes it a text there; numbers stay numbers.
+ * Formats one CSV line according to RFC 4180. Fields with commas, quotes or line breaks are quoted, and the line ends
+ * with CRLF. A string that a spreadsheet would evaluate as a formula is prefixed with an apostrophe. Numbers are
+ * unchanged.
  */
 export const csvLine = (cells: readonly (string | number)[]): string => `${cells.map(cell).join(',')}\r\n`;
 

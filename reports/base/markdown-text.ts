@@ -1,6 +1,6 @@
 import { printable } from './markup.ts';
 
-/** Plain text, except for what would begin a tag, an entity or a mark of Markdown itself. */
+/** Escapes the characters that would start an HTML tag, an entity or Markdown formatting. */
 export const md = (text: string): string =>
   printable(text)
     .replace(/&(?=#?\w+;)/g, '&amp;')

@@ -1,13 +1,16 @@
 /**
- * Text made harmless. Names, payloads and messages come from scenarios and may hold anything: markup, terminal escapes, marks
- * that reverse the reading direction. `printable` shows what is invisible; the `html` tag escapes every value that is not
- * Markup already, so that forgetting to escape is not possible.
+ * Escapes untrusted text. Names, payloads and messages come from scenarios and may contain markup, terminal escape
+ * sequences or bidirectional control characters. `printable` makes invisible characters visible. The `html` tag escapes
+ * every value that is not already `Markup`, so escaping cannot be forgotten.
  */
 
-/** Controls, format characters (bidi marks, zero-width, BOM), lone surrogates, line and paragraph separators. */
+/**
+ * Matches control characters, format characters (bidi marks, zero-width, BOM), lone surrogates, and line and paragraph
+ * separators.
+ */
 const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 
-/** One line in which every invisible character is written out: `\n`, `\t`, `\u{202e}`. */
+/** Returns a single line in which every invisible character is escaped: `\n`, `\t`, `\u{202e}`. */
 export function printable(text: string): string {
   return text.replace(INVISIBLE, (mark) => {
     if (mark === '\n') return '\\n';
@@ -24,11 +27,11 @@ const ENTITIES: Readonly<Record<string, string>> = {
   "'": '&#39;',
 };
 
-/** Printable, with the five characters that mean something in HTML and XML escaped. */
+/** Applies `printable` and escapes the five special characters of HTML and XML. */
 export const escapeMarkup = (text: string): string =>
   printable(text).replace(/[&<>"']/g, (character) => ENTITIES[character] as string);
 
-/** HTML that has been escaped. */
+/** HTML that is already escaped. */
 export class Markup {
   readonly text: string;
 
@@ -47,24 +50,26 @@ const write = (value: MarkupValue): string => {
   return value.map(write).join('');
 };
 
-/** Indentation is for the reader of the source: any run of white space with a line break in it is one line break. */
+/** Removes source indentation by replacing any whitespace that contains a line break with one line break. */
 const unindented = (text: string): string => text.replace(/\s*\n\s*/g, '\n');
 
-/** A template whose values are escaped unless they are Markup; arrays are joined, undefined and false are left out. */
+/** A template tag that escapes all values except `Markup`. It joins arrays and omits `undefined` and `false`. */
 export function html(strings: TemplateStringsArray, ...values: readonly MarkupValue[]): Markup {
   let text = unindented(strings[0] as string);
   for (const [i, value] of values.entries()) text += write(value) + unindented(strings[i + 1] as string);
   return new Markup(text);
 }
 
-/** As much of a text as a reader can use; what is left out is said. */
+/** Truncates a long string and appends its original length. */
 export const clipped = (text: string, most = 2_000): string =>
   text.length <= most ? text : `${text.slice(0, most)}… (${text.length} characters)`;
 
-/** Foreign text, kept from changing the reading direction of what surrounds it, and from flooding it. */
+/** Truncates untrusted text and wraps it in `<bdi>`, so that it cannot change the direction of the surrounding text. */
 export const isolated = (text: string): Markup => html`<bdi>${clipped(text)}</bdi>`;
 
-/** JSON text that can stand inside a `<script>` element: nothing in it ends the element or turns the direction of the source. */
+/**
+ * Escapes JSON for use inside a `<script>` element, so that it cannot close the element or change the text direction.
+ */
 export const inScript = (json: string): string =>
   json.replace(/[<\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu, (mark) =>
     Array.from({ length: mark.length }, (_, i) => `\\u${mark.charCodeAt(i).toString(16).padStart(4, '0')}`).join(''),

@@ -1,6 +1,6 @@
-/** Functions that remember what they have found, for what many parts of a report ask again. */
+/** Memoization for values that several sections of a report need. */
 
-/** Answers once for each object, which nobody may change afterwards. */
+/** Caches the result for each argument object. The object must not be modified afterwards. */
 export function remembered<K extends object, R>(find: (key: K) => R): (key: K) => R {
   const known = new WeakMap<K, { readonly answer: R }>();
   return (key) => {
@@ -10,7 +10,7 @@ export function remembered<K extends object, R>(find: (key: K) => R): (key: K) =
   };
 }
 
-/** Remembers its last answer: for what is the same from one page to the next. */
+/** Caches only the most recent result. This suits values that stay the same from one report to the next. */
 export function rememberingLast<A extends readonly unknown[], R>(find: (...asked: A) => R): (...asked: A) => R {
   let last: { readonly asked: A; readonly answer: R } | undefined;
   return (...asked) => {

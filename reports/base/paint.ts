@@ -9,5 +9,5 @@ export interface Paint {
 }
 
 const same = (text: string): string => text;
-/** No colour. */
+/** A `Paint` that applies no colours. */
 export const PLAIN: Paint = { good: same, bad: same, warn: same, dim: same, strong: same };

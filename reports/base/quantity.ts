@@ -1,20 +1,20 @@
-/** Numbers for people. No locale: the same text on every machine. */
+/** Formats numbers and times. The output does not depend on the locale, so it is the same on every machine. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 
-/** `21,150`. */
+/** Adds thousands separators: `21,150`. */
 export const grouped = (n: number): string => String(n).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
 
-/** `1 message`, `21,150 messages`. */
+/** Formats a count with its noun: `1 message`, `21,150 messages`. */
 export const counted = (n: number, one: string, many = `${one}s`): string => `${grouped(n)} ${n === 1 ? one : many}`;
 
-/** An instant in seconds with four decimals: `6.4224 s`. */
+/** Formats a point in time as seconds with four decimals: `6.4224 s`. */
 export const instant = (at: Micros): string => (at >= NEVER ? 'never' : `${(at / 1_000_000).toFixed(4)} s`);
 
 const trimmed = (n: number, digits: number): string => n.toFixed(digits).replace(/\.?0+$/, '');
 
-/** A length of time in the unit that fits: `30 µs`, `1.25 ms`, `2.5 s`, `4 min`. */
+/** Formats a duration in a suitable unit: `30 µs`, `1.25 ms`, `2.5 s`, `4 min`. */
 export function length(us: Micros): string {
-  if (us >= NEVER) return 'for ever';
+  if (us >= NEVER) return 'forever';
   if (us < 1_000) return `${us} µs`;
   if (us < 1_000_000) return `${trimmed(us / 1_000, us < 10_000 ? 2 : 1)} ms`;
   if (us < 120_000_000) return `${trimmed(us / 1_000_000, us < 10_000_000 ? 2 : 1)} s`;
@@ -22,8 +22,8 @@ export function length(us: Micros): string {
 }
 
 /**
- * Sentences of checks write times exactly and briefly, `797508us`, `5s`: on pages they have the unit that fits, `797.5 ms`, `5 s`. What
- * stands in quotes is a value, and stays.
+ * Rewrites the exact durations in a check's message (`797508us`, `5s`) in readable units (`797.5 ms`, `5 s`). Quoted
+ * text is a value and is left unchanged.
  */
 export const withUnits = (sentence: string): string =>
   sentence.replace(
@@ -32,7 +32,7 @@ export const withUnits = (sentence: string): string =>
       us !== undefined ? length(Number(us)) : n !== undefined ? `${n} ${unit}` : found,
   );
 
-/** A fault's window: `4.800–8.200 s`, `4.800 s to the end`. */
+/** Formats the time window of a fault: `4.800–8.200 s`, `4.800 s to the end`. */
 export function window(at: Micros, until: Micros | undefined): string {
   const seconds = (t: Micros): string => (t / 1_000_000).toFixed(3);
   return until === undefined ? `${seconds(at)} s to the end` : `${seconds(at)}–${seconds(until)} s`;

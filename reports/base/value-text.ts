@@ -1,12 +1,12 @@
-/** Values of operations and parameters in one short line. */
+/** Formats the values of operations and parameters as one short line. */
 import { canonicalJson } from '../../sim/base/json.ts';
 
-/** At most `most` characters; what is cut is counted. */
+/** Truncates a string to `most` characters and appends its original length. */
 function shortened(text: string, most = 80): string {
   return text.length <= most ? text : `${text.slice(0, most - 1)}… (${text.length} characters)`;
 }
 
-/** A value as a reader would write it: bare words and numbers, JSON for the rest, `nothing` for absent. */
+/** Formats a value: simple strings without quotes, `nothing` for null and undefined, and JSON for the rest. */
 export function valueText(value: unknown): string {
   if (value === undefined || value === null) return 'nothing';
   if (typeof value === 'string') return /^[\w.:/@+-]+$/.test(value) ? value : shortened(JSON.stringify(value));

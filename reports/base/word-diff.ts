@@ -1,4 +1,4 @@
-/** How one text has become another, word by word: the longest common subsequence stays. For texts of a few hundred words. */
+/** A word-level diff based on the longest common subsequence. It is intended for texts of a few hundred words. */
 
 export interface WordChange {
   readonly text: string;
@@ -7,7 +7,7 @@ export interface WordChange {
 
 const wordsIn = (text: string): readonly string[] => text.match(/\n *|\s+|[{}[\],]|[^\s{}[\],]+/g) ?? [];
 
-/** Neighbours of one kind are one change. */
+/** Returns the diff. Adjacent words with the same status are merged into one change. */
 export function wordChanges(before: string, after: string): readonly WordChange[] {
   const [a, b] = [wordsIn(before), wordsIn(after)];
   const common = commonLengths(a, b);
@@ -40,7 +40,9 @@ export function wordChanges(before: string, after: string): readonly WordChange[
 
 const lengthAt = (common: readonly (readonly number[])[], i: number, j: number): number => common[i]?.[j] ?? 0;
 
-/** Of the texts from word i and word j on. */
+/**
+ * Returns a table in which `[i][j]` is the length of the longest common subsequence of `a.slice(i)` and `b.slice(j)`.
+ */
 function commonLengths(a: readonly string[], b: readonly string[]): readonly (readonly number[])[] {
   const common = Array.from({ length: a.length + 1 }, () => new Array<number>(b.length + 1).fill(0));
   for (let i = a.length - 1; i >= 0; i--) {

@@ -1,4 +1,4 @@
-/** A search for capacity: every probe, in the order of the load, and the answer. */
+/** Formats a capacity search for the terminal: all probes in order of load, followed by the result. */
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
 import { figureText } from './metric-text.ts';
 import { capacityCells, loadText } from './rows.ts';
@@ -30,7 +30,7 @@ function violatedChecksWarning(probe: Probe | undefined): readonly string[] {
 export function capacityAnswer(load: string, probes: readonly Probe[], { highest, lowestMissed }: Capacity): string {
   const shown = (amount: number): string =>
     probes.find((one) => one.load === amount)?.value ?? figureText(amount, false);
-  if (highest === undefined) return `not even ${load} = ${shown(lowestMissed ?? NaN)} meets the objectives`;
-  if (lowestMissed === undefined) return `capacity: at least ${load} = ${shown(highest)}, the most that was tried`;
+  if (highest === undefined) return `the objectives are missed even at ${load} = ${shown(lowestMissed ?? NaN)}`;
+  if (lowestMissed === undefined) return `capacity: at least ${load} = ${shown(highest)}, the highest load tested`;
   return `capacity: ${load} = ${shown(highest)} (missed at ${shown(lowestMissed)})`;
 }

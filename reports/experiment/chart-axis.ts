@@ -1,17 +1,20 @@
-/** The values of a swept parameter as positions on a chart. Fields of YAML designs have text values, such as `70/s` or `exponential 5ms`. */
+/**
+ * Maps the values of a swept parameter to chart positions. Fields of YAML designs have string values, such as `70/s` or
+ * `exponential 5ms`.
+ */
 import { parseDuration } from '../../sim/base/time.ts';
 import { figureText } from './metric-text.ts';
 
 export interface ChartAxis {
   positionOf(value: unknown): number;
-  /** Absent for plain numbers. */
+  /** Formats the label for a position. Absent for plain numbers. */
   readonly labelAt?: (position: number) => string;
 }
 
 const QUANTITY = /^([a-z ]*)(\d+(?:\.\d+)?) ?([a-zµ%/]*)$/;
 const TIME_UNIT = /^(?:us|µs|ms|s|m|min|h)$/;
 
-/** Undefined unless all values are numbers, or quantities of one kind. */
+/** Returns undefined unless all values are numbers, or all are quantities of the same kind. */
 export function chartAxis(values: readonly unknown[]): ChartAxis | undefined {
   if (values.every((value) => typeof value === 'number')) return { positionOf: Number };
   const partsOf = (value: unknown): readonly string[] => QUANTITY.exec(String(value))?.slice(1) ?? [];

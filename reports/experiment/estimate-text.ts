@@ -1,4 +1,7 @@
-/** An estimate on the terminal: each number with the way to it, and beside it what a run had. */
+/**
+ * Formats a capacity estimate for the terminal: each quantity with its formula and, if available, the value measured in
+ * a run.
+ */
 import { textTable } from './text-table.ts';
 
 interface Step {
@@ -11,7 +14,7 @@ interface Step {
 export function estimateText(steps: readonly Step[]): string {
   const isMeasured = steps.some(({ measured }) => measured !== undefined);
   return textTable(
-    ['what', 'number', ...(isMeasured ? ['measured'] : []), 'made of'],
+    ['quantity', 'estimate', ...(isMeasured ? ['measured'] : []), 'formula'],
     steps.map(({ name, text, measured, formula }) => [
       name,
       text,

@@ -1,9 +1,12 @@
-/** Places of a sweep, or probes, as CSV: a line for each figure of each place, `…params,figure,n,mean,half_width_95,min,max`. */
+/** Exports the results of a sweep or a capacity search as CSV. */
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import { csvLine } from '../base/csv.ts';
 import { valueText } from '../base/value-text.ts';
 
-/** Durations in µs, as everywhere in data. Lines end with CRLF. */
+/**
+ * Returns CSV with one line for each metric of each parameter combination:
+ * `…params,figure,n,mean,half_width_95,min,max,held,violated,undecided`. Durations are in µs. Lines end with CRLF.
+ */
 export function experimentCsv(
   places: readonly { readonly at: Readonly<Record<string, unknown>>; readonly replicated: Replicated }[],
 ): string {

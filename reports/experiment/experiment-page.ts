@@ -1,4 +1,7 @@
-/** Pages of experiments: a sweep, a comparison, a search for capacity. Plain HTML, no script; every drawing is a table, too. */
+/**
+ * HTML reports for sweeps, comparisons and capacity searches. They contain no scripts, and every chart has a matching
+ * table.
+ */
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
@@ -17,13 +20,13 @@ import { pairsPart, sideBySide } from './side-by-side.ts';
 import { capacityCells, comparisonCells, loadText, placeText, sweepCells } from './rows.ts';
 
 export interface ExperimentHead {
-  /** What was done: `sweep retry-storm`. */
+  /** The title of the experiment, such as `sweep retry-storm`. */
   readonly title: string;
   readonly question: string;
   readonly seed: string;
-  /** Runs of each place. */
+  /** The number of runs for each parameter combination. */
   readonly replications: number;
-  /** How to do it again. */
+  /** The command that repeats the experiment. */
   readonly command: string;
 }
 
@@ -35,8 +38,8 @@ function page(head: ExperimentHead, sentence: string, main: Markup, { style }: S
       <p class="sentence">${sentence}</p>
       <p class="quiet">${isolated(head.question)}</p>
       <p class="quiet">
-        seed <span class="mono">${isolated(head.seed)}</span>, ${counted(head.replications, 'replication')} of each, the
-        same seeds everywhere; means with 95 % confidence intervals
+        seed <span class="mono">${isolated(head.seed)}</span>, ${counted(head.replications, 'replication')} per configuration,
+        all with the same seeds; means with 95 % confidence intervals
       </p>
       ${narrow === undefined ? '' : html`<p class="quiet">${isolated(narrow)}</p>`}
       <p class="replay"><code>${isolated(head.command)}</code></p>
@@ -50,14 +53,17 @@ export function sweepPage(head: ExperimentHead, places: readonly SweepPlace[], s
   const figures = Object.keys(places[0]?.figures ?? {});
   const { head: heads, rows } = sweepCells(places);
   const main = html`<section aria-labelledby="table">
-      <h2 id="table">Figures</h2>
+      <h2 id="table">Metrics</h2>
       ${table(heads, rows)}
     </section>
     ${chartsOf(places, varied, figures)}`;
-  return page(head, counted(places.length, 'place'), main, style, narrowText(places, places.map(placeText)));
+  return page(head, counted(places.length, 'configuration'), main, style, narrowText(places, places.map(placeText)));
 }
 
-/** One drawing for each figure: along the numeric parameter with the most values, a line for each combination of the others. */
+/**
+ * Draws one chart for each metric. The x axis is the numeric parameter with the most values, and each combination of
+ * the other parameters is a line.
+ */
 function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figures: readonly string[]): Markup {
   const valuesOf = (name: string): Set<unknown> => new Set(places.map(({ at }) => at[name]));
   const [axis] = varied
@@ -69,7 +75,7 @@ function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figu
     ...valuesOf(axis),
   ]) as ChartAxis;
   const others = varied.filter((name) => name !== axis);
-  // A word says what it is of; a number does not.
+  // A single string value is self-explanatory. Other values need the parameter's name.
   const isWord = ({ at }: SweepPlace, name: string): boolean => others.length === 1 && typeof at[name] === 'string';
   const nameOf = (place: SweepPlace): string =>
     others
@@ -116,19 +122,19 @@ export function comparisonPage(
   ]);
   const main = html`${sideBySide(comparison, names)}
     <section aria-labelledby="table">
-      <h2 id="table">Figures</h2>
+      <h2 id="table">Metrics</h2>
       ${table(heads, rows)}
       <p class="quiet hint">
-        Latencies are those of operations that ended ok: a design that leaves more of them unanswered may look faster.
+        Latencies cover successful operations only, so a design with more failures or timeouts may look faster.
       </p>
     </section>
     ${pairsPart(comparison, names)}
     <section aria-labelledby="designs">
       <h2 id="designs">Designs</h2>
-      ${table(['design', 'parameters', 'answers'], params)}
+      ${table(['design', 'parameters', 'verdicts'], params)}
     </section>`;
   const told = ({ answers }: Replicated, name: string | undefined): string => `${name}: ${answersText(answers)}`;
-  const sentence = `${told(first, names[0])}; ${told(second, names[1])}. ${counted(differing, 'figure')} of ${figures.length} ${differing === 1 ? 'differs' : 'differ'} beyond chance.`;
+  const sentence = `${told(first, names[0])}; ${told(second, names[1])}. ${differing} of ${counted(figures.length, 'metric')} ${differing === 1 ? 'differs' : 'differ'} significantly.`;
   return page(head, sentence, main, style, narrowText([first, second], names));
 }
 

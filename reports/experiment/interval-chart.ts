@@ -1,4 +1,6 @@
-/** A figure against a parameter, with its confidence intervals: a drawing without script. The table beside it says the same. */
+/**
+ * Draws a metric against a parameter, with confidence intervals, as static SVG. The adjacent table has the same data.
+ */
 import { html, type Markup } from '../base/markup.ts';
 
 export interface ChartPoint {
@@ -15,14 +17,14 @@ export interface ChartLine {
 const WIDTH = 520;
 const HEIGHT = 240;
 const MARGIN = { left: 64, right: 12, top: 10, bottom: 24 };
-/** Lines are told apart by their dashes and by the names at their ends, not by colour. */
+/** Lines are distinguished by dash pattern and end label, not by colour. */
 const DASHES = ['none', '6 4', '2 3', '10 3 2 3', '1 5', '12 6'];
-/** Of the names: how wide a letter is at most, and how far two lines are apart at least. */
+/** The maximum width of a character in a line's label, and the minimum vertical distance between two labels. */
 const NAME = { letter: 6.2, height: 13 };
-/** More values than that are not written below the axis one by one. */
+/** With more x values than this, only the first and last are labelled. */
 const MOST_TICKS = 8;
 
-/** Nothing where fewer than two points can be drawn. */
+/** Returns empty markup unless at least one line has two points. */
 export function intervalChart(
   label: string,
   lines: readonly ChartLine[],
@@ -63,7 +65,10 @@ export function intervalChart(
   </figure>`;
 }
 
-/** Where a value stands between the first and the last: by their logarithms if that spreads them more evenly, as with 1, 10, 100. */
+/**
+ * Returns a function that maps a value to a position from 0 to 1. It uses a logarithmic scale if that spreads the
+ * values more evenly, as for 1, 10, 100.
+ */
 function shareAlong(values: readonly number[]): (x: number) => number {
   const spread = (scale: (x: number) => number): ((x: number) => number) => {
     const [from, to] = [scale(values[0] as number), scale(values.at(-1) as number)];
@@ -77,7 +82,10 @@ function shareAlong(values: readonly number[]): (x: number) => number {
   return widestGap(logarithmic) < widestGap(even) ? logarithmic : even;
 }
 
-/** Each beside the end of its line; those that would stand on one another are moved up, and from the upper edge down again. */
+/**
+ * Places each label at the end of its line. Overlapping labels are moved up, and then down again if they pass the top
+ * edge.
+ */
 function namesAtEnds(lines: readonly ChartLine[], down: (y: number) => number): { name: string; y: number }[] {
   const names = lines
     .map(({ name, points }) => ({ name, y: down((points.at(-1) as ChartPoint).mean) }))

@@ -1,4 +1,4 @@
-/** The page of a journey: plain HTML, no script. */
+/** The HTML report of a journey. It contains no scripts. */
 import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
 import type { PageAssets } from '../html/report.ts';
@@ -23,8 +23,8 @@ export function journeyPage(
       <p class="sentence">${isolated(journeySentence(all))}</p>
       <p class="quiet">${isolated(question)}</p>
       <p class="quiet">
-        seed <span class="mono">${isolated(seed)}</span>; the same load and the same faults on each step, each fault in
-        a run of its own
+        seed <span class="mono">${isolated(seed)}</span>; every step gets the same load and the same faults, with one
+        run for each fault
       </p>
       <p class="replay"><code>${isolated(command)}</code></p>
     </header>
@@ -33,9 +33,9 @@ export function journeyPage(
         <h2 id="steps">Steps</h2>
         ${table(head, rows)}
         <p class="quiet hint">
-          Available: share of the requests that is answered in the long run, with machines that fail as often as the
-          designs say. Cost: units, one a core where a design says nothing. Full at: requests a second that leave its
-          busiest part no time.
+          Availability is the long-term fraction of successful requests, given the failure rates in the designs. Cost is
+          one unit per core unless a design specifies it. “Saturates at” is the request rate at which the busiest
+          component reaches 100 % utilisation.
         </p>
       </section>
       ${faultsPart(all)} ${all.map((one, i) => stepPart(one, i + 1, steps[i - 1]))}
@@ -50,7 +50,7 @@ const MARKS: Readonly<Record<Outcome, readonly [mark: string, tone: string]>> = 
   down: ['✗', 'bad'],
 };
 
-/** A row for each step, a column for each fault. */
+/** Renders a table with one row for each step and one column for each fault. */
 function faultsPart(all: readonly Judged[]): Markup {
   const names = [...new Set(all.flatMap(({ faults }) => faults.map(({ name }) => name)))];
   const rows = all.map(({ step, faults }) => [
@@ -61,10 +61,11 @@ function faultsPart(all: readonly Judged[]): Markup {
     }),
   ]);
   return html`<section aria-labelledby="faults" class="journey">
-    <h2 id="faults">What each survives</h2>
-    ${table(['one goes', ...names], rows)}
+    <h2 id="faults">Fault tolerance</h2>
+    ${table(['step / failure of', ...names], rows)}
     <p class="quiet hint">
-      ✓ requests are answered; ✗ they are not, or only the given share is. Lost: on the way there.
+      ✓ requests succeed; ✗ they fail, or only the percentage shown succeeds. “Lost” counts the requests that fail
+      before the system recovers.
     </p>
   </section>`;
 }
@@ -99,7 +100,7 @@ function stepPart(one: Judged, nth: number, before: JourneyStep | undefined): Ma
   </section>`;
 }
 
-/** For a wide screen and for a narrow one: the style sheet chooses. */
+/** Renders the map for wide and for narrow screens. The style sheet shows one of the two. */
 const maps = (map: MapData): Markup =>
   html`${([1_160, 340] as const).map(
     (width) =>
@@ -108,10 +109,10 @@ const maps = (map: MapData): Markup =>
       </div>`,
   )}`;
 
-/** What a document says beside its question. */
-const partsIn = (text: string): string => text.slice(Math.max(0, text.search(/^parts:/m))).trimEnd();
+/** Returns the YAML design from its components onwards. */
+const partsIn = (text: string): string => text.slice(Math.max(0, text.search(/^(?:components|parts):/m))).trimEnd();
 
-/** What has come since the step before is marked, and so is what has gone. */
+/** Renders the YAML with the insertions and deletions since the previous step highlighted. */
 function documentText(before: string | undefined, after: string): Markup {
   if (before === undefined) return lines(after);
   return html`${wordChanges(before, after).map(({ text, is }) => {

@@ -1,25 +1,25 @@
-/** What a step of a journey is good for, held against the steps before it. */
+/** Evaluates each step of a journey against the steps before it. */
 import type { Endurance, FaultTrial } from '../../sim/experiment/measure-availability.ts';
 import type { MapData } from '../map/map-data.ts';
 
-/** A design that a system grows through. */
+/** One design in a sequence of designs through which a system grows. */
 export interface JourneyStep extends Omit<Endurance, 'calm'> {
   readonly name: string;
   readonly question: string;
-  /** Units that its machines cost. */
+  /** The cost of the design's machines, in cost units. */
   readonly cost: number;
-  /** The document. */
+  /** The YAML source of the design. */
   readonly text: string;
   readonly map?: MapData;
 }
 
-/** Of one fault. `hurt`: service goes on, and somebody has lost something. */
+/** The outcome of one fault. `hurt` means that the service stays up, but some users lose something. */
 export type Outcome = 'unharmed' | 'hurt' | 'partly' | 'down';
 
-/** Below this share of its requests nobody would speak of a service, and above that one nobody complains. */
+/** Success rates below which the service counts as down, and from which it counts as fully up. */
 const [NEXT_TO_NOBODY, NEXT_TO_ALL] = [0.1, 0.99];
 
-/** Besides requests. */
+/** Returns the losses other than failed requests, such as sessions that were logged out. */
 export const costsOf = ({ counted: { alerts: _alerts, ...costs } }: FaultTrial): Readonly<Record<string, number>> =>
   costs;
 
@@ -34,17 +34,17 @@ const RANK: readonly Outcome[] = ['unharmed', 'hurt', 'partly', 'down'];
 const isWorse = (a: FaultTrial, b: FaultTrial): boolean => RANK.indexOf(outcomeOf(a)) > RANK.indexOf(outcomeOf(b));
 
 export interface Fault {
-  /** A part of which one machine is down, `a data centre`, `a crowd`. */
+  /** The component that loses an instance, or `data centre outage`, or `traffic spike`. */
   readonly name: string;
-  /** The worst that came of it, whichever machine it was. */
+  /** The trial with the worst outcome among the component's instances. */
   readonly trial: FaultTrial;
   readonly outcome: Outcome;
 }
 
 const nameOf = ({ kind, name }: FaultTrial): string =>
-  kind === 'machines' ? name : kind === 'site' ? 'a data centre' : 'a crowd';
+  kind === 'machines' ? name : kind === 'site' ? 'data centre outage' : 'traffic spike';
 
-/** One machine at a time: pairs count for the availability alone. */
+/** Returns the single faults. Trials with two failed machines only contribute to the availability. */
 function faultsOf({ trials }: Pick<JourneyStep, 'trials'>): readonly Fault[] {
   const worst = new Map<string, FaultTrial>();
   for (const trial of trials) {
@@ -55,14 +55,14 @@ function faultsOf({ trials }: Pick<JourneyStep, 'trials'>): readonly Fault[] {
   return [...worst].map(([name, trial]) => ({ name, trial, outcome: outcomeOf(trial) }));
 }
 
-/** Service was down and nobody was told; it counts where some step has somebody who watches. */
+/** Returns a pseudo-fault for an outage that raised no alert. It is used only if some step has monitoring. */
 function unseen({ trials }: JourneyStep): readonly Fault[] {
   const outages = trials.filter((trial) => outcomeOf(trial) === 'down');
   const missed = outages.find(({ counted }) => !((counted['alerts'] ?? 0) > 0));
   const trial = missed ?? outages[0];
   return trial === undefined
     ? []
-    : [{ name: 'an unseen outage', trial, outcome: missed === undefined ? 'unharmed' : 'down' }];
+    : [{ name: 'undetected outage', trial, outcome: missed === undefined ? 'unharmed' : 'down' }];
 }
 
 const survives = ({ outcome }: Fault): boolean => outcome === 'unharmed' || outcome === 'hurt';
@@ -70,25 +70,28 @@ const survives = ({ outcome }: Fault): boolean => outcome === 'unharmed' || outc
 export interface Judged {
   readonly step: JourneyStep;
   readonly faults: readonly Fault[];
-  /** Survived, and not by the step before. */
+  /** The faults that this step survives and the previous step did not. */
   readonly gained: readonly Fault[];
-  /** Not survived. */
+  /** The faults that this step does not survive. */
   readonly open: readonly Fault[];
-  /** Of those, what could not happen before. */
+  /** The faults in `open` that could not occur in the previous step. */
   readonly added: readonly Fault[];
-  /** Of those, what the step before survived. */
+  /** The faults in `open` that the previous step survived. */
   readonly undone: readonly Fault[];
-  /** What a fault has cost besides requests, and does not any more: `logged-out`. */
+  /**
+   * Losses other than failed requests, such as `logged-out`, that a fault caused in the previous step but no longer
+   * causes.
+   */
   readonly spared: readonly { readonly fault: string; readonly cost: string }[];
-  /** Less available than the step before. */
+  /** True if the availability is lower than in the previous step. */
   readonly isWorse: boolean;
-  /** Requests a second at which its busiest part has no time left; undefined: no part has any work. */
+  /** The request rate per second at which the busiest component saturates. Undefined if no component does any work. */
   readonly fullAt: number | undefined;
-  /** An earlier step answers the present load, too. */
+  /** True if no earlier step sustains the current load. */
   readonly isNeededByLoad: boolean;
 }
 
-/** Differences that can be seen in a year. */
+/** The smallest difference in availability that counts: about one second per year. */
 const SECOND_OF_A_YEAR = 3e-8;
 
 export function judged(steps: readonly JourneyStep[]): readonly Judged[] {

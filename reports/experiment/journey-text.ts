@@ -1,4 +1,4 @@
-/** A journey on the terminal, and as cells. */
+/** Formats a journey for the terminal and as table cells. */
 import { csvLine } from '../base/csv.ts';
 import { grouped, length } from '../base/quantity.ts';
 import { judged, type Fault, type JourneyStep, type Judged } from './journey-steps.ts';
@@ -12,11 +12,11 @@ const percent = (share: number): string => `${(share * 100).toFixed(4)} %`;
 const rateText = (rate: number | undefined): string =>
   rate === undefined ? '–' : `${grouped(Number(Math.round(rate).toPrecision(2)))}/s`;
 
-/** Where nobody is answered there is none. */
+/** Formats the p99 latency, which is undefined if no request succeeded. */
 export const p99Text = ({ p99 }: JourneyStep): string => (Number.isNaN(p99) ? '–' : length(p99));
 
 export const journeyCells = (all: readonly Judged[]): Cells => ({
-  head: ['step', 'available', 'away a year', 'p99', 'cost', 'full at', 'for this load'],
+  head: ['step', 'availability', 'downtime per year', 'p99', 'cost', 'saturates at', 'for this load'],
   rows: all.map(({ step, fullAt, isNeededByLoad }, i) => [
     step.name,
     percent(step.availability),
@@ -30,40 +30,40 @@ export const journeyCells = (all: readonly Judged[]): Cells => ({
 
 const namesOf = (faults: readonly Fault[]): string => faults.map(({ name }) => name).join(', ');
 
-/** What a step changes, in a few words; the parts of the sentence. */
+/** Returns short phrases that describe what a step changes. */
 export function changesOf({ gained, open, added, undone, spared, isWorse }: Judged): readonly string[] {
   const old = open.filter((fault) => !added.includes(fault) && !undone.includes(fault));
   const costs = [...new Set(spared.map(({ cost }) => cost))];
   return [
-    ...(isWorse ? ['less available than before'] : []),
-    ...told('survives now', gained),
+    ...(isWorse ? ['lower availability than before'] : []),
+    ...told('now survives', gained),
     ...costs.map((cost) => {
       const faults = spared.filter((one) => one.cost === cost).map(({ fault }) => fault);
-      return `nobody ${cost.replaceAll('-', ' ')} any more by: ${faults.join(', ')}`;
+      return `no more ${cost.replaceAll('-', ' ')} after: ${faults.join(', ')}`;
     }),
-    ...told('new, and not survived', added),
-    ...told('no longer', undone),
-    ...told('not yet', old),
+    ...told('new weak point', added),
+    ...told('no longer survives', undone),
+    ...told('does not yet survive', old),
   ];
 }
 
 const told = (what: string, faults: readonly Fault[]): readonly string[] =>
   faults.length === 0 ? [] : [`${what}: ${namesOf(faults)}`];
 
-/** The answer in a sentence or two. */
+/** Returns the conclusion of the journey in a sentence or two. */
 export function journeySentence(all: readonly Judged[]): string {
   const [first] = all;
   if (first === undefined) return 'no steps';
   const worse = all.filter(({ isWorse }) => isWorse).map(({ step }) => step.name);
   const bearing = all.find(({ step }) => step.answered >= 0.99);
-  const load = `${grouped(Math.round(first.step.load))} requests a second`;
+  const load = `${grouped(Math.round(first.step.load))} requests per second`;
   const enough =
     bearing === undefined
-      ? `no step bears ${load}`
-      : `${bearing.step.name} is enough for ${load}: what comes after it is for faults and for growth`;
+      ? `no step sustains ${load}`
+      : `${bearing.step.name} is enough for ${load}: later steps add fault tolerance and headroom`;
   return [
     enough,
-    ...(worse.length === 0 ? [] : [`${worse.join(', ')} ${worse.length === 1 ? 'makes' : 'make'} it less available`]),
+    ...(worse.length === 0 ? [] : [`${worse.join(', ')} ${worse.length === 1 ? 'reduces' : 'reduce'} availability`]),
   ].join('; ');
 }
 
@@ -74,7 +74,7 @@ export function journeyText(steps: readonly JourneyStep[]): string {
   return `${textTable(head, rows, 1)}\n\n${textTable(['step', 'faults'], changes, 2)}\n\n${journeySentence(all)}`;
 }
 
-/** Durations in µs. */
+/** Exports a journey as CSV with one line for each step. Durations are in µs. */
 export const journeyCsv = (steps: readonly JourneyStep[]): string =>
   [
     csvLine([

@@ -1,10 +1,12 @@
-/** Figures for people: latencies with their unit, everything else with four digits or all of its whole part. */
+/**
+ * Formats metric values: durations with a unit, and other numbers with about four digits or their whole integer part.
+ */
 import type { Estimate } from '../../sim/experiment/estimate.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import { valueText } from '../base/value-text.ts';
 import { length } from '../base/quantity.ts';
 
-/** `1234.5`, `0.9987`, `12.4 ms`; `–` for what is not known. */
+/** Formats a value: `1235`, `0.9987`, `12.4 ms`, or `–` for NaN. */
 export function figureText(value: number, isDuration: boolean): string {
   if (Number.isNaN(value)) return '–';
   if (isDuration) return value < 0 ? `−${length(Math.round(-value))}` : length(Math.round(value));
@@ -13,17 +15,17 @@ export function figureText(value: number, isDuration: boolean): string {
   return value.toFixed(digits);
 }
 
-/** `12.4 ms ± 0.3 ms`; without the interval when one replication gives none. */
+/** Formats a mean with its confidence interval: `12.4 ms ± 0.3 ms`. A single replication has no interval. */
 export function estimateText({ n, mean, halfWidth }: Estimate, isDuration: boolean): string {
   const middle = figureText(mean, isDuration);
   return n < 2 ? middle : `${middle} ± ${figureText(halfWidth, isDuration)}`;
 }
 
-/** The values of parameters as one would write them. */
+/** Formats the value of a parameter, with a unit if it is a duration. */
 export const paramText = (name: string, value: unknown, { durations }: Pick<Replicated, 'durations'>): string =>
   durations.includes(name) ? length(value as number) : valueText(value);
 
-/** `5 held`, `3 held, 2 violated`. */
+/** Formats the counts of verdicts: `5 held`, `3 held, 2 violated`. */
 export const answersText = (answers: Replicated['answers']): string =>
   Object.entries(answers)
     .filter(([, count]) => count > 0)

@@ -1,4 +1,4 @@
-/** Experiments as tables: the same cells on the terminal and on the page. */
+/** Builds the table cells of experiments. The terminal output and the HTML reports share them. */
 import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
@@ -10,11 +10,14 @@ export interface Cells {
   readonly rows: readonly (readonly string[])[];
 }
 
-/** A row for each place of the grid: what varies, means with 95 % confidence intervals, answers. */
+/**
+ * Returns one row for each parameter combination: the parameters, the means with 95 % confidence intervals, and the
+ * verdicts.
+ */
 export function sweepCells(places: readonly SweepPlace[]): Cells {
   const varied = Object.keys(places[0]?.at ?? {});
   return {
-    head: [...varied, ...Object.keys(places[0]?.figures ?? {}), 'answers'],
+    head: [...varied, ...Object.keys(places[0]?.figures ?? {}), 'verdicts'],
     rows: places.map((place) => [
       ...varied.map((name) => paramText(name, place.at[name], place)),
       ...figureCells(place),
@@ -23,16 +26,16 @@ export function sweepCells(places: readonly SweepPlace[]): Cells {
   };
 }
 
-/** `rate=100, on=true` */
+/** Formats a parameter combination: `rate=100, on=true`. */
 export const placeText = (place: SweepPlace): string =>
   Object.entries(place.at)
     .map(([name, value]) => `${name}=${paramText(name, value, place)}`)
     .join(', ');
 
-/** A row for each figure. `names`: of the first and of the second design. */
+/** Returns one row for each metric. `names` are the names of the two designs. */
 export function comparisonCells({ first, figures }: Comparison, names: readonly [string, string]): Cells {
   return {
-    head: ['figure', ...names, 'difference', `${names[1]} is`],
+    head: ['metric', ...names, 'difference', `${names[1]} is`],
     rows: figures.map(({ name, first: a, second: b, difference, secondIs }) => [
       name,
       ...[a, b, difference].map((one) => estimateText(one, first.durations.includes(name))),
@@ -41,10 +44,10 @@ export function comparisonCells({ first, figures }: Comparison, names: readonly 
   };
 }
 
-/** The load of a probe, with its unit if it has one. */
+/** Formats the load of a probe, with its unit if it has one. */
 export const loadText = ({ value, load }: Probe): string => value ?? figureText(load, false);
 
-/** A row for each probe, in the order of the load. */
+/** Returns one row for each probe, in order of load. */
 export function capacityCells(load: string, probes: readonly Probe[]): Cells {
   return {
     head: [load, ...Object.keys(probes[0]?.figures ?? {}), 'objectives'],

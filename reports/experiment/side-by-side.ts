@@ -1,4 +1,4 @@
-/** Two designs under the same draws, side by side: the same axes left and right, the same faults, and each pair of runs joined. */
+/** Charts two designs side by side with the same seeds, axes and faults, and connects each pair of runs. */
 import type { Comparison, ComparedFigure } from '../../sim/experiment/compare.ts';
 import type { Course } from '../../sim/experiment/time-series.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
@@ -22,7 +22,7 @@ interface Panel {
 
 const PANELS: readonly Panel[] = [
   {
-    title: 'goodput, operations a second: solid; offered: dashed',
+    title: 'operations per second: goodput solid, offered load dashed',
     lines: ({ offered, good }) => [
       [offered, 'offered'],
       [good, 'good'],
@@ -65,7 +65,7 @@ function answersMark({ answers }: Replicated): Markup {
   return html`<span class="mark ${status}"><span aria-hidden="true">${sign}</span> ${answersText(answers)}</span>`;
 }
 
-/** Parameters that the other has not, or has with another value. */
+/** Formats the parameters in which this design differs from the other. */
 function differing(design: Replicated, designs: readonly [Replicated, Replicated]): string {
   const other = designs[0] === design ? designs[1] : designs[0];
   return Object.entries(design.params)
@@ -74,7 +74,7 @@ function differing(design: Replicated, designs: readonly [Replicated, Replicated
     .join(', ');
 }
 
-/** The scales are those of both designs. */
+/** Draws one panel. The axes cover the data of both designs. */
 function panelFigure({ title, lines, text, log }: Panel, course: Course, all: readonly Course[], name: string): Markup {
   const values = all.flatMap((one) => lines(one).flatMap(([line]) => line.filter((value) => value !== null)));
   if (values.length === 0) return html``;
@@ -128,7 +128,7 @@ function pathOf(
   let path = '';
   for (const [i, value] of line.entries()) {
     if (value === null) continue;
-    // A bucket alone is a short dash.
+    // An isolated bucket is drawn as a short dash.
     const joined = i > 0 && line[i - 1] !== null;
     path += `${joined ? 'L' : 'M'}${x((i + 0.5) * bucketUs)} ${y(value)}${joined || typeof line[i + 1] === 'number' ? '' : 'h3'}`;
   }
@@ -140,13 +140,16 @@ function pathOf(
 const PAIR = { width: 170, height: 130, left: 12, right: 158, top: 12, bottom: 112 } as const;
 const MOST_PAIRS = 60;
 
-/** A figure of each pair of runs, joined: what differs beyond chance slopes the same way in nearly all of them. */
+/**
+ * Draws a slope chart for each metric, with one line for each pair of runs. If the difference is significant, nearly
+ * all lines slope the same way.
+ */
 export function pairsPart({ first, second, figures }: Comparison, names: readonly [string, string]): Markup {
   const drawings = figures.map((figure) => pairFigure(figure, first, second)).filter((drawing) => drawing.text !== '');
   if (drawings.length === 0) return html``;
   return html`<section aria-labelledby="pairs">
-    <h2 id="pairs">Pair by pair</h2>
-    <p class="quiet">Each line is one seed: ${isolated(names[0])} at the left, ${isolated(names[1])} at the right.</p>
+    <h2 id="pairs">Paired runs</h2>
+    <p class="quiet">Each line is one seed: ${isolated(names[0])} on the left, ${isolated(names[1])} on the right.</p>
     <div class="pairs">${drawings}</div>
   </section>`;
 }

@@ -1,4 +1,4 @@
-/** A sweep as a table on the terminal. */
+/** Formats a parameter sweep as a table for the terminal. */
 import type { SweepPlace } from '../../sim/experiment/sweep.ts';
 import { placeText, sweepCells } from './rows.ts';
 import { narrowText } from './narrow-text.ts';

@@ -1,6 +1,6 @@
-/** Rows of text under a header, columns as wide as their widest cell. */
+/** Formats a text table in which each column is as wide as its widest cell. */
 
-/** The first `left` columns are words and stand left, the others are numbers and stand right. */
+/** The first `left` columns are left-aligned and the rest are right-aligned. */
 export function textTable(header: readonly string[], rows: readonly (readonly string[])[], left: number): string {
   const all = [header, ...rows];
   const widths = header.map((_, i) => Math.max(...all.map((row) => [...(row[i] ?? '')].length)));

@@ -1,4 +1,4 @@
-/** The page of a system's weak points: plain HTML, no script. */
+/** The HTML report of a scan for single points of failure. It contains no scripts. */
 import type { BlowKind } from '../../sim/experiment/injected-faults.ts';
 import type { Damage } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
@@ -26,14 +26,14 @@ export function weakPointsPage(
       <p class="sentence">${isolated(weakSentence(damages))}</p>
       <p class="quiet">${isolated(question)}</p>
       <p class="quiet">
-        seed <span class="mono">${isolated(seed)}</span>; each blow in a run of its own, held against the run without
-        any
+        seed <span class="mono">${isolated(seed)}</span>; one run for each fault, compared with a baseline run without
+        faults
       </p>
       <p class="replay"><code>${isolated(command)}</code></p>
     </header>
     <main>
       <section aria-labelledby="table" class="blows">
-        <h2 id="table">Blows</h2>
+        <h2 id="table">Injected faults</h2>
         ${grid(damages)}
       </section>
     </main>`;
@@ -47,7 +47,7 @@ const COLUMNS: Readonly<Record<BlowKind, string>> = {
   'cut off': 'cut off',
 };
 
-/** A row for each part, in the order of its worst blow. */
+/** Renders one row for each component, ordered by its worst fault. */
 function grid(damages: readonly Damage[]): Markup {
   const byPart = new Map<string, Damage[]>();
   for (const damage of damages) byPart.set(partText(damage), [...(byPart.get(partText(damage)) ?? []), damage]);
@@ -55,15 +55,15 @@ function grid(damages: readonly Damage[]): Markup {
     part,
     ...Object.keys(COLUMNS).map((column) => cell(own.find(({ kind }) => kind === column))),
   ]);
-  return table(['part', ...Object.values(COLUMNS)], rows);
+  return table(['component', ...Object.values(COLUMNS)], rows);
 }
 
 function cell(damage: Damage | undefined): Markup {
-  if (damage === undefined) return html`<span class="quiet">not tried</span>`;
+  if (damage === undefined) return html`<span class="quiet">not tested</span>`;
   if (!isHarmful(damage)) return html`<span class="good">up</span>, ${lostText(damage)} lost`;
   const service = damage.takesDown
     ? html`<strong class="bad">${serviceText(damage).replace('DOWN', 'down')}</strong>`
-    : html`<span class="warn">hurt</span>`;
-  return html`${service}, ${lostText(damage)} lost, back: ${backText(damage)}
+    : html`<span class="warn">degraded</span>`;
+  return html`${service}, ${lostText(damage)} lost, recovery: ${backText(damage)}
   ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
 }

@@ -1,16 +1,19 @@
-/** What a system's parts take with them, on the terminal and as cells. */
+/** Formats the results of a scan for single points of failure, for the terminal and as table cells. */
 import type { Damage } from '../../sim/experiment/weak-points.ts';
 import { csvLine } from '../base/csv.ts';
 import { counted, length } from '../base/quantity.ts';
 import type { Cells } from './rows.ts';
 import { textTable } from './text-table.ts';
 
-/** No design serves without its network, its disks or all copies of a part: what counts of these is how it comes back. */
+/**
+ * Returns false for faults that no design can survive: losing the network, all disks or all instances of a component.
+ * For these, only the recovery matters.
+ */
 const isAvoidable = ({ shared }: Damage): boolean => !['role', 'network', 'disks'].includes(shared?.is ?? '');
 
 const isPair = ({ nodes, shared }: Damage): boolean => nodes.length > 1 && shared === undefined;
 
-/** Whether one part, one place or one thing that was named is enough to take the service down. */
+/** Returns true if the failure of one component, location or named dependency is enough to take the service down. */
 export const isSinglePoint = (damage: Damage): boolean => damage.takesDown && isAvoidable(damage) && !isPair(damage);
 
 export function partText({ shared, nodes }: Damage): string {
@@ -22,12 +25,12 @@ export function partText({ shared, nodes }: Damage): string {
 export const lostText = ({ lost, of }: Damage): string => shareText(lost / Math.max(1, of));
 
 export const backText = ({ backAfter }: Damage): string =>
-  typeof backAfter === 'string' ? backAfter : backAfter === 0 ? 'at once' : length(backAfter);
+  typeof backAfter === 'string' ? backAfter : backAfter === 0 ? 'immediate' : length(backAfter);
 
 const shareText = (share: number): string =>
   share === 0 ? '0 %' : share < 0.001 ? '< 0.1 %' : `${(share * 100).toFixed(1)} %`;
 
-/** What hurt nobody is not told. */
+/** Returns true if the fault took the service down, violated a check or lost more than 1 % of the responses. */
 export const isHarmful = ({ lost, of, takesDown, broke }: Damage): boolean =>
   takesDown || broke.length > 0 || lost > of / 100;
 
@@ -35,7 +38,7 @@ export const serviceText = ({ takesDown, downFor }: Damage): string =>
   takesDown ? `DOWN${downFor === undefined ? '' : ` for ${downFor.join(', ')}`}` : 'up';
 
 const weakCells = (damages: readonly Damage[]): Cells => ({
-  head: ['part', 'blow', 'service', 'broke', 'answers lost', 'back after'],
+  head: ['component', 'fault', 'service', 'violated', 'responses lost', 'recovery'],
   rows: damages.map((damage) => [
     partText(damage),
     damage.kind,
@@ -46,29 +49,29 @@ const weakCells = (damages: readonly Damage[]): Cells => ({
   ]),
 });
 
-/** The answer in a sentence. */
+/** Returns the conclusion of the scan in one sentence. */
 export function weakSentence(damages: readonly Damage[]): string {
   const down = damages.filter((damage) => damage.takesDown && isAvoidable(damage));
   const named = (some: readonly Damage[]): string[] => [...new Set(some.map(partText))];
   const alone = named(down.filter(isSinglePoint));
   if (alone.length > 0)
-    return `${alone.join(', ')} ${alone.length === 1 ? 'takes the service down alone' : 'take the service down, each alone'}`;
+    return `${alone.length === 1 ? 'single point of failure' : 'single points of failure'}: ${alone.join(', ')}`;
   const isTried = damages.some(isPair);
-  const none = isTried ? 'nor does any pair' : 'pairs were not tried';
-  const pairs = down.length === 0 ? none : `these pairs do: ${named(down).join(', ')}`;
-  return `no part takes the service down alone; ${pairs}`;
+  const none = isTried ? 'no pair of failures takes the service down either' : 'pairs were not tested';
+  const pairs = down.length === 0 ? none : `these pairs take the service down: ${named(down).join(', ')}`;
+  return `no single point of failure; ${pairs}`;
 }
 
 export function weakPointsText(damages: readonly Damage[]): string {
   const told = damages.filter(isHarmful);
   const { head, rows } = weakCells(told);
   const quiet = damages.length - told.length;
-  const rest = quiet === 0 ? '' : `\n\n${counted(quiet, 'blow')} cost less than one answer in a hundred`;
+  const rest = quiet === 0 ? '' : `\n\n${counted(quiet, 'other fault')} lost at most 1 % of the responses`;
   const table = told.length === 0 ? '' : `${textTable(head, rows, 4)}${rest}\n\n`;
   return `${table}${weakSentence(damages)}`;
 }
 
-/** Durations in µs. */
+/** Exports the results of the scan as CSV with one line for each fault. Durations are in µs. */
 export const weakPointsCsv = (damages: readonly Damage[]): string =>
   [
     csvLine(['part', 'blow', 'takes_down', 'answers_lost', 'answers_without', 'back_after_us', 'broke']),

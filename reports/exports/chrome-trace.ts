@@ -1,9 +1,9 @@
 /**
- * A recorded run as Chrome's Trace Event JSON, for ui.perfetto.dev and chrome://tracing.
- * (Format: "Trace Event Format", Google, 2016; times are µs, as ours.)
+ * Exports a recorded run as Chrome Trace Event JSON for ui.perfetto.dev and chrome://tracing ("Trace Event Format",
+ * Google, 2016). Times are in µs.
  *
- * A process for the nodes with a track a node, and one for their phases, the clients' operations, the faults and the gauges. A
- * message is an arrow between two slices of 1 µs; what happens within a handler takes no virtual time.
+ * The nodes form one process with a track for each node. Phases, client operations, faults and gauges each have their
+ * own process. A message is an arrow between two 1 µs slices, because a handler takes no virtual time.
  */
 import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER } from '../../sim/base/time.ts';
@@ -11,7 +11,7 @@ import { answerText, askedText } from '../analysis/operation-text.ts';
 import { recordedTrace } from './recorded-trace.ts';
 import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
 
-/** Process numbers, in the order in which the tracks stand. */
+/** The process ids, in display order. */
 const PROCESS = { operations: 1, nodes: 2, phases: 3, faults: 4, gauges: 5 } as const;
 
 interface TraceEvent {
@@ -19,7 +19,7 @@ interface TraceEvent {
   readonly ph: string;
   readonly pid: number;
   readonly tid?: number;
-  /** µs of virtual time. */
+  /** Virtual time in µs. */
   readonly ts?: number;
   readonly dur?: number;
   readonly cat?: string;
@@ -29,7 +29,11 @@ interface TraceEvent {
   readonly args?: Readonly<Record<string, unknown>>;
 }
 
-/** One JSON document. Throws ConfigError when the run was not recorded. */
+/**
+ * Exports a recorded run as Chrome Trace Event JSON, which Perfetto can open.
+ *
+ * @throws ConfigError if the run was not recorded.
+ */
 export function chromeTrace(result: RunResult): string {
   const reader = new TraceReader(recordedTrace(result));
   const events: TraceEvent[] = [
@@ -61,7 +65,7 @@ function* tracks(result: RunResult): Generator<TraceEvent> {
   }
 }
 
-/** Operations of one client may stay open while it goes on, so they are async events, not slices of a track. */
+/** A client's operations can overlap, so they are async events rather than slices on a track. */
 function* operationEvents({ operations, engine }: RunResult): Generator<TraceEvent> {
   for (const operation of operations) {
     const { id, client, invokedAt, completedAt } = operation;
@@ -108,7 +112,7 @@ const argumentsOf = ({ row, cause, peer, detail }: TraceRow): Readonly<Record<st
   ...(detail === undefined ? {} : { detail }),
 });
 
-/** From one change of phase to the next, or the end; a node that is down has a phase, too. */
+/** Emits a slice from each phase change to the next, or to the end of the trace. Being down is also a phase. */
 function* phaseEvents(result: RunResult, reader: TraceReader): Generator<TraceEvent> {
   for (const [tid, { id }] of result.nodes.entries()) {
     let open: { name: string; ts: number } | undefined;

@@ -1,7 +1,9 @@
 /**
- * A run's measurements as CSV (RFC 4180), one value a line: `scenario,seed,scope,name,kind,statistic,at_us,value`. `at_us` is the
- * beginning of the bucket of a series, in µs of virtual time, and empty for a figure of the whole run. Histograms are in µs. A
- * mark has a line for each change: its instant, and the state as the value.
+ * Exports the metrics of a run as CSV (RFC 4180) with one value per line:
+ * `scenario,seed,scope,name,kind,statistic,at_us,value`.
+ *
+ * `at_us` is the start of a time series bucket in µs of virtual time, and is empty for a whole-run value. Histograms
+ * are in µs. A mark has one line for each change, with the state as its value.
  */
 
 import type { RunResult } from '../../sim/run/result.ts';
@@ -9,7 +11,7 @@ import { csvLine } from '../base/csv.ts';
 
 const HEADER = ['scenario', 'seed', 'scope', 'name', 'kind', 'statistic', 'at_us', 'value'];
 
-/** Several runs share one header. Lines end with CRLF, as the RFC has it. */
+/** Exports the metrics of one or more runs as CSV with a single header. Lines end with CRLF. */
 export function metricsCsv(results: readonly RunResult[]): string {
   const lines = [HEADER, ...results.flatMap((result) => [...rowsOf(result)])];
   return lines.map(csvLine).join('');

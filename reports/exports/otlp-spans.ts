@@ -1,9 +1,11 @@
 /**
- * A recorded run as OpenTelemetry spans in OTLP's JSON encoding (opentelemetry-proto 1.x), as a collector's file receiver and
- * Jaeger read them. Each client operation is a trace. A message is a span from sending to arrival; its parent is the message, or the
- * operation, whose handling sent it. What no operation caused (heartbeats, elections) is a trace of its own, from the timer that went off.
+ * Exports a recorded run as OpenTelemetry spans in OTLP JSON (opentelemetry-proto 1.x), which the collector's file
+ * receiver and Jaeger can read.
  *
- * Virtual time 0 is the Unix epoch. Ids are derived from the run's digest: the same run, the same ids.
+ * Each client operation is a trace. A message is a span from send to delivery, and its parent is the message or
+ * operation whose handler sent it. Activity that no operation caused, such as heartbeats and elections, gets its own
+ * trace, starting from the timer that fired. Virtual time 0 is the Unix epoch. Ids are derived from the digest, so the
+ * same run always has the same ids.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
@@ -14,7 +16,7 @@ import { askedText, answerText } from '../analysis/operation-text.ts';
 import { TraceReader } from '../analysis/trace-reader.ts';
 import { recordedTrace } from './recorded-trace.ts';
 
-/** Numbers of the protocol. */
+/** Enum values defined by OTLP. */
 const KIND = { client: 3, producer: 4 } as const;
 const STATUS = { unset: 0, ok: 1, error: 2 } as const;
 
@@ -35,13 +37,17 @@ interface Span {
   readonly status: { readonly code: number; readonly message?: string };
 }
 
-/** What a row belongs to: the trace, and the span that is its parent. */
+/** The trace that a row belongs to, and its parent span. */
 interface Place {
   readonly traceId: string;
   readonly spanId?: string;
 }
 
-/** One JSON document. Throws ConfigError when the run was not recorded. */
+/**
+ * Exports a recorded run as OpenTelemetry spans in OTLP JSON.
+ *
+ * @throws ConfigError if the run was not recorded.
+ */
 export function otlpSpans(result: RunResult): string {
   const spans = new SpanCollection(result);
   const resourceSpans = [...spans.byService].map(([service, list]) => ({
@@ -56,10 +62,10 @@ class SpanCollection {
   private readonly result: RunResult;
   private readonly reader: TraceReader;
   private readonly places: Place[] = [];
-  /** The latest operation begun, by the row that caused it and the node. */
+  /** The most recently invoked operation, keyed by causing row and node. */
   private readonly begun = new Map<string, number>();
   private readonly done = new Set<number>();
-  /** The row of what became of a message, by the row of its sending. */
+  /** Maps the row of a send to the row of its delivery or drop. */
   private readonly fates = new Map<number, number>();
 
   constructor(result: RunResult) {
@@ -72,7 +78,7 @@ class SpanCollection {
     for (const operation of result.operations) this.addOperation(operation);
   }
 
-  /** Causes come before what they cause, so their places are known. */
+  /** Assigns a row to a trace. Causes precede their effects, so they are already assigned. */
   private placed(row: number): Place {
     const { kind, node, cause, sending, detail } = this.reader.row(row);
     const id = Number(/^#(\d+) /.exec(detail ?? '')?.[1] ?? NaN);
@@ -81,14 +87,17 @@ class SpanCollection {
       return this.operationPlace(id);
     }
     if (kind === 'complete') this.done.add(id);
-    // A timer goes off whatever set it: what it does is a story of its own.
+    // A timer starts a new trace, regardless of what set it.
     if (kind === 'timer') return { traceId: this.id('row', row, 32) };
     if (kind === 'send') return this.addMessage(row, this.operationOf(cause, node) ?? this.places[cause]);
     if (kind === 'deliver' && sending > 0 && this.places[sending] !== undefined) return this.places[sending];
     return this.places[cause] ?? { traceId: this.id('row', row, 32) };
   }
 
-  /** A client begins an operation and sends in one course: the open operation that has the same cause as the sending. */
+  /**
+   * Returns the pending operation with the same cause as a send. A client invokes an operation and sends its request in
+   * the same handler.
+   */
   private operationOf(cause: number, node: string): Place | undefined {
     const id = this.begun.get(`${cause} ${node}`);
     return id === undefined || this.done.has(id) ? undefined : this.operationPlace(id);
@@ -143,7 +152,7 @@ class SpanCollection {
 const text = (key: string, stringValue: string): Attribute => ({ key, value: { stringValue } });
 const whole = (key: string, value: number): Attribute => ({ key, value: { intValue: String(value) } });
 
-/** µs to ns in decimal: beyond 104 days of virtual time a double would not hold them. */
+/** Converts µs to ns as a decimal string. A double would lose precision after 104 days of virtual time. */
 const nanos = (at: Micros): string => (at === 0 ? '0' : `${at}000`);
 const interval = (from: Micros, to: Micros): Pick<Span, 'startTimeUnixNano' | 'endTimeUnixNano'> => ({
   startTimeUnixNano: nanos(from),

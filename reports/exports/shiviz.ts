@@ -1,7 +1,7 @@
 /**
- * A recorded run as a log with vector clocks (Fidge 1988, Mattern 1989) for ShiViz (Beschastnikh et al., CACM 2016): for each event
- * a line of text and a line `node {"node":n,…}`. ShiViz's own default expression reads it:
- * `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
+ * Exports a recorded run as a log with vector clocks (Fidge 1988, Mattern 1989) for ShiViz (Beschastnikh et al., CACM
+ * 2016). Each event is a line of text followed by a line `node {"node":n,…}`. ShiViz's default regular expression
+ * parses it: `(?<event>.*)\n(?<host>\S*) (?<clock>{.*})`.
  */
 import type { RunResult } from '../../sim/run/result.ts';
 import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
@@ -9,13 +9,17 @@ import { recordedTrace } from './recorded-trace.ts';
 
 type VectorClock = Map<string, number>;
 
-/** Rows that tell what a node did. Drops happen in the network, and ShiViz has no lane for it. */
+/** The kinds of rows that happen on a node. Drops happen in the network, for which ShiViz has no lane. */
 const TOLD: ReadonlySet<string> = new Set([
   ...['send', 'deliver', 'timer', 'wake', 'phase', 'note', 'invoke', 'complete'],
   ...['crash', 'restart', 'boot', 'pause', 'resume', 'gone'],
 ]);
 
-/** Throws ConfigError when the run was not recorded. */
+/**
+ * Exports a recorded run as a ShiViz log with vector clocks.
+ *
+ * @throws ConfigError if the run was not recorded.
+ */
 export function shivizLog(result: RunResult): string {
   const reader = new TraceReader(recordedTrace(result));
   const clocks = new Map<string, VectorClock>();
@@ -38,7 +42,7 @@ function join(clock: VectorClock, other: VectorClock | undefined): void {
   for (const [node, count] of other ?? []) if (count > (clock.get(node) ?? 0)) clock.set(node, count);
 }
 
-/** A host is a word without spaces; they are written as in an address, so that no two nodes become one. */
+/** A ShiViz host name cannot contain spaces. They are percent-encoded, so that different nodes keep different names. */
 const host = (node: string): string => node.replace(/[%\s]/gu, encodeURIComponent);
 
 const clockText = (clock: VectorClock): string =>

@@ -1,13 +1,17 @@
-/** Annotations for GitHub Actions: one `::error` command for each run against its expectation, a warning for an idle fault. */
+/**
+ * Writes GitHub Actions annotations: an `::error` for each run with an unexpected outcome, and a `::warning` for faults
+ * that had no effect.
+ */
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entry.ts';
 import { headline } from '../analysis/headline.ts';
 import { printable } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
 
-/** Workflow commands end at a line break, and `%` starts an escape. */
+/** Escapes a message. A workflow command ends at a line break, and `%` starts an escape sequence. */
 const inMessage = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
 const inProperty = (text: string): string => inMessage(printable(text)).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
+/** Returns GitHub Actions workflow commands that annotate unexpected outcomes and faults without effect. */
 export function githubReport(entries: readonly ReportEntry[]): string {
   const lines = entries.flatMap((entry) => [...errorOf(entry), ...idleFaults(entry)]);
   return lines.join('\n');
@@ -28,6 +32,6 @@ function idleFaults(entry: ReportEntry): string[] {
   if (idle.length === 0) return [];
   const title = inProperty(`${result.scenario}: faults without effect`);
   return [
-    `::warning title=${title}::${inMessage(printable(`These planned faults changed nothing: ${idle.join(', ')}`))}`,
+    `::warning title=${title}::${inMessage(printable(`These scheduled faults had no effect: ${idle.join(', ')}`))}`,
   ];
 }

@@ -1,18 +1,21 @@
-/** JSON in pieces: the text of a long run does not fit into one string (V8 ends at 512 MB). */
+/** Serialises JSON in chunks, because the JSON of a long run can exceed V8's maximum string length of 512 MB. */
 
-/** As JSON.stringify takes it, but for the key. */
+/** A `JSON.stringify` replacer. It must not depend on the key. */
 type Replacer = (key: string, value: unknown) => unknown;
 
 interface Form {
   readonly replacer: Replacer;
-  /** Spaces a level; 0: all in one line. */
+  /** The number of spaces per level, or 0 for a single line. */
   readonly indent: number;
 }
 
-/** Characters of a piece, about: few pieces, each far from the limit. */
+/** The approximate number of characters in a chunk. This keeps the chunks few but far below the limit. */
 const PIECE = 2 ** 24;
 
-/** The text of `JSON.stringify(value, replacer, indent)`. What lies deeper than `depth` levels has to fit into a piece, 32 at a time. */
+/**
+ * Yields the text of `JSON.stringify(value, replacer, indent)` in chunks. Values nested deeper than `depth` levels are
+ * not split, and any 32 of them must fit into one string.
+ */
 export function* jsonParts(value: unknown, form: Form, depth: number): Generator<string, void, void> {
   let piece: string[] = [];
   let size = 0;
@@ -57,10 +60,10 @@ function* textsOf(value: unknown, form: Form, depth: number, margin: string): Ge
   yield isEmpty ? `${open}${close}` : `${indent === 0 ? '' : `\n${margin}`}${close}`;
 }
 
-/** Items that are written in one call: a call costs about as much as a small item. */
+/** The number of array items per `JSON.stringify` call. The overhead of a call is about the cost of a small item. */
 const AT_ONCE = 32;
 
-/** A list that is not empty, whose items are not taken apart. */
+/** Serialises a non-empty array without splitting its items. */
 function* itemsOf(items: readonly unknown[], form: Form, margin: string): Generator<string, void, void> {
   const close = form.indent === 0 ? ']' : `\n${margin}]`;
   for (let i = 0; i < items.length; i += AT_ONCE)
@@ -69,15 +72,15 @@ function* itemsOf(items: readonly unknown[], form: Form, margin: string): Genera
 }
 
 function textOf(value: unknown, { replacer, indent }: Form, margin: string): string {
-  // JSON.stringify is slow with a replacer, also with one that replaces nothing.
+  // JSON.stringify is slow with a replacer, even one that replaces nothing.
   const text = JSON.stringify(value, isReplaced(value, replacer, 0) ? replacer : undefined, indent) ?? 'null';
   return margin === '' ? text : text.replaceAll('\n', `\n${margin}`);
 }
 
-/** Deeper than this it may be a cycle, which JSON.stringify tells of. */
+/** Deeper nesting may be a cycle, which is left for JSON.stringify to report. */
 const DEEPEST = 20;
 
-/** Whether anything in it may be. */
+/** Returns true if the replacer might change anything in the value. */
 function isReplaced(value: unknown, replacer: Replacer, depth: number): boolean {
   if (!Object.is(replacer('', value), value)) return true;
   if (typeof value !== 'object' || value === null) return false;
@@ -87,7 +90,7 @@ function isReplaced(value: unknown, replacer: Replacer, depth: number): boolean 
   return false;
 }
 
-/** What JSON.stringify is asked for itself. */
+/** Returns true for values that are passed to JSON.stringify whole: primitives and objects with `toJSON`. */
 const isOther = (value: unknown): boolean =>
   typeof value !== 'object' || value === null || typeof (value as { toJSON?: unknown }).toJSON === 'function';
 

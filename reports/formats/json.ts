@@ -1,31 +1,40 @@
-/** One JSON document for all runs of a command. */
+/** Writes one JSON document for all runs of a command. */
 import { jsonParts } from './json-chunks.ts';
 import { isAsExpected, isBroken, type ReportEntry } from './entry.ts';
 import { outcomeOf } from '../analysis/outcome.ts';
 import { summariseRun } from '../summary/run-summary.ts';
 import { runWarnings } from '../summary/warnings.ts';
 
-/** Bumped when a field of the document changes its meaning; results carry a version of their own. */
+/**
+ * The version of the JSON report's schema. It increases when a field changes its meaning. Each result has its own
+ * version.
+ */
 export const JSON_SCHEMA_VERSION = 1;
 
 export interface JsonOptions {
-  /** Keep traces, which may be large. Default false: what was left out is said in `omitted`. */
+  /**
+   * Whether to include traces, which can be large. If a trace is left out, `omitted` gives its size.
+   * @defaultValue `false`
+   */
   readonly traces?: boolean;
-  /** Spaces of indentation, default 2; 0 for one line. */
+  /**
+   * The number of spaces per indentation level, or 0 for a single line.
+   * @defaultValue `2`
+   */
   readonly indent?: number;
 }
 
 /**
- * `{ schemaVersion, summary, runs: [{ result | error, replayCommand, asExpected, outcome, summary, warnings, … }] }`.
- * Numbers that JSON cannot write (NaN, infinities) become null, as JSON.stringify does.
+ * Returns the JSON report: `{ schemaVersion, summary, runs: [{ result | error, replayCommand, asExpected, outcome,
+ * summary, warnings, … }] }`. NaN and infinities become null, as in `JSON.stringify`.
  */
 export const jsonReport = (entries: readonly ReportEntry[], options: JsonOptions = {}): string =>
   [...jsonReportParts(entries, options)].join('');
 
-/** Of the document: `runs`, each `result`, its `operations`. */
+/** The depth to which the document is split into chunks: `runs`, each `result`, and its `operations`. */
 const LEVELS = 5;
 
-/** The same text in pieces, for runs whose text is longer than a string can be. */
+/** Returns the same text as `jsonReport` in chunks, for reports that exceed the maximum string length. */
 export function jsonReportParts(
   entries: readonly ReportEntry[],
   { traces = false, indent = 2 }: JsonOptions = {},
@@ -48,7 +57,7 @@ export function jsonReportParts(
   return jsonParts({ schemaVersion: JSON_SCHEMA_VERSION, summary, runs }, form, LEVELS);
 }
 
-/** Maps and Sets are plain data in a simulation; JSON knows neither. */
+/** Converts Maps, Sets and bigints, which are valid simulation data but not valid JSON. */
 function plainValue(_key: string, value: unknown): unknown {
   if (value instanceof Map) return { Map: [...value] };
   if (value instanceof Set) return { Set: [...value] };

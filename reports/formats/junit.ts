@@ -1,6 +1,7 @@
 /**
- * JUnit XML, as CI systems read it: a test case per run; a run against its expectation is a failure. It follows the schema of Jenkins' xUnit
- * plugin, whose test cases have no properties: what a run was stands in its output.
+ * Writes JUnit XML for CI systems. Each run is a test case, and an unexpected outcome is a failure. The output follows
+ * the schema of the Jenkins xUnit plugin, which has no test case properties, so the details of a run are in
+ * `system-out`.
  */
 import { isAsExpected, isBroken, nameOf, type ReportEntry, seedOf } from './entry.ts';
 import { headline } from '../analysis/headline.ts';
@@ -8,11 +9,12 @@ import { escapeMarkup } from '../base/markup.ts';
 import { formatOutcome } from '../analysis/outcome.ts';
 import { instant, window } from '../base/quantity.ts';
 
-/** XML 1.0 forbids these even as references. */
+/** Escapes text and removes the two characters that XML 1.0 forbids even as references. */
 const xml = (text: string): string => escapeMarkup(text).replace(/[\ufffe\uffff]/g, '');
 
 const seconds = (ms: number | undefined): string => ((ms ?? 0) / 1000).toFixed(3);
 
+/** Returns a JUnit XML report with one test case for each run. */
 export function junitReport(entries: readonly ReportEntry[], suite = 'orrery'): string {
   const failures = entries.filter((entry) => !isAsExpected(entry) && !isBroken(entry)).length;
   const errors = entries.filter(isBroken).length;

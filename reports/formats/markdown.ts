@@ -1,4 +1,4 @@
-/** report.md for one run: the verdict, what happened, the faults, and the events around the failure, in text. */
+/** Writes the Markdown report of one run: the verdict, the steps, the faults and the events around the failure. */
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
 import { failureInstants, headline, inForceAtFailure } from '../analysis/headline.ts';
@@ -14,7 +14,7 @@ import { rowText } from '../analysis/row-text.ts';
 import { checkFacts } from '../summary/tables.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 
-/** A code span that the text cannot end: its fence is longer than any run of backticks inside. */
+/** Formats a code span whose delimiter is longer than any run of backticks in the text. */
 function code(text: string): string {
   const shown = printable(text);
   const fence = '`'.repeat(Math.max(0, ...[...shown.matchAll(/`+/g)].map(([run]) => run.length)) + 1);
@@ -24,6 +24,7 @@ function code(text: string): string {
 
 const EVENTS_AROUND = 24;
 
+/** Returns the Markdown report of one run. */
 export function markdownReport({ result, replayCommand, necessity }: RunEntry): string {
   const parts = [
     verdictPart(result, replayCommand),
@@ -38,7 +39,7 @@ export function markdownReport({ result, replayCommand, necessity }: RunEntry): 
 function verdictPart(result: RunResult, replayCommand: string): string {
   const told = headline(result);
   const { status, verdict, sentence } = told;
-  // `held` alone would read as a success.
+  // `held` alone would look like a success.
   const title = outcomeOf(result) === 'unexpected pass' ? 'unexpected pass' : status;
   return [
     `# ${title}: ${md(result.scenario)}${verdict === undefined ? '' : ` · ${md(verdict.check)}`}`,
@@ -70,9 +71,9 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
   const last = (text: string): string => (without.size === 0 ? '' : ` ${text} |`);
   const rows = result.faults.map((fault) => {
     const effect = fault.effects === 0 ? 'had no effect' : counted(fault.effects, 'effect');
-    const force = told.loss?.fault === fault.id ? 'lost it' : inForceAtFailure(fault, told) ? 'in force' : '';
+    const force = told.loss?.fault === fault.id ? 'caused the loss' : inForceAtFailure(fault, told) ? 'active' : '';
     const cells = `${md(fault.id)} | ${md(fault.text)} | ${window(fault.at, fault.until)} | ${effect} | ${force}`;
-    return `| ${cells} |${last(without.get(fault.id) ?? 'not tried')}`;
+    return `| ${cells} |${last(without.get(fault.id) ?? 'not tested')}`;
   });
   const part = told.acknowledged === undefined ? 'at the failure' : 'from acknowledgement to loss';
   return [
@@ -94,11 +95,11 @@ function operationsPart(result: RunResult): string {
       `| ${md(op.client)} | ${md(askedText(op))} | ${md(answerText(op))} | ${instant(op.invokedAt)} | ${instant(op.completedAt)} |`,
   );
   return [
-    '## Operations of the contradiction',
+    '## Operations in the violation',
     '',
     ...(story?.lines ?? []).map(([name, text]) => `- ${name}: ${md(text)}`),
     '',
-    '| client | operation | answer | invoked | completed |',
+    '| client | operation | response | invoked | completed |',
     '| --- | --- | --- | --- | --- |',
     ...rows,
   ].join('\n');
@@ -108,7 +109,7 @@ function eventsPart(result: RunResult): string {
   const { trace } = result;
   if (trace === undefined) return '## Events\n\nNot recorded.';
   const reader = readerOf(trace);
-  if (reader.rows === 0) return '## Events\n\nNothing happened in the recorded window.';
+  if (reader.rows === 0) return '## Events\n\nThe recorded window contains no events.';
   const at = headline(result).at ?? trace.to;
   const middle = reader.firstAt(at);
   const from = Math.max(1, middle - EVENTS_AROUND);

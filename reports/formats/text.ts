@@ -1,6 +1,6 @@
 /**
- * The `list` reporter: one line for each run, details for what went against its expectation, a closing summary.
- * Colour is the caller's business: `paint` is applied to spans of plain text that hold no escape sequences.
+ * The `list` reporter: one line for each run, details for unexpected outcomes, and a final summary. The caller supplies
+ * the colours through `paint`.
  */
 import { printable } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
@@ -17,21 +17,31 @@ import { checkLines, summaryBlocks } from '../summary/text.ts';
 export { PLAIN, type Paint };
 
 export interface TextOptions {
+  /** The colours to use. @defaultValue `PLAIN` */
   readonly paint?: Paint;
-  /** Width of the column of names, in characters; default: the longest name. */
+  /**
+   * The width of the name column, in characters.
+   * @defaultValue The length of the longest name.
+   */
   readonly nameWidth?: number;
-  /** Print the summary of each run below its line: clients, components, the bottleneck and every check. Default false. */
+  /**
+   * Whether to print a summary below each run: clients, components, the bottleneck and all checks.
+   * @defaultValue `false`
+   */
   readonly summary?: boolean;
 }
 
-/** All of it: lines, details, summary. */
+/** Returns the complete terminal report: a line for each run, the details of unexpected outcomes, and the totals. */
 export function textReport(entries: readonly ReportEntry[], options: TextOptions = {}): string {
   const nameWidth = options.nameWidth ?? Math.max(0, ...entries.map((entry) => printable(nameOf(entry)).length));
   const parts = entries.map((entry) => entryText(entry, { ...options, nameWidth }));
   return [...parts, '', summaryText(entries, options)].join('\n');
 }
 
-/** One run: its line, and below it the details when it is not as expected. For printing while a suite is under way. */
+/**
+ * Formats one run: its line, followed by details if the outcome is unexpected. Use it to print results while a suite is
+ * running.
+ */
 export function entryText(entry: ReportEntry, options: TextOptions = {}): string {
   const { paint = PLAIN, summary = false } = options;
   const line = lineOf(entry, options);
@@ -74,7 +84,7 @@ type Row = readonly [label: string, text: string];
 
 const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(label.padEnd(8))} ${text}`;
 
-/** What nodes have come to, whatever was expected. */
+/** Returns the final metrics of each node, which are shown for every outcome. */
 const figureRows = ({ result }: RunEntry): Row[] =>
   nodeFigures(result).map(({ node, figures }) => [
     printable(node),
@@ -108,7 +118,7 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
   for (const step of stepsOf(result))
     rows.push([`${step.number}.`, `${paint.dim(instant(step.at).padStart(12))}  ${printable(step.text)}`]);
   for (const fault of result.faults) {
-    const effect = fault.effects === 0 ? paint.warn('had no effect') : `changed ${counted(fault.effects, 'event')}`;
+    const effect = fault.effects === 0 ? paint.warn('had no effect') : `affected ${counted(fault.effects, 'event')}`;
     rows.push([
       'fault',
       `${printable(fault.id)}  ${printable(fault.text)}  ${paint.dim(window(fault.at, fault.until))}  ${effect}`,
@@ -121,11 +131,14 @@ function runRows(entry: RunEntry, paint: Paint): Row[] {
 
 const MOST_COMPLAINTS = 5;
 
-/** What programs have written to stderr, without the stacks. */
+/** Returns the lines that programs wrote to stderr, without stack traces. */
 const complaintsIn = ({ output }: RunEntry['result']) =>
   (output?.lines ?? []).filter(({ stream, text }) => stream === 'stderr' && !/^\s*(at .*)?$/.test(text));
 
-/** Of programs that were over before the run: a check may hold because they did nothing. */
+/**
+ * Returns the last error of each program that exited early, because a check may have held only because the program did
+ * nothing.
+ */
 function endedRows(entry: RunEntry): Row[] {
   const complaints = complaintsIn(entry.result);
   const ended = entry.result.nodes.filter(({ phase }) => phase === 'ended');
@@ -135,13 +148,13 @@ function endedRows(entry: RunEntry): Row[] {
   });
 }
 
-/** The last of them. */
+/** Returns the last few stderr lines. */
 const complaintRows = (result: RunEntry['result']): Row[] =>
   complaintsIn(result)
     .slice(-MOST_COMPLAINTS)
     .map(({ node, text }) => ['stderr', `${printable(node)}  ${printable(text)}`]);
 
-/** `4 scenarios: 3 as expected, 1 failed  12,345 events  40 s virtual`. */
+/** Formats the totals of a suite: `4 runs: 3 as expected, 1 failed  12,345 events  40 s virtual`. */
 export function summaryText(entries: readonly ReportEntry[], { paint = PLAIN }: TextOptions = {}): string {
   const met = entries.filter(isAsExpected).length;
   const broken = entries.filter(isBroken).length;

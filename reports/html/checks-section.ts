@@ -1,4 +1,4 @@
-/** Every check and its verdict. */
+/** The table of all checks and their verdicts. */
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
@@ -12,7 +12,7 @@ export function checksSection(result: RunResult): Markup {
   if (verdicts.length === 0) {
     return html`<section id="checks" aria-labelledby="checks-title">
       <h2 id="checks-title">Checks</h2>
-      <p class="warning">No check was asked: this run proves nothing.</p>
+      <p class="warning">This run has no checks, so it verifies nothing.</p>
     </section>`;
   }
   return html`<section id="checks" aria-labelledby="checks-title">
@@ -25,7 +25,7 @@ export function checksSection(result: RunResult): Markup {
             <th scope="col">verdict</th>
             <th scope="col">check</th>
             <th scope="col">kind</th>
-            <th scope="col">what was found</th>
+            <th scope="col">result</th>
           </tr>
         </thead>
         <tbody>

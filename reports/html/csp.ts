@@ -1,12 +1,18 @@
-/** The content security policy of a self-contained page: nothing from outside, nothing inline but what is hashed here. */
+/**
+ * Builds the Content Security Policy of a self-contained report. It allows no external resources, and only the inline
+ * scripts and styles whose hashes it lists.
+ */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { base64 } from '../base/base64.ts';
 
-/** The source expression of one inline script or style: `'sha256-…'`. */
+/** Returns the CSP source expression for an inline script or style: `'sha256-…'`. */
 const hashSource = (content: string): string => `'sha256-${base64(sha256(new TextEncoder().encode(content)))}'`;
 
 export interface PolicyOptions {
-  /** Admit workers that the page's own script makes of what the page carries. Default false. */
+  /**
+   * Whether to allow workers that the report's script creates from embedded code.
+   * @defaultValue `false`
+   */
   readonly worker?: boolean;
 }
 

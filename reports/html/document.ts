@@ -8,19 +8,19 @@ export interface DocumentParts {
   readonly title: string;
   readonly body: Markup;
   readonly assets: Partial<PageAssets> & Pick<PageAssets, 'style'>;
-  /** The page carries an engine, which runs as a worker. */
+  /** True if the report embeds the simulator, which runs in a worker. */
   readonly worker?: boolean;
-  /** Gzip: the script travels compressed when there is a loader that unpacks it. */
+  /** A gzip function. The script is embedded compressed if the assets include a loader. */
   readonly compress?: Compress;
 }
 
-/** A whole document under a policy that admits its own style and script and nothing else. */
+/** Returns a complete HTML document whose Content Security Policy allows only its own style and script. */
 export function documentOf({ title, body, assets, worker = false, compress }: DocumentParts): string {
   const { script, style, loader } = assets;
   return frame({ title, style, body: body.text, ...ownScripts(script, style, loader, worker, compress) });
 }
 
-/** The scripts and the policy: the same on every page of a suite. */
+/** Builds the scripts and the policy. They are the same for every report in a suite, so the result is cached. */
 const ownScripts = rememberingLast(
   (script: string | undefined, style: string, loader: string | undefined, worker: boolean, compress: Compress) => {
     const { admitted, ...scripts } = script === undefined ? { admitted: [] } : scriptOf(script, loader, compress);
@@ -28,7 +28,7 @@ const ownScripts = rememberingLast(
   },
 );
 
-/** How a script travels, and what the policy has to admit for it. */
+/** Decides how a script is embedded and which sources the policy must allow. */
 function scriptOf(script: string, loader: string | undefined, compress: Compress): Scripts {
   if (compress === undefined || loader === undefined) return { admitted: [script], script };
   const packed = bytesBlock('page-script', utf8(script), compress).text;
@@ -41,33 +41,6 @@ interface Scripts {
   readonly script: string;
 }
 
-/** What a page is made of that carries a seed in place of a trace. */
-export interface SeedDocumentParts {
-  readonly title: string;
-  /** What can be read before anything is unpacked, up to the end of `<main>`. */
-  readonly body: Markup;
-  readonly assets: PageAssets & Required<Pick<PageAssets, 'seedLoader'>>;
-  /** Goes to the end of `<main>`. */
-  readonly rest: Markup;
-  readonly engine: string;
-  readonly squeeze: (bytes: Uint8Array) => Uint8Array;
-  readonly compress?: Compress;
-}
-
-/** Until the page's own style is unpacked. */
-const FIRST_STYLE = 'body{font:14px/1.5 system-ui,sans-serif;margin:1rem}';
-
-/** Everything but the verdict and what led to it in one piece, as small as can be. Throws RangeError when a text holds NUL. */
-export function seedDocumentOf({ title, body, assets, rest, engine, squeeze, compress }: SeedDocumentParts): string {
-  const { style, script, seedLoader, loader } = assets;
-  const texts = [style, rest.text, engine, script];
-  if (texts.some((text) => text.includes('\0'))) throw new RangeError('a text of the page holds NUL, which parts them');
-  const packed = bytesBlock('packed', utf8(texts.join('\0')), squeeze, 'squeezed-septets');
-  const { admitted, ...scripts } = scriptOf(seedLoader, loader, compress);
-  const policy = contentSecurityPolicy([...admitted, script], [FIRST_STYLE, style], { worker: true });
-  return frame({ title, policy, style: FIRST_STYLE, body: body.text + packed.text, ...scripts });
-}
-
 interface Frame {
   readonly title: string;
   readonly policy: string;
@@ -78,9 +51,10 @@ interface Frame {
 }
 
 function frame({ title, policy, style, body, packed = '', script }: Frame): string {
-  if (/<\/style/i.test(style)) throw new RangeError('the page style holds "</style", which would end it');
+  if (/<\/style/i.test(style))
+    throw new RangeError('the report style contains "</style", which would close its element');
   if (script !== undefined && /<\/script|<!--/i.test(script)) {
-    throw new RangeError('the page script holds "</script" or "<!--", which would end it');
+    throw new RangeError('the report script contains "</script" or "<!--", which would close its element');
   }
   return `<!doctype html>
 <html lang="en">

@@ -1,4 +1,4 @@
-/** Section L: what ran, what is not modelled, what is missing from this page. */
+/** The report section that lists what ran, what the simulator does not model, and what the report omits. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { sessionCount } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
@@ -6,17 +6,17 @@ import { counted, grouped, instant, length } from '../base/quantity.ts';
 import { partlyRecorded } from '../analysis/recording.ts';
 import { valueText } from '../base/value-text.ts';
 
-/** Limits of the engine that a reader must know before trusting a number. */
+/** The limitations of the simulator that affect how results should be read. */
 const NOT_MODELLED: readonly string[] = [
   'Connections have no handshake, window or acknowledgement traffic; a stream retransmits after 200 ms, doubling to 3 s, and resets after 15 s.',
   'Garbage collection, memory pressure and thread scheduling inside a node, except as pause and slow faults.',
-  'Byzantine nodes: a node may be late, lost or wrong about time, but it does not lie.',
-  'Clients and servers share one virtual clock in this report; each node sees only its own clock.',
+  'Byzantine faults: a node may be slow, crash or have a wrong clock, but it follows its protocol.',
+  'This report shows all times on one global virtual clock; each node sees only its local clock.',
 ];
 
 export function environmentSection(result: RunResult): Markup {
   return html`<section id="environment" aria-labelledby="environment-title">
-    <h2 id="environment-title">Environment and limits</h2>
+    <h2 id="environment-title">Environment and limitations</h2>
     <div class="columns">
       <div>
         <h3>This run</h3>
@@ -31,14 +31,14 @@ export function environmentSection(result: RunResult): Markup {
         <ul>
           ${NOT_MODELLED.map((limit) => html`<li>${limit}</li>`)}
         </ul>
-        <h3>Left out of this page</h3>
+        <h3>Omitted from this report</h3>
         ${leftOut(result)}
       </div>
     </div>
   </section>`;
 }
 
-/** Durations as people write them. */
+/** Formats a parameter, with a unit if it is a duration. */
 const paramText = ({ durations }: RunResult, name: string, value: unknown): string =>
   typeof value === 'number' && durations?.includes(name) === true ? length(value) : valueText(value);
 
@@ -56,10 +56,10 @@ function runFacts(result: RunResult): Fact[] {
     ['events', `${grouped(engine.events)}, at most ${grouped(engine.mostAtOneInstant)} at one instant`],
     [
       'messages',
-      `${grouped(network.sent)} sent, ${grouped(network.duplicated)} duplicated, ${grouped(network.delivered)} delivered, ${grouped(network.dropped)} dropped, ${grouped(network.inFlight)} under way at the end`,
+      `${grouped(network.sent)} sent, ${grouped(network.duplicated)} duplicated, ${grouped(network.delivered)} delivered, ${grouped(network.dropped)} dropped, ${grouped(network.inFlight)} in flight at the end`,
     ],
     ['operations', `${grouped(operations.length)} by ${counted(clients, 'client')} on ${counted(hosts, 'node')}`],
-    ['faults healed', healedAt === undefined ? 'never' : healedAt === 0 ? 'no faults' : instant(healedAt)],
+    ['last fault ended', healedAt === undefined ? 'never' : healedAt === 0 ? 'no faults' : instant(healedAt)],
   ];
 }
 
@@ -76,7 +76,7 @@ const list = (facts: readonly Fact[]): Markup =>
         )}
       </dl>`;
 
-/** Nodes by role, zone and region. */
+/** Lists the nodes by role, region and zone. */
 function nodeTable({ nodes }: RunResult): Markup {
   const groups = new Map<string, string[]>();
   const spread = new Set(nodes.map(({ region, zone }) => `${region}/${zone}`)).size > 1;
@@ -97,13 +97,13 @@ function leftOut(result: RunResult): Markup {
   const partly = partlyRecorded(result);
   const items: Markup[] = [];
   if (trace === undefined)
-    items.push(html`<li><strong>No trace was recorded</strong>: there is no diagram and no list of events.</li>`);
+    items.push(html`<li><strong>No trace was recorded</strong>, so there is no diagram or event list.</li>`);
   else {
     if (partly !== undefined)
       items.push(
         html`<li class="warning">
           <strong>Only a window was recorded</strong>: ${length(partly[1] - partly[0])} of the ${length(engine.reached)}
-          that ran. Before and after it the diagram and the list of events know nothing.
+          that ran. The diagram and the event list have no data outside this window.
         </li>`,
       );
     items.push(
@@ -116,7 +116,7 @@ function leftOut(result: RunResult): Markup {
         html`<li class="warning"><strong>Truncated</strong>: ${counted(trace.omitted, 'row')} did not fit.</li>`,
       );
     else if (partly === undefined) items.push(html`<li>Nothing was truncated.</li>`);
-    items.push(html`<li>Changes of state are not stored in this page: it finds them by running again.</li>`);
+    items.push(html`<li>State changes are not stored in this report. It computes them by replaying the run.</li>`);
   }
   return html`<ul>
     ${items}

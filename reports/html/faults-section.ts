@@ -1,4 +1,4 @@
-/** Section C: the faults that were planned, when, and whether they changed anything. */
+/** The report section that lists the scheduled faults, their time windows and their effects. */
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { faultPart, neededTitle, partTitle } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
@@ -7,14 +7,14 @@ import { html, isolated, type Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { grouped, window } from '../base/quantity.ts';
 
-/** `necessity`: what becomes of the run without each fault, where that is known. */
+/** Renders the fault table. `necessity` gives the outcome of the run without each fault, if it is known. */
 export function faultsSection(result: RunResult, necessity: readonly NecessityRow[] = []): Markup {
   const { faults } = result;
   const told = headline(result);
   if (faults.length === 0) {
     return html`<section id="faults" aria-labelledby="faults-title">
       <h2 id="faults-title">Faults</h2>
-      <p>None: the run was not disturbed.</p>
+      <p>No faults were injected.</p>
     </section>`;
   }
   const known: Known | undefined =
@@ -47,7 +47,7 @@ function title(result: RunResult, told: Headline, necessity: readonly NecessityR
   const count = `of ${result.faults.length}`;
   if (told.at === undefined) return `Faults: ${effective} ${count} had an effect`;
   const inForce = result.faults.filter((fault) => inForceAtFailure(fault, told)).length;
-  return `Faults: ${inForce} ${count} in force ${partTitle(told)}`;
+  return `Faults: ${inForce} ${count} active ${partTitle(told)}`;
 }
 
 type Without = NecessityRow['without'];
@@ -57,14 +57,14 @@ function withoutMark(without: Without | undefined): Markup {
   if (without === 'passes') return html`<span class="mark held"><span aria-hidden="true">✓</span> passes</span>`;
   if (without === 'still fails')
     return html`<span class="mark violated"><span aria-hidden="true">✗</span> still fails</span>`;
-  return html`<span class="mark undecided">${without ?? 'not tried'}</span>`;
+  return html`<span class="mark undecided">${without ?? 'not tested'}</span>`;
 }
 
 function faultRow(fault: FaultOutcome, i: number, told: Headline, known: Known | undefined): Markup {
   const idle = fault.effects === 0;
   const { inForce, text } = faultPart(fault, told);
   const part = inForce
-    ? html`<span aria-hidden="true">●</span> ${text === 'lost it' ? html`<strong>lost it</strong>` : text}`
+    ? html`<span aria-hidden="true">●</span> ${told.loss?.fault === fault.id ? html`<strong>${text}</strong>` : text}`
     : html`<span class="quiet">${text}</span>`;
   const cell = told.at === undefined ? '' : html`<td>${part}</td>`;
   const effects = idle
@@ -78,7 +78,7 @@ function faultRow(fault: FaultOutcome, i: number, told: Headline, known: Known |
         fault.whole === undefined
           ? ''
           : html`<details>
-              <summary>all of them</summary>
+              <summary>show all</summary>
               ${isolated(fault.whole)}
             </details>`
       }

@@ -1,9 +1,9 @@
-/** Section F: how likely the failure still was, by the instant from which everything is drawn again. */
+/** The report section that shows the probability of the failure when all randomness after a given time is resampled. */
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 
-/** `able`: the page can find it out itself. */
+/** `able` is true if the report can run the analysis itself. */
 export function inevitabilitySection(found: Inevitability | undefined, able: boolean): Markup | string {
   if (found === undefined && !able) return '';
   return html`<section id="inevitability" aria-labelledby="inevitability-title">
@@ -12,7 +12,7 @@ export function inevitabilitySection(found: Inevitability | undefined, able: boo
       <div class="tools" id="inevitability-tools"></div>
     </div>
     <p id="inevitability-said" class="quiet" role="status">
-      ${found === undefined ? 'Draw everything after an instant again, many times: how often does it still fail?' : summary(found)}
+      ${found === undefined ? 'Resample all randomness after a given time to see how often the run still fails.' : summary(found)}
     </p>
     <div id="inevitability-chart"></div>
     ${found === undefined ? '' : table(found)}
@@ -23,11 +23,11 @@ function summary({ runs, pointOfNoReturn, points }: Inevitability): string {
   const last = points.at(-1);
   const end =
     pointOfNoReturn !== undefined
-      ? `from ${instant(pointOfNoReturn)} on it could not be averted`
+      ? `the failure was inevitable from ${instant(pointOfNoReturn)}`
       : last === undefined
-        ? 'nothing was drawn'
-        : `at ${instant(last.at)} there was still a way out`;
-  return `${counted(runs, 'redrawn run')}: ${end}.`;
+        ? 'no time was sampled'
+        : `the failure was still avoidable at ${instant(last.at)}`;
+  return `${counted(runs, 'resampled run')}: ${end}.`;
 }
 
 const table = ({ points }: Inevitability): Markup =>
@@ -35,9 +35,9 @@ const table = ({ points }: Inevitability): Markup =>
     <table class="compact">
       <thead>
         <tr>
-          <th scope="col" class="number">drawn again from</th>
+          <th scope="col" class="number">resampled from</th>
           <th scope="col" class="number">violated</th>
-          <th scope="col" class="number">95 %</th>
+          <th scope="col" class="number">95 % CI</th>
         </tr>
       </thead>
       <tbody>

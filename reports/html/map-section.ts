@@ -1,4 +1,7 @@
-/** The map of the system: drawn here for the instant that tells most, and by the page's script for any other. */
+/**
+ * The report section with the system map. It is rendered here for the most informative time, and by the report's script
+ * for other times.
+ */
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { frameOf } from '../map/frame.ts';
@@ -7,16 +10,22 @@ import { hasMap, type MapData, mapOf } from '../map/map-data.ts';
 import { mapTable, mapWords } from '../map/description.ts';
 import { instant } from '../base/quantity.ts';
 
-/** More nodes than this are easier to see as a map than as lanes of a diagram. */
+/** Above this number of nodes, a map is easier to read than a space-time diagram. */
 const MANY_NODES = 8;
-/** Width that it is drawn for when nobody has measured the screen yet. */
+/** The width in px for which the map is rendered before the script has measured the screen. */
 const USUAL_WIDTH = 1_160;
 
-/** Whether the map says more than the space-time diagram: of a large system, and of a service, whose nodes are busy or not. */
+/**
+ * Returns true if the map belongs before the space-time diagram: for large systems, and for services with CPU
+ * utilisation.
+ */
 export const isMapFirst = ({ nodes, metrics }: RunResult): boolean =>
   nodes.length > MANY_NODES || metrics.gauges.some(({ name }) => name === 'cpu.busy');
 
-/** `drawn`: what the run was is known already; otherwise the page's script draws it when it has run it. */
+/**
+ * `drawn` is true if the run's data is available now. Otherwise the report's script draws the map after replaying the
+ * run.
+ */
 export function mapSection(result: RunResult, drawn: boolean): Markup | '' {
   if (!hasMap(result)) return '';
   const map = drawn ? mapOf(result) : undefined;
@@ -29,11 +38,11 @@ export function mapSection(result: RunResult, drawn: boolean): Markup | '' {
     <div id="map-figure" class="table-frame">${map === undefined ? '' : figureOf(map)}</div>
     <div class="player">
       <button type="button" id="map-play" aria-label="Play">▶</button>
-      <input type="range" id="map-at" min="0" max="${end}" value="${opening}" aria-label="Instant of the map" />
+      <input type="range" id="map-at" min="0" max="${end}" value="${opening}" aria-label="Time shown on the map" />
       <output id="map-clock" for="map-at">${instant(opening)}</output>
     </div>
     <details>
-      <summary>The map as a table</summary>
+      <summary>Show as a table</summary>
       <div id="map-table">${map === undefined ? '' : mapTable(map, opening)}</div>
     </details>
   </section>`;

@@ -1,4 +1,7 @@
-/** Section G: latency, rate and goodput, queue lengths. The table is plain HTML; the charts are drawn by the script. */
+/**
+ * The report section for latency, throughput and queue lengths. The table is static HTML, and the script draws the
+ * charts.
+ */
 import type { RunResult } from '../../sim/run/result.ts';
 import { latencyTable, type LatencyRow } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
@@ -10,7 +13,7 @@ import { table } from './table.ts';
 export function measuresSection(result: RunResult): Markup {
   if (result.operations.length === 0) {
     return html`<section id="measures" aria-labelledby="measures-title">
-      <h2 id="measures-title">Latency and load</h2>
+      <h2 id="measures-title">Latency and throughput</h2>
       <p class="quiet">No client recorded operations.</p>
       ${statesPart(result)}
       <div id="charts" class="charts"></div>
@@ -18,7 +21,7 @@ export function measuresSection(result: RunResult): Markup {
     </section>`;
   }
   return html`<section id="measures" aria-labelledby="measures-title">
-    <h2 id="measures-title">Latency and load</h2>
+    <h2 id="measures-title">Latency and throughput</h2>
     ${statesPart(result)}
     <div id="charts" class="charts"></div>
     <div class="table-frame">
@@ -26,7 +29,7 @@ export function measuresSection(result: RunResult): Markup {
         <thead>
           <tr>
             <th scope="col">operation</th>
-            ${['ok', 'refused', 'unknown', 'p50', 'p95', 'p99', 'max'].map((name) => html`<th scope="col" class="number">${name}</th>`)}
+            ${['ok', 'rejected', 'unknown', 'p50', 'p95', 'p99', 'max'].map((name) => html`<th scope="col" class="number">${name}</th>`)}
           </tr>
         </thead>
         <tbody>
@@ -38,10 +41,10 @@ export function measuresSection(result: RunResult): Markup {
   </section>`;
 }
 
-/** What nodes have come to by the end. */
+/** Renders the final metrics of each node. */
 const figuresTable = (result: RunResult): Markup =>
   table(
-    ['node', 'figure', 'by the end of the run'],
+    ['node', 'metric', 'final value'],
     nodeFigures(result).flatMap(({ node, figures }) =>
       figures.map(([name, value]) => [isolated(node), isolated(name), value]),
     ),

@@ -1,7 +1,7 @@
 /**
- * A time axis for a few operations: true to scale where many events are shown, bent where few are, so that a millisecond of
- * contradiction can be seen beside a second of waiting. Bent means: between two neighbouring instants it is linear, and longer
- * stretches get more room than shorter ones, but not in proportion.
+ * A time axis for the operations chart. With many events it is linear. With few, each interval between adjacent events
+ * gets a width proportional to the square root of its length, so that a 1 ms violation stays visible next to a 1 s
+ * wait.
  */
 import type { Micros } from '../../sim/base/time.ts';
 
@@ -9,14 +9,14 @@ export interface BentAxis {
   readonly from: Micros;
   readonly to: Micros;
   readonly bent: boolean;
-  /** From 0 to 1; outside the axis its ends. */
+  /** Maps a time to a position from 0 to 1, clamped to the ends of the axis. */
   place(at: Micros): number;
 }
 
-/** More instants than this are not bent: their neighbours are close anyway. */
+/** With more distinct times than this, the axis is linear, because adjacent times are close anyway. */
 const MOST_BENT = 90;
 
-/** `instants`: everything that must be told apart, at least one. */
+/** Creates an axis on which all `instants` are distinguishable. There must be at least one. */
 export function bentAxis(instants: readonly Micros[]): BentAxis {
   const marks = [...new Set(instants)].sort((a, b) => a - b);
   const [from, to] = [marks[0] ?? 0, marks.at(-1) ?? 0];

@@ -1,4 +1,7 @@
-/** Operations as bars, a line for each client: what is legal, what contradicts it, and the first that cannot come next. */
+/**
+ * Draws operations as bars, with one row for each client. It highlights the valid prefix, the first invalid operation
+ * and the operations that conflict with it.
+ */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -15,7 +18,7 @@ const WIDTH = 1_000;
 const [LEFT, RIGHT, TOP, BOTTOM] = [110, 24, 20, 24];
 const ROW = 42;
 const HALF = 6;
-/** Average width of a character of a label. */
+/** The average width of a label character. */
 const CHARACTER = 6.3;
 const TICK_ROOM = 84;
 
@@ -30,7 +33,7 @@ class Figure {
   private readonly axis: BentAxis;
   private readonly reader: TraceReader | undefined;
   private readonly height: number;
-  /** Taken stretches of the lines for labels, by line. */
+  /** The horizontal ranges that labels already occupy in each row. */
   private readonly taken = new Map<string, [from: number, to: number][]>();
 
   constructor(result: RunResult, story: OperationStory) {
@@ -44,7 +47,7 @@ class Figure {
 
   draw(): Markup {
     const { story, height } = this;
-    const label = `Operations of ${story.clients.length} clients over time; the table below has those of the contradiction.`;
+    const label = `Operations of ${story.clients.length} clients over time. The table below lists those involved in the violation.`;
     const first = story.bars.toSorted((a, b) => weight(a) - weight(b));
     const labels = new Map(first.map((bar) => [bar, this.label(bar)]));
     return html`<svg viewBox="0 0 ${WIDTH} ${height}" class="operations" role="group" aria-label="${label}">
@@ -53,7 +56,7 @@ class Figure {
     </svg>`;
   }
 
-  /** Where it ends on the axis: of one that nobody answered when the client gave up. */
+  /** Returns the time at which the bar ends. An operation that never completed extends to the failure. */
   private end({ completedAt, invokedAt }: Operation): Micros {
     return completedAt < NEVER ? completedAt : Math.max(this.story.at, invokedAt);
   }
@@ -87,7 +90,7 @@ class Figure {
     });
   }
 
-  /** The legal ones joined in their order; a break where some are not shown. */
+  /** Connects the valid operations in order, with a gap where some are omitted. */
   private order(): Markup | string {
     const placed = this.story.bars.filter(({ place }) => place !== undefined);
     placed.sort((a, b) => (a.place as number) - (b.place as number));
@@ -107,7 +110,7 @@ class Figure {
     const closed = isAnswered(op) ? 'Z' : '';
     const outline = `M${right} ${y - HALF}H${left}V${y + HALF}H${right}${closed}`;
     const dot = point === undefined ? '' : html`<circle cx="${this.x(point)}" cy="${y}" r="3" />`;
-    const said = certain || standing === 'beside' ? '' : ', may have happened';
+    const said = certain || standing === 'beside' ? '' : ', may have taken effect';
     const title = `${clipped(operationLine(op), 240)} (${this.story.words[standing]}${said})`;
     const drawn = html`<title>${title}</title>
       <path d="${outline}" ${certain ? '' : new Markup(' class="uncertain"')} />${dot}${label}`;
@@ -117,12 +120,12 @@ class Figure {
       : html`<a class="op ${standing}" href="#e=${row}">${drawn}</a> `;
   }
 
-  /** The completion, else the invocation, when it was recorded. */
+  /** Returns the trace row of the completion, otherwise of the invocation, or 0 if neither was recorded. */
   private rowOf({ id }: Operation): number {
     return this.reader?.operation(id, 'complete') || this.reader?.operation(id, 'invoke') || 0;
   }
 
-  /** Above or below its bar where there is room; what tells of the contradiction comes first. */
+  /** Places a label above or below its bar if there is space. Operations in the violation are labelled first. */
   private label(bar: StoryBar): Markup | undefined {
     const text = labelText(bar);
     const wide = text.length * CHARACTER + 6;
@@ -144,7 +147,7 @@ class Figure {
     return html`<line x1="${x}" x2="${x}" y1="${TOP}" y2="${this.height - BOTTOM}" class="failure-line" />`;
   }
 
-  /** Instants at which something shown begins or ends; those of the contradiction first. */
+  /** Draws ticks where operations start or end, giving priority to those in the violation. */
   private ticks(): Markup[] {
     const bars = this.story.bars.toSorted((a, b) => weight(a) - weight(b));
     const at = [this.story.at, this.axis.from, ...bars.flatMap(({ op }) => [this.end(op), op.invokedAt])];
@@ -164,7 +167,7 @@ class Figure {
 
 const weight = ({ standing }: StoryBar): number => ['illegal', 'evidence', 'beside', 'legal'].indexOf(standing);
 
-/** `write c1.142`, `read → c1.142`. */
+/** Formats a label: `write c1.142`, `read → c1.142`. */
 function labelText({ op, standing }: StoryBar): string {
   const mark = standing === 'illegal' ? '✗ ' : '';
   const asked = op.input === undefined || op.input === null ? '' : ` ${valueText(op.input)}`;
@@ -172,9 +175,9 @@ function labelText({ op, standing }: StoryBar): string {
   return text.length > 34 ? `${text.slice(0, 33)}…` : text;
 }
 
-/** What came back, where it is short; of an object the node that sent it. */
+/** Formats the response if it is a primitive value. For an object, gives the node that responded. */
 function shortAnswer(op: Operation): string {
-  if (op.outcome !== 'ok') return ` → ${op.outcome === 'fail' ? 'refused' : '?'}`;
+  if (op.outcome !== 'ok') return ` → ${op.outcome === 'fail' ? 'rejected' : '?'}`;
   if (typeof op.output === 'object' && op.output !== null) return op.node === undefined ? '' : ` → ${op.node}`;
   return isRead(op) ? ` → ${valueText(op.output)}` : '';
 }

@@ -1,4 +1,7 @@
-/** Section H: clients' operations with the checks' reasons: what is legal, the first that cannot come next, and why. */
+/**
+ * The report section that explains a violation with client operations: the valid prefix, the first invalid operation
+ * and the reason.
+ */
 import type { Edge } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -14,7 +17,7 @@ import { counted, instant } from '../base/quantity.ts';
 import { operationsFigure } from './operations-figure.ts';
 
 const MOST_EDGES = 40;
-/** A longer table is folded: the figure says the same. */
+/** A table with more rows is collapsed, because the chart shows the same data. */
 const MOST_UNFOLDED = 12;
 
 export function operationsSection(result: RunResult): Markup | string {
@@ -49,22 +52,20 @@ function storyPart(result: RunResult, story: OperationStory, named: boolean): Ma
   </div>`;
 }
 
-/** Only what occurs. */
+/** Returns the legend entries that apply to this chart. */
 function keysOf({ bars, words }: OperationStory): (readonly [name: string, text: string])[] {
   const has = (standing: Standing): boolean => bars.some((bar) => bar.standing === standing);
   return [
     ...(has('illegal') ? [['illegal', words.illegal] as const] : []),
     ...(has('evidence') ? [['evidence', words.evidence] as const] : []),
     ...(has('legal') ? [['legal', words.legal] as const] : []),
-    ...(bars.some(({ point }) => point !== undefined)
-      ? [['point', 'can have taken effect here, in this order'] as const]
-      : []),
-    ...(bars.some(({ certain }) => !certain) ? [['uncertain', 'may have happened'] as const] : []),
+    ...(bars.some(({ point }) => point !== undefined) ? [['point', 'possible linearization point'] as const] : []),
+    ...(bars.some(({ certain }) => !certain) ? [['uncertain', 'may have taken effect'] as const] : []),
   ];
 }
 
 function operationsTable({ bars, omitted, words }: OperationStory): Markup {
-  // The legal ones are told by the figure alone.
+  // Valid operations appear only in the chart.
   const shown = bars.filter(({ standing }) => standing !== 'legal');
   const table = html`<div class="table-frame">
     <table class="compact">
@@ -72,13 +73,13 @@ function operationsTable({ bars, omitted, words }: OperationStory): Markup {
         <tr>
           <th scope="col" class="number">id</th>
           <th scope="col">client</th>
-          <th scope="col">asked</th>
-          <th scope="col">answer</th>
-          <th scope="col">answered by</th>
+          <th scope="col">request</th>
+          <th scope="col">response</th>
+          <th scope="col">server</th>
           <th scope="col" class="number">invoked</th>
           <th scope="col" class="number">completed</th>
-          <th scope="col">certain</th>
-          <th scope="col">standing</th>
+          <th scope="col">took effect</th>
+          <th scope="col">role</th>
         </tr>
       </thead>
       <tbody>
@@ -90,7 +91,7 @@ function operationsTable({ bars, omitted, words }: OperationStory): Markup {
   if (shown.length <= MOST_UNFOLDED && shown.some(({ standing }) => standing !== 'beside'))
     return html`${table}${rest}`;
   return html`<details>
-      <summary>The ${counted(shown.length, 'operation')} as a table</summary>
+      <summary>Show ${counted(shown.length, 'operation')} as a table</summary>
       ${table}
     </details>
     ${rest}`;
@@ -105,7 +106,7 @@ const operationRow = ({ op, certain, standing }: StoryBar, words: OperationStory
     <td>${isolated(op.node ?? '–')}</td>
     <td class="number">${instant(op.invokedAt)}</td>
     <td class="number">${instant(op.completedAt)}</td>
-    <td>${certain ? 'happened' : 'may have happened'}</td>
+    <td>${certain ? 'yes' : 'unknown'}</td>
     <td>${standing === 'illegal' ? '✗ ' : ''}${words[standing]}</td>
   </tr> `;
 
@@ -126,7 +127,7 @@ function edgeList(edges: readonly Edge[], operations: readonly Operation[]): Mar
           >
         </li> `,
     );
-  return html`<h3>Why no order of them is legal</h3>
+  return html`<h3>Why no valid order exists</h3>
     <ul class="edges">
       ${items}
     </ul>`;

@@ -1,4 +1,4 @@
-/** What a page's script needs besides the trace; embedded as JSON by the report, read by the page. */
+/** The data that a report's script needs in addition to the trace. It is embedded in the report as JSON. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { type Charts, chartsOf } from '../analysis/charts.ts';
@@ -13,19 +13,19 @@ import { readerOf } from '../analysis/trace-reader.ts';
 export interface PageFault {
   readonly id: string;
   readonly text: string;
-  /** With all names, where the text has only a few of them. */
+  /** The full description, if `text` abbreviates a list of names. */
   readonly whole?: string;
   readonly at: Micros;
   readonly until: Micros;
-  /** Nodes that its band is drawn on. */
+  /** The nodes on which the fault's band is drawn. */
   readonly nodes: readonly string[];
   readonly effective: boolean;
-  /** Deliveries, timers, reads and lifecycles that it changed. */
+  /** The number of deliveries, timers, reads and lifecycle events that the fault affected. */
   readonly effects: number;
-  /** Its part in the failure: `in force`, `over`; empty without one. */
+  /** The fault's role in the failure, such as `active` or `ended`. Empty if the run did not fail. */
   readonly part: string;
   readonly inForce: boolean;
-  /** Index of its colour. */
+  /** The index of the fault's colour. */
   readonly hue: number;
 }
 
@@ -34,22 +34,22 @@ export interface PageData {
   readonly lanes: readonly Lane[];
   readonly lanesOmitted: number;
   readonly end: Micros;
-  /** What the trace covers when that is not the whole run; outside it nothing is known. */
+  /** The time window that the trace covers. Absent if it covers the whole run. */
   readonly recorded?: readonly [from: Micros, to: Micros];
-  /** Instant of the violation; absent in a run that held. */
+  /** The time of the violation. Absent if all checks held. */
   readonly failedAt?: Micros;
-  /** What the diagram shows first. */
+  /** The initial time window of the diagram. */
   readonly opening: readonly [from: Micros, to: Micros];
   readonly faults: readonly PageFault[];
   readonly steps: readonly Step[];
-  /** Ids of the operations of the contradiction, the wrong answer last. */
+  /** The ids of the operations in the violation. The last has the wrong response. */
   readonly contradiction: readonly number[];
-  /** Rows that led to the steps which tell of operations: drawn strong. */
+  /** The rows that caused the steps about operations. The diagram emphasises them. */
   readonly highlighted: readonly number[];
   readonly charts: Charts;
-  /** Absent when traffic was not counted. */
+  /** Absent if traffic was not counted. */
   readonly map?: MapData;
-  /** The check that the page is about; absent when everything held. */
+  /** The name of the leading check. Absent if all checks held. */
   readonly property?: string;
 }
 
@@ -70,7 +70,7 @@ function faultOf(fault: FaultOutcome, i: number, result: RunResult, told: Headli
   };
 }
 
-/** Colours for faults in the style sheet. */
+/** The number of fault colours in the style sheet. */
 export const FAULT_HUES = 6;
 
 export function pageData(result: RunResult): PageData {
@@ -78,7 +78,7 @@ export function pageData(result: RunResult): PageData {
   return { ...unmeasuredData(result), charts: chartsOf(result), ...(map === undefined ? {} : { map }) };
 }
 
-/** Without what takes a look at every operation. */
+/** Returns the data that does not require a pass over all operations. */
 export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'map'> {
   const told = headline(result);
   const { verdict, at } = told;
@@ -102,8 +102,8 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
 }
 
 /**
- * Around the failure: the steps that happened at most `reach` before it, with room at both ends. The reach is what holds about
- * 150 rows, so that single messages can be told apart. Without a failure: around the faults, or the whole run.
+ * Chooses the initial window of the diagram. For a failure, it covers the steps within the preceding OPENING_ROWS rows,
+ * plus a margin, so that individual messages are distinguishable. Otherwise it covers the faults or the whole run.
  */
 function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
   const { at } = headline(result);
@@ -122,7 +122,7 @@ function openingWindow(result: RunResult, steps: readonly Step[]): readonly [Mic
 
 const OPENING_ROWS = 260;
 
-/** The failure lies outside the trace: from the first step inside it, the trigger, to the last. */
+/** Returns a window from the first to the last recorded step. It is used when the failure is outside the trace. */
 function recordedWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
   const [start, end] = partlyRecorded(result) ?? [0, result.engine.reached];
   const told = steps.filter((step) => isRecorded(result, step.at)).map((step) => step.at);
@@ -132,13 +132,16 @@ function recordedWindow(result: RunResult, steps: readonly Step[]): readonly [Mi
   return [Math.max(0, Math.floor(from - room)), Math.min(result.engine.reached, Math.ceil(to + room))];
 }
 
-/** A run that held: from a little before the first fault until roles have changed, or the last heal; without faults all of it. */
+/**
+ * Returns the window for a run that held: from the first fault to the last role change, or to the end of the faults.
+ * Without faults, it is the whole run.
+ */
 function calmWindow(result: RunResult): readonly [Micros, Micros] {
   const { reached } = result.engine;
   const effective = result.faults.filter((fault) => fault.effects > 0);
   if (effective.length === 0 || result.trace === undefined) return [0, reached];
   const from = Math.min(...effective.map((fault) => fault.at));
-  // The reaction to the faults says more than their whole length.
+  // The reaction to the faults is more informative than their full duration.
   const told = stepsOf(result).filter((step) => step.kind === 'phase' && step.at >= from);
   const healed = Math.max(...effective.map((fault) => fault.until ?? reached));
   const until = told.length > 0 ? Math.max(...told.map((step) => step.at)) : healed;
@@ -146,7 +149,7 @@ function calmWindow(result: RunResult): readonly [Micros, Micros] {
   return [Math.max(0, Math.floor(from - room)), Math.min(reached, Math.ceil(until + room))];
 }
 
-/** The causal chains of the steps that tell of operations, each back to the operation's invocation. */
+/** Returns the causal chains of the steps about operations, each traced back to the operation's invocation. */
 function highlightedRows(result: RunResult, steps: readonly Step[]): readonly number[] {
   if (result.trace === undefined) return [];
   const reader = readerOf(result.trace);

@@ -1,9 +1,11 @@
-/** What the nodes' programs have written, and what each has at the end of the run. */
+/**
+ * The report section with the output of the nodes' programs and the resources that each holds at the end of the run.
+ */
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { counted, instant } from '../base/quantity.ts';
 
-/** Lines that a page shows at once; all that the result has are in report.json. */
+/** The maximum number of lines shown. report.json contains all lines that the result kept. */
 const SHOWN = 200;
 
 export function programsSection({ output, nodes }: RunResult): Markup | '' {
@@ -13,9 +15,9 @@ export function programsSection({ output, nodes }: RunResult): Markup | '' {
   const shown = lines.slice(-SHOWN);
   const before = omitted + lines.length - shown.length;
   return html`<section id="programs" aria-labelledby="programs-title">
-    <h2 id="programs-title">What programs wrote</h2>
-    ${before === 0 ? '' : html`<p class="quiet">${counted(before, 'line')} before these: report.json has the last.</p>`}
-    ${lines.length === 0 ? html`<p class="quiet">Nothing.</p>` : linesTable(shown)}
+    <h2 id="programs-title">Program output</h2>
+    ${before === 0 ? '' : html`<p class="quiet">${counted(before, 'earlier line')} omitted; report.json has the most recent.</p>`}
+    ${lines.length === 0 ? html`<p class="quiet">No output.</p>` : linesTable(shown)}
     ${equipped.length === 0 ? '' : inventories(equipped)}
   </section>`;
 }

@@ -1,14 +1,16 @@
 /**
- * The page of one run: a single file that opens from disk, asks the network for nothing and runs no script but its own.
- * The verdict, what happened, the faults and the limits are plain HTML; diagram, events and charts are drawn by the script from
- * data embedded in the page. With the simulator and the scenario aboard, the page runs the run again and compares digests.
+ * Writes the HTML report of one run as a single file. It opens from disk, makes no network requests and runs only its
+ * own script.
+ *
+ * The verdict, steps, faults and limitations are static HTML. The script draws the diagram, event list and charts from
+ * embedded data. If the simulator and the scenario are embedded, the report replays the run and compares the digests.
  */
 import type { RunResult } from '../../sim/run/result.ts';
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { chartsOf } from '../analysis/charts.ts';
-import { documentOf, seedDocumentOf } from './document.ts';
+import { documentOf } from './document.ts';
 import { isMapFirst, mapSection } from './map-section.ts';
 import { inevitabilitySection } from './inevitability-section.ts';
 import { bytesBlock, type Compress, jsonBlock, textBlock, utf8 } from './packed-block.ts';
@@ -19,53 +21,66 @@ import { verdictHeader } from './verdict-header.ts';
 import { headline } from '../analysis/headline.ts';
 import { clipped, html, type Markup, printable } from '../base/markup.ts';
 import { outcomeOf } from '../analysis/outcome.ts';
-import { squeezed } from '../packing/squeeze.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
 import { type Parts, partsOf, placed, unmeasuredParts } from './sections.ts';
 import { rememberingLast } from '../base/memoize.ts';
 import { stepsOf } from '../analysis/steps.ts';
 import { packTrace } from '../packing/trace-columns.ts';
 
-/** The page's script, style and loaders, bundled from reports/page/. */
+/** The script, style sheet and loader of a report, bundled from reports/page/. */
 export interface PageAssets {
   readonly script: string;
   readonly style: string;
-  /** Unpacks a script that travels compressed; absent: it travels as it is. */
+  /** A script that decompresses `script`. Without it, `script` is embedded uncompressed. */
   readonly loader?: string;
-  /** Unpacks a page that carries a seed in place of a trace. */
+  /** @deprecated This is ignored. `seedReport` uses `loader`. */
   readonly seedLoader?: string;
 }
 
-/** The simulator and the scenario as a script, so that the page can run the run again. */
+/** The simulator and the scenario as JavaScript, which lets a report replay its run. */
 export interface PageEngine {
-  /** What runs before `script` and is the same in many pages, for which it is packed once. */
+  /** Code that runs before `script`. It is the same in many reports, so it is compressed only once. */
   readonly shared?: string;
   readonly script: string;
-  /** What of the run the trace recorded: recorded again in the same way, rows keep their numbers. */
+  /** The options with which the trace was recorded. The replay uses the same options, so that row numbers match. */
   readonly record: TraceOptions;
 }
 
 export interface HtmlOptions {
+  /** The script and style sheet to embed. */
   readonly assets: PageAssets;
-  /** The command that runs it again, as typed. */
+  /** The shell command that replays the run. */
   readonly replayCommand: string;
-  /** Gzip, where the host has one: a trace of 21,000 messages takes a quarter of the room. */
+  /**
+   * A gzip function. It shrinks a trace of 21,000 messages to a quarter of its size.
+   * @defaultValue No compression.
+   */
   readonly compress?: (bytes: Uint8Array) => Uint8Array;
-  /** The same script in less, where the host knows how; asked for by pages without a trace only, since it takes seconds. */
+  /**
+   * An additional minifier for the embedded scripts. Only `seedReport` calls it.
+   * @defaultValue The scripts are embedded unchanged.
+   */
   readonly tighten?: (script: string) => string;
-  /** Address of the suite's index, relative to the page. */
+  /**
+   * The URL of the suite's index, relative to the report.
+   * @defaultValue No link to an index.
+   */
   readonly index?: string;
-  /** Repro file to carry along, so that the page itself can be replayed. */
+  /** A repro file to embed, so that the report itself can be passed to `orrery replay`. */
   readonly repro?: unknown;
-  /** Needs `repro`. Without it the page shows the run and cannot run it again. */
+  /** The simulator to embed. It requires `repro`. Without it, the report shows the run but cannot replay it. */
   readonly engine?: PageEngine;
-  /** What becomes of the run without each fault, when that has been found out. */
+  /** The outcome of the run without each fault, if it has been computed. */
   readonly necessity?: readonly NecessityRow[];
-  /** P(violation) by time, when that has been found out. */
+  /** The probability of the violation over time, if it has been computed. */
   readonly inevitability?: Inevitability;
 }
 
-/** Throws RangeError when the assets hold what would end their element early. */
+/**
+ * Returns a self-contained HTML report of a run, including its trace if it was recorded.
+ *
+ * @throws RangeError if the script or style sheet contains text that would close its HTML element.
+ */
 export function htmlReport(result: RunResult, options: HtmlOptions): string {
   const parts = partsOf(result, options.necessity);
   const worker = options.engine !== undefined && options.repro !== undefined;
@@ -75,63 +90,45 @@ export function htmlReport(result: RunResult, options: HtmlOptions): string {
   return documentOf({ title: titleOf(result), body, assets: options.assets, worker, compress: options.compress });
 }
 
-/** What a page is made of that runs its run on opening: without the trace, and without what is measured. */
-interface Unrecorded {
-  /** The document up to the end of `<main>`, with `rest` in it. */
-  body(rest: Markup | ''): Markup;
-  readonly rest: Markup;
-  readonly engine: PageEngine;
-}
-
-function unrecorded(result: RunResult, options: HtmlOptions): Unrecorded {
-  const { engine, repro } = options;
+/**
+ * Returns an HTML report without a trace, which replays the run when it is opened. The verdict, steps and faults are
+ * static HTML. The run does not have to be recorded, but if it was not, the steps are less detailed until the replay
+ * finishes. Writing the report takes milliseconds.
+ *
+ * @throws RangeError if `engine` or `repro` is missing.
+ */
+export function quickReport(result: RunResult, options: HtmlOptions): string {
+  const { engine, repro, assets, compress } = options;
   if (engine === undefined || repro === undefined)
-    throw new RangeError('a page that runs its run on opening needs the engine and the repro');
+    throw new RangeError('a report without a trace replays its run, so it needs the options "engine" and "repro"');
   const { trace: _trace, ...bare } = result;
   const parts = unmeasuredParts(result, options.necessity);
   const unmeasured = { ...bare, operations: [], metrics: { counters: [], gauges: [], histograms: [] } };
   const written = unmeasuredData(result);
-  // There are no rows yet to go to.
+  // Rows do not exist until the run has been replayed.
   const steps = written.steps.map((step) => ({ ...step, row: 0 }));
   const page = { ...written, steps, highlighted: [], charts: chartsOf(unmeasured) };
-  const rest = html`${restOf(bare, options, { worker: true, parts, trace: false })}${blockOfPage(page, {})}`;
-  const body = (inMain: Markup | ''): Markup =>
-    html`${bodyOf(bare, options, { worker: true, parts, rest: inMain })}
-    ${carried(options)}${jsonBlock('engine-record', engine.record)}`;
-  return { body, rest, engine };
+  const rest = restOf(bare, options, { worker: true, parts, trace: false });
+  const body = html`${bodyOf(bare, options, { worker: true, parts, rest })}
+  ${blockOfPage(page, {})}${carried(options)}${engineBlocks(options)}`;
+  return documentOf({ title: titleOf(result), body, assets, worker: true, compress });
 }
 
 /**
- * The same page without the trace: on opening it runs the run again and shows what that comes to. The verdict, the steps and the faults are
- * plain HTML here too; everything else is packed as small as can be, which takes about 3 s. Throws RangeError when the options lack what
- * such a page needs.
+ * Returns the same report as `quickReport`, with `options.tighten` applied to its scripts. Pass a recorded run to get
+ * fully detailed steps in the static HTML.
+ *
+ * @throws RangeError if `engine` or `repro` is missing.
  */
 export function seedReport(result: RunResult, options: HtmlOptions): string {
-  const { assets, compress, tighten = (script) => script } = options;
-  const { seedLoader } = assets;
-  if (seedLoader === undefined) throw new RangeError('a page that carries a seed needs its loader');
-  const { body, rest, engine } = unrecorded(result, options);
-  const scripts = engine.shared === undefined ? [engine.script] : [engine.shared, engine.script];
-  return seedDocumentOf({
-    title: titleOf(result),
-    body: body(''),
-    assets: { ...assets, script: tighten(assets.script), seedLoader },
-    rest,
-    engine: scripts.map((script) => tighten(script)).join('\n'),
-    squeeze: squeezed,
-    compress,
+  const { assets, engine, tighten } = options;
+  if (tighten === undefined || engine === undefined) return quickReport(result, options);
+  const shared = engine.shared === undefined ? {} : { shared: tighten(engine.shared) };
+  return quickReport(result, {
+    ...options,
+    assets: { ...assets, script: tighten(assets.script) },
+    engine: { ...engine, ...shared, script: tighten(engine.script) },
   });
-}
-
-/**
- * A page without the trace as well, of a run that need not have been recorded, and written in milliseconds: what is plain HTML in it tells less of
- * the steps until the page has run the run. Throws RangeError when the options lack what such a page needs.
- */
-export function quickReport(result: RunResult, options: HtmlOptions): string {
-  const { body, rest, engine } = unrecorded(result, options);
-  const { assets, compress } = options;
-  const whole = html`${body(rest)}${scriptBlocks(engine, compress)}`;
-  return documentOf({ title: titleOf(result), body: whole, assets, worker: true, compress });
 }
 
 function titleOf(result: RunResult): string {
@@ -141,9 +138,9 @@ function titleOf(result: RunResult): string {
   return printable(clipped(`${result.scenario} · ${subject}`, 200));
 }
 
-/** What a page is told of itself while it is written. */
+/** The context that the sections of a report are rendered with. */
 interface Writing {
-  /** It can run its run again. */
+  /** True if the report can replay its run. */
   readonly worker: boolean;
   readonly parts: Parts;
 }
@@ -151,7 +148,7 @@ interface Writing {
 const bodyOf = (
   result: RunResult,
   options: HtmlOptions,
-  { worker, parts, rest }: Writing & { readonly rest: Markup | '' },
+  { worker, parts, rest }: Writing & { readonly rest: Markup },
 ): Markup =>
   html`${verdictHeader(result, options)} ${rerunBar(worker, result.uses !== undefined)}
     <main>
@@ -179,7 +176,7 @@ const restOf = (
 const blockOfPage = (page: PageData, { compress }: Pick<HtmlOptions, 'compress'>): Markup =>
   textBlock('page-data', JSON.stringify(page), compress);
 
-/** What other programs read too. */
+/** Embeds the data that other programs also read: the repro and the analysis results. */
 function carried({ repro, necessity, inevitability }: HtmlOptions): Markup {
   const found =
     necessity === undefined && inevitability === undefined ? '' : jsonBlock('findings', { necessity, inevitability });

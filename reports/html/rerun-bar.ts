@@ -1,12 +1,15 @@
-/** Says whether this page has run the run again, and with what digest; holds what becomes of a changed past. */
+/** The bar that shows whether the report's replay reproduced the digest. It also holds the results of what-if edits. */
 import { html, type Markup } from '../base/markup.ts';
 
-/** `able`: the page carries the simulator and the scenario. `needsNode`: programs are part of the run. */
+/**
+ * `able` is true if the report embeds the simulator and the scenario. `needsNode` is true if the run includes Node
+ * programs.
+ */
 export function rerunBar(able: boolean, needsNode = false): Markup {
   const said = able
-    ? html`<noscript>The page can run this again itself, with scripts on.</noscript>`
+    ? html`<noscript>Enable JavaScript to replay this run in the browser.</noscript>`
     : needsNode
-      ? 'Programs for Node ran here, which no browser can run: this page shows what was recorded, and the command above runs it again.'
-      : 'This page carries no simulator: it shows what was recorded and cannot run it again.';
+      ? 'This run includes Node programs, which a browser cannot run. The report shows the recording; use the command above to replay it.'
+      : 'This report does not include the simulator. It shows the recording but cannot replay the run.';
   return html`<div class="rerun" id="rerun"><p id="rerun-said" class="quiet" role="status">${said}</p></div>`;
 }

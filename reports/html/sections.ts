@@ -1,4 +1,7 @@
-/** The parts of a page that tell of one run in plain HTML: written by the report, and written again by the page after a re-run. */
+/**
+ * The static HTML sections that describe one run. They are rendered when the report is written, and again in the
+ * browser after a replay.
+ */
 import type { RunResult } from '../../sim/run/result.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { checksSection } from './checks-section.ts';
@@ -22,10 +25,10 @@ export type PartName =
   | 'checks'
   | 'environment';
 
-/** Markup of every part, by name. */
+/** The HTML of each section, by name. */
 export type Parts = Readonly<Record<PartName, string>>;
 
-/** `necessity`: what becomes of the run without each fault, where that is known. */
+/** Renders all sections. `necessity` gives the outcome of the run without each fault, if it is known. */
 export function partsOf(result: RunResult, necessity: readonly NecessityRow[] = []): Parts {
   const measured = {
     summary: summarySection(result).text,
@@ -35,7 +38,7 @@ export function partsOf(result: RunResult, necessity: readonly NecessityRow[] = 
   return { ...unmeasuredParts(result, necessity), ...measured };
 }
 
-/** With those empty that take a look at every operation. */
+/** Renders the sections, but leaves empty those that require a pass over all operations. */
 export const unmeasuredParts = (result: RunResult, necessity: readonly NecessityRow[] = []): Parts => ({
   steps: html`${stepsSection(result, stepsOf(result))}`.text,
   faults: html`${faultsSection(result, necessity)}`.text,
@@ -47,6 +50,6 @@ export const unmeasuredParts = (result: RunResult, necessity: readonly Necessity
   environment: html`${environmentSection(result)}`.text,
 });
 
-/** A part in its place in the page, where the script finds it. */
+/** Wraps a section in an element that the report's script can find and replace. */
 export const placed = (parts: Parts, name: PartName): Markup =>
   html`<div class="part" data-part="${name}">${new Markup(parts[name])}</div>`;

@@ -1,4 +1,4 @@
-/** Named states over time as strips, with the faults behind them: breakers, limiters, pools. */
+/** Draws the states of circuit breakers, rate limiters and pools as timelines, with the faults in the background. */
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { html, isolated, Markup } from '../base/markup.ts';
@@ -6,7 +6,7 @@ import { FAULT_HUES } from './page-data.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { gravityOf, stateStrips, type Gravity, type StateStrip } from '../analysis/state-strips.ts';
 
-/** Height of a strip, and how much of it a state takes: its gravity is seen without colour. */
+/** The height of a timeline. A state's thickness shows its severity without relying on colour. */
 const HEIGHT = 20;
 const TALL: Readonly<Record<Gravity, number>> = { calm: 4, other: 8, wary: 12, bad: HEIGHT };
 const WIDTH = 1_000;
@@ -15,9 +15,10 @@ export function statesPart(result: RunResult): Markup | '' {
   const end = Math.max(1, result.engine.reached);
   const { strips, omitted } = stateStrips(result.metrics, end);
   if (strips.length === 0) return '';
-  const left = omitted > 0 ? html`<p class="quiet hint">${counted(omitted, 'calmer one')} not shown.</p>` : '';
+  const left =
+    omitted > 0 ? html`<p class="quiet hint">${counted(omitted, 'less eventful timeline')} not shown.</p>` : '';
   return html`<div class="strips">
-    <h3>States <span class="quiet">of breakers, limiters and gates, with the share of the time spent in each</span></h3>
+    <h3>States <span class="quiet">of circuit breakers, rate limiters and gates, with the time spent in each</span></h3>
     ${strips.map((strip) => stripPart(strip, result, end))}
     <p class="strip-axis quiet"><span>${instant(0)}</span><span>${instant(end)}</span></p>
     ${left}

@@ -9,20 +9,20 @@ const MARKS: Readonly<Record<Status, readonly [symbol: string, word: string]>> =
   undecided: ['?', 'undecided'],
 };
 
-/** Symbol, word and colour: never colour alone. */
+/** Renders a status as a symbol, a word and a colour, so that it never relies on colour alone. */
 export function statusMark(status: Status): Markup {
   const [symbol, word] = MARKS[status];
   return html`<span class="mark ${status}"><span aria-hidden="true">${symbol}</span> ${word}</span>`;
 }
 
-/** The outcome of a run, with the symbol that the terminal shows. */
+/** Renders the outcome of a run with the same symbol as the terminal. */
 export function outcomeMark(result: RunResult): Markup {
   const outcome = outcomeOf(result);
   const status = result.expectation.met ? 'held' : outcome === 'undecided' ? outcome : 'violated';
   return html`<span class="mark ${status}"><span aria-hidden="true">${MARKS[status][0]}</span> ${outcome}</span>`;
 }
 
-/** Whether the scenario's expectation is met. */
+/** Renders whether the scenario's expectation was met. */
 export const expectationMark = (met: boolean): Markup =>
   met
     ? html`<span class="mark held"><span aria-hidden="true">✓</span> as expected</span>`

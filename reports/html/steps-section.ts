@@ -1,4 +1,4 @@
-/** Section B: what happened, as numbered steps. Each is a button that jumps to the same number in the diagram. */
+/** The report section with the numbered steps. Each step is a button that jumps to the same number in the diagram. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { instant } from '../base/quantity.ts';

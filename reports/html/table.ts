@@ -1,6 +1,6 @@
 import { html, type Markup } from '../base/markup.ts';
 
-/** A table whose first column is the rows' headings. No rows: nothing. */
+/** Renders a table whose first column holds the row headings. Returns empty markup if there are no rows. */
 export function table(heads: readonly string[], rows: readonly (readonly (Markup | string)[])[]): Markup {
   if (rows.length === 0) return html``;
   return html`<div class="table-frame">

@@ -1,15 +1,16 @@
-/** Sections D and I: the space-time diagram and the list of events, both drawn by the script from the trace. */
+/**
+ * The report sections for the space-time diagram, the event list and the node states. The script fills them from the
+ * trace.
+ */
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { headline } from '../analysis/headline.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { isRecorded, partlyRecorded } from '../analysis/recording.ts';
 
-const NEEDS_SCRIPT = html`<noscript
-  ><p class="quiet">This part is drawn by the page's own script, which did not run.</p></noscript
->`;
+const NEEDS_SCRIPT = html`<noscript><p class="quiet">This section requires JavaScript.</p></noscript>`;
 
-/** What the trace does not have, said before anything is drawn from it. */
+/** Renders warnings about the parts of the run that the trace lacks. */
 export function missingRows(result: RunResult): Markup | '' {
   const { trace } = result;
   if (trace === undefined) return '';
@@ -18,7 +19,7 @@ export function missingRows(result: RunResult): Markup | '' {
       ? ''
       : html`<p class="warning" role="note">
           <strong>The trace is truncated:</strong> ${counted(trace.omitted, 'event')} did not fit and are missing from
-          the diagram and the list.
+          the diagram and the event list.
         </p>`;
   const partly = partlyRecorded(result);
   const window =
@@ -26,18 +27,18 @@ export function missingRows(result: RunResult): Markup | '' {
       ? ''
       : html`<p class="warning" role="note">
           <strong>Only a window was recorded:</strong> ${instant(partly[0])} to ${instant(partly[1])} of
-          ${instant(result.engine.reached)}. Outside it the diagram and the list are blank, not idle.
+          ${instant(result.engine.reached)}. The diagram and the event list have no data outside this window.
         </p>`;
   return html`${truncated}${window}`;
 }
 
-/** `drawn`: there is a trace in the page, or the page can make one. */
+/** `drawn` is true if the report contains a trace or can record one. */
 export function traceSections(result: RunResult, steps: number, drawn: boolean): Markup {
   if (!drawn) {
     return html`<div class="work is-absent">
       <section id="space-time" aria-labelledby="space-time-title">
         <h2 id="space-time-title">Space-time</h2>
-        <p class="quiet">Not recorded: this run kept no trace.</p>
+        <p class="quiet">No trace was recorded for this run.</p>
       </section>
       <section id="events" aria-labelledby="events-title">
         <h2 id="events-title">Events</h2>
@@ -46,8 +47,9 @@ export function traceSections(result: RunResult, steps: number, drawn: boolean):
     </div>`;
   }
   const { at } = headline(result);
-  const first = at === undefined || (result.trace !== undefined && !isRecorded(result, at)) ? 'First view' : 'Failure';
-  const label = `Space-time diagram: one lane per node, time from left to right, messages as lines, ${counted(steps, 'numbered step')}. The list of events beside it says the same in text.`;
+  const first =
+    at === undefined || (result.trace !== undefined && !isRecorded(result, at)) ? 'Initial view' : 'Failure';
+  const label = `Space-time diagram: one lane per node, time from left to right, messages as lines, ${counted(steps, 'numbered step')}. The adjacent event list has the same information as text.`;
   return html`<div class="work">
     <section id="space-time" aria-labelledby="space-time-title">
       <div class="bar">
@@ -56,7 +58,7 @@ export function traceSections(result: RunResult, steps: number, drawn: boolean):
           <button type="button" id="zoom-failure">${first} <kbd>f</kbd></button
           ><button type="button" id="zoom-all">Whole run <kbd>0</kbd></button
           ><button type="button" id="show-past" aria-pressed="false">Causal past <kbd>c</kbd></button
-          ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">Keys <kbd>?</kbd></button>
+          ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">Shortcuts <kbd>?</kbd></button>
         </div>
       </div>
       ${keys()}
@@ -81,7 +83,7 @@ export function traceSections(result: RunResult, steps: number, drawn: boolean):
         type="search"
         id="search"
         placeholder="Search: n1 append dropped"
-        aria-label="Search events: every word must occur"
+        aria-label="Search events: all words must match"
         autocomplete="off"
         spellcheck="false"
       />
@@ -93,17 +95,20 @@ export function traceSections(result: RunResult, steps: number, drawn: boolean):
   </div>`;
 }
 
-/** Section E: the states at the selected event. `able`: the page carries the simulator, which knows them. */
+/**
+ * Renders the section for the node states at the selected event. `able` is true if the report embeds the simulator,
+ * which computes them.
+ */
 export function stateSection(able: boolean): Markup {
   if (!able) {
     return html`<section id="state" aria-labelledby="state-title">
-      <h2 id="state-title">State at the cursor</h2>
-      <p class="quiet">Not in this page: states come from running again, and it carries no simulator.</p>
+      <h2 id="state-title">State at the selected event</h2>
+      <p class="quiet">Not available: states are computed by a replay, and this report does not include the simulator.</p>
     </section>`;
   }
   return html`<section id="state" aria-labelledby="state-title">
     <div class="bar">
-      <h2 id="state-title">State at the cursor</h2>
+      <h2 id="state-title">State at the selected event</h2>
       <p id="state-said" class="quiet" role="status"></p>
       <label class="field"><input type="checkbox" id="state-all" />all fields</label>
     </div>
@@ -118,14 +123,14 @@ export function stateSection(able: boolean): Markup {
 const KEYS: readonly (readonly [keys: string, meaning: string])[] = [
   ['j k', 'next and previous event'],
   ['p n', 'cause and effect of the event'],
-  ['c', 'the causal past of the event'],
+  ['c', 'show the causal past of the event'],
   ['w s', 'zoom in and out'],
-  ['a d', 'move left and right'],
-  ['f', 'the failure'],
-  ['0', 'the whole run'],
-  ['1–7', 'a step of what happened'],
+  ['a d', 'pan left and right'],
+  ['f', 'go to the failure'],
+  ['0', 'show the whole run'],
+  ['1–7', 'go to a numbered step'],
   ['/', 'search events'],
-  ['Esc', 'close this'],
+  ['Esc', 'close this help'],
 ];
 
 const keys = (): Markup =>

@@ -1,4 +1,4 @@
-/** Section A: the property, the sentence, what identifies the run, the command that runs it again. */
+/** The report header: the leading check, its explanation, the identity of the run and the replay command. */
 import type { RunResult } from '../../sim/run/result.ts';
 import { failureInstants, headline } from '../analysis/headline.ts';
 import type { HtmlOptions } from './report.ts';
@@ -12,7 +12,7 @@ export function verdictHeader(result: RunResult, { replayCommand, index }: HtmlO
   const instants = failureInstants(told);
   const property = verdict === undefined ? '' : html` <span class="property">${isolated(verdict.check)}</span>`;
   const { expectation } = result;
-  // An answer that nobody expected is the news, whatever it is.
+  // An unexpected outcome is more important than the status.
   const mark = expectation.met ? statusMark(status) : outcomeMark(result);
   const said = expectation.met ? outcomeMark(result) : '';
   const expected = expectation.text === 'holds' ? 'every check holds' : `the run ${expectation.text}`;

@@ -1,4 +1,4 @@
-/** Equal stretches of time from 0, so that everything on the map is read at one instant in the same way. */
+/** Equal time intervals starting at 0. All series on the map use the same bins. */
 import type { Micros } from '../../sim/base/time.ts';
 
 export interface Bins {
@@ -6,7 +6,7 @@ export interface Bins {
   readonly count: number;
 }
 
-/** Lists of sums in finer intervals, all together as sums in bins of a whole number of them. */
+/** Adds up several series of counts with interval `every` into the bins. The bin width is a multiple of `every`. */
 export function sumsIn({ width, count }: Bins, every: Micros, lists: readonly (readonly number[])[]): number[] {
   const sums = Array<number>(count).fill(0);
   for (const values of lists) {
@@ -18,7 +18,7 @@ export function sumsIn({ width, count }: Bins, every: Micros, lists: readonly (r
   return sums;
 }
 
-/** A level in stretches of its own, as its mean in each bin. */
+/** Resamples a gauge with interval `every` to its mean in each bin. */
 export function levelsIn({ width, count }: Bins, every: Micros, values: readonly number[]): number[] {
   return Array.from({ length: count }, (_, i) => {
     const first = Math.floor((i * width) / every);
@@ -29,7 +29,7 @@ export function levelsIn({ width, count }: Bins, every: Micros, values: readonly
   });
 }
 
-/** How many instants fall into each bin. */
+/** Counts the timestamps in each bin. */
 export function countsIn({ width, count }: Bins, instants: readonly Micros[]): number[] {
   const counts = Array.from({ length: count }, () => 0);
   for (const at of instants) {
@@ -39,10 +39,10 @@ export function countsIn({ width, count }: Bins, instants: readonly Micros[]): n
   return counts;
 }
 
-/** Bins on either side that count, less the further they are: single bins hold too few calls to tell a share. */
+/** The smoothing radius, in bins. A single bin has too few calls for a reliable error rate. */
 const REACH = 1.5;
 
-/** The value around an instant; between bins a blend, so that nothing jumps while time plays. */
+/** Returns the value at time `at`, as a weighted mean of nearby bins, so that it changes smoothly during playback. */
 export function around({ width }: Bins, values: readonly number[], at: Micros): number {
   const middle = at / width - 0.5;
   let sum = 0;

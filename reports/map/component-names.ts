@@ -1,6 +1,6 @@
-/** Which nodes are copies of one part, and what the part is called. */
+/** Groups nodes into components and names the components. */
 
-/** A part's nodes, in their order. */
+/** The nodes of one component, in order. */
 export interface PartNodes {
   readonly name: string;
   readonly role: string;
@@ -12,26 +12,26 @@ interface Named {
   readonly role: string;
 }
 
-/** More boxes than this nobody reads: the smallest parts become one. */
+/** The maximum number of boxes on a map. Beyond it, the smallest components are merged into one box. */
 const MOST_PARTS = 24;
 
-/** `api` of `api.2`, `n` of `n3`. */
+/** Removes the instance number: `api.2` becomes `api`, and `n3` becomes `n`. */
 const stemOf = (name: string): string => name.replace(/[\s._~:-]*\d+$/, '');
 
-/** A role can hold the node's own name: `participant-2`, `shop n1`. */
+/** Returns the role without the node's own name or number, as in `participant-2` or `shop n1`. */
 const roleOf = ({ id, role }: Named): string => stemOf(role.endsWith(` ${id}`) ? role.slice(0, -id.length - 1) : role);
 
-/** `n` says nothing, `web` does. */
+/** A shorter stem, such as `n`, is not descriptive, so the role is used instead. */
 const SHORTEST_NAME = 3;
 
-/** The parts of a system in the order of their first nodes. */
+/** Groups nodes into components, ordered by their first node. */
 export function partsOf(nodes: readonly Named[]): readonly PartNodes[] {
   const fine = grouped(nodes, (node) => `${roleOf(node)}\n${stemOf(node.id)}`);
   const parts = fine.length > MOST_PARTS ? grouped(nodes, roleOf) : fine;
   if (parts.length <= MOST_PARTS) return parts;
   const ranked = parts.toSorted((a, b) => b.ids.length - a.ids.length);
   const rest = new Set(ranked.slice(MOST_PARTS - 1));
-  const others = { name: `${rest.size} other parts`, role: 'others', ids: [...rest].flatMap(({ ids }) => ids) };
+  const others = { name: `${rest.size} other components`, role: 'others', ids: [...rest].flatMap(({ ids }) => ids) };
   return [...parts.filter((part) => !rest.has(part)), others];
 }
 

@@ -1,23 +1,23 @@
-/** The map in words: one line above the figure, and a table with the same facts as the figure. */
+/** Text alternatives for the map: a summary line, and a table with the same data as the drawing. */
 import type { Micros } from '../../sim/base/time.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
 import type { MapData, MapPart } from './map-data.ts';
 
-/** What is in force at an instant, and how clients fare. */
+/** Describes the active faults and the clients' success rate at time `at`. */
 export function mapWords(map: MapData, at: Micros): Markup {
   const faults = faultsAt(map, at);
   const clients = map.parts.filter(({ asked }) => asked !== undefined);
   const struck = faults.map(({ id, text }) => html`<span class="bad">${id} ${isolated(text)}</span> `);
   const fare = clients.map((part) => html`<span>${isolated(part.name)}: ${partAt(map, part, at).text}</span> `);
-  return html`${struck.length === 0 ? html`<span class="quiet">No fault is in force.</span> ` : struck}${fare}`;
+  return html`${struck.length === 0 ? html`<span class="quiet">No active faults.</span> ` : struck}${fare}`;
 }
 
 export function mapTable(map: MapData, at: Micros): Markup {
   const nameOf = (part: number): string => map.parts[part]?.name ?? '';
   const links = map.links.map((link) => {
     const { said, trouble } = linkAt(map, link, at);
-    const to = link.from === link.to ? 'one another' : nameOf(link.to);
+    const to = link.from === link.to ? 'each other' : nameOf(link.to);
     return html`<tr>
       <th scope="row">${isolated(nameOf(link.from))} → ${isolated(to)}</th>
       <td class="number">${said}</td>
@@ -25,9 +25,9 @@ export function mapTable(map: MapData, at: Micros): Markup {
     </tr> `;
   });
   return html`<div class="columns">
-    ${tableOf(['from → to', 'calls and messages', 'trouble'], links)}
+    ${tableOf(['from → to', 'calls and messages', 'errors'], links)}
     ${tableOf(
-      ['part', 'node', 'state'],
+      ['component', 'node', 'state'],
       map.parts.map((part) => statesOf(map, part, at)),
     )}
   </div>`;

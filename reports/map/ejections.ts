@@ -1,4 +1,4 @@
-/** When load balancers kept requests from a node: read from their recorded states, since only they know. */
+/** Finds when load balancers ejected each node, from the load balancers' recorded states. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
@@ -12,7 +12,7 @@ interface Backend {
   readonly up: boolean;
 }
 
-/** A load balancer's list of backends; undefined for the state of anything else. */
+/** Returns the backends in a load balancer's state, or undefined for any other state. */
 function backendsOf(state: unknown): readonly Backend[] | undefined {
   const { backends } = (state ?? {}) as { readonly backends?: unknown };
   if (!Array.isArray(backends)) return undefined;
@@ -21,7 +21,7 @@ function backendsOf(state: unknown): readonly Backend[] | undefined {
   return backends.every(isOne) ? (backends as Backend[]) : undefined;
 }
 
-/** By the backend's name; empty when the run was not recorded. */
+/** Returns the ejection periods of each backend. The map is empty if the run was not recorded. */
 export const ejectionsOf = remembered(({ trace }: RunResult): ReadonlyMap<string, readonly Stretch[]> => {
   const found = new Map<string, [Micros, Micros][]>();
   if (trace === undefined) return found;
@@ -30,7 +30,7 @@ export const ejectionsOf = remembered(({ trace }: RunResult): ReadonlyMap<string
     const row = Number(key) - 1;
     const node = trace.node[row] as number;
     for (const patch of patches) {
-      // A boot makes the whole state.
+      // A boot replaces the whole state.
       if (patch.path.length === 0) known[node] = backendsOf(patch.value);
       else if (known[node] !== undefined) note(found, known[node], patch, trace, row);
     }
@@ -53,7 +53,7 @@ function note(
   const stretches = found.get(id) ?? [];
   found.set(id, stretches);
   const last = stretches.at(-1);
-  // Whoever is out already stays out for longer, or comes back now.
+  // If the backend is already ejected, this extends or ends the current period.
   if (last !== undefined && last[1] > now) last[1] = until;
   else if (until > now) stretches.push([now, until]);
 }

@@ -1,4 +1,4 @@
-/** The map's geometry for a width of the screen: everything that stays where it is while time goes on. */
+/** Computes the geometry of the map for a given screen width. It does not change over time. */
 import { isTold } from './snapshot.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import type { MapLink } from './links.ts';
@@ -11,21 +11,21 @@ export interface FrameBox {
   readonly y: number;
   readonly width: number;
   readonly height: number;
-  /** Where its nodes begin. */
+  /** The vertical offset of the first node. */
   readonly head: number;
-  /** A line each, or a small cell each where there are many. */
+  /** The nodes, each drawn as a row, or as a small cell if there are many. */
   readonly nodes: readonly MapNode[];
   readonly cells: boolean;
-  /** What copies say among themselves. */
+  /** The traffic between the component's own instances. */
   readonly inner?: MapLink;
 }
 
 export interface FrameArrow {
   readonly link: MapLink;
-  /** A path that ends `tip` before the box. */
+  /** Returns an SVG path that ends `tip` px before the box. */
   path(tip: number): string;
   readonly end: readonly [x: number, y: number];
-  /** Which way it points at its end. */
+  /** The direction of the arrowhead. */
   readonly towards: 'right' | 'left' | 'down' | 'up';
   readonly label: readonly [x: number, y: number];
 }
@@ -33,18 +33,18 @@ export interface FrameArrow {
 export interface Frame {
   readonly width: number;
   readonly height: number;
-  /** Arrows go downwards, for narrow screens. */
+  /** True if the map flows downwards, as it does on narrow screens. */
   readonly down: boolean;
   readonly boxes: readonly FrameBox[];
   readonly arrows: readonly FrameArrow[];
 }
 
-/** Name and a line about the part; a part that has no such line. */
+/** The height of a box's header, with and without a subtitle. */
 const HEAD = 46;
 const SHORT_HEAD = 32;
 export const ROW = 22;
 export const CELL = { across: 6, height: 18, gap: 3 } as const;
-/** More nodes than this get cells. */
+/** A component with more nodes than this uses cells instead of rows. */
 const MOST_ROWS = 6;
 const NARROWEST = 156;
 const WIDEST = 270;
@@ -59,7 +59,7 @@ type Point = readonly [along: number, across: number];
 
 const middleOf = (a: Point, b: Point): Point => [(a[0] + b[0]) / 2, (a[1] + b[1]) / 2];
 
-/** `width`: room on the screen, px. What needs more says so in its own width. */
+/** Lays out the map for `width` px. The resulting frame is wider if the map does not fit. */
 export function frameOf(map: MapData, width: number): Frame {
   const boxes = map.parts.map((part, i) => contentOf(map, part, i));
   const links = map.links.filter(({ from, to }) => from !== to);
@@ -117,7 +117,7 @@ export function frameOf(map: MapData, width: number): Frame {
 function contentOf(map: MapData, part: MapPart, index: number): Omit<FrameBox, 'x' | 'y' | 'width'> {
   const nodes = part.nodes.some((node) => isTold(map, node)) ? part.nodes : [];
   const inner = map.links.find(({ from, to }) => from === index && to === index);
-  // Of single clients there is little to say.
+  // Individual clients have little to show.
   const cells = nodes.length > (part.asked === undefined ? MOST_ROWS : 1);
   const lines = cells ? Math.ceil(nodes.length / CELL.across) : nodes.length;
   const rows = lines === 0 ? 0 : lines * (cells ? CELL.height + CELL.gap : ROW) + 6;
@@ -128,12 +128,12 @@ function contentOf(map: MapData, part: MapPart, index: number): Omit<FrameBox, '
 
 interface Axis {
   readonly down: boolean;
-  /** Where each layer begins along the arrows, and how deep it is. */
+  /** The start of each layer along the direction of the arrows. `deep` is its extent. */
   readonly starts: readonly number[];
   readonly deep: readonly number[];
 }
 
-/** Leads arrows from side to side of their boxes, and past those between. */
+/** Routes each arrow between the sides of its boxes, avoiding the boxes in between. */
 class Router {
   readonly #layout: Layout;
   readonly #links: readonly MapLink[];
@@ -177,7 +177,7 @@ class Router {
       path: (tip) => this.#path([...points.slice(0, -1), [end[0] - step * tip, end[1]]]),
       end: [x, y],
       towards: down ? (forward ? 'down' : 'up') : forward ? 'right' : 'left',
-      // In the middle of the first gap: there arrows that share an end stand apart.
+      // Put the label in the middle of the first gap, where arrows with a common endpoint are separate.
       label: this.#text(middleOf(begin, points[1] as Point)),
     };
   }
@@ -191,7 +191,7 @@ class Router {
     return [Math.round(x * 10) / 10, Math.round(y * 10) / 10];
   }
 
-  /** From gap to gap a curve, past a layer a straight line. */
+  /** Returns a path that curves through the gaps and runs straight past the layers. */
   #path(points: readonly Point[]): string {
     let path = `M${this.#text(points[0] as Point).join(' ')}`;
     for (let i = 1; i < points.length; i++) {
@@ -203,7 +203,10 @@ class Router {
     return path;
   }
 
-  /** Arrows at the same side of a box keep apart, in the order of where they come from. */
+  /**
+   * Returns the point at which an arrow meets a box. Arrows on the same side are spaced in the order of their other
+   * ends.
+   */
   #port(box: number, arrow: number, layer: number): number {
     const { x, y, width, height } = this.#boxes[box] as FrameBox;
     const [start, size] = this.#axis.down ? [x, width] : [y, height];

@@ -1,35 +1,40 @@
 /**
- * Where boxes and arrows go: a layered drawing (Sugiyama, Tagawa, Toda 1981).
+ * Positions boxes and arrows as a layered graph drawing (Sugiyama, Tagawa, Toda 1981).
  *
- * 1. Boxes stand in layers, each as far along as the longest way there. Arrows that would close a circle do not count: those with least traffic.
- * 2. An arrow that skips layers gets a place in each of them, so that no box stands on it.
- * 3. Within a layer boxes are ordered by where their neighbours stand, back and forth until no further crossing goes away.
- * 4. Each box moves to the mean of its neighbours as far as the others in its layer let it (isotonic regression, so nobody changes places).
+ * 1. Each box is assigned a layer by the longest path to it. Cycles are broken by ignoring the arrows with the least
+ *    traffic.
  *
- * `along` is the direction of arrows and `across` the other: left to right on wide screens, downwards on narrow ones.
+ * 2. An arrow that skips layers gets a dummy node in each of them, so that no box covers it.
+ *
+ * 3. Boxes in a layer are ordered by the positions of their neighbours, in alternating sweeps that reduce crossings.
+ *
+ * 4. Each box moves towards the mean position of its neighbours without changing the order (isotonic regression).
+ *
+ * `along` is the direction of the arrows: left to right on wide screens and downwards on narrow ones. `across` is the
+ * perpendicular direction.
  */
 
 export interface Box {
-  /** Room that it takes across the direction of arrows. */
+  /** The extent of the box across the direction of the arrows. */
   readonly size: number;
-  /** Where arrows begin: stands in the first layer if it can. */
+  /** True for a source of traffic, which is placed in the first layer if possible. */
   readonly first?: boolean;
 }
 
 export interface Arrow {
   readonly from: number;
   readonly to: number;
-  /** Of two that make a circle the heavier one decides which way is along. */
+  /** In a cycle, the heavier arrow determines the direction. */
   readonly weight: number;
 }
 
 export interface Layout {
   readonly layers: number;
-  /** Of each box: its layer, and its middle across. */
+  /** The layer of each box, and its centre in the `across` direction. */
   readonly boxes: readonly { readonly layer: number; readonly middle: number }[];
-  /** Of each arrow: the layers that it passes on its way, with where it does. */
+  /** For each arrow, the intermediate layers that it passes and its position in each. */
   readonly arrows: readonly (readonly { readonly layer: number; readonly middle: number }[])[];
-  /** Room that everything takes across. */
+  /** The total extent in the `across` direction. */
   readonly size: number;
 }
 
@@ -42,7 +47,7 @@ interface Spot {
 }
 
 const SWEEPS = 12;
-/** Room for an arrow that passes a layer. */
+/** The space reserved for an arrow that passes through a layer. */
 const PASSING = 26;
 
 export function layoutOf(boxes: readonly Box[], arrows: readonly Arrow[], gap: number): Layout {
@@ -81,11 +86,11 @@ function layersOf(boxes: readonly Box[], arrows: readonly Arrow[]): readonly num
     if (!known.includes(to) && !leads(to, from)) known.push(to);
   }
   const layers = boxes.map(() => 0);
-  // Without circles no way is longer than there are boxes.
+  // In an acyclic graph, no path is longer than the number of boxes.
   for (const _ of boxes)
     for (const [from, next] of after.entries())
       for (const to of next) layers[to] = Math.max(layers[to] as number, (layers[from] as number) + 1);
-  // Who is asked by nobody stands beside whom it asks.
+  // A box without incoming arrows is placed just before its nearest target.
   const asked = new Set(after.flat());
   return layers.map((layer, box) => {
     const next = (after[box] as number[]).map((to) => layers[to] as number);
@@ -93,7 +98,7 @@ function layersOf(boxes: readonly Box[], arrows: readonly Arrow[]): readonly num
   });
 }
 
-/** The places of an arrow between its ends, made where it passes a layer. */
+/** Creates the dummy nodes of an arrow in the layers between its ends. */
 function wayOf(from: Spot, to: Spot, layers: readonly Spot[][]): readonly Spot[] {
   const step = to.layer > from.layer ? 1 : -1;
   const passed: Spot[] = [];
@@ -162,7 +167,10 @@ function place(layers: readonly Spot[][], gap: number): void {
   }
 }
 
-/** Moves each to where it wants to be, as near as the order and the gaps allow: neighbours that would overlap share their mean. */
+/**
+ * Moves each box as close to its preferred position as the order and gaps allow. Neighbours that would overlap are
+ * centred on their mean.
+ */
 function settle(layer: readonly Spot[], gap: number, wish: (spot: Spot) => number): void {
   const blocks: { sum: number; spots: number[] }[] = [];
   const offsets: number[] = [];

@@ -1,24 +1,24 @@
-/** What flows between the parts of a system, over time. */
+/** Aggregates the traffic between components over time. */
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
 import { type Bins, sumsIn } from './bins.ts';
 import type { PartNodes } from './component-names.ts';
 
 export interface MapLink {
-  /** Indices of parts; the same where copies talk among themselves. */
+  /** The indices of the two components. They are equal for traffic between instances of one component. */
   readonly from: number;
   readonly to: number;
-  /** Calls and messages that were sent, by bin. */
+  /** The number of calls and messages sent in each bin. */
   readonly sent: readonly number[];
-  /** Those that came to an end, and of these those that came to a bad one. */
+  /** The number that finished in each bin. `bad` counts those that failed or were lost. */
   readonly ended: readonly number[];
   readonly bad: readonly number[];
-  /** Calls fail, messages are lost: of whichever there are more. */
+  /** `fail` if the link carries mostly calls, and `lost` if it carries mostly messages. */
   readonly word: 'fail' | 'lost';
 }
 
 const sum = (values: readonly number[] = []): number => values.reduce((total, value) => total + value, 0);
 
-/** In the order of parts; a node that sends to itself does not count. */
+/** Returns the links in component order. Messages from a node to itself are ignored. */
 export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly PartNodes[]): readonly MapLink[] {
   const partOf = new Map(parts.flatMap(({ ids }, part) => ids.map((id) => [id, part] as const)));
   const between = new Map<number, LinkTraffic[]>();

@@ -1,8 +1,7 @@
 /**
- * What a map of the simulated system shows: its parts, what flows between them, and what strikes them, over time.
- *
- * Plain data, made from a result whose traffic was counted. Copies of one part are one box: nodes of the same role whose names differ in
- * their numbers only.
+ * The data for the system map: components, the traffic between them, and faults, over time. It is plain data, built
+ * from a run whose traffic was counted. Nodes with the same role whose names differ only by a number form one
+ * component.
  */
 import type { Micros } from '../../sim/base/time.ts';
 import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
@@ -17,11 +16,11 @@ import { partsOf, type PartNodes } from './component-names.ts';
 export interface MapPart {
   readonly name: string;
   readonly role: string;
-  /** How many nodes it has. */
+  /** The number of nodes in the component. */
   readonly count: number;
-  /** Those that are shown one by one: 48 at most, what faults strike first. */
+  /** The nodes that are shown individually: at most 48, with priority for those affected by faults. */
   readonly nodes: readonly MapNode[];
-  /** Of clients: operations that were due, and that succeeded, by bin. */
+  /** For clients, the number of operations offered in each bin. `good` counts those that succeeded. */
   readonly asked?: readonly number[];
   readonly good?: readonly number[];
 }
@@ -29,7 +28,7 @@ export interface MapPart {
 export interface MapFault {
   readonly id: string;
   readonly text: string;
-  /** What a node is that it strikes: `cut off`. */
+  /** The label for an affected node, such as `partitioned`. */
   readonly word: string;
   readonly nodes: readonly string[];
   readonly at: Micros;
@@ -42,18 +41,18 @@ export interface MapData {
   readonly parts: readonly MapPart[];
   readonly links: readonly MapLink[];
   readonly faults: readonly MapFault[];
-  /** The instant that tells most: when most went wrong. */
+  /** The time that is shown first, which is when the most operations failed. */
   readonly opening: Micros;
 }
 
-/** About as many as can be told apart on a slider. */
+/** The approximate number of positions that a slider can distinguish. */
 const MOST_BINS = 128;
 
-/** There is nothing to draw when traffic was not counted, or there is one node. */
+/** Returns true if traffic was counted and there are at least two nodes. */
 export const hasMap = (result: RunResult): result is RunResult & Required<Pick<RunResult, 'traffic'>> =>
   result.traffic !== undefined && result.nodes.length >= 2;
 
-/** Undefined when there is nothing to draw: traffic was not counted, or there is one node. */
+/** Builds the data for the system map. Returns undefined if traffic was not counted or there is only one node. */
 export function mapOf(result: RunResult): MapData | undefined {
   if (!hasMap(result)) return undefined;
   const { traffic, nodes, engine } = result;
@@ -73,12 +72,12 @@ export function mapOf(result: RunResult): MapData | undefined {
 }
 
 interface Asked {
-  /** When operations were due, and when those that succeeded did. */
+  /** The intended start times of all operations. `good` has the completion times of the successful ones. */
   readonly due: Micros[];
   readonly good: Micros[];
 }
 
-/** The operations of each part's clients; undefined for parts that have none. */
+/** Returns the client operations of each component, or undefined for a component without any. */
 function askedBy(parts: readonly PartNodes[], { operations }: RunResult): readonly (Asked | undefined)[] {
   const partOfNode = new Map(parts.flatMap(({ ids }, part) => ids.map((id) => [id, part] as const)));
   const asked: (Asked | undefined)[] = parts.map(() => undefined);
@@ -105,13 +104,13 @@ const WORDS: Readonly<Record<string, string>> = {
   wipe: 'wiped',
   pause: 'paused',
   stall: 'stalled',
-  partition: 'cut off',
-  'partition-one-way': 'cut off one way',
-  'partition-partial': 'cut off from some',
-  isolate: 'cut off',
-  flapping: 'cut off at times',
-  'link-delay': 'reached late',
-  loss: 'losing messages',
+  partition: 'partitioned',
+  'partition-one-way': 'partitioned one way',
+  'partition-partial': 'partly partitioned',
+  isolate: 'isolated',
+  flapping: 'flapping',
+  'link-delay': 'network delay',
+  loss: 'packet loss',
 };
 
 interface Planned {
@@ -136,8 +135,8 @@ const faultsOf = (result: RunResult): readonly MapFault[] =>
     });
 
 /**
- * When most operations of clients come to nothing, else when most calls fail or messages are lost; where nothing does, the middle of the
- * first fault, or of the run.
+ * Returns the time at which the most client operations fail, otherwise the time at which the most calls fail or
+ * messages are lost. If few fail, returns the middle of the first fault, or of the run.
  */
 function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>): Micros {
   const middles = Array.from({ length: bins.count }, (_, i) => Math.min(end, (i + 0.5) * bins.width));
@@ -149,7 +148,7 @@ function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>
   const missing = (at: Micros): number => total(asked, at) - total(good, at);
   for (const wrong of [missing, (at: Micros): number => total(bad, at)]) {
     const worst = middles.reduce((a, b) => (wrong(b) > wrong(a) ? b : a), 0);
-    // Some are always on their way.
+    // Ignore small differences, because some operations are always in flight.
     if (wrong(worst) > total(asked, worst) * 0.2) return Math.round(worst);
   }
   const [first] = faults;

@@ -1,4 +1,4 @@
-/** The nodes of a part, with what a map tells of each over time. */
+/** Builds the time series that the map shows for each node of a component. */
 import { isActivity, phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { MetricsJson } from '../../sim/metrics/metrics.ts';
@@ -9,22 +9,22 @@ import { ejectionsOf, type Stretch } from './ejections.ts';
 
 export interface MapNode {
   readonly id: string;
-  /** Its zone or region, where nodes are in several. */
+  /** The node's zone or region, if the system has more than one. */
   readonly place?: string;
-  /** What it was from when on, where that is worth a word: who leads, who is down. Empty: nothing of the kind. */
+  /** The notable phase changes, such as becoming leader or going down. An empty string is an ordinary phase. */
   readonly phases?: readonly (readonly [at: Micros, phase: string])[];
-  /** Share of its cores that are at work, by bin. */
+  /** The CPU utilisation in each bin, from 0 to 1. */
   readonly busy?: readonly number[];
-  /** Requests that wait, by bin. */
+  /** The queue length in each bin. */
   readonly queue?: readonly number[];
-  /** When a load balancer kept requests from it. */
+  /** The periods during which a load balancer had ejected the node. */
   readonly ejected?: readonly Stretch[];
 }
 
-/** More are counted only. */
+/** Nodes beyond this number are counted but not shown. */
 const MOST_SHOWN = 48;
 
-/** In their own order; where there are too many, those that faults strike are kept first. */
+/** Returns the nodes in their original order. If there are too many, those affected by faults are kept first. */
 export function nodesOf(ids: readonly string[], result: RunResult, bins: Bins): readonly MapNode[] {
   const struck = new Set(result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])));
   const ranked = ids.length <= MOST_SHOWN ? ids : ids.toSorted((a, b) => Number(struck.has(b)) - Number(struck.has(a)));
@@ -67,7 +67,7 @@ function placeOf({ zone, region }: ResultNode, nodes: RunResult['nodes']): strin
   return named.length === 0 ? undefined : named.join(' ');
 }
 
-/** Who leads, who is about to, who is down; what a node does from one moment to the next is left out. */
+/** Returns the changes to and from leader, candidate and down phases. Short-lived activities are omitted. */
 function phasesOf({ id, phase, role }: ResultNode, { traffic }: RunResult): readonly (readonly [Micros, string])[] {
   const changes = traffic?.phases.find(({ node }) => node === id)?.changes ?? [[0, phase] as const];
   const told = changes.map(

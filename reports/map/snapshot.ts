@@ -1,4 +1,4 @@
-/** What the map says at one instant, in words and numbers: the figure and the table beside it read the same. */
+/** Computes the values and labels of the map at one point in time. The drawing and its table both use them. */
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { grouped } from '../base/quantity.ts';
@@ -7,35 +7,38 @@ import type { MapLink } from './links.ts';
 import type { MapData, MapFault, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
 
-/** `bad`: struck or down; `warn`: in trouble; `lead`: it leads; `calm`: anything else. */
+/**
+ * The colour of a node: `bad` if it is faulty or down, `warn` if it is degraded, `lead` if it is a leader, and
+ * otherwise `calm`.
+ */
 export type Tone = 'bad' | 'warn' | 'lead' | 'calm';
 
 export interface NodeNow {
   readonly text: string;
   readonly tone: Tone;
-  /** Share of its cores at work; undefined: it has none that are counted. */
+  /** The CPU utilisation from 0 to 1, or undefined if it is not measured. */
   readonly busy?: number;
 }
 
 export interface LinkNow {
-  /** Calls and messages a second. */
+  /** Calls and messages per second. */
   readonly rate: number;
-  /** Share of those that ended which failed or were lost. */
+  /** The fraction of finished calls or messages that failed or were lost. */
   readonly share: number;
   readonly said: string;
-  /** `12 % fail`; empty when next to none do. */
+  /** The error rate, such as `12 % fail`. Empty below 1 %. */
   readonly trouble: string;
 }
 
 export const faultsAt = ({ faults }: MapData, at: Micros): readonly MapFault[] =>
   faults.filter((fault) => fault.at <= at && at < Math.max(fault.until, fault.at + 1));
 
-/** `0.4/s`, `1,250/s`. */
+/** Formats a rate: `0.4/s`, `1,250/s`. */
 const perSecond = (rate: number): string => `${rate >= 9.95 ? grouped(Math.round(rate)) : Number(rate.toFixed(1))}/s`;
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
-/** Fewer a second are what is left of others, when values around an instant are blended. */
+/** A rate per second below this is an artefact of smoothing and counts as idle. */
 export const STILL = 0.05;
 
 export function linkAt({ bins }: MapData, { sent, ended, bad, word }: MapLink, at: Micros): LinkNow {
@@ -45,7 +48,7 @@ export function linkAt({ bins }: MapData, { sent, ended, bad, word }: MapLink, a
   return { rate, share, said: perSecond(rate), trouble: share < 0.01 ? '' : `${percent(share)} ${word}` };
 }
 
-/** A queue shorter than this is nothing to point at. */
+/** A queue shorter than this is not highlighted. */
 const LONG = 2;
 
 export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeNow {
@@ -60,13 +63,13 @@ export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeNow {
   if (node.ejected?.some(([from, until]) => from <= at && at < until) === true)
     return { text: [...said, 'ejected'].join(', '), tone: 'warn', ...level };
   const waiting = Math.round(around(map.bins, node.queue ?? [], at));
-  if (waiting >= LONG) return { text: [...said, `${grouped(waiting)} waiting`].join(', '), tone: 'warn', ...level };
-  // The bar says it, too.
+  if (waiting >= LONG) return { text: [...said, `${grouped(waiting)} queued`].join(', '), tone: 'warn', ...level };
+  // The utilisation bar shows this too.
   if (busy !== undefined && phase === '') said.push(`${percent(busy)} busy`);
   return { text: said.join(', '), tone: rank === 'leading' ? 'lead' : rank === 'changing' ? 'warn' : 'calm', ...level };
 }
 
-/** What strikes everybody marks nobody. */
+/** Returns true if a fault affects all nodes. Such a fault is not marked on individual nodes. */
 const isForAll = ({ nodes }: MapFault, { parts }: MapData): boolean =>
   nodes.length >= parts.reduce((sum, part) => sum + part.count, 0);
 
@@ -78,20 +81,20 @@ const struckBy = (map: MapData, { id }: MapNode, at: Micros): readonly string[] 
   ),
 ];
 
-/** Whether anything is ever to be said of a node; what is silent all the time gets no room. */
+/** Returns true if the map ever has anything to show for the node. Other nodes get no space. */
 export const isTold = (map: MapData, { id, phases, busy, queue, ejected }: MapNode): boolean =>
   (phases ?? busy ?? queue ?? ejected) !== undefined ||
   map.faults.some((fault) => !isForAll(fault, map) && fault.nodes.includes(id));
 
 export interface PartNow {
-  /** `server, 5 copies`; of clients how many operations succeed. */
+  /** The subtitle, such as `server, 5 instances`. For clients, it gives the rate of successful operations. */
   readonly text: string;
   readonly tone: Tone;
 }
 
 export function partAt({ bins }: MapData, { name, role, count, asked, good }: MapPart, at: Micros): PartNow {
   const kind = name === role ? '' : role;
-  const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'copies'}`;
+  const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'instances'}`;
   if (asked === undefined || good === undefined)
     return { text: [kind, copies].filter((part) => part !== '').join(', '), tone: 'calm' };
   const [due, done] = [asked, good].map((counts) => (around(bins, counts, at) * 1e6) / bins.width) as [number, number];

@@ -1,9 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { readFileSync } from 'node:fs';
-import { gzipSync } from 'node:zlib';
 import { septetBytes, septetText } from '../../reports/packing/septets.ts';
-import { squeezed, unsqueezed } from '../../reports/packing/squeeze.ts';
 
 /** Bytes as they come, and many of those that do not stand for themselves. */
 const anyBytes = fc.oneof(
@@ -31,32 +28,5 @@ describe('bytes as text of seven bits a character', () => {
       }),
       { numRuns: 1_000 },
     );
-  });
-});
-
-describe('squeezed bytes', () => {
-  test('come back as they were', () => {
-    const texts = fc.array(fc.constantFrom('this.at', 'const ', '(x)', '=>', '\u{1f600}', 'return'), {
-      maxLength: 400,
-    });
-    const bytes = fc.oneof(
-      fc.uint8Array({ maxLength: 2_000 }),
-      texts.map((words) => new TextEncoder().encode(words.join(''))),
-    );
-    fc.assert(
-      fc.property(bytes, (plain) => {
-        expect(Buffer.compare(unsqueezed(squeezed(plain)), plain)).toBe(0);
-      }),
-      { numRuns: 8 },
-    );
-    for (const plain of [Uint8Array.of(), Uint8Array.of(0), new Uint8Array(5_000), new Uint8Array(5_000).fill(255)])
-      expect(Buffer.compare(unsqueezed(squeezed(plain)), plain)).toBe(0);
-  });
-
-  test('of a program take a seventh less room than gzipped ones', () => {
-    const program = readFileSync('node_modules/valibot/dist/index.min.mjs').subarray(0, 60_000);
-    const small = squeezed(program);
-    expect(small.length).toBeLessThan(gzipSync(program, { level: 9 }).length * (6 / 7));
-    expect(Buffer.compare(unsqueezed(small), program)).toBe(0);
   });
 });
