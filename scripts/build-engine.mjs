@@ -37,7 +37,7 @@ const BENCH = [
 ];
 
 /** Loaded by those commands that need them, from the packages that users have installed. */
-const INSTALLED = ['esbuild', 'terser', 'tinypool', 'fast-check', 'expect', 'bullmq', 'ioredis', 'pg'];
+const INSTALLED = ['esbuild', 'tinypool', 'fast-check', 'expect', 'bullmq', 'ioredis', 'pg'];
 
 /** The subpaths that package.json lists by name, and one for each topic of the models. */
 function subpaths() {
@@ -91,7 +91,7 @@ const COMMANDS_TOGETHER = {
     });
   },
 };
-const TOGETHER = /cli[\\/](command-list|main|commands[\\/][\w-]+)\.ts$/;
+const TOGETHER = /cli[\\/](main|commands[\\/](?!completion\.)[\w-]+)\.ts$/;
 
 /** @param {string} folder */
 async function writeSubpaths(folder) {

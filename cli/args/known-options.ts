@@ -1,6 +1,5 @@
 /** The options of a command, as the parser itself has them. */
 import yargs, { type Argv } from 'yargs';
-import type { Command } from '../commands/registry.ts';
 
 export interface KnownOption {
   /** Without dashes. */
@@ -22,7 +21,7 @@ export const commonOptions = <T>(parser: Argv<T>) =>
   });
 
 /** Without a command: what can stand before one. */
-export function optionsOf(command?: Command): readonly KnownOption[] {
+export function optionsOf(command?: { readonly options: (parser: Argv) => unknown }): readonly KnownOption[] {
   const parser = commonOptions(yargs([]));
   command?.options(parser);
   const { key, alias, boolean: flags, array, choices, default: defaults } = (parser as unknown as Inside).getOptions();

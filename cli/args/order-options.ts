@@ -1,7 +1,12 @@
 /** The options of `orrery search --order`. */
 import type { Argv } from 'yargs';
-import type { OrderRules } from '../../sim/index.ts';
-import type { StrategyChoice } from '../search/search-task.ts';
+import type { ExhaustiveOptions, OrderRules, PctOptions, RandomOrderOptions } from '../../sim/index.ts';
+
+/** How an exploration of orders decides. */
+export type StrategyChoice =
+  | { readonly kind: 'random'; readonly options: RandomOrderOptions }
+  | { readonly kind: 'pct'; readonly options: PctOptions }
+  | { readonly kind: 'exhaustive'; readonly options: ExhaustiveOptions };
 
 export interface OrderArguments {
   readonly order?: StrategyChoice['kind'] | undefined;

@@ -1,7 +1,7 @@
 /** What the options of `orrery search --order` say: a strategy, and which orders there are. */
 import { ConfigError, orderRules, parseDuration, type OrderOptions, type OrderRules } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
-import type { StrategyChoice } from '../search/search-task.ts';
+import type { StrategyChoice } from './order-options.ts';
 import type { OrderArguments } from './order-options.ts';
 import { wholeNumber } from './parse-values.ts';
 

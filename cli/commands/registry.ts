@@ -82,11 +82,20 @@ const ofScenarios = <T>(
 const RUNS: readonly Command[] = [
   command(
     {
-      usage: 'list',
+      usage: 'list [words..]',
       describe: 'the scenarios of your project, or else the bundled ones: name, question, parameters',
     },
     (parser) =>
-      parser.option('json', { type: 'boolean', default: false, describe: 'as JSON' }).option('bundled', BUNDLED),
+      parser
+        .positional('words', {
+          type: 'string',
+          array: true,
+          default: [] as string[],
+          defaultDescription: 'all scenarios',
+          describe: 'Words to search for in names, tags and questions',
+        })
+        .option('json', { type: 'boolean', default: false, describe: 'as JSON' })
+        .option('bundled', BUNDLED),
     async (args, call) => (await import('./list.ts')).listScenarios(args, call),
   ),
   ofScenarios(

@@ -8,7 +8,7 @@ import {
   type OrderRules,
   type RunResult,
 } from '../../sim/index.ts';
-import type { StrategyChoice } from '../search/search-task.ts';
+import type { StrategyChoice } from '../args/order-options.ts';
 
 /** A seed as part of a file name. */
 export const safe = (seed: string): string => seed.replace(/[^A-Za-z0-9._-]+/g, '_').slice(0, 40);

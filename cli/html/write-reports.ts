@@ -43,7 +43,6 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { sharedEngine } from './engine.ts';
 import { safe } from './file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
-import { tightened } from './tightened.ts';
 
 /** Longer runs are recorded where they explain most, and the page says so. */
 const WHOLE_RUN_EVENTS = 250_000;
@@ -51,18 +50,17 @@ const WINDOW_EVENTS = 100_000;
 /** Rows at most: an event has two or three. */
 const MOST_ROWS = 800_000;
 
-function assetsIn(folder: string): Required<PageAssets> {
+function assetsIn(folder: string): PageAssets {
   const text = (name: string): string => readFileSync(join(folder, name), 'utf8');
   return {
     script: text('page.js'),
     style: text('page.css'),
     loader: text('load.js').trim(),
-    seedLoader: text('load-seed.js').trim(),
   };
 }
 
-let assets: Required<PageAssets> | undefined;
-const pageAssets = (): Required<PageAssets> => (assets ??= assetsIn(inPackage('dist/page')));
+let assets: PageAssets | undefined;
+const pageAssets = (): PageAssets => (assets ??= assetsIn(inPackage('dist/page')));
 
 let tables: string | undefined;
 /** For pages without script. */
@@ -178,7 +176,6 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
     assets: pageAssets(),
     replayCommand,
     compress,
-    tighten: tightened,
     index,
     repro,
     ...known,

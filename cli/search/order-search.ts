@@ -9,7 +9,8 @@ import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Interruptible } from './interruptible.ts';
 import { SearchPool } from './search-pool.ts';
-import { ORDER_COUNTERS, Stop, type OrderAnswer, type OrderKeeping, type StrategyChoice } from './search-task.ts';
+import { ORDER_COUNTERS, Stop, type OrderAnswer, type OrderKeeping } from './search-task.ts';
+import type { StrategyChoice } from '../args/order-options.ts';
 import { LostWorker } from './watchdog.ts';
 
 export interface OrderPlan {

@@ -10,7 +10,8 @@ import {
 } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { writeWhole } from '../host/files.ts';
-import type { OrderAnswer, OrderInquiry, SearchSetting, StrategyChoice } from './search-task.ts';
+import type { OrderAnswer, OrderInquiry, SearchSetting } from './search-task.ts';
+import type { StrategyChoice } from '../args/order-options.ts';
 import { Pulse } from './watchdog.ts';
 
 function strategyOf(choice: StrategyChoice): Strategy {

@@ -1,15 +1,6 @@
 /** What the main thread asks of a worker, and what it gets back: plain data, so that it can cross threads. */
-import type {
-  ExhaustiveOptions,
-  Finding,
-  OrderRules,
-  OrderSummary,
-  PctOptions,
-  RandomOrderOptions,
-  ReproSource,
-  RunResult,
-  SearchOutcome,
-} from '../../sim/index.ts';
+import type { Finding, OrderRules, OrderSummary, ReproSource, RunResult, SearchOutcome } from '../../sim/index.ts';
+import type { StrategyChoice } from '../args/order-options.ts';
 
 /** What all tasks of a search have in common. */
 export interface SearchSetting {
@@ -75,12 +66,6 @@ export interface Investigation {
   /** Runs that it took. */
   readonly runs: number;
 }
-
-/** How an exploration of orders decides. */
-export type StrategyChoice =
-  | { readonly kind: 'random'; readonly options: RandomOrderOptions }
-  | { readonly kind: 'pct'; readonly options: PctOptions }
-  | { readonly kind: 'exhaustive'; readonly options: ExhaustiveOptions };
 
 /** A whole exploration of orders. The setting's profiles do not matter. */
 export interface OrderInquiry {
