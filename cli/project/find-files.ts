@@ -1,8 +1,8 @@
 /** Files of a project by patterns. What is installed, hidden or ignored by git is not looked at. */
 import { readdirSync, statSync, type Dirent } from 'node:fs';
 import { join } from 'node:path';
+import picomatch from 'picomatch/posix.js';
 import { isIgnored, rulesAbove, rulesIn, type Rules } from './gitignore.ts';
-import { folderOfPattern, patternOf } from './patterns.ts';
 
 export interface Found {
   /** Absolute paths, in the order of their names. */
@@ -27,11 +27,10 @@ interface Waiting {
 
 /** `!pattern` takes away what the others have found. */
 export function findFiles(root: string, globs: readonly string[], most = MOST_FOLDERS): Found {
-  const wanted = globs.filter((glob) => !glob.startsWith('!'));
-  const [patterns, unwanted] = [wanted, globs.flatMap((glob) => (glob.startsWith('!') ? glob.slice(1) : []))].map(
-    (all) => all.map(plain).map(patternOf),
-  ) as [RegExp[], RegExp[]];
-  const places = wanted.map(plain).map(folderOfPattern);
+  const included = globs.filter((glob) => !glob.startsWith('!')).map(normalise);
+  const excluded = globs.filter((glob) => glob.startsWith('!')).map((glob) => normalise(glob.slice(1)));
+  const [isIncluded, isExcluded] = [matcherOf(included), matcherOf(excluded)];
+  const places = included.map((glob) => picomatch.scan(glob, { unescape: true }).base);
   const files: string[] = [];
   const folders: string[] = [];
   const waiting: Waiting[] = [{ folder: root, inside: '', rules: rulesAbove(root) }];
@@ -49,19 +48,22 @@ export function findFiles(root: string, globs: readonly string[], most = MOST_FO
         const isPassedBy = entry.name === 'node_modules' || entry.name.startsWith('.');
         if (!isPassedBy && places.some((place) => leadTo(inside, place)) && !isIgnored(path(), true, rules))
           waiting.push({ folder: path(), inside: `${inside}/`, rules });
-      } else if (
-        patterns.some((pattern) => pattern.test(inside)) &&
-        !unwanted.some((pattern) => pattern.test(inside)) &&
-        isFile(entry, path()) &&
-        !isIgnored(path(), false, rules)
-      )
+      } else if (isIncluded(inside) && !isExcluded(inside) && isFile(entry, path()) && !isIgnored(path(), false, rules))
         files.push(path());
     }
   }
   return { files: files.sort(), folders, isCutShort: folders.length < waiting.length };
 }
 
-const plain = (glob: string): string => glob.replace(/^(\.\/)+/, '');
+/** Removes a leading `./`, and reads three or more stars as two. */
+const normalise = (glob: string): string => glob.replace(/^(\.\/)+/, '').replace(/\*{3,}/g, '**');
+
+/** With `posix`, `[!a]` is a negated class. Parentheses are literal, as in a folder named `app (old)`. */
+const matcherOf = (globs: readonly string[]): ((path: string) => boolean) =>
+  picomatch(
+    globs.filter((glob) => glob !== '').map((glob) => glob.replace(/(?<!\\)[()]/g, String.raw`\$&`)),
+    { dot: true, posix: true, nonegate: true },
+  );
 
 /** One lies in the other. */
 const leadTo = (folder: string, place: string): boolean =>

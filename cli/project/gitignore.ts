@@ -1,69 +1,57 @@
-/** What .gitignore files name. As in git: the last pattern that fits decides, and one in a folder goes before those above it. */
+/** Applies .gitignore files as git does: the last matching pattern wins, and a file in a subfolder overrides those above it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, sep } from 'node:path';
-import { patternOf } from './patterns.ts';
+import ignore, { type Ignore } from 'ignore';
 
-interface Rule {
-  /** Absolute folder of its file, with a separator at the end. */
+interface IgnoreFile {
+  /** The absolute path of the folder that contains the file, with a trailing separator. */
   readonly folder: string;
-  readonly pattern: RegExp;
-  readonly foldersOnly: boolean;
-  /** `!name`: not ignored after all. */
-  readonly keeps: boolean;
+  readonly patterns: Ignore;
 }
 
-export type Rules = readonly Rule[];
+/** The .gitignore files that apply in a folder, outermost first. */
+export type Rules = readonly IgnoreFile[];
 
-/** The rules that hold in a folder: those from above it, and its own. */
+/** The paths come from the file system, so a name such as `...` is valid. */
+const matcher = (): Ignore => ignore({ ignoreCase: false, allowRelativePaths: true });
+
+/** Returns the rules that apply in `folder`: the inherited ones and those of its own .gitignore. */
 export function rulesIn(folder: string, above: Rules): Rules {
-  const file = join(folder, '.gitignore');
   let text: string;
   try {
-    text = readFileSync(file, 'utf8');
+    text = readFileSync(join(folder, '.gitignore'), 'utf8');
   } catch {
     return above;
   }
-  return [...above, ...text.split(/\r?\n/).flatMap((line) => ruleOf(line, folder) ?? [])];
+  return [...above, { folder: join(folder, sep), patterns: matcher().add(text) }];
 }
 
-/** Of the folders above one, up to the root of its repository. */
+/** Returns the rules of the parent folders, up to the repository root. Outside a repository there are none. */
 export function rulesAbove(folder: string): Rules {
   const above: string[] = [];
   let at = folder;
   while (!existsSync(join(at, '.git'))) {
     const next = dirname(at);
-    // No repository: what lies above has no say.
     if (next === at) return [];
     above.unshift((at = next));
   }
   return above.reduce<Rules>((rules, one) => rulesIn(one, rules), []);
 }
 
-function ruleOf(line: string, folder: string): Rule | undefined {
-  // Blanks at the end count only where they are escaped.
-  const text = line.replace(/(?<!\\)[ \t]+$/, '');
-  if (text === '' || text.startsWith('#')) return undefined;
-  const keeps = text.startsWith('!');
-  const whole = keeps ? text.slice(1) : text;
-  const foldersOnly = whole.endsWith('/');
-  const path = foldersOnly ? whole.slice(0, -1) : whole;
-  if (path === '') return undefined;
-  // A name without a folder means it at any depth. Braces are letters here.
-  const glob = (path.includes('/') ? path.replace(/^\//, '') : `**/${path}`).replace(/(?<!\\)[{}]/g, String.raw`\$&`);
-  try {
-    return { folder: join(folder, sep), pattern: patternOf(glob), foldersOnly, keeps };
-  } catch {
-    // A class such as [z-a] fits nothing.
-    return undefined;
-  }
-}
-
-/** `path` lies below the folders of all rules. */
+/**
+ * Returns whether the rules exclude `path`, which must be below the folder of every rule. Parent folders count as included:
+ * the caller has already entered them.
+ */
 export function isIgnored(path: string, isFolder: boolean, rules: Rules): boolean {
-  const slashed = path.replaceAll(sep, '/');
-  for (let i = rules.length - 1; i >= 0; i--) {
-    const { folder, pattern, foldersOnly, keeps } = rules[i] as Rule;
-    if ((isFolder || !foldersOnly) && pattern.test(slashed.slice(folder.length))) return !keeps;
+  for (const { folder, patterns } of rules.toReversed()) {
+    const names = path.slice(folder.length).split(sep);
+    // `ignore` would also test the parent folders, but a deeper .gitignore may have included them again.
+    const parents = names.slice(1).map((_, depth) => `!/${'*/'.repeat(depth + 1)}`);
+    const { ignored, unignored } = matcher()
+      .add(patterns)
+      .add(parents)
+      .test(names.join('/') + (isFolder ? '/' : ''));
+    if (ignored || unignored) return ignored;
   }
   return false;
 }

@@ -36,6 +36,22 @@ test.each([
   expect(found(root, ...globs)).toEqual(files);
 });
 
+test('parentheses in a pattern are literal', () => {
+  const root = treeOf({ 'app (old)/a.ts': '', 'app old/a.ts': '' });
+  expect(found(root, 'app (old)/*.ts')).toEqual(['app (old)/a.ts']);
+});
+
+test('a nested .gitignore can include a folder that an outer one excludes', () => {
+  const root = treeOf({
+    '.gitignore': 'c/\n*.js\n',
+    'b/.gitignore': '!c/\n',
+    'b/c/a.ts': '',
+    'b/c/a.js': '',
+    'c/a.ts': '',
+  });
+  expect(found(root, '**/a.*')).toEqual(['b/c/a.ts']);
+});
+
 test('a search that would take long is cut short, and says so', () => {
   const root = treeOf({ 'a.ts': '', 'b/a.ts': '', 'b/c/a.ts': '' });
   expect(findFiles(root, ['**/*.ts'], 2)).toMatchObject({
