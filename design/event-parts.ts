@@ -8,7 +8,7 @@ import type { Paging } from '../models/isolation/page-reader.ts';
 import type { TransactionalStoreProtocol } from '../models/isolation/store-protocol.ts';
 import type { QueueProtocol } from '../models/queue/work-queue.ts';
 import type { WebhookProtocol } from '../models/webhooks/webhook-protocol.ts';
-import type { CallDesign, PartDesign } from './language/topology.ts';
+import type { CallDesign, ComponentDesign } from './language/topology.ts';
 import {
   callsOf,
   cpuOf,
@@ -25,7 +25,7 @@ import {
 import type { Breaker } from './core/value-types.ts';
 
 /** The first node of this kind that a part calls. */
-const calledOf = <P>(part: PartDesign, is: string, site: Site): NodeRef<P> | undefined =>
+const calledOf = <P>(part: ComponentDesign, is: string, site: Site): NodeRef<P> | undefined =>
   part.calls.flatMap(({ to }) => (site.parts.get(to)?.is === is ? nodesNamed(site, to) : []))[0] as
     | NodeRef<P>
     | undefined;
@@ -35,7 +35,7 @@ function nodesOfDatabase(name: string, site: Site): DatabaseNodes {
   return nodes.length === 1 ? (nodes[0] as NodeRef<TransactionalStoreProtocol>) : nodes;
 }
 
-const databaseOf = ({ calls }: PartDesign, site: Site): DatabaseNodes =>
+const databaseOf = ({ calls }: ComponentDesign, site: Site): DatabaseNodes =>
   nodesOfDatabase((calls.find(({ to }) => site.parts.get(to)?.is === 'database') as CallDesign).to, site);
 
 const optional = <K extends string, T>(name: K, value: T | undefined): { readonly [name in K]?: T } =>
@@ -53,7 +53,7 @@ const isFollowed = (name: string, { parts }: Site): boolean =>
   );
 
 /** Workers that have their effects in a database, and know there what they have done. */
-export const inboxWorkers = (part: PartDesign, site: Site): AnyOptions => {
+export const inboxWorkers = (part: ComponentDesign, site: Site): AnyOptions => {
   const [call] = part.calls;
   return node({
     ...cpuOf(part),
@@ -71,7 +71,7 @@ export const inboxWorkers = (part: PartDesign, site: Site): AnyOptions => {
   });
 };
 
-function database(part: PartDesign, site: Site): AnyOptions {
+function database(part: ComponentDesign, site: Site): AnyOptions {
   const { use } = site;
   const options = {
     level: use.postgres(valueOf<PostgresLevel>(part, 'isolation') ?? 'read committed'),

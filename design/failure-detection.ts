@@ -4,11 +4,11 @@
  */
 import { s, type Micros } from '../sim/index.ts';
 import { callFilter } from '../models/server/call-filter.ts';
-import { nodesOf, type CallDesign, type PartDesign } from './language/topology.ts';
+import { nodesOf, type CallDesign, type ComponentDesign } from './language/topology.ts';
 import { PARTS } from './form.ts';
 import { CDN_TTL, isGroup, onlyOf, valueOf } from './framework/calls.ts';
 
-type Parts = ReadonlyMap<string, PartDesign>;
+type Parts = ReadonlyMap<string, ComponentDesign>;
 
 /** By component: how long caches can hide the failure of one of its nodes. */
 type Detected = ReadonlyMap<string, Micros>;
@@ -19,7 +19,7 @@ const PROBE = { op: 'read', key: 'probe' } as const;
 const FORWARDING: readonly string[] = ['balancer', 'limiter', 'cdn', 'server', 'outbox service'];
 
 /** By component: the time within which a monitor has its failed nodes repaired. Components that no such monitor sees are absent. */
-export function monitoredRepairs(all: readonly PartDesign[]): ReadonlyMap<string, Micros> {
+export function monitoredRepairs(all: readonly ComponentDesign[]): ReadonlyMap<string, Micros> {
   const dependencies = new Dependencies(new Map(all.map((part) => [part.name, part])));
   return earliest(
     all.flatMap((monitor) => {
@@ -62,7 +62,7 @@ class Dependencies {
     if (known !== undefined) return known;
     // Ends a cycle of calls.
     this.known.set(name, new Map());
-    const part = this.parts.get(name) as PartDesign;
+    const part = this.parts.get(name) as ComponentDesign;
     const forwards = FORWARDING.includes(part.is) || !Object.hasOwn(PARTS, part.is);
     const sets = forwards ? part.calls.map((call) => this.through(part, call)) : [];
     // A load balancer needs only one of its backends.
@@ -71,21 +71,21 @@ class Dependencies {
     return found;
   }
 
-  private through(caller: PartDesign, call: CallDesign): Detected {
-    const callee = this.parts.get(call.to) as PartDesign;
+  private through(caller: ComponentDesign, call: CallDesign): Detected {
+    const callee = this.parts.get(call.to) as ComponentDesign;
     if (!isRequired(caller, call, callee)) return new Map();
     const own: Detected = new Map(isMasked(caller, call, callee) ? [] : [[call.to, 0]]);
     return delayed(earliest([own, this.behind(call.to)]), this.cachedFor(caller, call));
   }
 
-  private cachedFor(caller: PartDesign, call: CallDesign): Micros {
+  private cachedFor(caller: ComponentDesign, call: CallDesign): Micros {
     if (caller.is === 'cdn') return valueOf<Micros>(caller, 'expires') ?? CDN_TTL;
     const cache = this.parts.get(valueOf<string>(call, 'cached in') ?? '');
     return cache === undefined ? 0 : (valueOf<Micros>(cache, 'expires') ?? Infinity);
   }
 }
 
-function isRequired(caller: PartDesign, call: CallDesign, callee: PartDesign): boolean {
+function isRequired(caller: ComponentDesign, call: CallDesign, callee: ComponentDesign): boolean {
   if (caller.is === 'outbox service') return callee.is === 'database';
   if (caller.is === 'balancer' || caller.is === 'limiter') return true;
   const { only } = onlyOf(call);
@@ -93,7 +93,7 @@ function isRequired(caller: PartDesign, call: CallDesign, callee: PartDesign): b
 }
 
 /** Whether another node of the callee serves the probe while one is down. */
-function isMasked(caller: PartDesign, call: CallDesign, callee: PartDesign): boolean {
+function isMasked(caller: ComponentDesign, call: CallDesign, callee: ComponentDesign): boolean {
   if (nodesOf(callee).length === 1) return false;
   if (isGroup(callee) || caller.is === 'balancer' || caller.is === 'cdn') return true;
   return caller.is !== 'limiter' && (valueOf<number>(call, 'retries') ?? 0) > 0;

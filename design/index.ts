@@ -8,41 +8,41 @@ export type {
   Design,
   FaultDesign,
   FieldAddress,
-  PartDesign,
+  ComponentDesign,
   Place as DocumentPlace,
   Problem,
-  PromiseDesign,
+  CheckDesign,
   Variant,
 } from './language/topology.ts';
-export { defineComponent, type OwnPart, type OwnPartSite } from './framework/custom-component.ts';
-export { restingOn, withoutClients, withWritesAsDo } from './checks/composed-checks.ts';
+export { defineComponent, type CustomComponent, type CustomComponentContext } from './framework/custom-component.ts';
+export { withPrecondition, withoutClients, withWritesAsDo } from './checks/composed-checks.ts';
 export type { BacklogSource } from './checks/backlog.ts';
 export {
-  effectsOnce,
-  messagesKept,
-  type EffectsOnceOptions,
-  type MessagesKeptOptions,
+  exactlyOnceEffects,
+  noMessageLost,
+  type ExactlyOnceEffectsOptions,
+  type NoMessageLostOptions,
 } from './checks/delivery-checks.ts';
 export { queueDelay, type QueueDelayOptions } from './checks/queue-delay.ts';
 export { withinScope, type RequestScope } from './checks/request-scope.ts';
 export { designToTypeScript } from './to-typescript.ts';
 export { designFromCompose } from './from-compose.ts';
-export { machinesOf, type PartMachines } from './machines.ts';
-export { noLateWriter, type LateWriterOptions } from './checks/stale-lock-writes.ts';
+export { machinesOf, type ComponentMachines } from './machines.ts';
+export { noStaleLockWrites, type StaleLockWritesOptions } from './checks/stale-lock-writes.ts';
 export {
   charges,
   engineValues,
-  heardEvents,
+  receivedWebhooks,
   inboxEffects,
-  loggedAnswers,
+  processorOutputs,
   queuedMessages,
   replicatedWrites,
   storedRows,
   storedValues,
   streamedEvents,
-  thingsSent,
+  courierDeliveries,
 } from './checks/state-readers.ts';
-export { readDocument, type Reading as DocumentReading } from './read.ts';
+export { parseDesign, type Reading as DocumentReading } from './read.ts';
 export { scenarioOf } from './scenario.ts';
-export { documentSchema } from './language/schema.ts';
+export { designSchema } from './language/schema.ts';
 export * from './deprecated.ts';

@@ -1,12 +1,12 @@
 /** The machines of a document: what each part has, how often it fails, what it costs. */
 import { hours, type Micros, type PartCopies } from '../sim/index.ts';
 import { repaired } from '../models/estimates/availability.ts';
-import { chosen, nodesOf, type Design, type PartDesign, type Values } from './language/topology.ts';
+import { chosen, nodesOf, type Design, type ComponentDesign, type Values } from './language/topology.ts';
 import { monitoredRepairs } from './failure-detection.ts';
 import { coresOf } from './framework/calls.ts';
 
 /** The copies of one part; `up` 1: they never fail, or are somebody else's. */
-export interface PartMachines extends PartCopies {
+export interface ComponentMachines extends PartCopies {
   /** Units that all of them cost. */
   readonly cost: number;
   /** Data centre of each, in the order of `nodes`; empty: all are in the same one. */
@@ -17,7 +17,7 @@ export interface PartMachines extends PartCopies {
 const USUAL_REPAIR = hours(1);
 
 /** Of all parts but clients, under the variants that `params` choose. */
-export const machinesOf = (design: Design, params: Values = {}): readonly PartMachines[] => {
+export const machinesOf = (design: Design, params: Values = {}): readonly ComponentMachines[] => {
   const first = Object.fromEntries(design.variants.map(({ param, texts }) => [param, texts[0]]));
   const parts = chosen(design, { ...first, ...params });
   const repairs = monitoredRepairs(parts);
@@ -25,7 +25,7 @@ export const machinesOf = (design: Design, params: Values = {}): readonly PartMa
 };
 
 /** `repairs`: the time within which a monitor has a failed node of this component repaired. */
-function machinesIn(part: PartDesign, repairs: Micros): PartMachines {
+function machinesIn(part: ComponentDesign, repairs: Micros): ComponentMachines {
   const {
     fails,
     repaired: mttr = USUAL_REPAIR,

@@ -77,21 +77,21 @@ import { sessionWindows, slidingWindows, tumblingWindows } from '../models/strea
 import { windowsAddUp } from '../models/streaming/windows-add-up.ts';
 import { webhookReceiver } from '../models/webhooks/webhook-receiver.ts';
 import { webhookSender } from '../models/webhooks/webhook-sender.ts';
-import { restingOn } from './checks/composed-checks.ts';
-import { effectsOnce, messagesKept } from './checks/delivery-checks.ts';
-import { noLateWriter } from './checks/stale-lock-writes.ts';
+import { withPrecondition } from './checks/composed-checks.ts';
+import { exactlyOnceEffects, noMessageLost } from './checks/delivery-checks.ts';
+import { noStaleLockWrites } from './checks/stale-lock-writes.ts';
 import { queueDelay } from './checks/queue-delay.ts';
 import {
   charges,
   engineValues,
-  heardEvents,
+  receivedWebhooks,
   inboxEffects,
-  loggedAnswers,
+  processorOutputs,
   replicatedWrites,
   storedRows,
   storedValues,
   streamedEvents,
-  thingsSent,
+  courierDeliveries,
 } from './checks/state-readers.ts';
 import { withinScope } from './checks/request-scope.ts';
 
@@ -126,7 +126,7 @@ export const MODELS = {
   consecutiveFailures,
   consistentHash,
   courier,
-  effectsOnce,
+  exactlyOnceEffects,
   engineStore,
   engineValues,
   eventSource,
@@ -134,7 +134,7 @@ export const MODELS = {
   failingAlert,
   failoverOperator,
   groupCoordinator,
-  heardEvents,
+  receivedWebhooks,
   inboxEffects,
   inboxWorker,
   kvStore,
@@ -145,15 +145,15 @@ export const MODELS = {
   lockServer,
   logBroker,
   logController,
-  loggedAnswers,
+  processorOutputs,
   logProcessor,
   logPublisher,
   lru,
   lsm,
-  messagesKept,
+  noMessageLost,
   monitor,
   nextAddress,
-  noLateWriter,
+  noStaleLockWrites,
   openLoop,
   outboxRelay,
   ownSessions,
@@ -168,7 +168,7 @@ export const MODELS = {
   replicatedDatabase,
   replicatedWrites,
   requestKey,
-  restingOn,
+  withPrecondition,
   resultSink,
   retryPolicy,
   rollout,
@@ -182,7 +182,7 @@ export const MODELS = {
   storedRows,
   storedValues,
   streamedEvents,
-  thingsSent,
+  courierDeliveries,
   tokenBucket,
   transactionalStore,
   transactionCoordinator,

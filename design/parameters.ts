@@ -1,6 +1,6 @@
 /** The parameters of a design. Fields with variants are declared, so that they are listed; every other field is an open parameter. */
 import { choice, ConfigError, withOpenParams, type Param, type ParamSpecs } from '../sim/index.ts';
-import { isNamed } from './core/scoped-target.ts';
+import { isScoped } from './core/scoped-target.ts';
 import type { Design, FieldAddress, Values } from './language/topology.ts';
 import { paramName, siteAt } from './language/field-address.ts';
 import { scaleOf } from './language/field-scale.ts';
@@ -49,7 +49,7 @@ function writtenValue(design: Design, { section, part, to, index = 0, scope, fie
   if (section === 'faults') return design.faults[index]?.values[field];
   if (section === 'promises') {
     const check = design.promises.find(({ name }) => name === field)?.value;
-    return scope !== undefined && isNamed(check) ? check.scopes[scope] : check;
+    return scope !== undefined && isScoped(check) ? check.scopes[scope] : check;
   }
   const owner = design.parts.find(({ name }) => name === part);
   return (to === undefined ? owner : owner?.calls.find((call) => call.to === to))?.values[field];

@@ -9,7 +9,7 @@ import type {
   Design,
   FaultDesign,
   FieldAddress,
-  PartDesign,
+  ComponentDesign,
   Place,
   Problem,
   Values,
@@ -26,7 +26,7 @@ import { readFieldText, readFieldValue, VARIANTS, type FieldSite } from './langu
 import { CALL, PARTS } from './form.ts';
 import type { Unread } from './framework/validation.ts';
 import { formatLimit, LIMITS } from './core/limits.ts';
-import { meant } from './core/suggestions.ts';
+import { didYouMean } from './core/suggestions.ts';
 import { modulePath } from './language/module-path.ts';
 import { isNone } from './core/special-values.ts';
 import { problemsAsWritten, problemsOfVariants } from './validation/validate.ts';
@@ -46,7 +46,7 @@ type Owner = Omit<FieldAddress, 'field'> & Pick<FieldSite, 'kind'>;
 const ownerOf = (section: NonNullable<FieldAddress['section']>): Owner => ({ section, part: '', kind: section });
 
 /** `name`: what the scenario is called, short and kebab-case. */
-export function readDocument(source: string, name: string): Reading {
+export function parseDesign(source: string, name: string): Reading {
   return new Reader(source).read(name);
 }
 
@@ -173,7 +173,7 @@ class Reader {
       } else if (!Object.hasOwn(table, key)) {
         this.guesses.add([...path, nearest(key, known) ?? '*'].join('.'));
         const names = known.length > 12 ? '' : `; there are ${known.join(', ')}`;
-        this.wrong(pair.key as Node, at, `there is no field ${keyOf(pair)}${meant(key, known) || names}`);
+        this.wrong(pair.key as Node, at, `there is no field ${keyOf(pair)}${didYouMean(key, known) || names}`);
       } else if (seen.has(key)) this.wrong(pair.key as Node, at, 'it stands here twice');
       else {
         seen.add(key);
@@ -226,7 +226,7 @@ class Reader {
     return values[0];
   }
 
-  private parts(node: Node | undefined, own: readonly string[]): readonly PartDesign[] {
+  private parts(node: Node | undefined, own: readonly string[]): readonly ComponentDesign[] {
     if (!isMap(node) || node.items.length === 0) {
       this.wrong(node, ['parts'], 'expected at least one part, such as `api: { is: server }`');
       return [];
@@ -255,7 +255,7 @@ class Reader {
     return length > limit;
   }
 
-  private part(name: string, node: Node | null, path: Path, own: readonly string[]): PartDesign[] {
+  private part(name: string, node: Node | null, path: Path, own: readonly string[]): ComponentDesign[] {
     const kinds = [...Object.keys(PARTS), ...own];
     const said = isMap(node) ? (node.get('type', true) ?? node.get('is', true)) : undefined;
     const is = isScalar(said) ? plainName(String(said.value)) : undefined;
@@ -264,7 +264,7 @@ class Reader {
       const what =
         is === undefined
           ? 'what is it? expected `is:` and one of'
-          : `nothing is called ${is}${meant(is, kinds)}; there are`;
+          : `nothing is called ${is}${didYouMean(is, kinds)}; there are`;
       this.wrong(said ?? node, is === undefined ? path : [...path, 'is'], `${what} ${kinds.join(', ')}`);
       return [];
     }
@@ -317,7 +317,7 @@ class Reader {
     const key = keys.find((one) => Object.hasOwn(FAULTS, kindOf(one)));
     if (key === undefined || !isMap(node)) {
       const other = keys.find((one) => !['at', 'for'].includes(plainName(one)));
-      const near = other === undefined ? '' : meant(kindOf(other), Object.keys(FAULTS));
+      const near = other === undefined ? '' : didYouMean(kindOf(other), Object.keys(FAULTS));
       this.wrong(node, path, `expected a kind of fault${near}; there are ${Object.keys(FAULTS).join(', ')}`);
       return [];
     }

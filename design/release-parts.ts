@@ -2,7 +2,7 @@
 import { ms, s, type Distribution, type Micros, type NodeRef } from '../sim/index.ts';
 import type { DeployProtocol } from '../models/deployment/versioned-server.ts';
 import type { AlertProtocol } from '../models/monitoring/monitor.ts';
-import type { PartDesign } from './language/topology.ts';
+import type { ComponentDesign } from './language/topology.ts';
 import {
   callsOf,
   cpuOf,
@@ -18,16 +18,18 @@ import {
 const FIRST = 'first';
 
 /** Who gives a part another version, if anybody does. */
-export const releaseOf = ({ name }: Pick<PartDesign, 'name'>, parts: Iterable<PartDesign>): PartDesign | undefined =>
-  [...parts].find(({ is, values }) => is === 'release' && values['of'] === name);
+export const releaseOf = (
+  { name }: Pick<ComponentDesign, 'name'>,
+  parts: Iterable<ComponentDesign>,
+): ComponentDesign | undefined => [...parts].find(({ is, values }) => is === 'release' && values['of'] === name);
 
 /** Releases that a monitor can have taken back. */
-export const toldBy = ({ name }: PartDesign, site: Site): readonly NodeRef<AlertProtocol>[] =>
+export const toldBy = ({ name }: ComponentDesign, site: Site): readonly NodeRef<AlertProtocol>[] =>
   [...site.parts.values()]
     .filter(({ is, values }) => is === 'release' && values['heeds'] === name)
     .flatMap((release) => nodesNamed(site, release.name)) as readonly NodeRef<AlertProtocol>[];
 
-export function versioned(part: PartDesign, release: PartDesign, site: Site): AnyOptions {
+export function versioned(part: ComponentDesign, release: ComponentDesign, site: Site): AnyOptions {
   const present = valueOf<Distribution>(part, 'work') ?? ms(1);
   const next = {
     errorRate: valueOf<number>(release, 'errors') ?? 0,

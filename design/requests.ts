@@ -1,7 +1,7 @@
 /** What the clients of a document ask for: where something is stored they read and write it, elsewhere each request has an effect. */
-import type { PartDesign } from './language/topology.ts';
+import type { ComponentDesign } from './language/topology.ts';
 
-type Parts = ReadonlyMap<string, PartDesign>;
+type Parts = ReadonlyMap<string, ComponentDesign>;
 
 const STORES: readonly string[] = ['store', 'database', 'projection'];
 /** These types respond once they have stored a request. Other components process it later. */
@@ -9,7 +9,12 @@ export const BUFFERS: readonly string[] = ['queue', 'outbox service', 'webhooks'
 const DOERS: readonly string[] = [...BUFFERS, 'payments', 'endpoint', 'courier', 'warehouse', 'card ledger'];
 
 /** Whether a caller waits for one of these. */
-function waitsFor(caller: PartDesign, kinds: readonly string[], parts: Parts, passed = new Set<PartDesign>()): boolean {
+function waitsFor(
+  caller: ComponentDesign,
+  kinds: readonly string[],
+  parts: Parts,
+  passed = new Set<ComponentDesign>(),
+): boolean {
   if (passed.has(caller)) return false;
   passed.add(caller);
   return caller.calls.some(({ to }) => {
@@ -19,5 +24,5 @@ function waitsFor(caller: PartDesign, kinds: readonly string[], parts: Parts, pa
   });
 }
 
-export const doesThings = (clients: PartDesign, parts: Parts): boolean =>
+export const doesThings = (clients: ComponentDesign, parts: Parts): boolean =>
   waitsFor(clients, DOERS, parts) && !waitsFor(clients, STORES, parts);

@@ -5,14 +5,14 @@ import { faultsOf } from './build/faults.ts';
 import { MODELS } from './models.ts';
 import { networkOf } from './network.ts';
 import { isAsWritten, withParams } from './language/overrides.ts';
-import type { OwnPart } from './framework/custom-component.ts';
+import type { CustomComponent } from './framework/custom-component.ts';
 import { paramsOf } from './parameters.ts';
 import { placePart, refsOf } from './build/nodes.ts';
 import { checksOf, expectedOf } from './build/checks.ts';
 import type { Site } from './framework/calls.ts';
 
 /** `own`: the user's own parts, by the word that stands after `is`. */
-export function scenarioOf(design: Design, own: Readonly<Record<string, OwnPart>> = {}): Scenario {
+export function scenarioOf(design: Design, own: Readonly<Record<string, CustomComponent>> = {}): Scenario {
   const { name, question, seed, places } = design;
   for (const [type, make] of Object.entries(own)) {
     if (typeof make !== 'function')

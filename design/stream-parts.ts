@@ -2,7 +2,7 @@
 import { constant, ms, type Distribution, type Micros, type NodeRef } from '../sim/index.ts';
 import { partitionsOf } from '../models/log/cluster-metadata.ts';
 import type { Windowing } from '../models/streaming/windowing.ts';
-import type { PartDesign } from './language/topology.ts';
+import type { ComponentDesign } from './language/topology.ts';
 import type { Models } from './models.ts';
 import { node, nodesNamed, valueOf, type Builder, type Site } from './framework/calls.ts';
 
@@ -12,12 +12,12 @@ const all = (site: Site, name: string): readonly NodeRef<never>[] =>
 const one = (site: Site, name: string): NodeRef<never> => all(site, name)[0] as NodeRef<never>;
 
 /** The part that it follows, or that it has come with. */
-export const followed = (part: PartDesign): string => valueOf<string>(part, 'follows') as string;
-const ownerOf = (part: PartDesign, { parts }: Site): PartDesign =>
-  parts.get(valueOf<string>(part, 'owner') as string) as PartDesign;
+export const followed = (part: ComponentDesign): string => valueOf<string>(part, 'follows') as string;
+const ownerOf = (part: ComponentDesign, { parts }: Site): ComponentDesign =>
+  parts.get(valueOf<string>(part, 'owner') as string) as ComponentDesign;
 
 /** Of a part that is `windows`. */
-export function windowingOf(part: PartDesign, use: Models): Windowing {
+export function windowingOf(part: ComponentDesign, use: Models): Windowing {
   const size = valueOf<Micros>(part, 'size') as Micros;
   if (valueOf<boolean>(part, 'sessions') === true) return use.sessionWindows(size);
   const every = valueOf<Micros>(part, 'slides');
@@ -25,10 +25,10 @@ export function windowingOf(part: PartDesign, use: Models): Windowing {
 }
 
 /** Of a log, or of the answers of a processor: each has a topic under its own name. */
-export const topicOf = (part: PartDesign): readonly string[] =>
+export const topicOf = (part: ComponentDesign): readonly string[] =>
   partitionsOf(part.name, valueOf<number>(part, 'partitions') ?? 2);
 
-function clusterOf(member: PartDesign, site: Site) {
+function clusterOf(member: ComponentDesign, site: Site) {
   const log = ownerOf(member, site);
   const processors = [...site.parts.values()].filter((part) => followed(part) === log.name);
   return { brokers: all(site, `${log.name}.brokers`), partitions: [log, ...processors].flatMap(topicOf) };
@@ -84,7 +84,7 @@ export const STREAM_PARTS: Readonly<Record<string, Builder>> = {
     const work = valueOf<Distribution>(part, 'work') ?? constant(ms(1));
     return node({
       // Each partition has a thread of its own.
-      cpu: { servers: topicOf(site.parts.get(log) as PartDesign).length },
+      cpu: { servers: topicOf(site.parts.get(log) as ComponentDesign).length },
       actor: site.use.logProcessor({
         brokers: all(site, `${log}.brokers`),
         coordinator: one(site, `${log}.groups`),

@@ -3,12 +3,12 @@
  * writers in place of the models, so that what is printed is what runs.
  */
 import { durationText, readParams, type NodeRef, type WorldBuilder } from '../sim/index.ts';
-import { chosen, nodesAt, type Design, type PartDesign, type Values } from './language/topology.ts';
+import { chosen, nodesAt, type Design, type ComponentDesign, type Values } from './language/topology.ts';
 import { faultsOf } from './build/faults.ts';
 import { FAULTS } from './language/fault-types.ts';
 import { ENGINE, MODELS, type Models } from './models.ts';
 import { networkOf } from './network.ts';
-import type { OwnPart } from './framework/custom-component.ts';
+import type { CustomComponent } from './framework/custom-component.ts';
 import { placePart, refsOf } from './build/nodes.ts';
 import { withParams } from './language/overrides.ts';
 import { paramsOf } from './parameters.ts';
@@ -72,7 +72,7 @@ export function designToTypeScript(design: Design, params: Values = {}): string 
 class Writer {
   private readonly design: Design;
   private readonly expected: ReturnType<typeof expectedWith>;
-  private readonly parts: readonly PartDesign[];
+  private readonly parts: readonly ComponentDesign[];
   private readonly names: ReadonlyMap<string, string>;
   /** Of the user's own parts. */
   private readonly ownNames: ReadonlyMap<string, string>;
@@ -170,7 +170,7 @@ class Writer {
     } as unknown as WorldBuilder;
     this.nodes = refsOf(this.parts, world);
     const own = Object.fromEntries(
-      [...this.ownNames].map(([name, word]) => [name, this.writerOf(word) as unknown as OwnPart]),
+      [...this.ownNames].map(([name, word]) => [name, this.writerOf(word) as unknown as CustomComponent]),
     );
     const parts = new Map(this.parts.map((part) => [part.name, part]));
     const site = { world, duration: this.design.run, parts, nodes: this.nodes, own, use: this.writers(), places: {} };

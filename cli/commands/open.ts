@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { ConfigError } from '../../sim/index.ts';
-import { readDocument } from '../../design/index.ts';
+import { parseDesign } from '../../design/index.ts';
 import { counted } from '../../reports/base/quantity.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { writeWhole } from '../host/files.ts';
@@ -23,7 +23,7 @@ export async function openDesigns({ designs, out, browser }: OpenArguments, term
   }
   const documents = designs.map(readNamed);
   for (const { file, name, text } of documents) {
-    const { problems } = readDocument(text, name);
+    const { problems } = parseDesign(text, name);
     if (problems.length > 0)
       terminal.err(`warning: ${file} has ${counted(problems.length, 'problem')}: the page shows where`);
   }

@@ -1,6 +1,6 @@
 /** A thread of `orrery journey`: one step after the other. Started by the pool. */
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
-import { machinesOf, scenarioOf, type Design, type PartMachines } from '../../design/index.ts';
+import { machinesOf, scenarioOf, type Design, type ComponentMachines } from '../../design/index.ts';
 import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
 import { mapOf, type JourneyStep } from '../../reports/index.ts';
 import { messageOf } from '../host/error-location.ts';
@@ -53,7 +53,7 @@ export default async function measure({ design, path, text, params, seed, crowd 
 }
 
 /** Machines that are in one place. What never fails is somebody else's, and elsewhere. */
-function sitesOf(machines: readonly PartMachines[]): readonly DataCentre[] {
+function sitesOf(machines: readonly ComponentMachines[]): readonly DataCentre[] {
   const sites = new Map<string, string[]>();
   for (const { nodes, zones, up } of machines) {
     if (up === 1) continue;

@@ -1,16 +1,16 @@
 /** Turns the `promises` of a YAML design into checks. A check without a named scope is evaluated for each client group or component separately. */
 import { RECOVERY_SHARE, type Check, type NodeRef } from '../../sim/index.ts';
-import { CHECKED_TYPES, checkedTypeOf, isNamed } from '../core/scoped-target.ts';
+import { CHECKED_TYPES, checkedTypeOf, isScoped } from '../core/scoped-target.ts';
 import { checkTitlesOf, titleFor } from '../validation/check-problems.ts';
 import { COMPONENT_CHECKS, type Subject } from '../framework/component-checks.ts';
-import type { Design, PartDesign, PromiseDesign, Values } from '../language/topology.ts';
+import type { Design, ComponentDesign, CheckDesign, Values } from '../language/topology.ts';
 import type { Models } from '../models.ts';
 import { componentName, Routes } from '../framework/routes.ts';
 import type { Objective } from '../core/value-types.ts';
 
 /** The components of a design, and their nodes. */
 export interface Kept {
-  readonly parts: readonly PartDesign[];
+  readonly parts: readonly ComponentDesign[];
   readonly nodes: ReadonlyMap<string, readonly NodeRef[]>;
 }
 
@@ -27,7 +27,7 @@ const CLIENT_CHECKS: Readonly<Record<string, (name: string, target: unknown, use
 };
 
 /** The components that a check is about, with one entry for a sharded store. */
-function componentsFor(promise: string, { parts }: Kept): readonly PartDesign[] {
+function componentsFor(promise: string, { parts }: Kept): readonly ComponentDesign[] {
   const matching = parts.filter((part) => CHECKED_TYPES[promise]?.includes(checkedTypeOf(part)));
   return [...new Map(matching.toReversed().map((part) => [componentName(part), part])).values()].toReversed();
 }
@@ -47,7 +47,7 @@ function combined(promise: string, subjects: readonly Subject[], use: Models): C
   return checks.length === 1 ? (checks[0]?.[1] as Check) : use.forEachScope(Object.fromEntries(checks));
 }
 
-function unscopedChecks({ name, value: target }: PromiseDesign, context: Context): readonly Check[] {
+function unscopedChecks({ name, value: target }: CheckDesign, context: Context): readonly Check[] {
   const { nodes, use } = context;
   const components = componentsFor(name, context);
   const clientCheck = CLIENT_CHECKS[name]?.(name, target, use);
@@ -60,7 +60,7 @@ function unscopedChecks({ name, value: target }: PromiseDesign, context: Context
     ];
   // The released titles are stored in repros: `reads` is one check, and the others name their component if there are several.
   const isSingle = name === 'reads' || components.length === 1;
-  const titleOf = (part: PartDesign): string => (isSingle ? name : `${name} (${componentName(part)})`);
+  const titleOf = (part: ComponentDesign): string => (isSingle ? name : `${name} (${componentName(part)})`);
   const subjects = applicable(
     name,
     components.map((part) => ({ ...context, name: titleOf(part), part, target })),
@@ -73,7 +73,7 @@ function scopedCheck(promise: string, scope: string, target: unknown, context: C
   const name = `${promise} (${scope})`;
   const clientCheck = CLIENT_CHECKS[promise]?.(name, target, use);
   if (clientCheck !== undefined) return use.forClients(nodes.get(scope) ?? [], clientCheck);
-  const named = parts.find((part) => componentName(part) === scope) as PartDesign;
+  const named = parts.find((part) => componentName(part) === scope) as ComponentDesign;
   if (named.is !== 'clients') return build(promise, { ...context, name, part: named, target }, use);
   const subjects = componentsFor(promise, context).map((part) => ({ ...context, name, part, target, clients: named }));
   return combined(promise, applicable(promise, subjects), use);
@@ -81,7 +81,7 @@ function scopedCheck(promise: string, scope: string, target: unknown, context: C
 
 /** Returns the checks of each entry under `promises`. */
 export function checksOf(
-  promises: readonly PromiseDesign[],
+  promises: readonly CheckDesign[],
   { parts, nodes }: Kept,
   use: Models,
 ): ReadonlyMap<string, readonly Check[]> {
@@ -89,7 +89,7 @@ export function checksOf(
   return new Map(
     promises.map((promise) => {
       const { name, value } = promise;
-      const checks = isNamed(value)
+      const checks = isScoped(value)
         ? Object.entries(value.scopes).map(([scope, target]) => scopedCheck(name, scope, target, context))
         : unscopedChecks(promise, context);
       return [name, checks];
@@ -100,7 +100,7 @@ export function checksOf(
 /** Returns the checks that must be violated and those that may be. `expect` describes the first variants; other variants may fix the design. */
 export function expectedOf(
   design: Pick<Design, 'broken' | 'variants' | 'promises' | 'parts'>,
-  _parts: readonly PartDesign[],
+  _parts: readonly ComponentDesign[],
   params: Values,
 ): { readonly checks: readonly string[]; readonly also: readonly string[] } {
   const titles = checkTitlesOf(design);

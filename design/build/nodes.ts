@@ -14,7 +14,7 @@ import type { LimiterPolicy } from '../../models/limiter/policy.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import { type QueueProtocol } from '../../models/queue/work-queue.ts';
 import type { Policy } from '../../models/resilience/policy.ts';
-import { nodesOf, type CallDesign, type PartDesign } from '../language/topology.ts';
+import { nodesOf, type CallDesign, type ComponentDesign } from '../language/topology.ts';
 import { EVENT_PARTS, inboxWorkers } from '../event-parts.ts';
 import { FRONT_PARTS } from '../front-parts.ts';
 import { multiplexedOf } from '../network.ts';
@@ -40,13 +40,13 @@ import {
 import { STREAM_PARTS } from '../stream-parts.ts';
 import type { Allowance, RateSteps, Replicas } from '../core/value-types.ts';
 
-function clients(part: PartDesign, site: Site): AnyOptions {
+function clients(part: ComponentDesign, site: Site): AnyOptions {
   const { use } = site;
   const call = part.calls[0] as CallDesign;
   const rate = valueOf<RateSteps>(part, 'rate') as RateSteps;
   const policies = policiesOf(call, site);
   const backoff = backoffOf(call, site);
-  const callee = site.parts.get(call.to) as PartDesign;
+  const callee = site.parts.get(call.to) as ComponentDesign;
   return node({
     actor: use.client<ComponentProtocol>({
       ...use.requestMix({
@@ -69,7 +69,7 @@ function clients(part: PartDesign, site: Site): AnyOptions {
   });
 }
 
-function store(part: PartDesign, site: Site): AnyOptions {
+function store(part: ComponentDesign, site: Site): AnyOptions {
   const { use } = site;
   const service = valueOf<Distribution>(part, 'work');
   const replicas = valueOf<Replicas>(part, 'replicas');
@@ -87,7 +87,7 @@ function store(part: PartDesign, site: Site): AnyOptions {
 }
 
 /** The failover operator. If the replicas name their zones it gets a zone of its own, like a witness, so that no zone outage takes both. */
-function placeOperator(part: PartDesign, site: Site): void {
+function placeOperator(part: ComponentDesign, site: Site): void {
   const name = `${part.name}.operator`;
   const { nodes, replication } = replicationOf(part, site);
   const region = valueOf<string>(part, 'region');
@@ -99,7 +99,7 @@ function placeOperator(part: PartDesign, site: Site): void {
   });
 }
 
-function workers(part: PartDesign, site: Site): AnyOptions {
+function workers(part: ComponentDesign, site: Site): AnyOptions {
   if (part.values['inbox'] !== undefined) return inboxWorkers(part, site);
   const queue = valueOf<string>(part, 'takes from');
   const resource = valueOf<string>(part, 'locks');
@@ -199,7 +199,7 @@ const BUILDERS: Readonly<Record<string, Builder>> = {
 };
 
 /** Places the nodes of one part. What a model refuses is told as the part's. */
-export function placePart(part: PartDesign, site: Site): void {
+export function placePart(part: ComponentDesign, site: Site): void {
   const nodes = nodesNamed(site, part.name);
   const zones = valueOf<readonly string[]>(part, 'zones') ?? [];
   const region = valueOf<string>(part, 'region');
@@ -230,5 +230,8 @@ export function placePart(part: PartDesign, site: Site): void {
 }
 
 /** References to all nodes, so that parts can name each other in any order. */
-export const refsOf = (parts: readonly PartDesign[], world: WorldBuilder): ReadonlyMap<string, readonly NodeRef[]> =>
+export const refsOf = (
+  parts: readonly ComponentDesign[],
+  world: WorldBuilder,
+): ReadonlyMap<string, readonly NodeRef[]> =>
   new Map(parts.map((part) => [part.name, nodesOf(part).map((id) => world.ref(id))]));

@@ -14,7 +14,7 @@ export function withWritesAsDo(check: Check): Check {
 }
 
 /** Two checks of one name that judge the end of a run, of which the second takes for granted what the first looks at. */
-export const restingOn = (ground: Check, check: Check): Check => ({
+export const withPrecondition = (ground: Check, check: Check): Check => ({
   ...check,
   begin(view) {
     const [first, second] = [ground.begin(view), check.begin(view)];

@@ -17,7 +17,7 @@ import { deliverableMessages, pendingRequests, type BacklogSource } from './back
 import { queuedMessages } from './state-readers.ts';
 import { explainEmptyScope, requestIdOf, scopedOperations, type RequestScope } from './request-scope.ts';
 
-export interface EffectsOnceOptions {
+export interface ExactlyOnceEffectsOptions {
   readonly name: string;
   readonly scope: RequestScope;
   /** Returns the request id of each effect, or undefined if the component is down. */
@@ -26,7 +26,7 @@ export interface EffectsOnceOptions {
   readonly backlog?: readonly BacklogSource[];
 }
 
-const EFFECTS_ONCE: OptionFields<EffectsOnceOptions> = {
+const EFFECTS_ONCE: OptionFields<ExactlyOnceEffectsOptions> = {
   name: 'the name of the check',
   scope: 'the clients whose requests reach the component',
   effects: 'a function from the view of a run to request ids',
@@ -46,7 +46,7 @@ const atEnd = (check: Check, scope: RequestScope, evaluate: (view: RunView) => V
 });
 
 /** Checks that each successful request in `scope` has had exactly one effect, or is still pending, and that no request has had two. */
-export function effectsOnce(options: EffectsOnceOptions): Check {
+export function exactlyOnceEffects(options: ExactlyOnceEffectsOptions): Check {
   checkOptions(options, EFFECTS_ONCE, 'effectsOnce');
   const { name, scope, effects, backlog = [] } = options;
   const common = { name, f: REQUEST, effects };
@@ -62,7 +62,7 @@ export function effectsOnce(options: EffectsOnceOptions): Check {
   );
 }
 
-export interface MessagesKeptOptions {
+export interface NoMessageLostOptions {
   readonly name: string;
   readonly scope: RequestScope;
   /** The node of a `workQueue`. */
@@ -71,7 +71,7 @@ export interface MessagesKeptOptions {
   readonly backlog?: readonly BacklogSource[];
 }
 
-const MESSAGES_KEPT: OptionFields<MessagesKeptOptions> = {
+const MESSAGES_KEPT: OptionFields<NoMessageLostOptions> = {
   name: 'the name of the check',
   scope: 'the clients whose requests reach the queue',
   queue: 'the node of a workQueue',
@@ -81,7 +81,7 @@ const MESSAGES_KEPT: OptionFields<MessagesKeptOptions> = {
 const requestIds = (ids: Iterable<string>): string[] => [...ids].map(requestIdOf);
 
 /** Checks that the message of each successful request in `scope` was processed or dead-lettered, or is still pending. */
-export function messagesKept(options: MessagesKeptOptions): Check {
+export function noMessageLost(options: NoMessageLostOptions): Check {
   checkOptions(options, MESSAGES_KEPT, 'messagesKept');
   const { name, scope, queue, backlog = [] } = options;
   const common = { name, published: REQUEST, late: 'allowed' } as const;

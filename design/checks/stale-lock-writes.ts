@@ -2,16 +2,16 @@
 import { checkOptions, type Check, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';
 
-export interface LateWriterOptions {
+export interface StaleLockWritesOptions {
   /** Of the check. */
   readonly name: string;
   /** The node of a `kvStore`, or the nodes of its shards. */
   readonly store: NodeRef | readonly NodeRef[];
 }
 
-const LATE_WRITER_OPTIONS: OptionFields<LateWriterOptions> = { name: 'a name', store: 'the node of a kvStore' };
+const LATE_WRITER_OPTIONS: OptionFields<StaleLockWritesOptions> = { name: 'a name', store: 'the node of a kvStore' };
 
-export function noLateWriter(options: LateWriterOptions): Check {
+export function noStaleLockWrites(options: StaleLockWritesOptions): Check {
   checkOptions(options, LATE_WRITER_OPTIONS, 'noLateWriter');
   const { name } = options;
   const stores = [options.store].flat().map(({ id }) => id);

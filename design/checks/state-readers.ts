@@ -95,13 +95,13 @@ export const inboxEffects =
   };
 
 /** The event of each effect at a `webhookReceiver`. */
-export const heardEvents =
+export const receivedWebhooks =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined =>
     view.state<WebhookReceiverState>(node)?.effects.map(requestIdOf);
 
 /** The message that each answer of a `logProcessor` is about. */
-export const loggedAnswers =
+export const processorOutputs =
   (brokers: readonly NodeRef[], partitions: readonly string[]) =>
   (view: RunView): readonly string[] | undefined =>
     messagesIn(view, brokers, partitions)?.map(({ body }) => requestIdOf(String(body)));
@@ -115,7 +115,7 @@ export const streamedEvents =
   };
 
 /** What a `courier` has sent something about, each once: there may be a parcel and a letter. */
-export const thingsSent =
+export const courierDeliveries =
   (node: NodeRef) =>
   (view: RunView): readonly string[] | undefined => {
     const sent = view.state<CourierState>(node)?.sent;

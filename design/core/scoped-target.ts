@@ -3,16 +3,16 @@ import { field, type Field, type Fields } from './field.ts';
 import { objective, oneOf, soon, type Word } from './value-types.ts';
 
 /** The value of a check that names client groups or components: a target for each name. */
-export interface NamedTargets<T = unknown> {
+export interface ScopedTargets<T = unknown> {
   readonly scopes: Readonly<Record<string, T>>;
 }
 
-export const isNamed = (value: unknown): value is NamedTargets =>
+export const isScoped = (value: unknown): value is ScopedTargets =>
   typeof value === 'object' && value !== null && 'scopes' in value;
 
 /** Accepts `<target>`, `<target> for <name> and <name>`, or a map from names to targets. */
-function scoped<T>(target: Word<T>): Word<T | NamedTargets<T>> {
-  const readAll = (entries: readonly (readonly [string, unknown])[]): NamedTargets<T> | undefined => {
+function scoped<T>(target: Word<T>): Word<T | ScopedTargets<T>> {
+  const readAll = (entries: readonly (readonly [string, unknown])[]): ScopedTargets<T> | undefined => {
     const read = entries.map(([name, given]) => [name.trim(), target.read(given)] as const);
     const isValid = read.length > 0 && read.every(([name, value]) => name !== '' && value !== undefined);
     return isValid ? { scopes: Object.fromEntries(read) as Record<string, T> } : undefined;

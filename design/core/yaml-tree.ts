@@ -17,7 +17,7 @@ import {
   type YAMLMap,
 } from 'yaml';
 import { formatLimit, LIMITS } from './limits.ts';
-import { meant } from './suggestions.ts';
+import { didYouMean } from './suggestions.ts';
 
 export interface TreeError {
   readonly pos: readonly [number, number];
@@ -117,7 +117,7 @@ class Resolver {
     const { source: name, range } = alias;
     const target = this.anchors.get(name);
     if (target === undefined) {
-      const suggestion = this.errors.length < 10 ? meant(name, [...this.anchors.keys()]) : '';
+      const suggestion = this.errors.length < 10 ? didYouMean(name, [...this.anchors.keys()]) : '';
       return this.fail(
         alias,
         this.anchors.has(name)

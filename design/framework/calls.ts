@@ -5,8 +5,8 @@ import type { EngineState, StorageEngine } from '../../models/engines/engine.ts'
 import type { ReplicaProtocol } from '../../models/replication/replica-protocol.ts';
 import type { Policy } from '../../models/resilience/policy.ts';
 import type { DownstreamCall } from '../../models/server/server-options.ts';
-import type { CallDesign, PartDesign, Place } from '../language/topology.ts';
-import type { OwnPart } from './custom-component.ts';
+import type { CallDesign, ComponentDesign, Place } from '../language/topology.ts';
+import type { CustomComponent } from './custom-component.ts';
 import type { Breaker, Replicas } from '../core/value-types.ts';
 import type { Models } from '../models.ts';
 
@@ -14,9 +14,9 @@ import type { Models } from '../models.ts';
 export interface Site {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  readonly parts: ReadonlyMap<string, PartDesign>;
+  readonly parts: ReadonlyMap<string, ComponentDesign>;
   readonly nodes: ReadonlyMap<string, readonly NodeRef[]>;
-  readonly own: Readonly<Record<string, OwnPart>>;
+  readonly own: Readonly<Record<string, CustomComponent>>;
   readonly use: Models;
   /** Where things stand in the document, by path. */
   readonly places: Readonly<Record<string, Place>>;
@@ -32,29 +32,29 @@ export const CDN_TTL = s(10);
 export const MANY = 1_000;
 
 /** A value of a part, where the form has checked its type. */
-export const valueOf = <T>({ values }: { readonly values: PartDesign['values'] }, field: string): T | undefined =>
+export const valueOf = <T>({ values }: { readonly values: ComponentDesign['values'] }, field: string): T | undefined =>
   values[field] as T | undefined;
 
 export const nodesNamed = ({ nodes }: Site, name: string): readonly NodeRef[] => nodes.get(name) ?? [];
 
 /** Several nodes of a store or a lock service are one service under several addresses. */
-export const isGroup = (part: PartDesign | undefined): boolean =>
+export const isGroup = (part: ComponentDesign | undefined): boolean =>
   part?.is === 'lock service' || (part !== undefined && part.values['replicas'] !== undefined);
 
 /** Callers of a replicated component leave a silent primary, as they would follow a DNS name or a virtual IP address. */
-export function routingTo(callee: PartDesign | undefined): Pick<DownstreamCall, 'routing'> {
+export function routingTo(callee: ComponentDesign | undefined): Pick<DownstreamCall, 'routing'> {
   if (!isGroup(callee)) return {};
   return { routing: callee?.is === 'lock service' ? 'sticky' : 'failover' };
 }
 
 /** Of a store that names one. */
-export function engineOf(part: PartDesign, use: Models): StorageEngine<EngineState> | undefined {
+export function engineOf(part: ComponentDesign, use: Models): StorageEngine<EngineState> | undefined {
   const name = valueOf<'lsm' | 'btree'>(part, 'engine');
   return name && (use[name]() as unknown as StorageEngine<EngineState>);
 }
 
 /** The replication options of a component with `replicas`. */
-export function replicationOf(part: PartDesign, site: Site) {
+export function replicationOf(part: ComponentDesign, site: Site) {
   const { mode } = valueOf<Replicas>(part, 'replicas') as Replicas;
   return {
     nodes: nodesNamed(site, part.name) as readonly NodeRef<ReplicaProtocol>[],
@@ -115,7 +115,7 @@ function cachePrefixOf({ to }: CallDesign, cache: string, { parts }: Site): Pick
 }
 
 /** The calls of a part, as every caller makes them. */
-export function callsOf(part: PartDesign, site: Site): readonly DownstreamCall[] {
+export function callsOf(part: ComponentDesign, site: Site): readonly DownstreamCall[] {
   return part.calls
     .filter(({ to }) => part.is !== 'workers' || site.parts.get(to)?.is !== 'lock service')
     .map((call) => {
@@ -139,11 +139,11 @@ export function callsOf(part: PartDesign, site: Site): readonly DownstreamCall[]
 }
 
 /** `nth`: of its copies, from 0 on. */
-export type Builder = (part: PartDesign, site: Site, nth: number) => AnyOptions;
+export type Builder = (part: ComponentDesign, site: Site, nth: number) => AnyOptions;
 export const node = <S, P>(options: NodeOptions<S, P>): AnyOptions => options as unknown as AnyOptions;
 /** A small managed database: four vCPUs and PostgreSQL's `max_connections`. */
 export const DATABASE = { cores: 4, work: ms(1), connections: 100 } as const;
 
-export const coresOf = (part: PartDesign): number =>
+export const coresOf = (part: ComponentDesign): number =>
   valueOf<number>(part, 'cores') ?? (part.is === 'database' ? DATABASE.cores : 1);
-export const cpuOf = (part: PartDesign) => ({ cpu: { servers: coresOf(part) } });
+export const cpuOf = (part: ComponentDesign) => ({ cpu: { servers: coresOf(part) } });

@@ -1,7 +1,7 @@
 /** Builds the checks of a YAML design that are about one component: a store, a queue, a payment service and so on. */
 import type { Check, NodeRef } from '../../sim/index.ts';
 import type { BacklogSource } from '../checks/backlog.ts';
-import type { PartDesign } from '../language/topology.ts';
+import type { ComponentDesign } from '../language/topology.ts';
 import type { Models } from '../models.ts';
 import type { RequestScope } from '../checks/request-scope.ts';
 import { componentName, type Reach, type Routes } from './routes.ts';
@@ -14,12 +14,12 @@ export interface Subject {
   /** The title of the check. */
   readonly name: string;
   /** The component, or its first shard. */
-  readonly part: PartDesign;
+  readonly part: ComponentDesign;
   /** The check's target value. */
   readonly target: unknown;
   /** If set, only the requests of this client group are checked. */
-  readonly clients?: PartDesign;
-  readonly parts: readonly PartDesign[];
+  readonly clients?: ComponentDesign;
+  readonly parts: readonly ComponentDesign[];
   readonly nodes: ReadonlyMap<string, readonly NodeRef[]>;
   readonly routes: Routes;
 }
@@ -32,38 +32,39 @@ interface ComponentCheck {
 
 const nodesOf = ({ nodes }: Subject, name: string): readonly NodeRef[] => nodes.get(name) ?? [];
 const nodeOf = (subject: Subject, name = subject.part.name): NodeRef => nodesOf(subject, name)[0] as NodeRef;
-const refsOf = (subject: Subject, parts: readonly PartDesign[]): readonly NodeRef[] =>
+const refsOf = (subject: Subject, parts: readonly ComponentDesign[]): readonly NodeRef[] =>
   parts.flatMap(({ name }) => nodesOf(subject, name));
 
 /** Leaves out empty lists, so that `orrery explain` prints only what matters. */
 const compact = (scope: Readonly<Record<string, readonly NodeRef[]>>): RequestScope =>
   Object.fromEntries(Object.entries(scope).filter(([, nodes]) => nodes.length > 0));
 
-const isChecked = ({ clients }: Subject, source: PartDesign): boolean => clients === undefined || clients === source;
+const isChecked = ({ clients }: Subject, source: ComponentDesign): boolean =>
+  clients === undefined || clients === source;
 
 /** The sources whose writes reach `target`. */
-const sourcesOf = ({ routes, part }: Subject, target = componentName(part)): readonly PartDesign[] =>
+const sourcesOf = ({ routes, part }: Subject, target = componentName(part)): readonly ComponentDesign[] =>
   routes.writers.filter((source) => routes.reach(source, target) !== 'never');
 
 /** Splits `sources` into those whose writes are certain to arrive and the others. */
 function writersAmong(
   subject: Subject,
-  sources: readonly PartDesign[],
-  isCertain: (source: PartDesign) => boolean,
+  sources: readonly ComponentDesign[],
+  isCertain: (source: ComponentDesign) => boolean,
 ): { readonly writers: readonly NodeRef[]; readonly possibleWriters: readonly NodeRef[] } {
   const uncertain = sources.filter((source) => !isCertain(source));
   return { writers: refsOf(subject, sources.filter(isCertain)), possibleWriters: refsOf(subject, uncertain) };
 }
 
 function deliveryScope(subject: Subject, target = componentName(subject.part)): RequestScope {
-  const isCertain = (source: PartDesign): boolean =>
+  const isCertain = (source: ComponentDesign): boolean =>
     isChecked(subject, source) && subject.routes.reach(source, target) === 'always';
   return compact(writersAmong(subject, sourcesOf(subject, target), isCertain));
 }
 
 const receivesWrites = (subject: Subject): boolean => sourcesOf(subject).some((source) => isChecked(subject, source));
 
-function backlogIn(part: PartDesign, subject: Subject): readonly BacklogSource[] {
+function backlogIn(part: ComponentDesign, subject: Subject): readonly BacklogSource[] {
   const node = nodeOf(subject, part.name);
   switch (part.is) {
     case 'queue':
@@ -82,7 +83,7 @@ function backlogIn(part: PartDesign, subject: Subject): readonly BacklogSource[]
         },
       ];
     case 'processor': {
-      const log = subject.parts.find(({ name }) => name === followed(part)) as PartDesign;
+      const log = subject.parts.find(({ name }) => name === followed(part)) as ComponentDesign;
       const [coordinator, brokers] = [nodeOf(subject, `${log.name}.groups`), nodesOf(subject, `${log.name}.brokers`)];
       const topics = { input: topicOf(log), output: topicOf(part) };
       return [
@@ -104,16 +105,17 @@ function backlogOf(subject: Subject, target = subject.part.name): { readonly bac
 function effectsAt(subject: Subject, use: Models): ReturnType<Models['charges']> {
   const { part, routes } = subject;
   if (part.is === 'payments') return use.charges(nodeOf(subject));
-  if (part.is === 'endpoint') return use.heardEvents(nodeOf(subject));
-  if (part.is === 'courier') return use.thingsSent(nodeOf(subject));
-  if (part.is === 'processor') return use.loggedAnswers(nodesOf(subject, `${followed(part)}.brokers`), topicOf(part));
+  if (part.is === 'endpoint') return use.receivedWebhooks(nodeOf(subject));
+  if (part.is === 'courier') return use.courierDeliveries(nodeOf(subject));
+  if (part.is === 'processor')
+    return use.processorOutputs(nodesOf(subject, `${followed(part)}.brokers`), topicOf(part));
   return use.inboxEffects(nodesOf(subject, routes.callee(part, 'database')?.name ?? ''), part.name);
 }
 
 const effects: ComponentCheck = {
   applies: receivesWrites,
   build: (subject, use) =>
-    use.effectsOnce({
+    use.exactlyOnceEffects({
       name: subject.name,
       scope: deliveryScope(subject),
       effects: effectsAt(subject, use),
@@ -122,14 +124,14 @@ const effects: ComponentCheck = {
 };
 
 /** Workers without a queue write under keys that the history does not record. */
-const clientsThatWrite = (subject: Subject): readonly PartDesign[] =>
+const clientsThatWrite = (subject: Subject): readonly ComponentDesign[] =>
   sourcesOf(subject).filter((source) => source.is === 'clients');
 
-const waitsForStore = ({ routes, part }: Subject, source: PartDesign): boolean =>
+const waitsForStore = ({ routes, part }: Subject, source: ComponentDesign): boolean =>
   routes.reach(source, componentName(part), { waited: true }) === 'always';
 
 /** The queue workers that complete a job only after the store has acknowledged its write. */
-const workersOf = (subject: Subject): readonly PartDesign[] =>
+const workersOf = (subject: Subject): readonly ComponentDesign[] =>
   subject.parts.filter((part) => part.values['takes from'] !== undefined && waitsForStore(subject, part));
 
 const writes: ComponentCheck = {
@@ -171,7 +173,7 @@ const writes: ComponentCheck = {
 };
 
 /** The client groups whose reads return the values of this component. */
-function readersOf({ routes, part }: Subject): readonly PartDesign[] {
+function readersOf({ routes, part }: Subject): readonly ComponentDesign[] {
   return routes.readers.filter((source) => {
     const store = routes.readSource(source);
     return store !== undefined && componentName(store) === componentName(part);
@@ -190,7 +192,7 @@ const reads: ComponentCheck = {
         : [part.is === 'projection' ? followed(part) : componentName(part)];
     // An outbox service keeps a command, and a write that arrives as a job, in a row of its own instead of under its key.
     const waited = database !== undefined;
-    const reaches = (source: PartDesign): readonly Reach[] =>
+    const reaches = (source: ComponentDesign): readonly Reach[] =>
       waited && routes.sendsCommands(source)
         ? []
         : entrances.map((entrance) => routes.reach(source, entrance, { waited }));
@@ -200,7 +202,8 @@ const reads: ComponentCheck = {
         source.is === 'clients' && (readers.includes(source) || reaches(source).some((one) => one !== 'never')),
     );
     // A client expects to read its own acknowledged writes, wherever the design sends them.
-    const isCertain = (source: PartDesign): boolean => readers.includes(source) || reaches(source).includes('always');
+    const isCertain = (source: ComponentDesign): boolean =>
+      readers.includes(source) || reaches(source).includes('always');
     const checkedReaders = readers.filter((source) => isChecked(subject, source));
     const scope = compact({ ...writersAmong(subject, sources, isCertain), readers: refsOf(subject, checkedReaders) });
     return use.withinScope(scope, use.linearizable(use.register(), { name }));
@@ -215,7 +218,7 @@ export const COMPONENT_CHECKS: Readonly<Record<string, ComponentCheck>> = {
   messages: {
     applies: receivesWrites,
     build: (subject, use) =>
-      use.messagesKept({
+      use.noMessageLost({
         name: subject.name,
         scope: deliveryScope(subject),
         queue: nodeOf(subject),
@@ -234,8 +237,8 @@ export const COMPONENT_CHECKS: Readonly<Record<string, ComponentCheck>> = {
       const stream = followed(part);
       const sources = nodesOf(subject, stream);
       const recorded = { scope: deliveryScope(subject, stream), effects: use.streamedEvents(sources[0] as NodeRef) };
-      return use.restingOn(
-        use.effectsOnce({ name, ...recorded, ...backlogOf(subject, stream) }),
+      return use.withPrecondition(
+        use.exactlyOnceEffects({ name, ...recorded, ...backlogOf(subject, stream) }),
         use.windowsAddUp({
           name,
           sources,
@@ -258,7 +261,7 @@ export const COMPONENT_CHECKS: Readonly<Record<string, ComponentCheck>> = {
     build(subject, use) {
       const { name, part, parts } = subject;
       const shards = parts.filter((one) => componentName(one) === componentName(part));
-      return use.noLateWriter({ name, store: shards.length === 1 ? nodeOf(subject) : refsOf(subject, shards) });
+      return use.noStaleLockWrites({ name, store: shards.length === 1 ? nodeOf(subject) : refsOf(subject, shards) });
     },
   },
 };

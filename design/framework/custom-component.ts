@@ -3,7 +3,7 @@ import type { NodeOptions, NodeRef } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../../models/base/component-request.ts';
 import type { DownstreamCall } from '../../models/server/server-options.ts';
 
-export interface OwnPartSite {
+export interface CustomComponentContext {
   /** The copy that is made. */
   readonly self: NodeRef;
   /** All copies of the part. */
@@ -15,8 +15,8 @@ export interface OwnPartSite {
 }
 
 /** Makes one node. Its actor answers `ask`, in `flows` or `doors`, if others call it. */
-export type OwnPart = (site: OwnPartSite) => NodeOptions<never, ComponentProtocol>;
+export type CustomComponent = (site: CustomComponentContext) => NodeOptions<never, ComponentProtocol>;
 
 /** For the types: `export default defineComponent(({ calls }) => serverNode({ calls }))`. */
-export const defineComponent = <S, P>(make: (site: OwnPartSite) => NodeOptions<S, P>): OwnPart =>
-  make as unknown as OwnPart;
+export const defineComponent = <S, P>(make: (site: CustomComponentContext) => NodeOptions<S, P>): CustomComponent =>
+  make as unknown as CustomComponent;

@@ -1,5 +1,5 @@
 /** Where the requests of a YAML design go: which components a client's writes reach, and which store answers its reads. */
-import type { CallDesign, PartDesign } from '../language/topology.ts';
+import type { CallDesign, ComponentDesign } from '../language/topology.ts';
 import { BUFFERS, doesThings } from '../requests.ts';
 
 /** Whether a request that succeeded has reached, or will reach, a component. */
@@ -28,17 +28,17 @@ interface RouteFilter {
 }
 
 /** Returns the name under which the design lists a component. Shards have the name of their store. */
-export const componentName = (part: PartDesign): string => part.of ?? part.name;
+export const componentName = (part: ComponentDesign): string => part.of ?? part.name;
 
 export class Routes {
-  private readonly parts: readonly PartDesign[];
-  private readonly named: ReadonlyMap<string, PartDesign>;
+  private readonly parts: readonly ComponentDesign[];
+  private readonly named: ReadonlyMap<string, ComponentDesign>;
 
   /** The consumers and followers of each component. */
-  private readonly consumers = new Map<unknown, PartDesign[]>();
-  private readonly tables = new Map<string, ReadonlyMap<PartDesign, Reach>>();
+  private readonly consumers = new Map<unknown, ComponentDesign[]>();
+  private readonly tables = new Map<string, ReadonlyMap<ComponentDesign, Reach>>();
 
-  constructor(parts: readonly PartDesign[]) {
+  constructor(parts: readonly ComponentDesign[]) {
     this.parts = parts;
     this.named = new Map(parts.map((part) => [part.name, part]));
     for (const part of parts) {
@@ -48,7 +48,7 @@ export class Routes {
   }
 
   /** The components that create writes or jobs: clients that do not only read, and workers that have no queue. */
-  get writers(): readonly PartDesign[] {
+  get writers(): readonly ComponentDesign[] {
     return this.parts.filter((part) =>
       part.is === 'clients'
         ? this.readShare(part) < 1
@@ -57,12 +57,12 @@ export class Routes {
   }
 
   /** The clients that send reads. */
-  get readers(): readonly PartDesign[] {
+  get readers(): readonly ComponentDesign[] {
     return this.parts.filter((part) => part.is === 'clients' && this.readShare(part) > 0);
   }
 
   /** Whether the writes of `source` reach the component `target`. */
-  reach(source: PartDesign, target: string, { waited = false, keyed = false }: RouteFilter = {}): Reach {
+  reach(source: ComponentDesign, target: string, { waited = false, keyed = false }: RouteFilter = {}): Reach {
     const ends = waited ? BUFFERS : keyed ? REKEYING : [];
     const key = `${waited} ${keyed} ${target}`;
     let table = this.tables.get(key);
@@ -71,14 +71,14 @@ export class Routes {
   }
 
   /** The components that a write passes on its way to `target`, including `target`. */
-  upstreamOf(target: string): readonly PartDesign[] {
+  upstreamOf(target: string): readonly ComponentDesign[] {
     return this.parts.filter((part) => this.reach(part, target) !== 'never');
   }
 
   /** The component whose values the reads of `clients` return. Undefined if they return no stored value, or those of several components. */
-  readSource(clients: PartDesign): PartDesign | undefined {
-    const known = new Map<PartDesign, PartDesign | undefined>();
-    const from = (part: PartDesign | undefined): PartDesign | undefined => {
+  readSource(clients: ComponentDesign): ComponentDesign | undefined {
+    const known = new Map<ComponentDesign, ComponentDesign | undefined>();
+    const from = (part: ComponentDesign | undefined): ComponentDesign | undefined => {
       if (part === undefined || REGISTERS.includes(part.is)) return part;
       if (BUFFERS.includes(part.is)) return undefined;
       if (known.has(part)) return known.get(part);
@@ -93,27 +93,27 @@ export class Routes {
   }
 
   /** The first component of this type that `part` calls. */
-  callee(part: PartDesign, is: string): PartDesign | undefined {
+  callee(part: ComponentDesign, is: string): ComponentDesign | undefined {
     return part.calls.map(({ to }) => this.named.get(to)).find((one) => one?.is === is);
   }
 
   /** Whether the requests of `clients` are commands, which have an id, instead of reads and writes of keys. */
-  sendsCommands(clients: PartDesign): boolean {
+  sendsCommands(clients: ComponentDesign): boolean {
     return doesThings(clients, this.named);
   }
 
-  private readShare(clients: PartDesign): number {
+  private readShare(clients: ComponentDesign): number {
     return this.sendsCommands(clients) ? 0 : ((clients.values['reads'] as number | undefined) ?? 1);
   }
 
-  private consumersOf(name: unknown): readonly PartDesign[] {
+  private consumersOf(name: unknown): readonly ComponentDesign[] {
     return this.consumers.get(name) ?? [];
   }
 
   /** Iterates to a fixed point, because routes can form a cycle: a worker can feed its own queue. */
-  private reachTable(target: string, ends: readonly string[]): ReadonlyMap<PartDesign, Reach> {
-    const table = new Map<PartDesign, Reach>();
-    const from = (part: PartDesign): Reach => table.get(part) ?? 'never';
+  private reachTable(target: string, ends: readonly string[]): ReadonlyMap<ComponentDesign, Reach> {
+    const table = new Map<ComponentDesign, Reach>();
+    const from = (part: ComponentDesign): Reach => table.get(part) ?? 'never';
     for (let hasChanged = true; hasChanged;) {
       hasChanged = false;
       for (const part of this.parts.toReversed()) {
@@ -126,7 +126,7 @@ export class Routes {
     return table;
   }
 
-  private onward(part: PartDesign, from: (next: PartDesign) => Reach): Reach {
+  private onward(part: ComponentDesign, from: (next: ComponentDesign) => Reach): Reach {
     const called = (): Reach[] => part.calls.map((call) => this.alongCall(call, from));
     switch (part.is) {
       case 'balancer':
@@ -152,7 +152,7 @@ export class Routes {
     }
   }
 
-  private alongCall({ to, values }: CallDesign, from: (next: PartDesign) => Reach): Reach {
+  private alongCall({ to, values }: CallDesign, from: (next: ComponentDesign) => Reach): Reach {
     const callee = this.named.get(to);
     if (callee === undefined || values['for'] === 'reads') return 'never';
     const reach = from(callee);
@@ -160,12 +160,12 @@ export class Routes {
   }
 
   /** The followers of an event store that receive events of this type. */
-  private subscribers(store: unknown, type: unknown): readonly PartDesign[] {
+  private subscribers(store: unknown, type: unknown): readonly ComponentDesign[] {
     return this.consumersOf(store).filter(({ values }) => (values['reacts to'] ?? 'asked') === type);
   }
 
   /** The next stop of an outbox service's events: the relays of its database, or its queue. */
-  private publishersOf(service: PartDesign): readonly PartDesign[] {
+  private publishersOf(service: ComponentDesign): readonly ComponentDesign[] {
     if ((service.values['tells'] ?? 'by outbox') !== 'by outbox') return [this.callee(service, 'queue') ?? []].flat();
     const database = this.callee(service, 'database');
     return this.parts.filter((part) => part.is === 'relay' && this.callee(part, 'database') === database);

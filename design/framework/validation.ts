@@ -1,6 +1,6 @@
 /** What is known of a document whose names are looked up. */
-import type { Design, PartDesign } from '../language/topology.ts';
-import { meant } from '../core/suggestions.ts';
+import type { Design, ComponentDesign } from '../language/topology.ts';
+import { didYouMean } from '../core/suggestions.ts';
 
 export interface Inconsistency {
   readonly path: string;
@@ -19,7 +19,7 @@ export interface Known extends Design {
   readonly unread: Unread;
 }
 
-export const partNamed = ({ parts }: Design, name: string): PartDesign | undefined =>
+export const partNamed = ({ parts }: Design, name: string): ComponentDesign | undefined =>
   parts.find((part) => part.name === name);
 export const namesOf = ({ parts, unread }: Known): readonly string[] => [
   ...parts.map(({ name }) => name),
@@ -29,7 +29,7 @@ export const namesOf = ({ parts, unread }: Known): readonly string[] => [
 export function noPart(name: string, design: Known): string | undefined {
   const names = namesOf(design);
   if (names.includes(name)) return undefined;
-  return `there is no part ${name}${meant(name, names) || `; there are ${names.join(', ')}`}`;
+  return `there is no part ${name}${didYouMean(name, names) || `; there are ${names.join(', ')}`}`;
 }
 export const told = (path: string, message: string | undefined): Inconsistency[] =>
   message === undefined ? [] : [{ path, message }];

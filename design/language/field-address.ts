@@ -2,7 +2,7 @@
 import { storedKey } from '../aliases.ts';
 import { PROMISES } from '../core/scoped-target.ts';
 import { DOCUMENT, NETWORK } from './top-level.ts';
-import type { Design, FieldAddress, PartDesign } from './topology.ts';
+import type { Design, FieldAddress, ComponentDesign } from './topology.ts';
 import { faultFields } from './fault-target.ts';
 import { field, type Fields } from '../core/field.ts';
 import type { FieldSite } from './field-value.ts';
@@ -55,7 +55,7 @@ function tableAt(design: Design, { section, part, to, index }: FieldAddress): re
     return [section, fault === undefined ? {} : faultFields(fault.kind)];
   }
   if (to !== undefined) return ['call', CALL];
-  const { is } = design.parts.find(({ name }) => name === part) as PartDesign;
+  const { is } = design.parts.find(({ name }) => name === part) as ComponentDesign;
   return [is, { ...partFields(is), calls: CALLS, ...(Object.hasOwn(design.uses, is) ? { with: OPTIONS } : {}) }];
 }
 

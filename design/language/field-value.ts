@@ -1,6 +1,6 @@
 /** Reads the value of one field. The file, its variants and parameters all go through here, so they accept the same values. */
 import { storedValue } from '../aliases.ts';
-import { isNamed } from '../core/scoped-target.ts';
+import { isScoped } from '../core/scoped-target.ts';
 import type { FieldKey } from '../core/field.ts';
 import { fieldLimit } from '../core/limits.ts';
 import { specialValues, takesAnyText } from '../core/special-values.ts';
@@ -38,7 +38,7 @@ export function readFieldValue(site: FieldSite, given: unknown): FieldValue {
     if (found !== undefined) return { value: special.get(found) };
     if (value === undefined) return { expected: `${word.says}${alternatives(special, text)}` };
   }
-  if (site.isScoped && isNamed(value)) return { expected: 'a target without further names' };
+  if (site.isScoped && isScoped(value)) return { expected: 'a target without further names' };
   const limit = fieldLimit(site);
   return limit !== undefined && limit.amountOf(value) > limit.most ? { expected: `at most ${limit.text}` } : { value };
 }

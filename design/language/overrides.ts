@@ -1,12 +1,12 @@
 /** Applies parameters to a design. The result is the design that the file would describe with those values written in it. */
 import { ConfigError } from '../../sim/index.ts';
-import { CHECKED_TYPES, checkedTypeOf, isNamed } from '../core/scoped-target.ts';
+import { CHECKED_TYPES, checkedTypeOf, isScoped } from '../core/scoped-target.ts';
 import { DEFAULT_RUN } from './top-level.ts';
-import type { Design, FaultDesign, FieldAddress, PartDesign, Values } from './topology.ts';
+import type { Design, FaultDesign, FieldAddress, ComponentDesign, Values } from './topology.ts';
 import { targetField } from './fault-target.ts';
 import { addressOf, isOption, paramName, paramNames, siteAt } from './field-address.ts';
 import { readFieldText, VARIANTS, type FieldSite } from './field-value.ts';
-import { meant } from '../core/suggestions.ts';
+import { didYouMean } from '../core/suggestions.ts';
 import type { Replicas } from '../core/value-types.ts';
 import { parseValue } from '../core/yaml-tree.ts';
 
@@ -19,14 +19,14 @@ export function resolveParam(design: Design, name: string, value: unknown, field
   const siblings = known.filter((one) => one.startsWith(owner) && !one.includes('.', owner.length));
   const fields = siblings.map((one) => one.slice(owner.length));
   if (owner !== '' && fields.length > 0) {
-    const suggestion = meant(name.slice(owner.length), fields).replace('mean ', `mean ${owner}`);
+    const suggestion = didYouMean(name.slice(owner.length), fields).replace('mean ', `mean ${owner}`);
     throw new ConfigError(field, value, `a field of ${owner.slice(0, -1)}: ${fields.join(', ')}${suggestion}`);
   }
   const faults = design.faults.length === 0 ? [] : ['faults.0.at'];
   const examples = [known[0], ...faults, 'promises.latency', 'network.latency', 'run'];
   const sameField = known.filter((one) => one.endsWith(`.${name}`));
   const suggestion =
-    sameField.length > 0 ? `; did you mean ${sameField.slice(0, 3).join(' or ')}?` : meant(name, known);
+    sameField.length > 0 ? `; did you mean ${sameField.slice(0, 3).join(' or ')}?` : didYouMean(name, known);
   throw new ConfigError(field, value, `the name of a field of the design, such as ${examples.join(', ')}${suggestion}`);
 }
 
@@ -82,7 +82,7 @@ function withNested(given: unknown, [key, ...rest]: readonly string[], value: un
     : { ...values, [key]: inner };
 }
 
-function partWith(part: PartDesign, { address, text, value }: Setting): PartDesign {
+function partWith(part: ComponentDesign, { address, text, value }: Setting): ComponentDesign {
   const { to, field } = address;
   if (to !== undefined) {
     if (!part.calls.some((call) => call.to === to)) {
@@ -112,7 +112,7 @@ const faultWith = (fault: FaultDesign, field: string, value: unknown): FaultDesi
 /** Sets the target of a check for one scope. A check without scopes keeps its target for all other components that it covers. */
 function withScope({ parts }: Design, name: string, check: unknown, scope: string, target: unknown): unknown {
   const covered = parts.filter((part) => check !== undefined && CHECKED_TYPES[name]?.includes(checkedTypeOf(part)));
-  const before = isNamed(check) ? check.scopes : Object.fromEntries(covered.map((part) => [part.name, check]));
+  const before = isScoped(check) ? check.scopes : Object.fromEntries(covered.map((part) => [part.name, check]));
   const scopes = withValue(before, scope, target);
   return Object.keys(scopes).length === 0 ? null : { scopes };
 }
@@ -145,10 +145,10 @@ function designWith(design: Design, setting: Setting): Design {
 
 /** A `lag` in the file applies to asynchronous replicas only, so it goes when a variant or a parameter chooses others. */
 function withoutUnusedLag(
-  part: PartDesign,
+  part: ComponentDesign,
   varied: readonly FieldAddress[],
   given: readonly FieldAddress[],
-): PartDesign {
+): ComponentDesign {
   const has = (addresses: readonly FieldAddress[], name: string): boolean =>
     addresses.some((address) => address.part === part.name && address.field === name);
   const isUnused =

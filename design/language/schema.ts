@@ -67,7 +67,7 @@ const OWN_PART: Schema = {
   properties: { is: { type: 'string', not: { enum: Object.keys(PARTS) } }, calls: CALLS },
 };
 
-export function documentSchema(): Schema {
+export function designSchema(): Schema {
   const parts = Object.entries(PARTS).map(([is, fields]) =>
     objectOf(is, fields, { is: { const: is }, calls: CALLS }, ['is']),
   );

@@ -8,9 +8,9 @@ export interface Design {
   /** µs. */
   readonly run: number;
   readonly seed?: string;
-  readonly parts: readonly PartDesign[];
+  readonly parts: readonly ComponentDesign[];
   readonly faults: readonly FaultDesign[];
-  readonly promises: readonly PromiseDesign[];
+  readonly promises: readonly CheckDesign[];
   /** Names of the promises that are expected to break. */
   readonly broken: readonly string[];
   readonly network: Values;
@@ -25,7 +25,7 @@ export interface Design {
 /** By name of the field. */
 export type Values = Readonly<Record<string, unknown>>;
 
-export interface PartDesign {
+export interface ComponentDesign {
   readonly name: string;
   readonly is: string;
   readonly values: Values;
@@ -47,7 +47,7 @@ export interface FaultDesign {
   readonly values: Values;
 }
 
-export interface PromiseDesign {
+export interface CheckDesign {
   readonly name: string;
   readonly value: unknown;
 }
@@ -92,7 +92,7 @@ export interface Problem extends Place {
 }
 
 /** Names of a part's nodes: its own, or with numbers when there are several. */
-export function nodesOf(part: PartDesign): readonly string[] {
+export function nodesOf(part: ComponentDesign): readonly string[] {
   const { name, is, values } = part;
   const shards = shardsOf(part);
   if (shards.length > 1) return shards.flatMap(nodesOf);
@@ -105,7 +105,7 @@ export function nodesOf(part: PartDesign): readonly string[] {
 }
 
 /** A store with shards is as many stores, each for keys of its own. */
-function shardsOf(part: PartDesign): readonly PartDesign[] {
+function shardsOf(part: ComponentDesign): readonly ComponentDesign[] {
   const { shards = 1, ...values } = part.values as { readonly shards?: number };
   if (shards === 1) return [part];
   return Array.from({ length: shards }, (_, i) => ({ ...part, name: `${part.name}-${i + 1}`, values, of: part.name }));
@@ -119,7 +119,7 @@ const BESIDE: Readonly<Record<string, Readonly<Record<string, number>>>> = {
 };
 
 /** A part and those that come with it, which lie where it does: the log `orders` has `orders.brokers`. */
-export function withImplied(part: PartDesign, { uses }: Pick<Design, 'uses'>): readonly PartDesign[] {
+export function withImplied(part: ComponentDesign, { uses }: Pick<Design, 'uses'>): readonly ComponentDesign[] {
   const { name, is, values } = part;
   const { zones, region, fails, repaired, costs } = values;
   const implied = Object.entries(Object.hasOwn(uses, is) ? {} : (BESIDE[is] ?? {})).map(([word, copies]) => ({
@@ -132,7 +132,7 @@ export function withImplied(part: PartDesign, { uses }: Pick<Design, 'uses'>): r
 }
 
 /** Whoever calls a store with shards calls each of them, for its keys. */
-function divided(parts: readonly PartDesign[]): readonly PartDesign[] {
+function divided(parts: readonly ComponentDesign[]): readonly ComponentDesign[] {
   const shards = new Map(parts.map((part) => [part.name, shardsOf(part)]));
   const callsTo = (call: CallDesign): readonly CallDesign[] => {
     const among = shards.get(call.to) ?? [];
@@ -143,11 +143,11 @@ function divided(parts: readonly PartDesign[]): readonly PartDesign[] {
 }
 
 /** The parts as the parameters have them. */
-export const chosen = (design: Design, params: Values): readonly PartDesign[] =>
+export const chosen = (design: Design, params: Values): readonly ComponentDesign[] =>
   divided(withParams(design, params).parts).flatMap((part) => withImplied(part, design));
 
 /** The nodes of a part, or one of its copies. Where a variant has a single one it is the first; a copy that it does not have is not struck. */
-export const nodesAt = (target: string, parts: readonly PartDesign[]): readonly string[] =>
+export const nodesAt = (target: string, parts: readonly ComponentDesign[]): readonly string[] =>
   target === '*'
     ? ['*']
     : parts.flatMap((part) => {

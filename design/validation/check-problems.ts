@@ -1,8 +1,8 @@
 /** Validates the `promises` and `expect` of a YAML design against its components. */
-import { CHECKED_TYPES, checkedTypeOf, isNamed, SCOPE_TYPES } from '../core/scoped-target.ts';
-import type { Design, PromiseDesign } from '../language/topology.ts';
+import { CHECKED_TYPES, checkedTypeOf, isScoped, SCOPE_TYPES } from '../core/scoped-target.ts';
+import type { Design, CheckDesign } from '../language/topology.ts';
 import { noPart, partNamed, told, type Inconsistency, type Known } from '../framework/validation.ts';
-import { meant } from '../core/suggestions.ts';
+import { didYouMean } from '../core/suggestions.ts';
 
 /** `expect` ignores letter case and treats dashes as spaces. */
 const plain = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]+/g, ' ');
@@ -25,25 +25,25 @@ export function checkProblems(design: Known): Inconsistency[] {
       .filter((name) => !unread.has('promises', name) && !unread.has('', 'promises'))
       .map((name) => ({
         path: 'expect',
-        message: `${name} is not promised${meant(name, names) || `; promised are ${names.join(', ') || 'none'}`}`,
+        message: `${name} is not promised${didYouMean(name, names) || `; promised are ${names.join(', ') || 'none'}`}`,
       })),
   ];
 }
 
 /** The titles of a check's scoped versions, such as `latency (users)`. */
-function scopedTitlesOf({ name, value }: PromiseDesign, { parts }: Pick<Design, 'parts'>): readonly string[] {
-  if (isNamed(value)) return Object.keys(value.scopes).map((scope) => `${name} (${scope})`);
+function scopedTitlesOf({ name, value }: CheckDesign, { parts }: Pick<Design, 'parts'>): readonly string[] {
+  if (isScoped(value)) return Object.keys(value.scopes).map((scope) => `${name} (${scope})`);
   if (['latency', 'recovery', 'reads'].includes(name)) return [];
   const components = parts.filter((part) => CHECKED_TYPES[name]?.includes(checkedTypeOf(part)));
   return components.length < 2 ? [] : components.map((part) => `${name} (${part.name})`);
 }
 
-function targetProblems({ name, value }: PromiseDesign, design: Known): Inconsistency[] {
+function targetProblems({ name, value }: CheckDesign, design: Known): Inconsistency[] {
   const path = `promises.${name}`;
   const types = CHECKED_TYPES[name] ?? [];
   const needed = name === 'locks' ? ['lock service'] : types;
   if (design.unread.parts.length > 0) return [];
-  const scopes = isNamed(value) ? Object.keys(value.scopes) : [];
+  const scopes = isScoped(value) ? Object.keys(value.scopes) : [];
   const allowed = [...types, ...(SCOPE_TYPES[name] ?? [])];
   const namesJobs = scopes.length > 0 && types.includes('clients');
   if (!namesJobs && !design.parts.some((part) => needed.includes(checkedTypeOf(part))))

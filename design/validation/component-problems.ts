@@ -1,15 +1,15 @@
 /** What is wrong between parts: calls that lead nowhere, and parts without others that they need. */
-import type { PartDesign } from '../language/topology.ts';
+import type { ComponentDesign } from '../language/topology.ts';
 import { CALLERS, CALLS_ONLY, PARTS, SAID_OF_CALLS } from '../form.ts';
 import { noPart, partNamed, told, type Inconsistency, type Known } from '../framework/validation.ts';
 import { WARM } from '../framework/calls.ts';
 import type { Replicas } from '../core/value-types.ts';
 
-const isOwn = ({ is }: PartDesign): boolean => !Object.hasOwn(PARTS, is);
+const isOwn = ({ is }: ComponentDesign): boolean => !Object.hasOwn(PARTS, is);
 
 /** The values that a field may have, of a part or of its call to another. */
 export const valuesOf = (
-  { name, values }: Pick<PartDesign, 'name' | 'values'>,
+  { name, values }: Pick<ComponentDesign, 'name' | 'values'>,
   field: string,
   { variants }: Known,
   to?: string,
@@ -35,10 +35,10 @@ const UNCALLED: Readonly<Record<string, string>> = {
 };
 
 /** Who gets the settlement files of a provider. */
-const ledgerOf = (provider: string, { parts }: Known): PartDesign | undefined =>
+const ledgerOf = (provider: string, { parts }: Known): ComponentDesign | undefined =>
   parts.find(({ is, calls }) => is === 'card ledger' && calls.some(({ to }) => to === provider));
 
-export function callProblems(part: PartDesign, design: Known): Inconsistency[] {
+export function callProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   const path = `parts.${part.name}.calls`;
   const { calls, is } = part;
   const callees = CALLS_ONLY[is];
@@ -93,7 +93,7 @@ function kindProblems(path: string, value: unknown, kind: string, design: Known)
   );
 }
 
-export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
+export function partProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   const { name, values } = part;
   const path = `parts.${name}`;
   const found: Inconsistency[] = [
@@ -131,10 +131,10 @@ export function partProblems(part: PartDesign, design: Known): Inconsistency[] {
 }
 
 /** The replication modes that a component has in any of its variants. */
-const modesOf = (part: PartDesign, design: Known): readonly string[] =>
+const modesOf = (part: ComponentDesign, design: Known): readonly string[] =>
   valuesOf(part, 'replicas', design).flatMap((value) => (value as Replicas | undefined)?.mode ?? []);
 
-function strictProblems(part: PartDesign, design: Known): Inconsistency[] {
+function strictProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   const path = `parts.${part.name}`;
   if (!valuesOf(part, 'strict', design).includes(true) || design.unread.has(path, 'replicas')) return [];
   if (modesOf(part, design).some((mode) => mode !== 'async')) return [];
@@ -143,7 +143,7 @@ function strictProblems(part: PartDesign, design: Known): Inconsistency[] {
 }
 
 /** An asynchronous failover can cut the log before the relay's position, and the relay would then skip events. */
-function changeFeedProblems(relay: PartDesign, design: Known): Inconsistency[] {
+function changeFeedProblems(relay: ComponentDesign, design: Known): Inconsistency[] {
   if (!valuesOf(relay, 'reads', design).includes('log')) return [];
   return relay.calls.flatMap(({ to }) => {
     const database = partNamed(design, to);
@@ -154,7 +154,7 @@ function changeFeedProblems(relay: PartDesign, design: Known): Inconsistency[] {
 }
 
 /** Under read committed each page has a snapshot of its own. */
-function snapshotProblems(reader: PartDesign, design: Known): Inconsistency[] {
+function snapshotProblems(reader: ComponentDesign, design: Known): Inconsistency[] {
   const database = partNamed(design, String(reader.values['lists']));
   if (database?.is !== 'database' || !valuesOf(reader, 'by', design).includes('snapshot')) return [];
   if (design.unread.has(`parts.${database.name}`, 'isolation')) return [];
@@ -164,7 +164,7 @@ function snapshotProblems(reader: PartDesign, design: Known): Inconsistency[] {
 }
 
 /** Fields that name a part of a certain kind. */
-function namedProblems(part: PartDesign, design: Known): Inconsistency[] {
+function namedProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   return Object.entries(PARTS[part.is] ?? {}).flatMap(([field, { names: kind }]) =>
     kind === undefined
       ? []
@@ -197,7 +197,7 @@ const NEEDS: readonly Need[] = [
 ];
 
 /** Parts that cannot do without others. */
-function needProblems(part: PartDesign, design: Known): Inconsistency[] {
+function needProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   const { name, is, calls, values } = part;
   const path = `parts.${name}`;
   if (design.unread.has(path, 'calls') || calls.some(({ to }) => partNamed(design, to) === undefined)) return [];
@@ -223,7 +223,7 @@ function needProblems(part: PartDesign, design: Known): Inconsistency[] {
 }
 
 /** A server that gets another version while it runs gets one, and keeps nothing that would go with the old one. */
-function releaseProblems(part: PartDesign, design: Known): Inconsistency[] {
+function releaseProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   const { name } = part;
   const [release, second] = design.parts.filter(
     (one) => one.is === 'release' && valuesOf(one, 'of', design).includes(name),
@@ -242,7 +242,7 @@ function releaseProblems(part: PartDesign, design: Known): Inconsistency[] {
 }
 
 /** What nobody takes out of an outbox stays there. */
-function outboxProblems(part: PartDesign, design: Known): Inconsistency[] {
+function outboxProblems(part: ComponentDesign, design: Known): Inconsistency[] {
   const tells = valuesOf(part, 'tells', design);
   if (design.unread.parts.length > 0 || (tells.length > 0 && !tells.includes('by outbox'))) return [];
   const database = part.calls.find(({ to }) => partNamed(design, to)?.is === 'database')?.to;

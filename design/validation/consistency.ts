@@ -3,7 +3,7 @@
  * read, nothing is missed that may stand there.
  */
 import { checkProblems } from './check-problems.ts';
-import { meant } from '../core/suggestions.ts';
+import { didYouMean } from '../core/suggestions.ts';
 import { nodesOf, withImplied, type Design, type FaultDesign } from '../language/topology.ts';
 import { FAULTS } from '../language/fault-types.ts';
 import { namesOf, noPart, partNamed, type Inconsistency, type Known, type Unread } from '../framework/validation.ts';
@@ -85,7 +85,7 @@ function targetProblems({ kind, on }: FaultDesign, design: Known): string[] {
       known.includes(String(name))
         ? []
         : [
-            `there is no ${target} ${String(name)}${meant(String(name), known) || `; there are ${known.join(', ') || 'none'}`}`,
+            `there is no ${target} ${String(name)}${didYouMean(String(name), known) || `; there are ${known.join(', ') || 'none'}`}`,
           ],
     );
   }

@@ -1,6 +1,6 @@
 /** Limits on totals that several fields make together: nodes, links, requests, periodic events. Nothing here allocates per node. */
 import { s } from '../../sim/index.ts';
-import type { Design, FaultDesign, PartDesign } from '../language/topology.ts';
+import type { Design, FaultDesign, ComponentDesign } from '../language/topology.ts';
 import { FAULTS } from '../language/fault-types.ts';
 import type { Inconsistency } from '../framework/validation.ts';
 import { formatLimit, LIMITS } from '../core/limits.ts';
@@ -17,7 +17,7 @@ export function sizeProblems(design: Design): readonly Inconsistency[] {
   const nodes = [...sizes.values()].reduce((sum, count) => sum + count, 0);
   const sizeOf = (name: unknown): number => (name === '*' ? nodes : (sizes.get(String(name)) ?? 1));
   const faults = [...design.faults.entries()].filter(([, fault]) => !isDisabled(fault));
-  const each = (shares: (part: PartDesign) => readonly Share[]): readonly Share[] => design.parts.flatMap(shares);
+  const each = (shares: (part: ComponentDesign) => readonly Share[]): readonly Share[] => design.parts.flatMap(shares);
   const totals: readonly (readonly [what: string, limit: number, shares: readonly Share[]])[] = [
     ['nodes', LIMITS.nodes, each((part) => [[sizePath(part), nodeCount(part)]])],
     ['links between nodes (callers × callees)', LIMITS.links, each((part) => links(part, sizeOf))],
@@ -49,23 +49,23 @@ export function sizeProblems(design: Design): readonly Inconsistency[] {
 
 type SizeOf = (name: unknown) => number;
 
-const numberAt = ({ values }: Pick<PartDesign, 'values'>, field: string): number | undefined =>
+const numberAt = ({ values }: Pick<ComponentDesign, 'values'>, field: string): number | undefined =>
   typeof values[field] === 'number' ? values[field] : undefined;
 
 /** The nodes of one shard. */
-function groupSize(part: PartDesign): number {
+function groupSize(part: ComponentDesign): number {
   const replicas = part.values['replicas'] as Replicas | undefined;
   return replicas === undefined ? (numberAt(part, 'copies') ?? 1) : replicas.count + 1;
 }
 
-const nodeCount = (part: PartDesign): number => groupSize(part) * (numberAt(part, 'shards') ?? 1);
+const nodeCount = (part: ComponentDesign): number => groupSize(part) * (numberAt(part, 'shards') ?? 1);
 
-function sizePath({ name, values }: PartDesign): string {
+function sizePath({ name, values }: ComponentDesign): string {
   const field = ['shards', 'copies', 'replicas'].find((one) => values[one] !== undefined);
   return field === undefined ? `parts.${name}` : `parts.${name}.${field}`;
 }
 
-function links(part: PartDesign, sizeOf: SizeOf): readonly Share[] {
+function links(part: ComponentDesign, sizeOf: SizeOf): readonly Share[] {
   const { name, is, calls, values } = part;
   const knowsPeers = is === 'lock service' || values['replicas'] !== undefined;
   return [
@@ -74,7 +74,7 @@ function links(part: PartDesign, sizeOf: SizeOf): readonly Share[] {
   ];
 }
 
-function requests(part: PartDesign, { run, faults }: Design): readonly Share[] {
+function requests(part: ComponentDesign, { run, faults }: Design): readonly Share[] {
   const steps = part.values['rate'] as RateSteps | undefined;
   if (part.is !== 'clients' || steps === undefined) return [];
   const end = Math.min(run, numberAt(part, 'until') ?? run - s(1));
@@ -102,12 +102,12 @@ function requests(part: PartDesign, { run, faults }: Design): readonly Share[] {
   return [[`parts.${part.name}.rate`, between(0, end)], ...extra];
 }
 
-const jobs = (part: PartDesign): readonly Share[] =>
+const jobs = (part: ComponentDesign): readonly Share[] =>
   part.is === 'workers' ? [[`parts.${part.name}.at once`, nodeCount(part) * (numberAt(part, 'at once') ?? 1)]] : [];
 
 const INTERVALS = ['probes', 'every', 'checkpoints', 'settles', 'idle', 'failover'];
 
-function ticks(part: PartDesign, run: number, sizeOf: SizeOf): readonly Share[] {
+function ticks(part: ComponentDesign, run: number, sizeOf: SizeOf): readonly Share[] {
   const targets = part.calls.reduce((sum, { to }) => sum + sizeOf(to), 0);
   return INTERVALS.flatMap((field): Share[] => {
     const interval = numberAt(part, field);
@@ -129,7 +129,7 @@ function repeats(fault: FaultDesign, i: number, run: number, sizeOf: SizeOf): re
   return cycle === 0 ? [] : [[`faults.${i}`, (lasts / cycle) * targetCount(fault, sizeOf)]];
 }
 
-function overlap(part: PartDesign): readonly Share[] {
+function overlap(part: ComponentDesign): readonly Share[] {
   const [size, slides] = [numberAt(part, 'size'), numberAt(part, 'slides')];
   return size === undefined || slides === undefined ? [] : [[`parts.${part.name}.slides`, size / slides]];
 }

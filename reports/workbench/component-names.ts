@@ -1,8 +1,8 @@
 /** Which part of the document a box of the map is. */
-import type { Design, PartDesign } from '../../design/index.ts';
+import type { Design, ComponentDesign } from '../../design/index.ts';
 import type { MapData, MapPart } from '../map/map-data.ts';
 
-export const partOf = ({ parts }: Design, { nodes }: MapPart): PartDesign | undefined =>
+export const partOf = ({ parts }: Design, { nodes }: MapPart): ComponentDesign | undefined =>
   parts.find((part) => nodes.some(({ id }) => id === part.name || id.startsWith(`${part.name}.`)));
 
 /** Workers ask, too, but nobody waits for them. */

@@ -1,5 +1,5 @@
 /** Answers and latency over time, with the faults as bands. Drawn once for a run and a width: what stands at an instant is the page's to move. */
-import { isNamed } from '../../design/core/scoped-target.ts';
+import { isScoped } from '../../design/core/scoped-target.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { around } from '../map/bins.ts';
@@ -136,7 +136,7 @@ function latencyOf({ map, latency }: Outcome, design: Design, { x, width }: Scal
   const known = [...latency.half, ...latency.most].filter((value) => value !== null && value > 0) as number[];
   const promised = design.promises.find(({ name }) => name === 'latency')?.value;
   // With a limit for each client group, the chart shows the strictest.
-  const targets = (isNamed(promised) ? Object.values(promised.scopes) : [promised ?? []].flat()) as {
+  const targets = (isScoped(promised) ? Object.values(promised.scopes) : [promised ?? []].flat()) as {
     within: number;
   }[];
   const within = targets.length === 0 ? undefined : Math.min(...targets.map((target) => target.within));

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError, run, SimulationError } from '../../sim/index.ts';
-import { designToTypeScript, machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { designToTypeScript, machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 import { paramNames } from '../../design/language/field-address.ts';
 import { designIn, problemPlaces, scenarioIn, SMALL_DESIGNS } from './small-designs.ts';
 
@@ -191,7 +191,7 @@ describe('no input causes an internal error', () => {
   }
 
   function useInEveryWay(source: string, params: Record<string, string> = {}): void {
-    const { design, problems } = readDocument(source, 'design');
+    const { design, problems } = parseDesign(source, 'design');
     for (const { line, column } of problems) expect(Math.min(line, column)).toBeGreaterThanOrEqual(1);
     if (problems.length > 0) return;
     const carried = JSON.parse(JSON.stringify(design));

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
-import { readDocument, scenarioOf } from '../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../design/index.ts';
 
 function scheduleOf(fault: string): readonly Record<string, unknown>[] {
-  const { design, problems } = readDocument(
+  const { design, problems } = parseDesign(
     `question: x
 run: 3s
 parts:

@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
-import { designFromCompose, readDocument, scenarioOf } from '../../design/index.ts';
+import { designFromCompose, parseDesign, scenarioOf } from '../../design/index.ts';
 
 const designIn = (source) => {
-  const { design, problems } = readDocument(source, 'design');
+  const { design, problems } = parseDesign(source, 'design');
   expect(problems).toEqual([]);
   return design;
 };
 const exampleOf = (file) => designIn(readFileSync(`examples/designs/${file}.yaml`, 'utf8'));
 const complaintsOf = (parts) =>
-  readDocument(
+  parseDesign(
     `question: x\nparts:\n  app: { is: clients, rate: 5/s, calls: a }\n  ${parts.join('\n  ')}\n`,
     'x',
   ).problems.map(({ path, message }) => `${path}: ${message}`);

@@ -1,13 +1,13 @@
 /** What a site grows by: shards, a content delivery network, sessions, somebody who watches. */
 import { expect, test } from '@jest/globals';
 import { crash, run, s, schedule, type RunResult } from '../../sim/index.ts';
-import { machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 
 const CLIENTS = 'users: { is: clients, rate: 100/s, reads: 50%, keys: 40, calls: first }';
 
 function ran(parts: readonly string[], more: readonly string[] = [], dead: readonly string[] = []): RunResult {
   const source = ['question: x', 'run: 5s', 'parts:', ...[CLIENTS, ...parts].map((part) => `  ${part}`), ...more];
-  const { design, problems } = readDocument(source.join('\n'), 'growth');
+  const { design, problems } = parseDesign(source.join('\n'), 'growth');
   expect(problems).toEqual([]);
   const faults = schedule(dead.map((node) => crash({ node, at: s(2), for: s(2) })));
   return run(scenarioOf(design), { seed: '1', faults });
@@ -64,7 +64,7 @@ test('a server that was restarted has nobody’s session any more', () => {
 
 test('machines of two regions are in different places, whatever their zones are called', () => {
   const parts = ['a: { is: server, region: east }', 'b: { is: server, region: west, zones: [x, y], copies: 2 }'];
-  const { design } = readDocument(`question: x\nparts:\n  ${CLIENTS}\n  ${parts.join('\n  ')}\n`, 'x');
+  const { design } = parseDesign(`question: x\nparts:\n  ${CLIENTS}\n  ${parts.join('\n  ')}\n`, 'x');
   expect(machinesOf(design).map(({ zones }) => zones)).toEqual([['east/'], ['west/x', 'west/y']]);
 });
 
@@ -85,7 +85,7 @@ test('a monitor wakes somebody when the site is away, and nobody else', () => {
 
 test('clients cannot tell which shard has a key', () => {
   const source = `question: x\nparts:\n  ${CLIENTS}\n  first: { is: store, shards: 2 }\n`;
-  expect(readDocument(source, 'x').problems.map(({ message }) => message)).toEqual([
+  expect(parseDesign(source, 'x').problems.map(({ message }) => message)).toEqual([
     'clients: cannot tell which shard has a key: put a server before first',
   ]);
 });

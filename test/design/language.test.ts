@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { FAULT_KINDS, run } from '../../sim/index.ts';
-import { designFromCompose, designToTypeScript, readDocument, scenarioOf } from '../../design/index.ts';
+import { designFromCompose, designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
 import { PROMISES } from '../../design/core/scoped-target.ts';
 import { NETWORK } from '../../design/language/top-level.ts';
 import { FAULTS } from '../../design/language/fault-types.ts';
@@ -25,11 +25,11 @@ promises:
 `;
 
 const complaints = (source) =>
-  readDocument(source, 'design').problems.map(
+  parseDesign(source, 'design').problems.map(
     ({ line, column, path, message }) => `${line}:${column} ${path}: ${message}`,
   );
 const scenarioIn = (source) => {
-  const { design, problems } = readDocument(source, 'design');
+  const { design, problems } = parseDesign(source, 'design');
   expect(problems).toEqual([]);
   return scenarioOf(design);
 };
@@ -165,7 +165,7 @@ expect: { broken: [latency] }
   });
 
   test('leads what a model refuses back to the part that it is about', () => {
-    const { design } = readDocument(STORM, 'design');
+    const { design } = parseDesign(STORM, 'design');
     const parts = design.parts.map((part) => (part.name === 'database' ? { ...part, values: { cores: 0 } } : part));
     expect(() => run(scenarioOf({ ...design, parts }), { seed: '1' })).toThrow(
       /^line 7, parts\.database: server\.servers: got 0/,
@@ -184,8 +184,8 @@ expect: { broken: [latency] }
     ['wide letters', 'is: server', 'is: ｓｅｒｖｅｒ'],
     ['empty rows', '\nparts:', '\n\n   \n\nparts:'],
   ])('means the same with %s', (_what, from, to) => {
-    const { places: _, ...design } = readDocument(STORM, 'design').design;
-    const { design: other, problems } = readDocument(STORM.replaceAll(from, to), 'design');
+    const { places: _, ...design } = parseDesign(STORM, 'design').design;
+    const { design: other, problems } = parseDesign(STORM.replaceAll(from, to), 'design');
     expect(problems).toEqual([]);
     expect({ ...other, places: undefined }).toEqual({ ...design, places: undefined });
   });
@@ -230,7 +230,7 @@ expect: { broken: [latency] }
     fc.assert(
       fc.property(fc.array(pieces, { maxLength: 30 }), fc.nat(STORM.length), (typed, at) => {
         const source = STORM.slice(0, at) + typed.join('') + STORM.slice(at);
-        const { problems } = readDocument(source, 'design');
+        const { problems } = parseDesign(source, 'design');
         for (const { line, column, length } of problems)
           expect(Math.min(line, column, length)).toBeGreaterThanOrEqual(1);
       }),
@@ -372,7 +372,7 @@ describe('what surrounds documents', () => {
   });
 
   test('explained as TypeScript a document is the same scenario', async () => {
-    const { design } = readDocument(STORM, 'design');
+    const { design } = parseDesign(STORM, 'design');
     const scenario = await imported(designToTypeScript(design, { 'app.checkout.retries': '0' }));
     const written = run(scenario, { seed: '1' });
     const read = run(scenarioOf(design), { seed: '1', params: { 'app.checkout.retries': '0' } });
@@ -384,7 +384,7 @@ describe('what surrounds documents', () => {
     'so is %s',
     async (file) => {
       const source = readFileSync(`examples/designs/${file}.yaml`, 'utf8').replace(/run: .*/, 'run: 9s');
-      const { design } = readDocument(source.replaceAll(/until: \d+s/g, 'until: 6s').replace('at: 9s', 'at: 5s'), file);
+      const { design } = parseDesign(source.replaceAll(/until: \d+s/g, 'until: 6s').replace('at: 9s', 'at: 5s'), file);
       const written = run(await imported(designToTypeScript(design)), { seed: '1' });
       expect(written.digest).toBe(run(scenarioOf(design), { seed: '1' }).digest);
     },
@@ -402,7 +402,7 @@ parts:
   node: { is: monitor, calls: limiter }
 promises: { payments: charged once, effects: once each }
 `;
-    const written = run(await imported(designToTypeScript(readDocument(source, 'design').design)), { seed: '1' });
+    const written = run(await imported(designToTypeScript(parseDesign(source, 'design').design)), { seed: '1' });
     expect(written.digest).toBe(run(scenarioIn(source), { seed: '1' }).digest);
   });
 
@@ -424,7 +424,7 @@ expect: { broken: latency }
     const scenario = scenarioIn(source);
     expect(outcome(scenario, {})).toEqual(['violated', true, 'violates latency']);
     expect(outcome(scenario, { 'api.copies': '2' })).toEqual(['held', true, 'may violate latency']);
-    const { design } = readDocument(source, 'design');
+    const { design } = parseDesign(source, 'design');
     const mended = await imported(designToTypeScript(design, { 'api.copies': '2' }));
     expect(outcome(mended, {})).toEqual(['held', true, 'may violate latency']);
   });

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
-import { readDocument, scenarioOf } from '../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../design/index.ts';
 
 const SOURCE = readFileSync('examples/designs/bad-release.yaml', 'utf8');
 
 function played(source, params = {}) {
-  const { design, problems } = readDocument(source, 'design');
+  const { design, problems } = parseDesign(source, 'design');
   expect(problems).toEqual([]);
   return run(scenarioOf(design), { seed: '1', params });
 }
@@ -52,7 +52,7 @@ test.each([
   ],
 ])('%s is told', (_what, parts, message) => {
   const source = `question: x\nparts:\n  app: { is: clients, rate: 5/s, calls: a }\n  ${parts}\n`;
-  const told = readDocument(source, 'x').problems.map((problem) => `${problem.path}: ${problem.message}`);
+  const told = parseDesign(source, 'x').problems.map((problem) => `${problem.path}: ${problem.message}`);
   expect(told.join('\n')).toContain(message);
 });
 

@@ -1,6 +1,6 @@
 /** Runs a YAML design that a test writes as lists of lines. */
 import { expect } from '@jest/globals';
-import { readDocument, scenarioOf, type Design } from '../../design/index.ts';
+import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { run, s, type RunResult } from '../../sim/index.ts';
 
 export interface DesignLines {
@@ -29,13 +29,13 @@ const sourceOf = ({ parts, faults = [], promises = [], seconds = 5, network }: D
   ].join('\n');
 
 export function designOf(lines: DesignLines): Design {
-  const { design, problems } = readDocument(sourceOf(lines), 'design');
+  const { design, problems } = parseDesign(sourceOf(lines), 'design');
   expect(problems).toEqual([]);
   return design as Design;
 }
 
 export const problemPaths = (lines: DesignLines): readonly string[] =>
-  readDocument(sourceOf(lines), 'design').problems.map(({ path }) => path);
+  parseDesign(sourceOf(lines), 'design').problems.map(({ path }) => path);
 
 export const runDesign = (lines: DesignLines, seed = '1'): RunResult => run(scenarioOf(designOf(lines)), { seed });
 

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
-import { designToTypeScript, readDocument, scenarioOf } from '../../design/index.ts';
+import { designToTypeScript, parseDesign, scenarioOf } from '../../design/index.ts';
 
 const read = (parts) =>
-  readDocument(
+  parseDesign(
     `question: x\nrun: 4s\nparts:\n  app: { is: clients, rate: 20/s, reads: 50%, keys: 2, calls: a }\n  ${parts.join('\n  ')}\n`,
     'x',
   );

@@ -1,7 +1,7 @@
 /** Small valid designs that together contain every component type, and helpers to read them. */
 import { expect } from '@jest/globals';
 import type { Scenario } from '../../sim/index.ts';
-import { readDocument, scenarioOf, type Design } from '../../design/index.ts';
+import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 
 export const SMALL_DESIGNS: Readonly<Record<string, string>> = {
   site: `question: x
@@ -78,7 +78,7 @@ promises: { windows: each event once }
 };
 
 export function designIn(source: string): Design {
-  const { design, problems } = readDocument(source, 'design');
+  const { design, problems } = parseDesign(source, 'design');
   expect(problems).toEqual([]);
   // Designs reach worker threads and HTML reports as JSON.
   return JSON.parse(JSON.stringify(design)) as Design;
@@ -88,4 +88,4 @@ export const scenarioIn = (source: string): Scenario => scenarioOf(designIn(sour
 
 /** `line:column path` of each problem. */
 export const problemPlaces = (source: string): readonly string[] =>
-  readDocument(source, 'design').problems.map(({ line, column, path }) => `${line}:${column} ${path}`.trim());
+  parseDesign(source, 'design').problems.map(({ line, column, path }) => `${line}:${column} ${path}`.trim());

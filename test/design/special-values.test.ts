@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ConfigError, readParams, run, type RunResult } from '../../sim/index.ts';
-import { documentSchema, designToTypeScript, scenarioOf } from '../../design/index.ts';
+import { designSchema, designToTypeScript, scenarioOf } from '../../design/index.ts';
 import { addressOf, paramNames, siteAt } from '../../design/language/field-address.ts';
 import { PARTS } from '../../design/form.ts';
 import { specialValues } from '../../design/core/special-values.ts';
@@ -157,7 +157,7 @@ test.each(['none | 1, async', '1, async | none'])('`lag` may accompany `replicas
 });
 
 test('the JSON Schema lists keywords, variants and limits', () => {
-  const { parts, faults } = documentSchema()['properties'];
+  const { parts, faults } = designSchema()['properties'];
   const server = parts.additionalProperties.anyOf.find(({ properties }) => properties.is.const === 'server').properties;
   expect(server.threads.anyOf).toContainEqual({ enum: expect.arrayContaining(['no limit', 'unlimited']) });
   expect(server.copies.anyOf[0]).toMatchObject({ maximum: 10_000 });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { run } from '../../sim/index.ts';
-import { readDocument, scenarioOf } from '../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../design/index.ts';
 
 const example = (name) => readFileSync(`examples/designs/${name}.yaml`, 'utf8');
 
@@ -14,7 +14,7 @@ ${rest}
 `;
 
 function ran(source) {
-  const { design, problems } = readDocument(source, 'x');
+  const { design, problems } = parseDesign(source, 'x');
   expect(problems).toEqual([]);
   return run(scenarioOf(design), { seed: '1' });
 }
@@ -104,7 +104,7 @@ test.each([
   ['a processor of a queue', ['a: { is: queue }', 'b: { is: processor, follows: a }'], '', 'a is no log'],
   ['a fourth broker', ['a: { is: log }'], 'faults: [{ crash: a.brokers.4, at: 1s }]', 'a.brokers.3'],
 ])('%s is refused', (_, parts, rest, said) => {
-  expect(readDocument(document(parts, rest), 'x').problems).toMatchObject([{ message: expect.stringContaining(said) }]);
+  expect(parseDesign(document(parts, rest), 'x').problems).toMatchObject([{ message: expect.stringContaining(said) }]);
 });
 
 test('events that a stream has acknowledged and lost are missed in the windows', () => {

@@ -1,6 +1,6 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 import { measureAvailability, type Endurance } from '../../sim/index.ts';
 
 const FOLDER = 'examples/journey';
@@ -11,7 +11,7 @@ function enduranceOf(step: string, change = (text: string): string => text): End
   const text = readFileSync(`${FOLDER}/${file}`, 'utf8')
     .replace('200/s | 2000/s', '20/s')
     .replace('run: 8s', 'run: 5s');
-  const { design, problems } = readDocument(change(text), step);
+  const { design, problems } = parseDesign(change(text), step);
   expect(problems).toEqual([]);
   return measureAvailability(scenarioOf(design), { machines: machinesOf(design), sites: [], seed: '1' });
 }

@@ -1,11 +1,11 @@
 /** Availability that is put together from forced failures, against runs in which machines fail at random all the time. */
 import { expect, test } from '@jest/globals';
-import { machinesOf, readDocument, scenarioOf } from '../../design/index.ts';
+import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 import { crash, measureAvailability, RandomStream, run, s, schedule, type Fault } from '../../sim/index.ts';
 
 /** Up for 90 s and down for 10 s; the database for 190 s and 10 s. */
 const design = (length: string) =>
-  readDocument(
+  parseDesign(
     `question: x
 run: ${length}
 parts:

@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { readNamed, workbenchOf } from '../../cli/html/workbench.ts';
-import { readDocument, scenarioOf } from '../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../design/index.ts';
 import { addressOf } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
@@ -17,7 +17,7 @@ const files = readdirSync(EXAMPLES);
 
 const digestOf = (file: string): string => {
   const { name, text } = readNamed(join(EXAMPLES, file));
-  const scenario = scenarioOf(readDocument(text, name).design);
+  const scenario = scenarioOf(parseDesign(text, name).design);
   return run(scenario, { seed: scenario.seed }).digest;
 };
 

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { readDocument, scenarioOf, type Design } from '../../design/index.ts';
+import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { ejectionsOf } from '../../reports/map/ejections.ts';
 import { highlighted } from '../../reports/workbench/highlight.ts';
 import type { FoundFault, Outcome, Told } from '../../reports/workbench/messages.ts';
@@ -21,7 +21,7 @@ function told(text: string, name: string, ask: { kind: 'run' } | { kind: 'hunt';
 const outcomesIn = (heard: readonly Told[]): readonly Outcome[] =>
   heard.flatMap((one) => (one.kind === 'outcome' ? [one.outcome] : []));
 
-const designOf = (text: string): Design => readDocument(text, 'a').design;
+const designOf = (text: string): Design => parseDesign(text, 'a').design;
 
 const edited = (text: string, { from, until, text: added }: Edit): string =>
   text.slice(0, from) + added + text.slice(until);
@@ -40,7 +40,7 @@ const PROMISED = `promises:
 test('every example runs as it expects, with the digest of its scenario, and each of its variants beside it', () => {
   for (const file of readdirSync(EXAMPLES)) {
     const name = file.replace('.yaml', '');
-    const { design, problems } = readDocument(example(name), name);
+    const { design, problems } = parseDesign(example(name), name);
     expect(problems).toEqual([]);
     const scenario = scenarioOf(design);
     const outcomes = outcomesIn(told(example(name), name));
@@ -71,7 +71,7 @@ test.each([
 ])('a fault is written into a text with %s, and nothing else changes', (_name, text) => {
   const fault: FoundFault = { kind: 'slow', on: 'database', at: s(2.5), for: s(2), by: '10x' };
   const before = designOf(text);
-  const { design, problems } = readDocument(edited(text, withFault(text, before, fault)), 'a');
+  const { design, problems } = parseDesign(edited(text, withFault(text, before, fault)), 'a');
   expect(problems).toEqual([]);
   expect(design.faults).toHaveLength(before.faults.length + 1);
   expect(design.faults).toContainEqual({
@@ -81,7 +81,7 @@ test.each([
   });
   expect({ ...design, faults: [], places: {} }).toEqual({ ...before, faults: [], places: {} });
 
-  const only = readDocument(edited(text, withFaults(text, before, [fault])), 'a');
+  const only = parseDesign(edited(text, withFaults(text, before, [fault])), 'a');
   expect(only.problems).toEqual([]);
   expect(only.design.faults).toHaveLength(1);
   expect({ ...only.design, faults: [], places: {} }).toEqual({ ...before, faults: [], places: {} });
@@ -140,7 +140,7 @@ parts:
 faults:
   - { isolate: shop.2, at: 2s, for: 3s }
 `;
-  const scenario = scenarioOf(readDocument(text, 'out').design);
+  const scenario = scenarioOf(parseDesign(text, 'out').design);
   const recorded = ejectionsOf(run(scenario, { seed: scenario.seed, record: true }));
   const [outcome] = outcomesIn(told(text, 'out'));
   const seen = outcome?.map.parts.flatMap(({ nodes }) =>

@@ -1,5 +1,5 @@
 /** Reads a document, runs it, looks for what breaks it. Whoever has no more use for an answer ends the worker. */
-import { readDocument, scenarioOf } from '../../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import type { Ask, Told } from '../messages.ts';
 import { hunt } from './search.ts';
 import { outcomeOf } from './observe.ts';
@@ -8,7 +8,7 @@ import { choicesOf } from './variants.ts';
 export function answer(ask: Ask, tell: (told: Told) => void): void {
   const { text, name } = ask.document;
   try {
-    const { design, problems } = readDocument(text, name);
+    const { design, problems } = parseDesign(text, name);
     const choices = choicesOf(design);
     const own = Object.keys(design.uses);
     if (ask.kind === 'run') tell({ kind: 'read', design, problems, variants: choices.length });

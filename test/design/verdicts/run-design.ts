@@ -1,9 +1,9 @@
 /** Runs a YAML design from its text. */
-import { readDocument, scenarioOf } from '../../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { run, type RunOptions, type RunResult, type Scenario, type Verdict } from '../../../sim/index.ts';
 
 export function scenarioFrom(text: string): Scenario {
-  const { design, problems } = readDocument(text, 'design');
+  const { design, problems } = parseDesign(text, 'design');
   if (problems.length > 0)
     throw new Error(`${problems.map(({ path, message }) => `${path}: ${message}`).join('\n')}\n${text}`);
   return scenarioOf(design);

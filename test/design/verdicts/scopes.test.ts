@@ -1,6 +1,6 @@
 /** Every check has a scope: user requests are not jobs, and one component's keys and messages are not another's. */
 import { describe, expect, test } from '@jest/globals';
-import { machinesOf, readDocument } from '../../../design/index.ts';
+import { machinesOf, parseDesign } from '../../../design/index.ts';
 import {
   capacity,
   measureAvailability,
@@ -62,7 +62,7 @@ describe('latency', () => {
     ['bach', /batch/],
     ['api', /Web-Users, batch/],
   ])('rejects the scope %s with a suggestion', (scope, suggestion) => {
-    const { problems } = readDocument(
+    const { problems } = parseDesign(
       design(TWO_GROUPS, `promises:\n  latency: 99% within 200ms for ${scope}`),
       'design',
     );
@@ -184,7 +184,7 @@ describe('experiments', () => {
 
   test('journey reports the availability and latency of the worst client group', () => {
     const text = design(TWO_GROUPS, '');
-    const machines = machinesOf(readDocument(text, 'design').design);
+    const machines = machinesOf(parseDesign(text, 'design').design);
     const { availability, p99 } = measureAvailability(scenarioFrom(text), { machines, sites: [] });
     expect(availability).toBeCloseTo(0.9, 3);
     expect(p99).toBeGreaterThan(ms(590));

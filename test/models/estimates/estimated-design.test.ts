@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { run } from '../../../sim/index.ts';
-import { readDocument, scenarioOf } from '../../../design/index.ts';
+import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import { estimatedDesign } from '../../../models/index.ts';
 
-const designOf = (writes, server) => readDocument(estimatedDesign({ items: [{ writes }], peak: 1, server }), 'peak');
+const designOf = (writes, server) => parseDesign(estimatedDesign({ items: [{ writes }], peak: 1, server }), 'peak');
 
 test('the design of an estimate keeps its promise at half the load that servers bear, and not near all of it', () => {
   const statusAt = (writes) => run(scenarioOf(designOf(writes, '1k/s').design), { seed: '1' }).status;
