@@ -1,4 +1,4 @@
-/** The map as a drawing at one instant. The same function draws it when a page is written, and again for every instant that its reader asks for. */
+/** Draws the map as SVG for one point in time. The same code runs when a report is written and in the browser. */
 import type { Micros } from '../../sim/base/time.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { grouped } from '../base/quantity.ts';
@@ -7,7 +7,7 @@ import { CELL, type Frame, type FrameArrow, type FrameBox, ROW } from './frame.t
 import type { MapData, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
 
-/** Width of a character, for what has to be cut short. */
+/** The average width of a character, for truncating labels. */
 const CHARACTER = 6.7;
 const PAD = 12;
 
@@ -20,7 +20,7 @@ export function mapFigure(map: MapData, frame: Frame, at: Micros): Markup {
     width="${Math.ceil(width)}"
     height="${Math.ceil(height)}"
     role="img"
-    aria-label="Map of the system: ${map.parts.length} parts and what flows between them. The table below says the same."
+    aria-label="Map of the system: ${map.parts.length} components and the traffic between them. The table below has the same data."
   >
     ${arrows.map((arrow, i) => ribbon(arrow, now[i] as LinkNow, { most, at }))}
     ${boxes.map((box) => boxOf(map, box, at))}
@@ -30,7 +30,7 @@ export function mapFigure(map: MapData, frame: Frame, at: Micros): Markup {
 
 const widthOf = (rate: number, most: number): number => (rate < STILL ? 1 : 2 + 14 * Math.sqrt(rate / most));
 
-/** Distance between dots, which move a pixel in 20 ms of virtual time. */
+/** The distance between the animated dots, which move 1 px per 20 ms of virtual time. */
 const DOT_GAP = 16;
 
 function ribbon(
@@ -81,7 +81,7 @@ const cut = (text: string, room: number): string => {
   return letters.length <= most ? text : `${letters.slice(0, most - 1).join('')}…`;
 };
 
-/** `2` of `api.2`, in the box of `api`. */
+/** Removes the component's name from a node's id: `api.2` is shown as `2` in the box `api`. */
 function withoutName({ id, place }: MapNode, { name }: MapPart): Pick<MapNode, 'id' | 'place'> {
   const rest = id.startsWith(name) ? id.slice(name.length).replace(/^[\s._~:-]+(?=.)/, '') : id;
   return { id: rest === '' ? id : rest, ...(place === undefined ? {} : { place }) };
@@ -101,7 +101,7 @@ function boxOf(map: MapData, box: FrameBox, at: Micros): Markup {
     <g transform="translate(0 ${head})">
       ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeNow, i * ROW, { room, single: nodes.length === 1 }))}
     </g>
-    ${among === undefined ? '' : html`<text x="${PAD}" y="${height - 9}">${cut(`between copies ${among.said}`, room)} <tspan class="bad">${among.trouble}</tspan></text>`}
+    ${among === undefined ? '' : html`<text x="${PAD}" y="${height - 9}">${cut(`internal ${among.said}`, room)} <tspan class="bad">${among.trouble}</tspan></text>`}
   </g>`;
 }
 
@@ -136,7 +136,7 @@ function row(
   >`;
 }
 
-/** Many copies: a cell each, filled as far as it is busy, with its state as a tooltip. */
+/** Draws many instances as one cell each. The fill shows the utilisation and the tooltip shows the state. */
 function cellsOf({ nodes, part }: FrameBox, now: readonly NodeNow[], room: number): Markup {
   const { across, height, gap } = CELL;
   const wide = (room + gap) / across - gap;

@@ -1,36 +1,43 @@
 /**
- * Payloads in few bytes. Most differ from each other in their numbers only, so a text becomes a template and its numbers; and a
- * number is written as its difference from one that it resembles. Which one that is, is found out for each place of each template.
+ * Compresses payloads. Most payloads differ only in their numbers, so each is split into a template and a list of
+ * numbers. Each number is stored as the difference from a predicted value, and the best predictor is chosen for each
+ * position in each template.
  */
 import { NumberCost } from './number-cost.ts';
 import type { VarintReader, VarintWriter } from './varint.ts';
 
-/** What is known of the rows before their texts: where a row is looked for among its like. */
+/** The columns that are decoded before the payloads. They identify similar rows. */
 export type KnownColumns = Readonly<Record<'at' | 'kind' | 'node' | 'peer' | 'label', ArrayLike<number>>>;
 
-/** Stands for a whole number, and for the digits behind a decimal point. */
+/** The placeholders for an integer and for the digits after a decimal point. */
 const WHOLE = '\u0001';
 const FRACTION = '\u0002';
-/** Begins a text that is kept as it is, because it holds one of these marks. */
+/** The prefix of a payload that is stored verbatim because it contains a placeholder character. */
 const LITERAL = '\u0000';
 const HIGHEST_MARK = 2;
-/** Longer ones are kept as text: a number holds 15 digits without loss, and a fraction takes one to keep its zeros. */
+/**
+ * Longer numbers stay in the template. A double holds 15 digits exactly, and a fraction needs one of them to keep its
+ * leading zeros.
+ */
 const MOST_DIGITS = 15;
 
-/** Templates as they travel: their text, and for each of their numbers what it is compared with. */
+/** The serialised templates: the text of each, and the predictor for each of its numbers. */
 export interface Templates {
   readonly texts: readonly string[];
   readonly likeness: readonly (readonly Likeness[])[];
 }
 
-/** The number before it of the same place: of the template, of the node's, of both nodes'; the instant; the number to its left. */
+/**
+ * The predictors. The first three use the previous number at the same position: in any row of the template, on the same
+ * node, or between the same pair of nodes. The others use the row's time and the number to the left.
+ */
 const Like = { template: 0, node: 1, pair: 2, instant: 3, left: 4 } as const;
 const LIKENESSES = Object.values(Like);
 type Likeness = number;
 
 const [ZERO, NINE, POINT] = [48, 57, 46];
 
-/** The template of a text; its numbers are appended to `numbers`. */
+/** Returns the template of a payload and appends its numbers to `numbers`. */
 function parse(text: string, numbers: number[]): string {
   const before = numbers.length;
   let template = '';
@@ -51,7 +58,7 @@ function parse(text: string, numbers: number[]): string {
     const digits = i - from;
     i--;
     if (digits < MOST_DIGITS && from > 0 && text.charCodeAt(from - 1) === POINT) {
-      // Behind a one, so that leading zeros count.
+      // Prefix a 1 to preserve leading zeros.
       numbers.push(scale + number);
       template += text.slice(copied, from - 1) + FRACTION;
     } else if (digits === 1 || (digits <= MOST_DIGITS && code !== ZERO)) {
@@ -63,12 +70,12 @@ function parse(text: string, numbers: number[]): string {
   return template + text.slice(copied);
 }
 
-/** More than there are, for keys. */
+/** An upper bound on the number of nodes, for building numeric keys. */
 const NODES = 2 ** 20;
 
 /**
- * For each row of a template the place of the one before it in `rows` whose numbers it resembles, −1 for none: by likeness, of those that
- * look back. Used alike by writer and reader, so that both compare with the same.
+ * For each of the three predictors that look back, returns the index in `rows` of each row's reference row, or −1. The
+ * encoder and decoder share this function, so they predict the same values.
  */
 function rowsBefore(rows: readonly number[], { node, peer }: KnownColumns): readonly Int32Array[] {
   const before = [Like.template, Like.node, Like.pair].map(() => new Int32Array(rows.length));
@@ -87,17 +94,17 @@ function rowsBefore(rows: readonly number[], { node, peer }: KnownColumns): read
   return before;
 }
 
-/** The texts of one template. */
+/** The payloads that share one template. */
 interface Group {
   readonly rows: readonly number[];
-  /** Of each text `places` numbers, one text after the other. */
+  /** The numbers of all payloads, `places` for each. */
   readonly numbers: ArrayLike<number>;
   readonly places: number;
   readonly before: readonly Int32Array[];
   readonly at: ArrayLike<number>;
 }
 
-/** What the number at `place` of the group's kth text is compared with: numbers before it are known. */
+/** Predicts the number at `place` in the group's `k`th payload from the numbers before it. */
 function resembled({ rows, numbers, places, before, at }: Group, likeness: Likeness, k: number, place: number): number {
   if (likeness === Like.instant) return at[rows[k] as number] as number;
   if (likeness === Like.left) return place === 0 ? 0 : (numbers[k * places + place - 1] as number);
@@ -105,11 +112,11 @@ function resembled({ rows, numbers, places, before, at }: Group, likeness: Liken
   return earlier < 0 ? 0 : (numbers[earlier * places + place] as number);
 }
 
-/** The template of a text is mostly the one that came last with the same kind and label. */
+/** A row usually has the same template as the last row with the same kind and label. */
 const placeKey = ({ kind, label }: KnownColumns, i: number): number =>
   (kind[i] as number) + 64 * ((label[i] as number) + 1);
 
-/** `text(i)` is row i's, undefined for none. Appends to `out`. */
+/** Encodes the payloads into `out`. `text(i)` returns the payload of row `i`, or undefined. */
 export function packDetails(
   out: VarintWriter,
   rows: number,
@@ -118,7 +125,7 @@ export function packDetails(
 ): Templates {
   const numbersOf = new Map<string, number>();
   const last = new Map<number, number>();
-  /** By template: the rows that have it, and their numbers. */
+  /** For each template, its rows and their numbers. */
   const used: { readonly rows: number[]; readonly numbers: number[] }[] = [];
   const found: number[] = [];
   for (let i = 0; i < rows; i++) {
@@ -150,7 +157,7 @@ export function packDetails(
   return { texts: [...numbersOf.keys()], likeness };
 }
 
-/** Writes all numbers of one place, in the cheapest way. */
+/** Writes all numbers at one position of a template, using the cheapest predictor. */
 function packPlace(out: VarintWriter, place: number, group: Group, cost: NumberCost): Likeness {
   const { rows, numbers, places } = group;
   let [best, tried] = [new Float64Array(rows.length), new Float64Array(rows.length)];
@@ -167,7 +174,7 @@ function packPlace(out: VarintWriter, place: number, group: Group, cost: NumberC
   return chosen;
 }
 
-/** Reads back what `packDetails` wrote: texts by row number, from 1. */
+/** Decodes the output of `packDetails` into payloads by row number, starting at 1. */
 export function unpackDetails(
   from: VarintReader,
   rows: number,
@@ -198,7 +205,7 @@ export function unpackDetails(
   return details;
 }
 
-/** The texts between the marks, and the marks. */
+/** Splits a template into its literal parts and placeholders. */
 const piecesOf = (template: string): readonly string[] =>
   template.split(WHOLE).flatMap((part, i) => {
     const inner = part.split(FRACTION).flatMap((text, k) => (k === 0 ? [text] : [FRACTION, text]));

@@ -1,18 +1,20 @@
-/** What a list of whole numbers takes when it is packed: frequent ones are short, and each that there is has to be named once. */
+/** Estimates the compressed size of a list of integers: its entropy plus a one-time cost for each distinct value. */
 
-/** Bits to name a number, besides those of its magnitude. */
+/** The bits needed to introduce a distinct value, in addition to those for its magnitude. */
 const NAMING = 4;
 
-/** Keeps its table from one list to the next: a page has thousands of lists. */
+/** Reuses its hash table between lists, because a report has thousands of them. */
 export class NumberCost {
   #numbers = new Float64Array(0);
-  /** How often each number comes; 0: the slot is free. */
+  /** The frequency of the number in each slot. 0 marks a free slot. */
   #counts = new Int32Array(0);
-  /** Slots in use, in the order in which their numbers first came. */
+  /** The slots in use, in insertion order. */
   #slots = new Int32Array(0);
   #shift = 0;
 
-  /** Bits for the first `size` numbers; Infinity as soon as they are certain to be `limit` or more. */
+  /**
+   * Returns the estimated bits for the first `size` numbers, or Infinity as soon as the estimate must reach `limit`.
+   */
   of(list: Float64Array, size: number, limit: number): number {
     this.#makeRoom(size);
     const [numbers, counts, slots] = [this.#numbers, this.#counts, this.#slots];
@@ -28,7 +30,7 @@ export class NumberCost {
     return bits < limit ? bits : Infinity;
   }
 
-  /** Fills the table. Returns how many different numbers it met before they alone reached the limit. */
+  /** Fills the table and returns the number of distinct values. Stops early if their cost alone reaches the limit. */
   #count(list: Float64Array, size: number, limit: number): number {
     const [numbers, counts, slots, shift] = [this.#numbers, this.#counts, this.#slots, this.#shift];
     const last = counts.length - 1;
@@ -46,7 +48,7 @@ export class NumberCost {
     return distinct;
   }
 
-  /** At most half full, so that free slots are near. */
+  /** Grows the table so that it is at most half full, which keeps probe sequences short. */
   #makeRoom(size: number): void {
     if (size <= this.#slots.length) return;
     const bits = 33 - Math.clz32(Math.max(size, 512) - 1);

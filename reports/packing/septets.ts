@@ -1,24 +1,27 @@
 /**
- * Bytes as text that an HTML file in UTF-8 can hold, seven bits to a byte of the file where base64 has six (the idea is K. Albertson's
- * base-122). A character stands for seven bits. The three that a parser of HTML would not leave alone stand together with the seven bits
- * after them in one character of two bytes, so nothing is lost by them.
+ * Encodes bytes as text for a UTF-8 HTML file, with 7 bits per byte where Base64 has 6 (the idea is K. Albertson's
+ * base-122). Each character encodes a septet of 7 bits. The three values that an HTML parser would alter are combined
+ * with the next septet into one two-byte character, so they cost no extra space.
  */
 
-/** NUL becomes U+FFFD, a carriage return a line feed, and `<` may begin a tag. */
+/** An HTML parser turns NUL into U+FFFD and a carriage return into a line feed, and `<` may start a tag. */
 const UNSAFE: readonly number[] = [0, 13, 60];
-/** First character of those that stand for an unsafe one and the seven bits after it; and of those that stand for the last one alone. */
+/**
+ * The first code point for an unsafe septet combined with the next one. `LAST` is the first for an unsafe septet at the
+ * end of the data.
+ */
 const PAIRS = 0x100;
 const LAST = PAIRS + UNSAFE.length * 128;
 
-/** By septet: its place among the unsafe ones, −1 for the others. */
+/** For each septet, its index in UNSAFE, or −1. */
 const PLACES = Int8Array.from({ length: 128 }, (_, septet) => UNSAFE.indexOf(septet));
-/** Characters made of codes at a time: engines limit how many arguments a call has. */
+/** The number of characters per `fromCharCode` call. JavaScript engines limit the number of arguments. */
 const PORTION = 8192;
 
 export function septetText(bytes: Uint8Array): string {
   const codes = new Uint16Array(Math.ceil((bytes.length * 8) / 7));
   let size = 0;
-  /** Place of the unsafe septet that waits for the one after it; −1: none does. */
+  /** The index of the unsafe septet that is waiting for the next septet, or −1. */
   let waiting = -1;
   const put = (septet: number): void => {
     if (waiting >= 0) {
@@ -33,19 +36,19 @@ export function septetText(bytes: Uint8Array): string {
     while (count >= 7) put((bits >> (count -= 7)) & 127);
     bits &= 127;
   }
-  // The reader leaves out again what is too short for a byte.
+  // The decoder discards the padding bits.
   if (count > 0) put((bits << (7 - count)) & 127);
   if (waiting >= 0) codes[size++] = LAST + waiting;
   let text = '';
   for (let i = 0; i < size; i += PORTION) {
     const portion = codes.subarray(i, Math.min(i + PORTION, size));
-    // `apply` takes typed arrays too, whatever its type says, and half the time of spreading one.
+    // `apply` accepts a typed array despite its type, and is twice as fast as spreading.
     text += String.fromCharCode.apply(null, portion as unknown as number[]);
   }
   return text;
 }
 
-/** The bytes again. */
+/** Decodes the output of `septetText`. */
 export function septetBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(Math.ceil((text.length * 2 * 7) / 8));
   let [bits, count, size] = [0, 0, 0];

@@ -1,9 +1,9 @@
-/** A trace as it travels in a page: number columns as varints, texts as JSON. Written by the report, read by the page. */
+/** Serialises a trace for embedding in an HTML report: numeric columns as varints and strings as JSON. */
 import type { TraceData } from '../../sim/trace/trace.ts';
 import { packDetails, type Templates, unpackDetails } from './detail-columns.ts';
 import { VarintReader, VarintWriter } from './varint.ts';
 
-/** What the page draws from. Entry i describes row i + 1, as in TraceData. */
+/** The trace that a report draws from. Entry `i` describes row `i + 1`, as in `TraceData`. */
 export interface PageTrace {
   readonly kinds: readonly string[];
   readonly strings: readonly string[];
@@ -14,40 +14,40 @@ export interface PageTrace {
   readonly label: Int32Array;
   readonly cause: Int32Array;
   readonly sending: Int32Array;
-  /** By row. */
+  /** The payloads, by row. */
   readonly detail: ReadonlyMap<number, string>;
 }
 
 export interface PackedTrace {
   readonly columns: Uint8Array;
-  /** JSON: kinds, strings, and templates of details. */
+  /** JSON with the kinds, the strings and the payload templates. */
   readonly texts: string;
 }
 
-/** Kinds of row during which others are scheduled. */
+/** The kinds of rows that run a handler and can therefore cause other rows. */
 const EVENTS = ['deliver', 'timer', 'wake', 'boot', 'crash', 'restart', 'fault-begin', 'fault-end'];
 
 const MOST_UNDER_WAY = 8_000;
 
-/** More than there are, for keys. */
+/** Upper bounds on the numbers of kinds and nodes, for building numeric keys. */
 const KINDS = 64;
 const NODES = 2 ** 20;
 
 type Column = { readonly [i: number]: number };
 
-/** What a column's number is expected to be, from the rows before: writer and reader expect the same. */
+/** Predicts each column from the preceding rows. The encoder and decoder make the same predictions. */
 class Expected {
   private readonly columns: Readonly<Record<'kind' | 'node' | 'peer' | 'label' | 'cause' | 'sending', Column>>;
-  /** By kind: 1 for those of EVENTS. */
+  /** For each kind, 1 if it is in EVENTS. */
   private readonly events = new Uint8Array(KINDS);
   private readonly send: number;
   private readonly ends: ReadonlySet<number>;
-  /** Rows of sendings whose fate is not known yet. */
+  /** The send rows of the messages that are in flight. */
   private readonly underWay: number[] = [];
-  /** The last event, and the events of each node in order. */
+  /** The last event. `ofNode` lists the events of each node in order. */
   private event = 0;
   private readonly ofNode = new Map<number, number[]>();
-  /** By row: how many events of its node came before it. */
+  /** For each event row, the number of earlier events on its node. */
   private readonly place: Int32Array;
   private readonly lastPeer = new Map<number, number>();
   private readonly lastLabel = new Map<number, number>();
@@ -60,7 +60,10 @@ class Expected {
     this.ends = new Set(['deliver', 'drop'].map((kind) => kinds.indexOf(kind)));
   }
 
-  /** Place among the messages under way, the oldest first, from 1; 0: none. Negative: so many rows ago. */
+  /**
+   * Encodes a send row as its 1-based position among the messages in flight, oldest first. 0 means none, and a negative
+   * code is a row offset.
+   */
   sendingCode(i: number, sending: number): number {
     if (sending === 0) return 0;
     const place = this.underWay.indexOf(sending);
@@ -71,14 +74,17 @@ class Expected {
     return code === 0 ? 0 : code < 0 ? i + 1 + code : (this.underWay[code - 1] as number);
   }
 
-  /** What became of a message names the same nodes, mirrored, as its sending; another row the node of the event under way. */
+  /** Predicts the node: the recipient for a delivery or drop, and otherwise the node of the current event. */
   node(i: number): number {
     const { sending, peer, node } = this.columns;
     const sent = sending[i] as number;
     return sent > 0 ? (peer[sent - 1] as number) : this.event > 0 ? (node[this.event - 1] as number) : 0;
   }
 
-  /** 1: the sending; 2: the event under way; above: so many of the node's events ago; 0: none. Negative: so many rows ago. */
+  /**
+   * Encodes a cause: 0 for none, 1 for the send, 2 for the current event, and `2 + n` for the node's `n`th last event.
+   * A negative code is a row offset.
+   */
   causeCode(i: number, cause: number): number {
     if (cause === 0) return 0;
     if (cause === this.columns.sending[i]) return 1;
@@ -109,7 +115,7 @@ class Expected {
     return sent > 0 ? (node[sent - 1] as number) : (this.lastPeer.get(this.peerKey(i)) ?? 0);
   }
 
-  /** Row i is known. */
+  /** Updates the predictions with row `i`. */
   saw(i: number): void {
     const { kind, node, peer, label, sending } = this.columns;
     if (sending[i] === 0) {
@@ -130,7 +136,7 @@ class Expected {
   private settle(row: number): void {
     const place = this.underWay.indexOf(row);
     if (place >= 0) this.underWay.splice(place, 1);
-    // A crowd is not worth searching.
+    // Limit the cost of the linear search.
     if (this.underWay.length > MOST_UNDER_WAY) this.underWay.length = 0;
   }
 
@@ -168,7 +174,7 @@ export function packTrace(trace: TraceData): PackedTrace {
   return { columns: out.finish(), texts: JSON.stringify({ kinds: trace.kinds, strings: trace.strings, templates }) };
 }
 
-/** A trace as it is, without the detour over packing. */
+/** Converts a trace to the report's representation without packing it. */
 export const pageTrace = (trace: TraceData): PageTrace => ({
   kinds: trace.kinds,
   strings: trace.strings,

@@ -1,9 +1,9 @@
 /**
- * Columns of whole numbers in few bytes: LEB128 varints of zig-zagged values. Differences of neighbours are small, so a column
- * is written as differences wherever it runs with something else: time with the row before, causes with the row itself.
+ * Encodes integers as zigzag LEB128 varints. Callers write deltas where values are correlated, such as the time since
+ * the previous row, because small numbers take fewer bytes.
  */
 
-/** Writes safe integers, up to 2^52 in magnitude. */
+/** Writes integers with a magnitude of up to 2^52. */
 export class VarintWriter {
   #bytes = new Uint8Array(1 << 16);
   #size = 0;
@@ -14,7 +14,7 @@ export class VarintWriter {
       larger.set(this.#bytes);
       this.#bytes = larger;
     }
-    // Arithmetic, not shifts: these numbers do not fit 32 bits.
+    // Use arithmetic instead of shifts, because the values can exceed 32 bits.
     let rest = value < 0 ? -2 * value - 1 : 2 * value;
     while (rest >= 128) {
       this.#bytes[this.#size++] = (rest % 128) | 128;

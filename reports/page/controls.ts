@@ -1,10 +1,12 @@
-/** Buttons and keys: what they do to the selection and the window. */
+/** Connects the buttons and keyboard shortcuts to the selection and the visible time window. */
 import type { PageData } from '../html/page-data.ts';
 import { element } from './elements.ts';
 import { listenForKeys } from './keys.ts';
 import type { Panes } from './panes.ts';
 
-/** The violation; in a run that held the last change of role, or the first fault. */
+/**
+ * Returns the row to select first: the violation, otherwise the last role change, otherwise the first recorded step.
+ */
 export function failureRow({ steps }: PageData): number {
   const shown = steps.filter(({ row }) => row > 0);
   const step = shown.find(({ kind }) => kind === 'violation') ?? shown.findLast(({ kind }) => kind === 'phase');
@@ -43,7 +45,7 @@ export function wireControls(panes: Panes): void {
   element('zoom-failure', HTMLButtonElement)?.addEventListener('click', showFailure);
   element('show-past', HTMLButtonElement)?.addEventListener('click', () => store.togglePast());
   element('zoom-all', HTMLButtonElement)?.addEventListener('click', showAll);
-  // On the document: the steps are written again when the run is.
+  // Listen on the document, because the steps are re-rendered after a replay.
   document.addEventListener('click', ({ target }) => {
     const button = target instanceof Element ? target.closest<HTMLElement>('[data-step]') : null;
     if (button !== null) goToStep(Number(button.dataset['step']));
@@ -75,7 +77,7 @@ export function wireControls(panes: Panes): void {
   });
 }
 
-/** What is searched for stands out in the list and in the diagram; Enter shows all of it. */
+/** Highlights search matches in the event list and the diagram. Enter zooms to show all matches. */
 function wireSearch(panes: Panes): HTMLInputElement | undefined {
   const { store, list } = panes;
   const search = element('search', HTMLInputElement);
@@ -96,7 +98,7 @@ function wireSearch(panes: Panes): HTMLInputElement | undefined {
   return search;
 }
 
-/** The button that copies the command. */
+/** Sets up the button that copies the replay command. */
 export function offerCopy(): void {
   const said = element('copy-said', HTMLElement);
   const command = element('replay-command', HTMLElement);
@@ -109,7 +111,7 @@ export function offerCopy(): void {
       if (command !== undefined) getSelection()?.selectAllChildren(command);
       tell('selected');
     };
-    // Clipboards may be closed to files; then the command is at least selected.
+    // The clipboard may be unavailable on file: URLs. In that case, select the command instead.
     if (navigator.clipboard === undefined) select();
     else navigator.clipboard.writeText(text).then(() => tell('copied'), select);
   });

@@ -1,8 +1,8 @@
-/** Takes the trace out of the page. */
+/** Reads the embedded trace and data from the report. */
 import { type PageTrace, unpackTrace } from '../packing/trace-columns.ts';
 import { bytesOf, textOf } from './unpack.ts';
 
-/** JSON that the report put into the page, packed or as it is; undefined when it did not. */
+/** Reads embedded JSON, which may be compressed. Returns undefined if the element does not exist. */
 export async function readJson<T>(id: string): Promise<T | undefined> {
   const found = document.getElementById(id);
   return found === null ? undefined : (JSON.parse(await textOf(found)) as T);

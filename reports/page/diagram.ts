@@ -1,4 +1,4 @@
-/** The space-time diagram: draws itself from the store, and turns pointer and wheel into changes of the store. */
+/** The space-time diagram. It renders from the store, and translates pointer and wheel input into store updates. */
 import { grouped, instant } from '../base/quantity.ts';
 import { type Canvas, drawContradiction, drawFaults, drawGrid, drawLanes } from './draw-lanes.ts';
 import { drawSelection, drawSteps, drawViolation } from './draw-marks.ts';
@@ -14,16 +14,16 @@ import { Tip } from './tooltip.ts';
 
 const SMALLEST_LANE = 13;
 const LARGEST_LANE = 42;
-/** Below the diagram: the legend and a little air. */
+/** The space below the diagram, for the legend and a margin. */
 const BELOW = 40;
-/** A pointer this near to a line means it, in pixels. */
+/** The maximum distance from the pointer to a line that counts as a hit, in px. */
 const NEAR = 7;
 
 export interface DiagramParts {
   readonly stage: Stage;
   readonly store: Store;
   palette(): Palette;
-  /** By row, whether it is to stand out; absent: all are. */
+  /** Returns flags for the rows to highlight, or undefined to draw all rows alike. */
   past(): Uint8Array | undefined;
   describe(row: number): string;
 }
@@ -35,7 +35,7 @@ export class Diagram {
   #geometry: Geometry | undefined;
   #laneHeight = 0;
   #moved: MovedWindow | undefined;
-  /** The fault that is being dragged, and where to. */
+  /** The fault that is being dragged, and its new time window. */
   #held: (HeldWindow & { readonly to: { readonly at: number; readonly until: number } }) | undefined;
 
   constructor(canvas: HTMLCanvasElement, parts: DiagramParts) {
@@ -44,7 +44,7 @@ export class Diagram {
     this.#listen();
   }
 
-  /** Lanes as high as the screen leaves room for. */
+  /** Sets the lane height to fill the available screen space. */
   fit(): void {
     const top = this.#canvas.getBoundingClientRect().top + window.scrollY;
     const room = window.innerHeight - top - BELOW - 24 - 22 - 34;
@@ -52,7 +52,7 @@ export class Diagram {
     this.#laneHeight = Math.min(LARGEST_LANE, Math.max(SMALLEST_LANE, fair));
   }
 
-  /** From now on faults can be dragged. */
+  /** Enables dragging of faults and registers the callback. */
   onWindow(moved: MovedWindow): void {
     this.#moved = moved;
   }
@@ -96,7 +96,7 @@ export class Diagram {
       said.textContent = `${shown} · ${grouped(visible.length)} messages${dense ? ', drawn as density' : ''}${page.lanesOmitted > 0 ? ` · ${page.lanesOmitted} nodes not shown` : ''}`;
   }
 
-  /** A fault in hand is drawn where it would go. */
+  /** Returns the fault bars, with a dragged fault at its new position. */
   #strips(): readonly Strip[] {
     const { stage, store } = this.#parts;
     const strips = stripsIn(stage.page, store.view);
@@ -107,7 +107,7 @@ export class Diagram {
     );
   }
 
-  /** The same for every window, so that zooming does not make the lanes jump. */
+  /** Returns the number of fault rows for the whole run, so that the lanes do not jump while zooming. */
   #stripRows(): number {
     const { page } = this.#parts.stage;
     return Math.max(0, ...stripsIn(page, { from: 0, to: page.end }).map(({ row }) => row + 1));
@@ -155,7 +155,7 @@ export class Diagram {
     );
   }
 
-  /** Takes hold of the fault under the pointer. */
+  /** Starts dragging the fault under the pointer. Returns false if there is none. */
   #take(event: PointerEvent): boolean {
     const held = this.#windowAt(event);
     if (held === undefined) return false;
@@ -205,7 +205,10 @@ export class Diagram {
     if (before > 0) store.select(before);
   }
 
-  /** The message or operation under the pointer: the row of its end (or of its sending, when that is nearer); 0 for none. */
+  /**
+   * Returns the row of the message or operation under the pointer, or 0. For a message, this is its delivery or drop,
+   * or its send if the pointer is near the start.
+   */
   #rowNear(x: number, y: number): number {
     const geometry = this.#geometry;
     if (geometry === undefined || x < geometry.left) return 0;
@@ -228,7 +231,7 @@ export class Diagram {
   }
 }
 
-/** Sizes the canvas for the screen's pixels and clears it. */
+/** Sizes the canvas for the device pixel ratio and clears it. */
 export function prepare(canvas: HTMLCanvasElement, pen: CanvasRenderingContext2D, height: number): void {
   const ratio = window.devicePixelRatio || 1;
   const [width, tall] = [Math.round(canvas.clientWidth * ratio), Math.round(height * ratio)];
@@ -241,7 +244,7 @@ export function prepare(canvas: HTMLCanvasElement, pen: CanvasRenderingContext2D
   pen.clearRect(0, 0, canvas.clientWidth, height);
 }
 
-/** The last row at or before an instant, 0 when there is none. */
+/** Returns the last row at or before `at`, or 0 if there is none. */
 function lastBefore(times: Float64Array, at: number): number {
   let low = 0;
   let high = times.length;

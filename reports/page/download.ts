@@ -1,4 +1,4 @@
-/** Offers a text to the reader as a file. */
+/** Downloads a string as a JSON file. */
 export function download(name: string, text: string): void {
   const address = URL.createObjectURL(new Blob([text], { type: 'application/json' }));
   const link = document.createElement('a');

@@ -1,24 +1,24 @@
-/** Dragging a fault's bar above the lanes: its middle moves it, its ends make it longer or shorter. */
+/** Handles dragging of a fault's bar. Dragging the middle moves the fault, and dragging an end resizes it. */
 import type { PageFault } from '../html/page-data.ts';
 import { type Geometry, type Strip, stripY } from './geometry.ts';
 
 export type MovedWindow = (id: string, at: number, until: number) => void;
 
-/** A window that the pointer has in hand. */
+/** The time window of a fault that is being dragged. */
 export interface HeldWindow {
   readonly fault: PageFault;
   readonly grip: 'start' | 'end' | 'whole';
-  /** Where it was taken. */
+  /** The x coordinate at which the drag started. */
   readonly x: number;
   readonly at: number;
   readonly until: number;
 }
 
-/** Half the height of what can be taken hold of, and the length of an end, in pixels. */
+/** The vertical hit radius of a bar, and the width of its resize handles, in px. */
 const NEAR = 8;
 const END = 7;
 
-/** What is under the pointer; undefined: no bar. */
+/** Returns the fault bar under the pointer, or undefined. */
 export function windowAt(geometry: Geometry, strips: readonly Strip[], x: number, y: number): HeldWindow | undefined {
   for (const { fault, row } of strips) {
     const from = Math.max(geometry.left, geometry.x(fault.at));
@@ -35,7 +35,7 @@ export function windowAt(geometry: Geometry, strips: readonly Strip[], x: number
   return undefined;
 }
 
-/** The window when the pointer has come to `x`: whole milliseconds, or finer when the view is. */
+/** Returns the new time window for pointer position `x`. It snaps to milliseconds, or more finely when zoomed in. */
 export function movedTo(
   held: HeldWindow,
   geometry: Geometry,

@@ -1,4 +1,4 @@
-/** Draws what lies under the messages: time grid, fault bands, lanes, phases, operations. */
+/** Draws the background of the diagram: the time grid, fault bands, lanes, phases and operations. */
 import { printable } from '../base/markup.ts';
 import type { PageData } from '../html/page-data.ts';
 import { type Geometry, type Strip, stripY, ticks, tickText } from './geometry.ts';
@@ -38,7 +38,7 @@ export function line(pen: CanvasRenderingContext2D, x1: number, y1: number, x2: 
   pen.stroke();
 }
 
-/** Bands on the lanes that a fault aims at, and its name on a bar above all lanes. */
+/** Draws a band on each lane that a fault targets, and a labelled bar above the lanes. */
 export function drawFaults({ pen, palette, geometry }: Canvas, page: PageData, strips: readonly Strip[]): void {
   const lanes = new Map(page.lanes.map(({ node }, lane) => [node, lane]));
   for (const { fault, row } of strips) {
@@ -64,7 +64,7 @@ export function drawFaults({ pen, palette, geometry }: Canvas, page: PageData, s
   }
 }
 
-/** The text, or as much of its beginning as fits. */
+/** Truncates text to the given width. */
 function fitted(pen: CanvasRenderingContext2D, text: string, room: number): string {
   if (pen.measureText(text).width <= room) return text;
   let kept = text.slice(0, 200);
@@ -118,7 +118,7 @@ function drawPhase({ pen, palette, geometry }: Canvas, { from, to, phase, rank }
   haloText(pen, palette, fitted(pen, phase, x2 - x1 - 6), x1 + 3, y - 3);
 }
 
-/** Text with an edge of background, legible over lines. */
+/** Draws text with an outline in the background colour, so that it is legible over lines. */
 export function haloText(pen: CanvasRenderingContext2D, palette: Palette, text: string, x: number, y: number): void {
   pen.strokeStyle = palette.bg;
   pen.lineWidth = 3;
@@ -127,7 +127,7 @@ export function haloText(pen: CanvasRenderingContext2D, palette: Palette, text: 
   pen.fillText(text, x, y);
 }
 
-/** From invocation to completion; an end that nobody knows stays open. */
+/** Draws an operation from invocation to completion. The bar is open-ended if the outcome is unknown. */
 function drawOperation({ pen, palette, geometry }: Canvas, bar: OperationBar, y: number): void {
   const { view } = geometry;
   if (bar.to < view.from || bar.from > view.to) return;
@@ -151,7 +151,9 @@ function drawOperation({ pen, palette, geometry }: Canvas, bar: OperationBar, y:
   pen.globalAlpha = 1;
 }
 
-/** What was asked and answered, beside the bars that contradict each other; drawn last, so that nothing covers it. */
+/**
+ * Labels the operations in the violation with their request and response. It is drawn last, so that nothing covers it.
+ */
 export function drawContradiction(canvas: Canvas, scene: Scene): void {
   const { pen, palette, geometry } = canvas;
   if (geometry.laneHeight < 16) return;

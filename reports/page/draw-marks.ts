@@ -1,4 +1,4 @@
-/** Draws what lies over everything: the violation, the selected event, the numbers of the steps. */
+/** Draws the foreground of the diagram: the violation, the selected event and the step numbers. */
 import type { PageData } from '../html/page-data.ts';
 import type { Step } from '../analysis/steps.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
@@ -61,7 +61,7 @@ function drawSelectedMessage({ pen, palette, geometry }: Canvas, scene: Scene, t
   pen.lineWidth = 1.5;
 }
 
-/** Badges beside their events; steps outside the window are named at its edge. */
+/** Draws each step's number at its event. Steps outside the visible window are shown at its edge. */
 export function drawSteps(canvas: Canvas, page: PageData, strips: readonly Strip[]): void {
   const { geometry } = canvas;
   const lanes = new Map(page.lanes.map(({ node }, lane) => [node, lane]));

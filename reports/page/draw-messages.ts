@@ -1,22 +1,25 @@
-/** Draws messages: lines while they can be told apart, density above that; drops and what led to the failure always. */
+/**
+ * Draws messages as lines, or as a density plot if there are too many. Drops and the messages that led to the failure
+ * are always drawn.
+ */
 import { printable } from '../base/markup.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
 import { type Canvas, haloText, line } from './draw-lanes.ts';
 import { SANS } from './palette.ts';
 import { DELIVERED, DROPPED, type Messages, type Scene } from './scene.ts';
 
-/** More lines than this are a smear, and slow. */
+/** More lines than this are unreadable and slow to draw. */
 const MOST_LINES = 6_000;
 const MOST_ARROWS = 900;
 const MOST_LABELS = 70;
 const MOST_CROSSES = 250;
-/** A line that is narrower than this has no room for its name, in pixels. */
+/** A line narrower than this, in px, gets no label. */
 const NARROW = 26;
 
-/** Whether so many messages are drawn as density, under the lanes. */
+/** Returns true if these messages are drawn as a density plot. */
 export const isDense = (visible: readonly number[]): boolean => visible.length > MOST_LINES;
 
-/** `past`: by row, whether it is to stand out; without it all messages are alike. */
+/** `past` flags the rows to highlight. Without it, all messages are drawn alike. */
 export function drawMessages(
   canvas: Canvas,
   scene: Scene,
@@ -45,7 +48,7 @@ export function visibleMessages({ geometry: { view } }: Canvas, { count, sentAt,
 const isStrong = (scene: Scene, i: number): boolean =>
   scene.highlighted.has(scene.messages.sendRow[i] as number) && scene.messages.fate[i] === DELIVERED;
 
-/** One path per colour: a frame strokes a handful of paths, not thousands. */
+/** Uses one path for each colour, so that a frame strokes a few paths instead of thousands. */
 function drawLines(canvas: Canvas, scene: Scene, visible: readonly number[], strength: number): void {
   const { pen, palette, geometry } = canvas;
   const { messages, families } = scene;
@@ -79,7 +82,7 @@ function clip({ pen, geometry }: Canvas): void {
   pen.clip();
 }
 
-/** Adds an arrow head at the end of the line to the path. */
+/** Adds an arrowhead at the end of a line to the current path. */
 function arrow(pen: CanvasRenderingContext2D, x1: number, y1: number, x2: number, y2: number, size: number): void {
   const direction = Math.atan2(y2 - y1, x2 - x1);
   for (const side of [-0.42, 0.42]) {
@@ -88,7 +91,7 @@ function arrow(pen: CanvasRenderingContext2D, x1: number, y1: number, x2: number
   }
 }
 
-/** Arrivals per lane and two pixels, as bars on the lane. */
+/** Draws a histogram of arrivals on each lane, with 2 px buckets. */
 export function drawDensity({ pen, palette, geometry }: Canvas, messages: Messages, visible: readonly number[]): void {
   const columns = Math.ceil((geometry.right - geometry.left) / 2);
   const counts = new Map<number, number>();
@@ -115,7 +118,10 @@ export function drawDensity({ pen, palette, geometry }: Canvas, messages: Messag
   pen.globalAlpha = 1;
 }
 
-/** A line that stops half way, and a cross. A message cut at once by a partition has no length in time. */
+/**
+ * Draws a dropped message as a shortened line with a cross. A message that a partition drops immediately has no
+ * duration.
+ */
 function drawDrops(canvas: Canvas, messages: Messages, visible: readonly number[]): void {
   const { pen, palette, geometry } = canvas;
   pen.save();
@@ -169,7 +175,7 @@ interface Box {
   readonly width: number;
 }
 
-/** Names beside the lines, strong ones first, where there is room. */
+/** Labels the lines where there is space, starting with the highlighted ones. */
 function drawLabels(canvas: Canvas, scene: Scene, trace: PageTrace, visible: readonly number[]): void {
   const { pen, palette, geometry } = canvas;
   const { messages, families } = scene;
@@ -192,7 +198,7 @@ function drawLabels(canvas: Canvas, scene: Scene, trace: PageTrace, visible: rea
       (box) => Math.abs(box.y - y) < 12 && x < box.x + box.width + 8 && box.x < x + width + 8,
     );
     if (x < geometry.left || x + width > geometry.right || collides) continue;
-    // Not on a lane's own line.
+    // Avoid overlapping the line of a lane.
     if (Math.abs((((y - geometry.top) / geometry.laneHeight) % 1) - 0.5) < 0.2 && !strong) continue;
     taken.push({ x, y, width });
     pen.fillStyle = strong ? palette.ink : palette[families[messages.family[i] as number]?.colour ?? 'quiet'];

@@ -1,8 +1,8 @@
-/** Time that was not recorded: hatched and named, so that it cannot be taken for time in which nothing happened. */
+/** Hatches and labels the time that was not recorded, so that it is not mistaken for idle time. */
 import type { PageData } from '../html/page-data.ts';
 import { type Palette, SANS } from './palette.ts';
 
-/** Where to draw: a rectangle whose width is time, and where instants are in it. */
+/** The rectangle to draw in. `x` maps a time to a horizontal position. */
 export interface TimeBox {
   readonly left: number;
   readonly right: number;

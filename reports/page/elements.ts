@@ -1,10 +1,10 @@
-/** The elements that the report put there. */
+/** Returns the element with this id if it has the expected type. */
 export function element<T extends HTMLElement>(id: string, type: new () => T): T | undefined {
   const found = document.getElementById(id);
   return found instanceof type ? found : undefined;
 }
 
-/** A child with a class and text; foreign text goes in as text, never as markup. */
+/** Creates an element with a class and text. The text is never parsed as HTML, so it may be untrusted. */
 export function made<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   className: string,

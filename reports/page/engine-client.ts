@@ -1,4 +1,4 @@
-/** The page's side: starts the engine that the page carries as workers, asks, and waits. */
+/** The client for the embedded simulator. It starts web workers, sends them requests and awaits the responses. */
 import { textOf } from './unpack.ts';
 import type { Answer, Ask, AskName, Envelope, Reply } from './engine/messages.ts';
 
@@ -7,10 +7,13 @@ interface Waiting {
   reject(error: Error): void;
 }
 
-/** Why the engine gave no answer. */
+/** An error from the simulator's worker. */
 class EngineError extends Error {}
 
-/** Questions whose answers take many runs and that no earlier run bears on: the reader's other questions do not wait for them. */
+/**
+ * Requests that are made many times and do not depend on earlier runs. They use a second worker, so that they do not
+ * delay interactive requests.
+ */
 const ASIDE: ReadonlySet<AskName> = new Set(['judge', 'future']);
 
 export class Engine {
@@ -22,26 +25,26 @@ export class Engine {
     this.#aside = new Bench(source);
   }
 
-  /** The engine that this page carries; undefined when it carries none. */
+  /** Returns the simulator embedded in this report, or undefined if there is none. */
   static inPage(): Engine | undefined {
     const carried = ['engine-shared', 'engine'].flatMap((id) => document.getElementById(id) ?? []);
     if (carried.length === 0) return undefined;
     return new Engine(Promise.all(carried.map(textOf)).then((scripts) => scripts.join('\n')));
   }
 
-  /** Throws EngineError when the run breaks off, makes no sense, or was called off. */
+  /** Sends a request. Rejects with an `EngineError` if the run throws, is invalid or is cancelled. */
   ask<K extends AskName>(ask: Ask<K>): Promise<Answer<K>> {
     const bench = ASIDE.has(ask.name) ? this.#aside : this.#main;
     return bench.ask(ask as Ask) as Promise<Answer<K>>;
   }
 
-  /** Ends the run that is under way; the next question finds an engine that knows nothing of earlier ones. */
+  /** Cancels the current run. The next request starts a new worker, which has no results from earlier runs. */
   stop(): void {
     this.#main.stop();
   }
 }
 
-/** One worker, made when it is first needed, and whoever waits for it. */
+/** A lazily started worker and its pending requests. */
 class Bench {
   readonly #source: Promise<string>;
   readonly #waiting = new Map<number, Waiting>();
@@ -64,7 +67,7 @@ class Bench {
   stop(): void {
     this.#worker?.terminate();
     this.#worker = undefined;
-    this.#fail(new EngineError('called off'));
+    this.#fail(new EngineError('cancelled'));
   }
 
   async #started(): Promise<Worker> {
@@ -81,7 +84,7 @@ class Bench {
       else waiting?.resolve(data.answer);
     });
     worker.addEventListener('error', (event) =>
-      this.#fail(new EngineError(event.message || 'the engine did not start')),
+      this.#fail(new EngineError(event.message || 'the simulator did not start')),
     );
     return worker;
   }

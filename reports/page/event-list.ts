@@ -1,6 +1,7 @@
 /**
- * The list of events: only the rows on the screen exist. It follows the selection, and its keys move the selection.
- * Browsers collapse elements beyond about 17 million pixels, so the scroll of a very long list is scaled.
+ * The virtualised event list, which renders only the visible rows. It follows the selection, and its keys move the
+ * selection. Browsers collapse elements taller than about 17 million px, so the scroll position of a very long list is
+ * scaled.
  */
 import { grouped, instant } from '../base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';
@@ -28,7 +29,7 @@ export class EventList {
   #steps: ReadonlyMap<number, number> = new Map();
   #strong: ReadonlySet<number> = new Set();
   #failureRow = 0;
-  /** Rows that match the search, in order. */
+  /** The rows that match the search, in order. */
   #matching = new Int32Array(0);
   #searched = '';
   #texts: string[] | undefined;
@@ -47,7 +48,7 @@ export class EventList {
     });
   }
 
-  /** Another run is on the stage. */
+  /** Reloads the list after the displayed run has changed. */
   renew(): void {
     const { page, trace } = this.#stage;
     this.#steps = new Map(page.steps.filter((step) => step.row > 0).map((step) => [step.row, step.number]));
@@ -68,7 +69,7 @@ export class EventList {
     return this.#stage.trace;
   }
 
-  /** What one row says. */
+  /** Returns the text of a row. */
   text(row: number): string {
     const trace = this.#trace;
     const i = row - 1;
@@ -83,19 +84,19 @@ export class EventList {
     });
   }
 
-  /** Selects a row and brings it into every pane. */
+  /** Selects a row and reveals it in all panes. */
   go(row: number): void {
     if (row < 1 || row > this.#trace.at.length) return;
     this.#store.select(row);
     this.#store.reveal(this.#trace.at[row - 1] as number);
   }
 
-  /** The rows that match what is searched for; undefined: nothing is. */
+  /** The rows that match the search, or undefined if the search is empty. */
   get found(): Int32Array | undefined {
     return this.#searched === '' ? undefined : this.#matching;
   }
 
-  /** Every word must occur, in any order; case does not matter. */
+  /** Filters the list to rows that contain all words, in any order and ignoring case. */
   search(words: string): void {
     const wanted = words
       .toLowerCase()
@@ -114,7 +115,7 @@ export class EventList {
     this.update();
   }
 
-  /** The next (1) or previous (−1) matching row. */
+  /** Selects the next (1) or previous (−1) matching row. */
   step(direction: 1 | -1): void {
     const place = this.#placeOf(this.#store.row || this.#rowAt((this.#store.view.from + this.#store.view.to) / 2));
     const exact = this.#matching[place] === this.#store.row;
@@ -141,7 +142,7 @@ export class EventList {
     return row === 0 ? 0 : (this.#firstEffect[row] ?? 0);
   }
 
-  /** Redraws after a change of the selection; scrolls only if it is another row than before. */
+  /** Redraws the list, and scrolls to the selected row if the selection has changed. */
   update(): void {
     if (this.#store.row !== this.#followed || this.#store.missing !== this.#missed) {
       this.#followed = this.#store.row;
@@ -152,13 +153,13 @@ export class EventList {
     this.draw();
   }
 
-  /** The first row at or after an instant. */
+  /** Returns the first row at or after `at`. */
   #rowAt(at: number): number {
     const i = this.#trace.at.findIndex((time) => time >= at);
     return i < 0 ? this.#trace.at.length : i + 1;
   }
 
-  /** Place of the first matching row at or after `row`. */
+  /** Returns the list index of the first matching row at or after `row`. */
   #placeOf(row: number): number {
     let low = 0;
     let high = this.#matching.length;
@@ -174,7 +175,7 @@ export class EventList {
     return Math.min(TALLEST, this.#matching.length * ROW);
   }
 
-  /** First visible place, as a fraction of a row, for the present scroll. */
+  /** Returns the fractional list index at the top of the viewport. */
   #topPlace(): number {
     const list = this.#list;
     const whole = this.#matching.length * ROW;
@@ -203,7 +204,7 @@ export class EventList {
     const children: HTMLElement[] = [];
     for (let place = first; place < last; place++) {
       const child = this.#rowElement(this.#matching[place] as number, place);
-      // From the scroll itself, so that a scaled list shows whole rows too.
+      // Position relative to the scroll offset, so that rows keep their height in a scaled list.
       child.style.top = `${this.#list.scrollTop + (place - top) * ROW}px`;
       children.push(child);
     }
@@ -243,10 +244,10 @@ export class EventList {
     const { recorded } = this.#page;
     if (missing === undefined || recorded === undefined) return made('p', 'quiet', 'No event selected.');
     const [from, to] = recorded.map(instant);
-    return made('p', 'warning', `${instant(missing)}: not recorded here. The trace covers ${from} to ${to}.`);
+    return made('p', 'warning', `${instant(missing)} was not recorded. The trace covers ${from} to ${to}.`);
   }
 
-  /** The whole of the selected event, with its cause and its effect. */
+  /** Shows the selected event in full, with links to its cause and its effect. */
   #drawDetail(): void {
     const detail = element('event-detail', HTMLElement);
     const row = this.#store.row;
@@ -271,7 +272,7 @@ export class EventList {
     detail.replaceChildren(links, head, made('pre', '', clipped(this.text(row), 20_000)), this.#trail(row));
   }
 
-  /** What caused it, back across messages, timers and faults, as far as it fits. */
+  /** Renders the chain of causes across messages, timers and faults, up to a maximum length. */
   #trail(row: number): HTMLElement {
     const trail = made('p', 'trail quiet');
     let at = this.#trace.cause[row - 1] ?? 0;
@@ -280,7 +281,7 @@ export class EventList {
       const link = made('button', 'plain', shortened(this.text(at)));
       link.type = 'button';
       link.addEventListener('click', () => this.go(target));
-      trail.append(steps === 0 ? 'because ' : ' ← ', link);
+      trail.append(steps === 0 ? 'caused by ' : ' ← ', link);
       at = this.#trace.cause[at - 1] ?? 0;
     }
     if (at > 0) trail.append(' ← …');

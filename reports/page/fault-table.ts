@@ -1,4 +1,4 @@
-/** The table of faults with which its reader changes the past: each can be switched off, moved, made stronger or weaker. */
+/** The editable fault table for what-if runs. Each fault can be disabled, moved or adjusted. */
 import { editableFields, faultsOf, type PlannedFault, typed } from '../analysis/plan-edits.ts';
 import type { PageFault } from '../html/page-data.ts';
 import type { Plan } from '../analysis/plan.ts';
@@ -7,17 +7,17 @@ import { made } from './elements.ts';
 import { button, field } from './forms.ts';
 
 export interface FaultTableParts {
-  /** The recorded plan, and the one of the run that is shown or under way. */
+  /** The original plan. `now` is the plan that is displayed or running. */
   readonly base: Plan;
   readonly now: Plan;
-  /** What became of the faults, in the run that is shown, and in the recorded one. */
+  /** The fault outcomes in the displayed run. `recorded` has those of the original run. */
   readonly outcomes: readonly PageFault[];
   readonly recorded: readonly PageFault[];
-  /** Title of the column that says what part a fault had; absent when nothing failed. */
+  /** The heading of the column for each fault's role. Absent if the run did not fail. */
   readonly partTitle?: string;
-  /** What becomes of the recorded run without a fault, by its id; absent: nobody asks. */
+  /** The outcome of the original run without each fault, by fault id. If absent, the column is hidden. */
   readonly without?: ReadonlyMap<string, string>;
-  /** Faults whose fields are shown. */
+  /** The ids of the faults whose fields are expanded. */
   readonly open: ReadonlySet<string>;
   toggle(id: string): void;
   switched(id: string, on: boolean): void;
@@ -61,7 +61,7 @@ function row(parts: FaultTableParts, fault: PlannedFault, i: number): HTMLElemen
   box.type = 'checkbox';
   box.checked = on;
   box.dataset['fault'] = id;
-  box.setAttribute('aria-label', `${id} is part of the run`);
+  box.setAttribute('aria-label', `Enable ${id}`);
   box.addEventListener('change', () => parts.switched(id, box.checked));
   const tick = made('td', '');
   tick.append(box);
@@ -73,7 +73,7 @@ function row(parts: FaultTableParts, fault: PlannedFault, i: number): HTMLElemen
   name.append(swatch, made('span', 'fault-id', id), ' ', made('bdi', '', text));
   if (whole !== undefined) {
     const all = made('details', '');
-    all.append(made('summary', '', 'all of them'), made('bdi', '', whole));
+    all.append(made('summary', '', 'show all'), made('bdi', '', whole));
     name.append(all);
   }
   line.append(tick, name, windowCell(parts, fault, on ? (outcome ?? past) : past), effectsCell(on, outcome));
@@ -88,10 +88,10 @@ function windowCell(parts: FaultTableParts, fault: PlannedFault, outcome: PageFa
   const text = outcome === undefined ? '' : windowText(outcome.at, lasting ? outcome.until : undefined);
   const button = made('button', 'plain', text);
   button.type = 'button';
-  button.title = 'change it';
+  button.title = 'Edit this fault';
   button.dataset['edit'] = fault.id;
   button.setAttribute('aria-expanded', String(parts.open.has(fault.id)));
-  button.setAttribute('aria-label', `${fault.id}: ${text}; change it`);
+  button.setAttribute('aria-label', `${fault.id}: ${text}; edit`);
   const mark = made('span', 'pencil', '✎');
   mark.setAttribute('aria-hidden', 'true');
   button.append(mark);
@@ -118,20 +118,20 @@ function partCell(outcome: PageFault | undefined): HTMLElement {
   return cell;
 }
 
-/** `compare`: shows the run without the fault beside the recorded one. */
+/** `compare` shows the run without the fault next to the original run. */
 function withoutCell(answer: string | undefined, compare: () => void): HTMLElement {
   const cell = made('td', '');
   if (answer === undefined) cell.append(made('span', 'quiet', '…'));
   else if (answer === 'passes') {
     const link = button('✓ passes', compare, 'plain mark held');
-    link.title = 'compare with the run without it';
+    link.title = 'Compare with the run without this fault';
     cell.append(link);
   } else if (answer === 'still fails') cell.append(made('span', 'mark violated', '✗ still fails'));
   else cell.append(made('span', 'mark undecided', answer));
   return cell;
 }
 
-/** The fields of a fault, below it. */
+/** Renders the editable fields of a fault in a row below it. */
 function fieldsRow(parts: FaultTableParts, fault: PlannedFault): HTMLElement {
   const line = made('tr', 'fields');
   const cell = made('td', '');
@@ -141,7 +141,7 @@ function fieldsRow(parts: FaultTableParts, fault: PlannedFault): HTMLElement {
   for (const name of editableFields(fault)) {
     const value = (current ?? fault)[name];
     const input = field({
-      label: name === 'at' ? 'begins at' : name === 'for' ? 'lasts' : name,
+      label: name === 'at' ? 'starts at' : name === 'for' ? 'duration' : name,
       name: `${fault.id}.${name}`,
       value: String(value),
       kind: typeof value === 'boolean' ? 'flag' : 'text',

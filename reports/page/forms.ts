@@ -1,14 +1,14 @@
-/** Labelled fields that report a change when the reader has finished with it. */
+/** Labelled form fields that report a change when the user commits it. */
 import { made } from './elements.ts';
 
 export interface FieldOptions {
   readonly label: string;
-  /** Names the field in the document. */
+  /** The `name` attribute of the input. */
   readonly name: string;
   readonly value: string;
   readonly kind: 'text' | 'flag' | 'choice';
   readonly choices?: readonly string[];
-  /** What it means, for a tooltip. */
+  /** A description, shown as a tooltip. */
   readonly doc?: string;
   readonly disabled?: boolean;
   changed(value: string): void;

@@ -1,4 +1,4 @@
-/** Where things are in the diagram, in CSS pixels. */
+/** The geometry of the diagram, in CSS pixels. */
 import { niceWidth } from '../base/nice-width.ts';
 import type { PageData, PageFault } from '../html/page-data.ts';
 import type { View } from './store.ts';
@@ -10,21 +10,21 @@ const RIGHT = 14;
 export interface Geometry {
   readonly width: number;
   readonly height: number;
-  /** Left edge of the time axis. */
+  /** The left edge of the time axis. */
   readonly left: number;
   readonly right: number;
   readonly top: number;
   readonly laneHeight: number;
-  /** Bottom of the lanes. */
+  /** The bottom edge of the lanes. */
   readonly bottom: number;
   readonly view: View;
   x(at: number): number;
   at(x: number): number;
-  /** Middle of a lane. */
+  /** Returns the y coordinate of a lane's centre. */
   y(lane: number): number;
 }
 
-/** Faults in view, each with its row in the strip above the lanes. */
+/** A visible fault and its row in the area above the lanes. */
 export interface Strip {
   readonly fault: PageFault;
   readonly row: number;
@@ -40,7 +40,7 @@ export function stripsIn(page: PageData, view: View): readonly Strip[] {
     let row = busyUntil.findIndex((until) => until < fault.at);
     if (row < 0) row = busyUntil.length;
     if (row >= MOST_STRIPS) continue;
-    // Room for the label, which may be longer than the bar.
+    // Leave space for the label, which may be longer than the bar.
     busyUntil[row] = Math.max(fault.until, Math.max(fault.at, view.from) + (view.to - view.from) * 0.3);
     strips.push({ fault, row });
   }
@@ -79,7 +79,7 @@ export function geometryOf({ width, gutter, laneHeight, lanes, stripRows, view }
 
 export const stripY = (row: number): number => 20 + row * STRIP_ROW;
 
-/** Round instants, about one per `spacing` pixels. */
+/** Returns round tick times, about one per `spacing` px. */
 export function ticks(geometry: Geometry, spacing = 130): { readonly at: readonly number[]; readonly step: number } {
   const { view, left, right } = geometry;
   const least = ((view.to - view.from) / (right - left)) * spacing;
@@ -89,7 +89,7 @@ export function ticks(geometry: Geometry, spacing = 130): { readonly at: readonl
   return { at, step };
 }
 
-/** Seconds with the digits that tell neighbouring ticks apart. */
+/** Formats a tick in seconds, with enough decimals to distinguish adjacent ticks. */
 export function tickText(at: number, step: number): string {
   const digits = Math.min(6, Math.max(0, Math.ceil(6 - Math.log10(step) - 1e-9)));
   return `${(at / 1e6).toFixed(digits)} s`;

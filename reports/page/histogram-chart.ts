@@ -1,4 +1,4 @@
-/** Latency of one operation as bars on a logarithmic axis, with its percentiles marked. */
+/** Draws the latency histogram of one operation on a logarithmic axis, with p50, p95 and p99 marked. */
 import type { LatencyHistogram } from '../analysis/latency-histogram.ts';
 import { counted, grouped, length } from '../base/quantity.ts';
 import { made } from './elements.ts';
@@ -10,8 +10,8 @@ const [LEFT, RIGHT, TOP, BOTTOM] = [40, 8, 42, 20];
 
 export function histogramChart({ f, count, from, octavesPerBar, counts, ...quantiles }: LatencyHistogram): HTMLElement {
   const frame = made('div', 'chart');
-  const heading = made('h3', '', `How long ${f} took `);
-  heading.append(made('span', 'quiet', `${counted(count, 'operation')} that succeeded`));
+  const heading = made('h3', '', `Latency of ${f} `);
+  heading.append(made('span', 'quiet', `${counted(count, 'successful operation')}`));
   const most = Math.max(1, ...counts);
   const wide = (WIDTH - LEFT - RIGHT) / counts.length;
   const x = (us: number): number => LEFT + (Math.log2(us / from) / octavesPerBar) * wide;

@@ -1,4 +1,7 @@
-/** Section F: redraws the future from instants on the way to the failure, and draws how often it still fails. */
+/**
+ * The inevitability pane. It resamples the run from several times before the failure, and charts how often it still
+ * fails.
+ */
 import type { Inevitability, InevitabilityPoint } from '../../sim/search/inevitability.ts';
 import type { Plan } from '../analysis/plan.ts';
 import { instant } from '../base/quantity.ts';
@@ -9,14 +12,14 @@ import { button } from './forms.ts';
 import { probabilityChart } from './probability-chart.ts';
 
 const INSTANTS = 13;
-/** Futures at each instant. */
+/** The number of resampled runs for each time. */
 const FUTURES = 20;
 
 export interface InevitabilityParts {
   readonly engine: Engine;
   readonly plan: Plan;
   readonly page: PageData;
-  /** What a search has found out already. */
+  /** The result that a search has already computed. */
   readonly found: Inevitability | undefined;
   readonly jump: (at: number) => void;
 }
@@ -36,12 +39,12 @@ export class InevitabilityPane {
   #offer(): void {
     const tools = element('inevitability-tools', HTMLElement);
     if (this.#parts.page.property === undefined || this.#parts.page.failedAt === undefined) return;
-    const start = button('Find out', () => void this.#start());
+    const start = button('Run analysis', () => void this.#start());
     const stop = button('Stop', () => (this.#going = false));
     tools?.replaceChildren(this.#going ? stop : start);
   }
 
-  /** One more future for every instant, again and again: the curve is there at once and sharpens. */
+  /** Adds one run for each time in rounds, so that the curve appears early and becomes more precise. */
   async #start(): Promise<void> {
     const { engine, plan, page } = this.#parts;
     const { property, failedAt } = page;
@@ -77,9 +80,9 @@ export class InevitabilityPane {
     const closed = points[open + 1];
     const end =
       closed === undefined
-        ? 'even at the last instant there was a way out'
-        : `from ${instant(closed.at)} on every future failed`;
-    this.#say(`${runs} redrawn runs: ${end}${this.#going ? ' so far' : ''}.`);
+        ? 'the failure was still avoidable at the last sampled time'
+        : `every run resampled from ${instant(closed.at)} onwards failed`;
+    this.#say(`${runs} resampled runs: ${end}${this.#going ? ' so far' : ''}.`);
   }
 
   #say(text: string): void {
@@ -88,7 +91,10 @@ export class InevitabilityPane {
   }
 }
 
-/** Half of them evenly from the start, the others from the first fault that had an effect. */
+/**
+ * Chooses the sample times: five spread from the start of the run to the failure, and the rest from the first effective
+ * fault to the failure.
+ */
 function instantsBefore({ faults }: PageData, failedAt: number): readonly number[] {
   const first = Math.min(failedAt, ...faults.filter(({ effective }) => effective).map(({ at }) => at));
   const spread = (from: number, count: number): number[] =>

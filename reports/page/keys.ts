@@ -1,4 +1,4 @@
-/** Keyboard: the same keys everywhere on the page, except while typing. */
+/** Global keyboard shortcuts. They are disabled while an input has the focus. */
 export interface KeyActions {
   readonly [key: string]: () => void;
 }

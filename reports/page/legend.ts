@@ -1,4 +1,4 @@
-/** What lines and bars mean. Each key is a small drawing, so that it does not depend on colour. */
+/** The legend of the diagram. Each entry has its own shape, so it does not rely on colour alone. */
 import type { Palette } from './palette.ts';
 import type { PhaseRank } from '../../sim/base/phases.ts';
 import type { Scene } from './scene.ts';

@@ -1,42 +1,42 @@
-/** A chart of lines over virtual time on a canvas, with a legend that gives the values under the pointer. */
+/** A line chart over virtual time on a canvas. Its legend shows the values under the pointer. */
 import { made } from './elements.ts';
 
-/** CSS pixels around the lines. */
+/** The margins around the plot, in CSS pixels. */
 const [LEFT, RIGHT, TOP, BOTTOM] = [62, 10, 10, 26];
-/** Room that a named value takes at least. */
+/** The minimum space for an axis label. */
 const TICK_WIDTH = 60;
 const TICK_HEIGHT = 32;
 
 export interface Line {
   readonly label: string;
   readonly colour: string;
-  /** Lengths of strokes and gaps; empty: a whole line. */
+  /** The dash pattern. An empty array draws a solid line. */
   readonly dash: readonly number[];
-  /** One for each instant; null: the line has a gap. */
+  /** One value for each time. A null leaves a gap. */
   readonly values: readonly (number | null)[];
 }
 
 export interface LineChartOptions {
-  /** CSS pixels. */
+  /** The height in CSS pixels. */
   readonly height: number;
-  /** Instants of the values, and the end of the axis, µs. */
+  /** The times of the values, in µs. `end` is the end of the time axis. */
   readonly at: readonly number[];
   readonly end: number;
   readonly lines: readonly Line[];
-  /** Ends of the axis of values. Above zero when it is logarithmic. */
+  /** The range of the y axis. It must be positive if the axis is logarithmic. */
   readonly low: number;
   readonly high: number;
   readonly logarithmic?: boolean;
-  /** Marks each value: one between gaps has no line. */
+  /** Whether to draw a dot at each value, so that isolated values are visible. */
   readonly dots?: boolean;
   readonly font: string;
   readonly ink: string;
   readonly grid: string;
   text(value: number): string;
-  /** Draws below and above the lines. */
+  /** Hooks that draw below and above the lines. */
   under(chart: LineChart): void;
   over(chart: LineChart): void;
-  /** The reader pointed at an instant. */
+  /** Called when the user clicks on a time. */
   jump(at: number): void;
 }
 
@@ -48,7 +48,7 @@ export class LineChart {
   readonly #canvas = made('canvas', '');
   readonly #instant = made('span', 'quiet');
   readonly #values: readonly HTMLElement[];
-  /** Index of the instant under the pointer; −1: none. */
+  /** The index of the time under the pointer, or −1. */
   #pointed = -1;
 
   constructor(options: LineChartOptions) {
@@ -86,7 +86,7 @@ export class LineChart {
     return this.#options.height - BOTTOM;
   }
 
-  /** Draws everything `width` CSS pixels wide. */
+  /** Resizes the chart to `width` CSS pixels and redraws it. */
   resize(width: number): void {
     const ratio = devicePixelRatio;
     this.width = width;
@@ -235,7 +235,9 @@ export class LineChart {
   }
 }
 
-/** 1, 2, 2.5 or 5 times a power of ten: the least of which at most `most` fit `range`. */
+/**
+ * Returns the smallest step of 1, 2, 2.5 or 5 times a power of ten that divides `range` into at most `most` intervals.
+ */
 function niceStep(range: number, most: number): number {
   const least = range / Math.max(1, most);
   const unit = 10 ** Math.floor(Math.log10(least));
@@ -253,7 +255,7 @@ function steps(low: number, high: number, most: number): Tick[] {
   ]);
 }
 
-/** Powers of ten by name, and their multiples. */
+/** Returns the ticks of a logarithmic axis. Only the powers of ten are labelled. */
 function decades(low: number, high: number): Tick[] {
   const ticks: Tick[] = [];
   for (let decade = low; decade <= high * 1.0001; decade *= 10)

@@ -1,4 +1,7 @@
-/** The loader of a page: unpacks the page's script and adds it. The policy of the page knows the hashes of both. */
+/**
+ * The loader of a report. It decompresses the main script and runs it. The Content Security Policy lists the hashes of
+ * both.
+ */
 import { textOf } from './unpack.ts';
 
 async function load(): Promise<void> {

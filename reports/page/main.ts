@@ -1,4 +1,6 @@
-/** The page's script: draws what the report embedded, and runs the run again where the page carries the simulator. */
+/**
+ * The entry point of a report's script. It draws the embedded data, and replays the run if the simulator is embedded.
+ */
 import type { PageData } from '../html/page-data.ts';
 import { failureRow, offerCopy, wireControls } from './controls.ts';
 import { readJson, readTrace } from './decode.ts';
@@ -12,7 +14,7 @@ import { readParts } from './sections.ts';
 async function start(): Promise<void> {
   const page = await readJson<PageData>('page-data');
   if (page === undefined) return;
-  // Before anything is drawn into them.
+  // Save the sections before any charts are drawn into them.
   const parts = readParts();
   offerCopy();
   const trace = await readTrace();
@@ -23,7 +25,7 @@ async function start(): Promise<void> {
   if (panes !== undefined) {
     const open = (): boolean => {
       const found = store.readHash(stage.trace.at.length);
-      // A link to an event alone: its instant comes into view.
+      // If the link names an event but no time window, scroll to the event.
       if (found && !location.hash.includes('v=')) store.reveal(stage.trace.at[store.row - 1] ?? 0);
       return found;
     };
@@ -40,7 +42,7 @@ async function start(): Promise<void> {
   }
   const engine = Engine.inPage();
   const again = engine === undefined || panes === undefined ? undefined : rerun({ engine, panes, parts, trace });
-  // A page that has to make its trace is ready when it has.
+  // A report without a trace is ready only after the replay.
   if (trace === undefined) await again;
   markReady();
 }

@@ -1,4 +1,4 @@
-/** The map of the run on the stage: it follows the selected event, and plays and scrubs by itself. */
+/** The map of the displayed run. It follows the selected event, and has its own playback and slider. */
 import { type Frame, frameOf } from '../map/frame.ts';
 import { mapFigure } from '../map/svg.ts';
 import type { MapData } from '../map/map-data.ts';
@@ -8,7 +8,7 @@ import { element } from './elements.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
 
-/** The whole run plays in this time, ms. */
+/** The playback duration of the whole run, in milliseconds. */
 const PLAYED_IN = 20_000;
 
 export class MapPane {
@@ -18,7 +18,7 @@ export class MapPane {
   readonly #slider = element('map-at', HTMLInputElement);
   readonly #button = element('map-play', HTMLButtonElement);
   #frame: { readonly map: MapData; readonly room: number; readonly frame: Frame } | undefined;
-  /** While the reader plays or scrubs: the rest of the page follows when it stands. */
+  /** The current time during playback or scrubbing. The other panes follow when it stops. */
   #moving: number | undefined;
   #playing = false;
 
@@ -33,7 +33,7 @@ export class MapPane {
     this.#button?.addEventListener('click', () => (this.#playing ? this.#stand() : this.#play()));
   }
 
-  /** The instant that the page is at. */
+  /** The time that the map shows. */
   get #at(): number {
     const { page, trace } = this.#stage;
     const { instant: chosen, row, missing } = this.#store;
@@ -84,7 +84,7 @@ export class MapPane {
     requestAnimationFrame(frame);
   }
 
-  /** Time stands, and the page goes to what happened last before it. */
+  /** Stops playback and selects the last event before the current time. */
   #stand(): void {
     const at = Math.round(this.#at);
     this.#playing = false;

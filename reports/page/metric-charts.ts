@@ -1,4 +1,4 @@
-/** Charts of latency, rates and queue lengths, with the faults on every time axis. */
+/** Draws the charts of latency, throughput and queue lengths, with the faults marked on each time axis. */
 import type { LevelChart } from '../analysis/charts.ts';
 import type { CountSeries } from '../analysis/count-series.ts';
 import type { PageData } from '../html/page-data.ts';
@@ -14,10 +14,10 @@ const HEIGHT = 210;
 const COLOURS: readonly ColourName[] = ['accent', 'warn', 'message-1', 'good', 'message-2', 'quiet'];
 
 export interface ChartParts {
-  /** The run that is shown. */
+  /** Returns the data of the displayed run. */
   page(): PageData;
   palette(): Palette;
-  /** The reader pointed at an instant. */
+  /** Called when the user clicks on a time. */
   jump(at: number): void;
 }
 
@@ -31,7 +31,7 @@ export class MeasureCharts {
     this.#parts = parts;
   }
 
-  /** Makes the charts afresh: at first, when colours change, and when `root` or the run is another. */
+  /** Rebuilds the charts. Call it initially, and whenever the colours, `root` or the run change. */
   build(root = this.#root): void {
     this.#root = root;
     this.#charts = [];
@@ -42,7 +42,7 @@ export class MeasureCharts {
     for (const chart of levels) this.#levels(chart);
     if (counts !== undefined) this.#counts(counts);
     this.#root.append(...histograms.map(histogramChart));
-    // The first chart had the whole width until the others came.
+    // The widths are final only after all charts have been added.
     this.resize();
   }
 
@@ -58,9 +58,9 @@ export class MeasureCharts {
     const columns = [latency.p50, latency.p95, latency.p99, latency.max];
     const remarks = [
       `percentiles per ${length(latency.bucketUs)}`,
-      latency.points.length > 0 ? 'dots: single operations, where a stretch has fewer than 200' : '',
-      latency.pointsOmitted > 0 ? `${latency.pointsOmitted} dots left out` : '',
-      latency.timeouts.length > 0 ? '× above: the client gave up' : '',
+      latency.points.length > 0 ? 'dots: individual operations in intervals with fewer than 200' : '',
+      latency.pointsOmitted > 0 ? `${latency.pointsOmitted} dots omitted` : '',
+      latency.timeouts.length > 0 ? '×: timeout' : '',
     ].filter((remark) => remark !== '');
     const values = [...columns.flat().filter((value) => value !== null), ...latency.points.map(([, us]) => us)];
     const low = Math.min(...values);
@@ -109,8 +109,8 @@ export class MeasureCharts {
   #rates(): void {
     const { rate } = this.#parts.page().charts;
     this.#plot(
-      'Rate',
-      `operations per second, per ${length(rate.bucketUs)}`,
+      'Throughput',
+      `operations per second, in ${length(rate.bucketUs)} intervals`,
       rate.at,
       [rate.offered, rate.good, rate.failed],
       {
@@ -130,7 +130,7 @@ export class MeasureCharts {
     const count = Math.max(...lines.map((line) => Math.ceil((line.values.length * line.bucketUs) / widest)));
     const at = Array.from({ length: count }, (_, i) => i * widest + widest / 2);
     const columns = lines.map((line) => at.map((middle) => line.values[Math.floor(middle / line.bucketUs)] ?? 0));
-    const remark = `${unit}, ${share ? 'per' : 'most in each'} ${length(widest)}${omitted > 0 ? ` · ${omitted} lower ones left out` : ''}`;
+    const remark = `${unit}, ${share ? 'mean' : 'maximum'} per ${length(widest)}${omitted > 0 ? ` · ${omitted} lower series omitted` : ''}`;
     this.#plot(title, remark, at, columns, {
       series: lines.map((line, i) => [line.name, COLOURS[i] as ColourName, i === 0 ? [] : [7 - i, 1 + (i % 3)]]),
       text: (value) => (share ? `${Number((value * 100).toPrecision(3))} %` : String(Number(value.toPrecision(3)))),
@@ -141,9 +141,9 @@ export class MeasureCharts {
   #counts({ bucketUs, series, omitted }: CountSeries): void {
     const count = Math.max(...series.map(({ perSecond }) => perSecond.length));
     const at = Array.from({ length: count }, (_, i) => i * bucketUs + bucketUs / 2);
-    const left = omitted > 0 ? ` · ${omitted} rarer ones left out` : '';
+    const left = omitted > 0 ? ` · ${omitted} lower series omitted` : '';
     const columns = series.map(({ perSecond }) => at.map((_, i) => perSecond[i] ?? 0));
-    this.#plot('Counted', `per second, all nodes together, per ${length(bucketUs)}${left}`, at, columns, {
+    this.#plot('Counters', `per second, summed over all nodes, in ${length(bucketUs)} intervals${left}`, at, columns, {
       series: series.map(({ name }, i) => [name, COLOURS[i] as ColourName, i === 0 ? [] : [7 - i, 1 + (i % 3)]]),
       text: (value) => `${Number(value.toPrecision(3))}/s`,
       range: (most) => [0, Math.max(1, most * 1.06)],
@@ -224,9 +224,9 @@ export class MeasureCharts {
 interface Look {
   readonly series: readonly (readonly [label: string, colour: ColourName, dash: readonly number[]])[];
   readonly logarithmic?: boolean;
-  /** Mark each value: a bucket between thin ones has no line. */
+  /** Whether to draw a dot at each value, so that a bucket between two sparse ones is visible. */
   readonly dots?: boolean;
-  /** Ends of the axis; `most`: the highest value. */
+  /** Returns the range of the y axis for a given maximum value. */
   range(most: number): readonly [low: number, high: number];
   text(value: number): string;
   over?(chart: LineChart): void;

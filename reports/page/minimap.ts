@@ -1,4 +1,4 @@
-/** The whole run at a glance: faults, traffic, drops, the failure, and the window that the diagram shows. */
+/** An overview of the whole run: faults, traffic, drops, the failure and the window that the diagram shows. */
 import { hueOf } from './draw-lanes.ts';
 import { prepare } from './diagram.ts';
 import { drawUnrecorded } from './draw-unrecorded.ts';

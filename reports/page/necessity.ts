@@ -1,25 +1,25 @@
-/** Which faults the failure needs: the recorded run without each of them in turn, when nobody else wants the engine. */
+/** Determines which faults the failure needs, by running the original plan without each fault in turn. */
 import type { Plan } from '../analysis/plan.ts';
 import { faultsOf } from '../analysis/plan-edits.ts';
 import type { Became } from './engine/messages.ts';
 import type { Engine } from './engine-client.ts';
 
-/** More than so much host time is spent only when asked for, milliseconds. */
+/** The analysis is skipped if it would take longer than this, in milliseconds. */
 const UNASKED = 15_000;
 
 export interface NecessityParts {
   readonly engine: Engine;
   readonly plan: Plan;
   readonly property: string;
-  /** What the recorded run took, milliseconds. */
+  /** The duration of the original run, in milliseconds. */
   readonly elapsedMs: number;
-  /** What is known already. */
+  /** The outcomes that are already known. */
   readonly known: ReadonlyMap<string, Became>;
-  /** Called after each answer. */
+  /** Called after each new outcome. */
   found(without: ReadonlyMap<string, Became>): void;
 }
 
-/** Answers by fault, as far as they are worth their time. */
+/** Computes the missing outcomes, unless that would take too long. */
 export async function findNecessity(parts: NecessityParts): Promise<void> {
   const { engine, plan, property, elapsedMs, found } = parts;
   const without = new Map(parts.known);

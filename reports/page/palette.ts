@@ -1,4 +1,4 @@
-/** Colours for canvases, resolved by the browser from the style sheet: they follow light, dark and forced colours. */
+/** Resolves the canvas colours from the style sheet, so that they follow light, dark and forced-colour modes. */
 
 const NAMES = [
   'bg',
@@ -41,7 +41,7 @@ export function readPalette(): Palette {
   return Object.fromEntries(entries) as Record<ColourName, string>;
 }
 
-/** Calls `changed` when the reader switches between light, dark and forced colours. */
+/** Calls `changed` when the user switches between light, dark and forced colours. */
 export function onSchemeChange(changed: () => void): void {
   for (const query of ['(prefers-color-scheme: dark)', '(forced-colors: active)']) {
     matchMedia(query).addEventListener('change', changed);

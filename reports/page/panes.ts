@@ -1,4 +1,4 @@
-/** Diagram, minimap, list and charts: everything that is drawn of the run on the stage, around one selection. */
+/** Coordinates the diagram, minimap, event list and charts of the displayed run. They share one selection. */
 import { causalPast } from '../analysis/causal-past.ts';
 import type { PageData } from '../html/page-data.ts';
 import { Diagram } from './diagram.ts';
@@ -49,25 +49,25 @@ export class Panes {
     });
   }
 
-  /** `moved` is told when the reader drags a fault to another window. */
+  /** Registers a callback for when the user drags a fault to another time window. */
   onWindow(moved: MovedWindow): void {
     this.#diagram?.onWindow(moved);
   }
 
-  /** Everything afresh: at first, when another run is on the stage, when colours change. */
+  /** Redraws everything. Call it initially, and whenever the run or the colours change. */
   redraw(): void {
     this.#buildCharts();
     this.fit();
   }
 
-  /** Draws the run that is on the stage now. */
+  /** Updates all panes after the displayed run has changed. */
   renew(): void {
     this.store.setEnd(this.stage.page.end);
     this.list.renew();
     this.redraw();
   }
 
-  /** Flags by row, when only the causal past of the selected event is to stand out. */
+  /** Returns flags for the causal past of the selected event, if that view is enabled. */
   #causalPast(): Uint8Array | undefined {
     const { store, stage } = this;
     if (!store.past || store.row === 0) return undefined;
@@ -76,21 +76,21 @@ export class Panes {
     return this.#past.flags;
   }
 
-  /** Flags by row, while something is searched for: messages that say it, so that an order can be followed over all services. */
+  /** Returns flags for the rows that match the search, so that a request can be followed across services. */
   #found(): Uint8Array | undefined {
     const { found } = this.list;
     if (found === undefined) return undefined;
     if (this.#shown?.found === found) return this.#shown.flags;
     const flags = new Uint8Array(this.stage.trace.at.length + 1);
     for (const row of found) flags[row] = 1;
-    // What it says stands at a message's sending, and it is drawn by its end.
+    // A message's payload is on its send row, but it is highlighted by its end row.
     const { count, sendRow, endRow } = this.stage.scene.messages;
     for (let i = 0; i < count; i++) if (flags[sendRow[i] as number] === 1) flags[endRow[i] as number] = 1;
     this.#shown = { found, flags };
     return flags;
   }
 
-  /** Shows all that is found, from the first to the last. */
+  /** Zooms to show all search matches. */
   showFound(): void {
     const { found } = this.list;
     const { at } = this.stage.trace;
@@ -101,7 +101,7 @@ export class Panes {
     this.store.show(from - air, to + air);
   }
 
-  /** Sizes the diagram to the room that is left on the screen. */
+  /** Sizes the diagram to the available screen space. */
   fit(): void {
     const legend = element('legend', HTMLElement);
     if (legend !== undefined) fillLegend(legend, this.stage.scene, this.#palette);
@@ -144,7 +144,7 @@ function markStep(page: PageData, store: Store): void {
   }
 }
 
-/** The bar of the operation that the selected event begins or ends. */
+/** Highlights the bar of the operation that the selected event invokes or completes. */
 function markOperation({ detail }: PageTrace, selected: number): void {
   const idOf = (row: number): string | undefined => /^#\d+ /.exec(detail.get(row) ?? '')?.[0];
   const id = idOf(selected);

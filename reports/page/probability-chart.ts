@@ -1,4 +1,4 @@
-/** How likely the failure is by time: a line with its 95 % interval, as a drawing that a screen reader can read. */
+/** Draws the probability of the failure over time, with its 95 % confidence interval, as accessible SVG. */
 import type { InevitabilityPoint } from '../../sim/search/inevitability.ts';
 import type { PageData } from '../html/page-data.ts';
 import { instant } from '../base/quantity.ts';
@@ -18,7 +18,7 @@ export function probabilityChart(
   const y = (share: number): number => TOP + (1 - share) * (HEIGHT - TOP - BOTTOM);
   const chart = shape('svg', { viewBox: `0 0 ${WIDTH} ${HEIGHT}`, class: 'probability', role: 'img' });
   const told = points.map(({ at, violated, runs }) => `${instant(at)}: ${violated} of ${runs}`).join(', ');
-  chart.setAttribute('aria-label', `Violated runs when everything is drawn again from an instant: ${told}`);
+  chart.setAttribute('aria-label', `Failing runs by the time from which they are resampled: ${told}`);
   for (const fault of page.faults.filter(({ effective, at }) => effective && at < end)) {
     const width = Math.max(1, x(Math.min(end, fault.until)) - x(fault.at));
     const box = { x: x(fault.at), y: TOP, width, height: HEIGHT - TOP - BOTTOM, class: `band hue-fill-${fault.hue}` };
@@ -46,7 +46,7 @@ export function probabilityChart(
   for (const { at, estimate, violated, runs } of points) {
     const dot = shape('circle', { cx: x(at), cy: y(estimate), r: 4, class: 'dot' });
     const title = shape('title', {});
-    title.textContent = `${instant(at)}: ${violated} of ${runs} redrawn runs fail`;
+    title.textContent = `${instant(at)}: ${violated} of ${runs} resampled runs fail`;
     dot.append(title);
     dot.addEventListener('click', () => jump(at));
     chart.append(dot);

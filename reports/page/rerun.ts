@@ -1,4 +1,4 @@
-/** Runs the recorded run again in this page, and says whether it came to the same digest. Then the past can be changed. */
+/** Replays the recorded run in the browser, reports whether the digest matches, and then enables what-if editing. */
 import type { Repro } from '../../sim/run/repro.ts';
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
@@ -22,9 +22,9 @@ import { writeParts } from './sections.ts';
 export interface RerunParts {
   readonly engine: Engine;
   readonly panes: Panes;
-  /** As the report wrote them. */
+  /** The sections as they were originally written. */
   readonly parts: Parts;
-  /** The one in the page; undefined when the page has to make it. */
+  /** The embedded trace, or undefined if the replay has to record it. */
   readonly trace: PageTrace | undefined;
 }
 
@@ -33,7 +33,7 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
   if (repro === undefined) return;
   const record = embedded<TraceOptions>('engine-record') ?? {};
   const page = panes.stage.page;
-  say('Running it again in this page …', 'quiet');
+  say('Replaying in the browser …', 'quiet');
   try {
     const show = trace === undefined;
     const plan = planOf(repro);
@@ -57,11 +57,11 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
     const jump = (at: number): void => panes.store.reveal(at);
     if (equal) new InevitabilityPane({ engine, plan, page: panes.stage.page, found: inevitability, jump });
   } catch (error) {
-    say(`It cannot be run again in this page: ${(error as Error).message}`, 'mark violated');
+    say(`The run cannot be replayed in the browser: ${(error as Error).message}`, 'mark violated');
   }
 }
 
-/** What a search, or the report, has found out already. */
+/** The analysis results that are embedded in the report. */
 interface Findings {
   readonly necessity?: readonly NecessityRow[];
   readonly inevitability?: Inevitability;
@@ -74,11 +74,14 @@ const recordedRun = (
   trace: PageTrace | undefined,
 ): Shown => ({ page: made ?? page, parts, ...(trace === undefined ? {} : { trace }) });
 
-/** As the page has found it: the report may have known less. But only the report knows what the search has found out about the faults. */
+/**
+ * Prefers the sections from the replay, which may be more detailed. Keeps the original fault table if it has a search's
+ * necessity results.
+ */
 const completed = (written: Parts, made: Parts, { necessity }: Findings): Parts =>
   necessity === undefined ? made : { ...made, faults: written.faults };
 
-/** A page without a trace shows the one that it has made. */
+/** Displays the replay's trace in a report that has none embedded. */
 function showMade(panes: Panes, { page, trace }: Shown): void {
   const { stage, store } = panes;
   stage.show('recorded', page, trace);
@@ -92,16 +95,16 @@ function showMade(panes: Panes, { page, trace }: Shown): void {
 
 function stateUnknown(): void {
   const said = element('state-said', HTMLElement);
-  if (said !== undefined) said.textContent = 'unknown: the recorded run could not be reproduced in this page';
+  if (said !== undefined) said.textContent = 'not available: the browser could not reproduce the recorded run';
 }
 
 function tell({ digest, elapsedMs }: Outcome, recorded: Repro): boolean {
   const took = length(Math.round(elapsedMs * 1000));
   if (digest === recorded.digest) {
-    say(`✓ Run again in this page: digest equal (${took})`, 'mark held');
+    say(`✓ Replayed in the browser: digest matches (${took})`, 'mark held');
     return true;
   }
-  const differs = `run again in this page it came to digest ${digest}, recorded was ${recorded.digest}`;
+  const differs = `the replay in the browser has digest ${digest}, but the recording has ${recorded.digest}`;
   say(`✗ NOT REPRODUCED: ${differs}`, 'mark violated');
   return false;
 }

@@ -1,11 +1,11 @@
-/** The recorded run and what its reader has made of it, side by side, and the first event that differs. */
+/** Shows the original run and the edited run side by side, with the first event that differs. */
 import type { Parting } from '../analysis/first-difference.ts';
 import { clipped, printable } from '../base/markup.ts';
 import { grouped, instant } from '../base/quantity.ts';
 import { made } from './elements.ts';
 import type { Outcome } from './engine/messages.ts';
 
-/** A verdict in a few words, with the class of its colour. */
+/** A short verdict and the CSS class for its colour. */
 export interface Said {
   readonly text: string;
   readonly look: 'held' | 'violated' | 'undecided';
@@ -13,13 +13,13 @@ export interface Said {
 
 const WORDS = { held: '✓ holds', violated: '✗ violated', undecided: '? undecided' } as const;
 
-/** `✗ violated: linearizable`. */
+/** Formats a verdict: `✗ violated: linearizable`. */
 const verdictOf = ({ status, check }: Outcome): Said => ({
   text: check === undefined ? WORDS[status] : `${WORDS[status]}: ${printable(check)}`,
   look: status,
 });
 
-/** What has become of the property that the recorded run violated. */
+/** Describes the outcome, in the edited run, of the check that the original run violated. */
 export function becameOf(recorded: Outcome, changed: Outcome): Said {
   const property = recorded.status === 'violated' ? recorded.check : undefined;
   if (property === undefined) return verdictOf(changed);
@@ -30,8 +30,8 @@ export function becameOf(recorded: Outcome, changed: Outcome): Said {
   if (violated.length > 0) {
     return { text: `✗ another failure: ${printable(violated.join(', '))}; holds: ${name}`, look: 'violated' };
   }
-  // What has to happen once need not happen in every run.
-  const remark = neverHappened.length === 0 ? '' : ` (never happened here: ${printable(neverHappened.join(', '))})`;
+  // A `sometimes` check does not have to be met in every run.
+  const remark = neverHappened.length === 0 ? '' : ` (not reached in this run: ${printable(neverHappened.join(', '))})`;
   return { text: `✓ holds: ${name}${remark}`, look: 'held' };
 }
 
@@ -40,7 +40,7 @@ export interface Compared {
   readonly changed: Outcome;
   readonly edits: readonly string[];
   readonly parting: Parting | undefined;
-  /** Shows a row of the changed run. */
+  /** Selects a row of the edited run. */
   show(row: number): void;
 }
 
@@ -73,13 +73,13 @@ function difference(
   const box = made('div', 'parting');
   if (parting === undefined) {
     const same = recorded.digest === changed.digest;
-    box.append(made('p', 'quiet', same ? 'The same run, event by event.' : 'No recorded event differs.'));
+    box.append(made('p', 'quiet', same ? 'The runs are identical.' : 'No recorded event differs.'));
     return box;
   }
   const { first, second, same } = parting;
   const at = Math.min(first?.at ?? Infinity, second?.at ?? Infinity);
   const head = made('p', '');
-  head.append(`First difference at ${instant(at)} `, made('span', 'quiet', `after ${grouped(same)} equal events`));
+  head.append(`First difference at ${instant(at)} `, made('span', 'quiet', `after ${grouped(same)} identical events`));
   if (second !== undefined) {
     const jump = made('button', 'plain', 'show');
     jump.type = 'button';
@@ -92,7 +92,7 @@ function difference(
 
 function told(which: string, event: Parting['first']): HTMLElement {
   const line = made('p', 'mono');
-  const text = event === undefined ? 'nothing more' : `${instant(event.at)}  ${shortened(event.text)}`;
+  const text = event === undefined ? 'no more events' : `${instant(event.at)}  ${shortened(event.text)}`;
   line.append(made('span', 'quiet', `${which}  `), text);
   return line;
 }

@@ -1,4 +1,7 @@
-/** The trace as the diagram draws it: messages, phases and operations on lanes, in arrays that can be scanned every frame. */
+/**
+ * Converts a trace into the messages, phases and operations of each lane, in arrays that are fast enough to scan on
+ * every frame.
+ */
 import type { Micros } from '../../sim/base/time.ts';
 import { printable } from '../base/markup.ts';
 import type { PageData } from '../html/page-data.ts';
@@ -10,7 +13,7 @@ export const DELIVERED = 0;
 export const DROPPED = 1;
 const UNDER_WAY = 2;
 
-/** A message is drawn from its sending to its fate. */
+/** The messages, in columns. Each is drawn from its send to its delivery or drop. */
 export interface Messages {
   readonly count: number;
   readonly from: Int16Array;
@@ -18,15 +21,15 @@ export interface Messages {
   readonly sentAt: Float64Array;
   readonly endAt: Float64Array;
   readonly fate: Uint8Array;
-  /** Index into `families`. */
+  /** An index into `families`. */
   readonly family: Uint8Array;
   readonly sendRow: Int32Array;
-  /** The row of its fate; of its sending while under way. */
+  /** The row of the delivery or drop, or of the send if the message is still in flight. */
   readonly endRow: Int32Array;
   readonly label: Int32Array;
 }
 
-/** Messages that share a colour. */
+/** A group of messages that share a colour. */
 export interface Family {
   readonly name: string;
   readonly colour: ColourName;
@@ -42,12 +45,12 @@ export interface PhaseBar {
 export interface OperationBar {
   readonly id: number;
   readonly from: Micros;
-  /** The end of the run, or of what was recorded of it, when it never ended. */
+  /** The completion time. For a pending operation, the end of the recording. */
   readonly to: Micros;
   readonly outcome: string;
   readonly text: string;
   readonly contradicts: boolean;
-  /** Told as a step: named in the diagram. */
+  /** True if a numbered step describes the operation. The diagram then labels it. */
   readonly told: boolean;
   readonly row: number;
 }
@@ -55,10 +58,10 @@ export interface OperationBar {
 export interface Scene {
   readonly messages: Messages;
   readonly families: readonly Family[];
-  /** By lane. */
+  /** The phase bars and operation bars of each lane. */
   readonly phases: readonly (readonly PhaseBar[])[];
   readonly operations: readonly (readonly OperationBar[])[];
-  /** Lane by node number, −1 when it is not shown. */
+  /** The lane of each node index, or −1 if the node is not shown. */
   readonly laneOf: Int16Array;
   readonly highlighted: ReadonlySet<number>;
 }
@@ -77,13 +80,13 @@ export function sceneOf(page: PageData, trace: PageTrace): Scene {
   };
 }
 
-/** Nothing is known after it. */
+/** Returns the end of the recording. */
 const lastKnown = ({ recorded, end }: PageData): Micros => recorded?.[1] ?? end;
 
-/** `get reply` belongs to `get`. */
+/** Removes the response suffix, so that `get reply` is grouped with `get`. */
 const withoutFate = (label: string): string => label.replace(/ (reply|error)$/, '');
 
-/** Families: clients' messages together; of the others the four most frequent kinds, then the rest. */
+/** Groups messages by colour: client messages, the four most frequent other types, and the rest. */
 function familiesOf(
   page: PageData,
   trace: PageTrace,
@@ -194,10 +197,10 @@ function phasesOf(page: PageData, trace: PageTrace, laneOf: Int16Array): PhaseBa
   return bars;
 }
 
-/** A role's own name tells nothing about what the node is doing. */
+/** A phase that is just the role's name says nothing about what the node is doing. */
 const ordinaryUnlessDown = (name: string): PhaseRank => (phaseRank(name) === 'down' ? 'down' : 'ordinary');
 
-/** A bare word needs no quotes. */
+/** Removes the quotes from a simple JSON string. */
 const unquoted = (json: string): string => /^"([\w.:/@+-]+)"$/.exec(json)?.[1] ?? json;
 
 function operationsOf(page: PageData, trace: PageTrace, laneOf: Int16Array): OperationBar[][] {

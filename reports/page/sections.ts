@@ -1,7 +1,7 @@
-/** Puts the HTML that the engine wrote in the place of what the report wrote. Both escape everything foreign. */
+/** Replaces the report's static sections with HTML from the simulator worker. Both escape all untrusted text. */
 import type { Parts } from '../html/sections.ts';
 
-/** The parts as they stand in the page. */
+/** Returns the current HTML of the sections. */
 export function readParts(): Parts {
   const places = [...document.querySelectorAll<HTMLElement>('[data-part]')];
   return Object.fromEntries(places.map((place) => [place.dataset['part'], place.innerHTML])) as unknown as Parts;

@@ -1,4 +1,4 @@
-/** Small drawings in the document, which take their colours from the style sheet. */
+/** Helpers for inline SVG, which takes its colours from the style sheet. */
 const SVG = 'http://www.w3.org/2000/svg';
 
 export function shape(name: string, attributes: Readonly<Record<string, string | number>>): SVGElement {

@@ -1,4 +1,4 @@
-/** The run that the panes show: the recorded one, or what its reader has made of it. */
+/** Holds the run that the panes display, which is either the original or the edited run. */
 import type { PageData } from '../html/page-data.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
 import type { Which } from './engine/messages.ts';
@@ -19,12 +19,12 @@ const EMPTY: PageTrace = {
 
 export class Stage {
   page: PageData;
-  /** Empty until the page has run a run of which it carries no trace. */
+  /** In a report without an embedded trace, this is empty until the replay finishes. */
   trace: PageTrace;
   scene: Scene;
-  /** Whose events these are. */
+  /** Identifies the displayed run. */
   which: Which = 'recorded';
-  /** Counts what has been on the stage. */
+  /** Increases whenever the displayed run changes. */
   version = 0;
 
   constructor(page: PageData, trace: PageTrace | undefined) {
@@ -33,7 +33,7 @@ export class Stage {
     this.scene = sceneOf(page, this.trace);
   }
 
-  /** The last event up to an instant; 0 when none is recorded there. */
+  /** Returns the last row at or before `at`, or 0 if that time was not recorded. */
   lastRowAt(at: number): number {
     const { recorded } = this.page;
     if (recorded !== undefined && (at < recorded[0] || at > recorded[1])) return 0;

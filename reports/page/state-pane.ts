@@ -1,4 +1,7 @@
-/** Section E: every node's state at the selected event, asked of the engine; what this event changed stands first. */
+/**
+ * Shows each node's state at the selected event, starting with the changes that the event made. The simulator worker
+ * computes the states.
+ */
 import { printable } from '../base/markup.ts';
 import { clockLines, instantField, ownClock } from '../analysis/node-clock.ts';
 import { instant } from '../base/quantity.ts';
@@ -34,7 +37,10 @@ export class StatePane {
     void this.#update();
   }
 
-  /** Asks for what is selected now; while an answer is awaited later selections replace each other. */
+  /**
+   * Requests the states for the current selection. If the selection changes during a request, only the latest is
+   * requested next.
+   */
   async #update(): Promise<void> {
     const { stage, store } = this.#panes;
     if (this.#scrub !== undefined) {
@@ -68,7 +74,7 @@ export class StatePane {
     const { stage, list } = this.#panes;
     const at = stage.trace.at[row - 1] ?? 0;
     const where = stage.page.nodes[stage.trace.node[row - 1] as number] ?? '';
-    this.#say(`once event ${row} has happened, at ${instant(at)}`);
+    this.#say(`after event ${row}, at ${instant(at)}`);
     const changed = element('state-changes', HTMLElement);
     changed?.replaceChildren(...changesOf(where, changes, changedBy === row ? 0 : changedBy));
     const cards = states.map((state) => this.#card(state, at, state.node === where));
@@ -83,7 +89,7 @@ export class StatePane {
     const phase = this.#phase(node, at);
     head.append(made('strong', '', printable(node)), ` `, made('span', 'quiet', phase));
     if (changedBy > 0) {
-      const link = made('button', 'plain', `changed by ${changedBy}`);
+      const link = made('button', 'plain', `changed by event ${changedBy}`);
       link.type = 'button';
       link.dataset['row'] = String(changedBy);
       head.append(' ', link);
@@ -102,13 +108,13 @@ export class StatePane {
     return card;
   }
 
-  /** The name of a field; a plain one is followed over time when pressed. */
+  /** Renders a field's name. For a primitive field, it is a button that charts the value over time. */
   #term(node: string, name: string, plain: boolean): HTMLElement {
     const term = made('dt', '');
     if (!plain) term.append(printable(name));
     else {
       const link = button(printable(name), () => void this.#tracks.toggle(node, name), 'plain');
-      link.title = 'over time';
+      link.title = 'Chart this field over time';
       term.append(link);
     }
     return term;
@@ -121,13 +127,13 @@ export class StatePane {
   }
 }
 
-/** What protocols are told by; shown whether it changed or not. */
+/** Matches the key fields of common protocols, which are shown even if they did not change. */
 const NAMED =
   /^(term|epoch|view|ballot|promised\w*|accepted\w*|votedFor|leader|primary|commit\w*|token|highestToken|fence|holder|lease\w*|validUntil|expiresAt|vectors?|versions?|clocks?|stamps?|breaker|mode)$/;
 
 const namedFirst = ({ name }: StateField): number => (NAMED.test(name) ? 0 : 1);
 
-/** Words need no quotes. */
+/** Makes JSON easier to read by removing the quotes from simple strings and adding spaces. */
 const readable = (json: string): string =>
   json === '""' || json === 'null'
     ? '–'
@@ -141,7 +147,7 @@ function entry(term: HTMLElement, text: string, className: string): HTMLElement 
   return line;
 }
 
-/** `event`: the one that it came about in, when that is another row. */
+/** Renders the state changes. `event` is the row that made them, or 0 if that is the selected row. */
 function changesOf(node: string, changes: Answer<'states'>['changes'], event: number): HTMLElement[] {
   if (changes.length === 0) return [made('p', 'quiet', 'This event changed no state.')];
   const list = made('ul', 'changes');
@@ -157,10 +163,10 @@ function changesOf(node: string, changes: Answer<'states'>['changes'], event: nu
     );
     list.append(item);
   }
-  return event === 0 ? [list] : [made('p', 'quiet', `It came about in event ${event}, which changed:`), list];
+  return event === 0 ? [list] : [made('p', 'quiet', `This is part of event ${event}, which changed:`), list];
 }
 
-/** The last row before an instant, 0 when there is none. */
+/** Returns the last row before `at`, or 0 if there is none. */
 function rowAt(times: Float64Array, at: number): number {
   let low = 0;
   let high = times.length;

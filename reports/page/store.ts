@@ -1,24 +1,27 @@
-/** What every pane shares: the selected row, the instant and the window of time. They live in the URL's hash, so that a view can be sent. */
+/**
+ * The state that all panes share: the selected row, the current time and the visible time window. It is stored in the
+ * URL fragment, so that a view can be shared.
+ */
 
 export interface View {
   readonly from: number;
   readonly to: number;
 }
 
-/** A window is never narrower than this, µs. */
+/** The minimum width of the time window, in µs. */
 const NARROWEST = 20;
 
 export class Store {
-  /** 0: none. */
+  /** The selected row, or 0 for none. */
   row = 0;
   view: View;
-  /** Whether only the causal past of the selected event stands out. */
+  /** Whether the causal past of the selected event is highlighted. */
   past = false;
-  /** What is searched for in the events. */
+  /** The search query for the event list. */
   words = '';
-  /** An instant that was asked for and not recorded. */
+  /** A time that the user selected but that was not recorded. */
   missing: number | undefined;
-  /** An instant that was asked for by itself; undefined: that of the selected event counts. */
+  /** A time that the user selected directly. If undefined, the time of the selected event applies. */
   instant: number | undefined;
   end: number;
   readonly #listeners: (() => void)[] = [];
@@ -29,12 +32,12 @@ export class Store {
     this.view = { from: opening[0], to: Math.max(opening[1], opening[0] + NARROWEST) };
   }
 
-  /** Another run is shown, which may end at another time. */
+  /** Sets the end time after the displayed run has changed. */
   setEnd(end: number): void {
     this.end = Math.max(1, end);
   }
 
-  /** `listener` runs once per frame in which something changed. */
+  /** Registers a listener that runs once in each frame in which something changed. */
   onChange(listener: () => void): void {
     this.#listeners.push(listener);
   }
@@ -46,7 +49,7 @@ export class Store {
     this.changed();
   }
 
-  /** Shows an instant, with `row`, the last event before it; 0: none was recorded there. */
+  /** Goes to time `at`. `row` is the last event before it, or 0 if that time was not recorded. */
   goTo(at: number, row: number): void {
     if (row === 0) this.miss(at);
     else this.select(row);
@@ -54,13 +57,13 @@ export class Store {
     this.reveal(at);
   }
 
-  /** Shows, or no longer, what of everything was the past of the selected event. */
+  /** Toggles the highlighting of the selected event's causal past. */
   togglePast(): void {
     this.past = !this.past;
     this.changed();
   }
 
-  /** Shows an instant of which nothing was recorded. */
+  /** Goes to a time that was not recorded. */
   miss(at: number): void {
     this.row = 0;
     this.missing = at;
@@ -77,19 +80,19 @@ export class Store {
     this.changed();
   }
 
-  /** Scales the window by `factor` around `at`, which keeps its place. */
+  /** Scales the window by `factor`, keeping `at` in the same position. */
   zoom(factor: number, at = (this.view.from + this.view.to) / 2): void {
     const { from, to } = this.view;
     this.show(at - (at - from) * factor, at + (to - at) * factor);
   }
 
-  /** Moves the window by a share of its width. */
+  /** Moves the window by a fraction of its width. */
   pan(share: number): void {
     const { from, to } = this.view;
     this.show(from + (to - from) * share, to + (to - from) * share);
   }
 
-  /** Moves the window only if `at` is not comfortably inside. */
+  /** Centres the window on `at` if that time is outside the window or close to its edge. */
   reveal(at: number): void {
     const { from, to } = this.view;
     const width = to - from;
@@ -107,7 +110,10 @@ export class Store {
     });
   }
 
-  /** Reads `#e=12&v=100_200&t=150&c=1&q=order`, or `#event=12`; anything else is ignored. */
+  /**
+   * Restores the view from a fragment such as `#e=12&v=100_200&t=150&c=1&q=order` or `#event=12`. Returns true if it
+   * selects a row.
+   */
   readHash(rows: number): boolean {
     const parts = new URLSearchParams(location.hash.slice(1));
     const row = Number(parts.get('e') ?? parts.get('event'));

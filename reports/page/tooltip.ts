@@ -1,6 +1,6 @@
 import { made } from './elements.ts';
 
-/** One line of text beside the pointer. The list says the same, so it is hidden from screen readers. */
+/** A one-line tooltip. It is hidden from screen readers, because the event list has the same text. */
 export class Tip {
   readonly #element = made('div', '');
 

@@ -1,4 +1,6 @@
-/** Fields of states over time, chosen by the reader: a term, a breaker's phase, a limiter's level, the length of a queue. */
+/**
+ * Charts the state fields that the user selects over time, such as a term, a circuit breaker's state or a queue length.
+ */
 import { printable } from '../base/markup.ts';
 import { instant } from '../base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';
@@ -14,7 +16,7 @@ type Points = Answer<'track'>['points'];
 const WIDTH = 520;
 const HEIGHT = 150;
 const [LEFT, RIGHT, TOP, BOTTOM] = [70, 8, 8, 20];
-/** More texts than this are not told apart on an axis. */
+/** The maximum number of distinct strings on an axis. */
 const MOST_TEXTS = 8;
 
 export class Tracks {
@@ -28,7 +30,7 @@ export class Tracks {
     this.#panes = panes;
   }
 
-  /** Follows a field, or no longer. */
+  /** Adds or removes the chart of a field. */
   async toggle(node: string, field: string): Promise<void> {
     const place = this.#followed.findIndex((one) => one.node === node && one.field === field);
     if (place >= 0) this.#followed.splice(place, 1);
@@ -36,7 +38,7 @@ export class Tracks {
     await this.#draw();
   }
 
-  /** Another run may be on the stage. */
+  /** Redraws the charts if the displayed run has changed. */
   async renew(): Promise<void> {
     if (this.#version === this.#panes.stage.version) return;
     this.#version = this.#panes.stage.version;
@@ -63,7 +65,7 @@ export class Tracks {
   }
 }
 
-/** Steps of numbers on an axis, or of texts, each on a line of its own. */
+/** Draws a step chart. Numbers use a linear axis, and each string has its own level. */
 function trackChart(name: string, points: Points, page: PageData): SVGElement {
   const [start, end] = page.recorded ?? [0, page.end];
   const x = (at: number): number => LEFT + ((at - start) / Math.max(1, end - start)) * (WIDTH - LEFT - RIGHT);
@@ -101,7 +103,7 @@ function trackChart(name: string, points: Points, page: PageData): SVGElement {
 }
 
 interface Levels {
-  /** From 0, the bottom, to 1. */
+  /** Maps a value to a height from 0 (bottom) to 1 (top). */
   of(value: unknown): number;
   readonly marks: readonly { readonly text: string; readonly level: number }[];
 }

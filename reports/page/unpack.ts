@@ -1,4 +1,4 @@
-/** Takes out of an element of the page what the report has packed into it. */
+/** Decodes the bytes embedded in an element, and decompresses them if necessary. */
 import { septetBytes } from '../packing/septets.ts';
 
 export async function bytesOf({ textContent, dataset }: HTMLElement): Promise<Uint8Array> {

@@ -1,4 +1,4 @@
-/** Changing the past: the reader's edits become a plan, the plan a run, the run what the page shows. */
+/** What-if editing. It turns the user's edits into a plan, runs the plan and displays the result. */
 import type { Repro } from '../../sim/run/repro.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import { editTexts, faultsOf, typed, withFaultField, withFaultSwitched, withWindow } from '../analysis/plan-edits.ts';
@@ -24,19 +24,19 @@ export interface PastParts {
   readonly panes: Panes;
   readonly repro: Repro;
   readonly record: TraceOptions;
-  /** The recorded run, as this page ran it again. */
+  /** The outcome of replaying the original run in the browser. */
   readonly outcome: Outcome;
-  /** What becomes of the recorded run without a fault, where that is known. */
+  /** The known outcomes of the original run without each fault. */
   readonly known: ReadonlyMap<string, Became>;
-  /** Shows the recorded run once more. */
+  /** Returns the original run for display. */
   readonly restore: () => Promise<Shown>;
-  /** One line on what the page shows. */
+  /** Updates the status line. */
   say(text: string, className: string): void;
 }
 
 type Changed = Answer<'run'>;
 
-const HINT = 'Untick a fault, or move its window here or in the diagram: the page runs what happens then.';
+const HINT = 'What if? Disable a fault, or move it here or in the diagram, to rerun the simulation with that change.';
 
 export class Past {
   readonly #parts: PastParts;
@@ -64,7 +64,7 @@ export class Past {
     const { params } = await this.#parts.engine.ask<'describe'>({ name: 'describe', scenario: this.#base.scenario });
     this.#forms = params;
     this.draw();
-    // The forms have taken room.
+    // The forms have changed the available space.
     this.#parts.panes.fit();
     const { engine, outcome, repro, known } = this.#parts;
     const { property } = this.#recorded;
@@ -93,14 +93,14 @@ export class Past {
     if (!this.#running) void this.#run();
   }
 
-  /** Runs the newest plan; those in between are skipped. */
+  /** Runs the latest plan and skips any that it superseded. */
   async #run(): Promise<void> {
     const { engine, record, say } = this.#parts;
     this.#running = true;
     while (this.#next !== undefined) {
       const plan = this.#next;
       this.#next = undefined;
-      say('Running the changed past …', 'quiet');
+      say('Running with your changes …', 'quiet');
       this.draw();
       try {
         const changed = await engine.ask<'run'>({ name: 'run', which: 'changed', plan, record, show: true });
@@ -131,10 +131,10 @@ export class Past {
     const inView = parted !== undefined && parted.at >= store.view.from && parted.at <= store.view.to;
     if (changed.shown !== undefined) this.#stage('changed', changed.shown, inView ? parted.row : undefined);
     const { text, look } = becameOf(outcome, changed.outcome);
-    say(`You are looking at a changed past: ${text}`, `mark ${look}`);
+    say(`Showing the run with your changes: ${text}`, `mark ${look}`);
   }
 
-  /** The window stays where it is, so that the reader sees what is different there. */
+  /** Displays a run without moving the time window, so that the user can see what changed there. */
   #stage(which: Which, shown: Shown, row = failureRow(shown.page)): void {
     const { stage, store } = this.#parts.panes;
     stage.show(which, shown.page, shown.trace);
@@ -145,7 +145,7 @@ export class Past {
 
   #fail(message: string): void {
     this.#error = message;
-    this.#parts.say('The changed past cannot be run: see below the faults.', 'mark violated');
+    this.#parts.say('The run with your changes failed to execute. See the error below the faults.', 'mark violated');
   }
 
   async #reset(): Promise<void> {
@@ -156,7 +156,7 @@ export class Past {
     this.draw();
   }
 
-  /** The table of faults and the forms, as the edits stand. */
+  /** Renders the fault table and the forms for the current edits. */
   draw(): void {
     this.#drawFaults();
     const root = document.getElementById('past');
@@ -195,7 +195,7 @@ export class Past {
     }
   }
 
-  /** `Faults: 2 of 6 are needed`, once that is known of all. */
+  /** Sets the heading to `Faults: 2 of 6 are needed …` once the outcome is known for every fault. */
   #title(): void {
     const title = document.getElementById('faults-title');
     const all = faultsOf(this.#base).length;
@@ -220,7 +220,7 @@ export class Past {
     return line;
   }
 
-  /** The engine forgets everything: the recorded run is run again, for what is asked of it later. */
+  /** Cancels the run. This discards the worker's results, so the original run is replayed for later requests. */
   async #stop(): Promise<void> {
     const { engine, record } = this.#parts;
     this.#next = undefined;
@@ -236,12 +236,12 @@ export class Past {
       const { file, code } = this.#parts.repro;
       const whole = { ...repro, ...(file === undefined ? {} : { file }), ...(code === undefined ? {} : { code }) };
       const name = `${repro.scenario}-changed.repro.json`;
-      bar.append(button('Download this as a repro', () => download(name, `${JSON.stringify(whole, null, 2)}\n`)));
+      bar.append(button('Download as a repro file', () => download(name, `${JSON.stringify(whole, null, 2)}\n`)));
     }
     return bar;
   }
 
-  /** Seed and parameters. */
+  /** Renders the form for the seed and the parameters. */
   #details(): HTMLElement {
     const details = made('details', 'seed-and-parameters');
     details.open = document.querySelector<HTMLDetailsElement>('.seed-and-parameters')?.open === true;
@@ -282,7 +282,7 @@ export class Past {
   }
 }
 
-/** In µs; what cannot be read goes to the engine as it is, which says why. */
+/** Parses a duration into µs. Invalid input is passed on unchanged, so that the simulator reports the error. */
 function durationOf(word: string): unknown {
   try {
     return parseDuration(/^\d+(\.\d+)?$/.test(word.trim()) ? `${word.trim()}s` : word, 'duration');
@@ -292,7 +292,7 @@ function durationOf(word: string): unknown {
   }
 }
 
-/** Where the table of faults stands; without any fault left there is none, and it is made. */
+/** Returns the container of the fault table. It is created if the displayed run has no faults. */
 function tableFrame(): Element | undefined {
   const section = document.getElementById('faults');
   const found = section?.querySelector('.table-frame');

@@ -1,9 +1,9 @@
-/** What a word of a search finds. */
+/** Word matching for the event search. */
 const isDigit = (character = ''): boolean => character >= '0' && character <= '9';
 
 /**
- * Whether the text has the word. A name that ends in a number means that number: `order-1` is not in `order-106`. Any other word may be the beginning of a
- * longer one, as `4.2` is of an instant.
+ * Returns true if the text contains the word. A name that ends in a number matches only that number, so `order-1` does
+ * not match `order-106`. Any other word also matches as a prefix, so `4.2` matches a time.
  */
 export function hasWord(text: string, word: string): boolean {
   const isNumbered = /\p{L}.*\d$/u.test(word);

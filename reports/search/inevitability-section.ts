@@ -1,4 +1,4 @@
-/** The inevitability curve on a page: a drawing without script, and the same as a table. */
+/** Renders the inevitability curve of a finding as static SVG and as a table. */
 import type { Inevitability } from '../../sim/search/inevitability.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { noReturnText, POINT_HEADS, pointCells, spanText } from './inevitability-text.ts';
@@ -8,19 +8,19 @@ const WIDTH = 480;
 const HEIGHT = 120;
 const MARGIN = 6;
 
-/** Nothing for a finding without one. */
+/** Returns empty markup if the finding has no inevitability analysis. */
 export function inevitabilitySection(future: Inevitability | undefined): Markup {
   if (future === undefined || future.points.length === 0) return html``;
   return html`<h3>When it became inevitable</h3>
     <p>${noReturnText(future)}; ${spanText(future)}</p>
     ${curve(future)}
     <details>
-      <summary>as a table</summary>
+      <summary>Show as a table</summary>
       ${table(POINT_HEADS, future.points.map(pointCells))}
     </details>`;
 }
 
-/** The share of failing futures by instant, with the 95 % interval behind it. */
+/** Draws the fraction of resampled runs that fail over time, with its 95 % confidence interval. */
 function curve({ points }: Inevitability): Markup {
   const end = Math.max(1, points.at(-1)?.at ?? 1);
   const place = (at: number, share: number): string => {
@@ -33,7 +33,7 @@ function curve({ points }: Inevitability): Markup {
     ...points.map(({ at, high }) => place(at, high)),
     ...points.toReversed().map(({ at, low }) => place(at, low)),
   ];
-  const label = 'share of futures that fail, by the instant after which all is drawn again; the table says the same';
+  const label = 'Fraction of runs that fail, by the time from which they are resampled. The table has the same data.';
   return html`<svg
     viewBox="0 0 ${WIDTH} ${HEIGHT}"
     width="${WIDTH}"

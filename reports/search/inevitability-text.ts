@@ -1,35 +1,38 @@
-/** When a failure became inevitable, in words and as a row of bars. */
+/** Describes when a failure became inevitable, as text and as a sparkline. */
 import type { Inevitability, InevitabilityPoint } from '../../sim/search/inevitability.ts';
 import { instant } from '../base/quantity.ts';
 
 const BARS = ['▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'] as const;
 
-/** One bar for each instant, as high as the share of futures that failed: `▁▁▂▅███`. */
+/** Returns a sparkline of the fraction of resampled runs that failed at each time: `▁▁▂▅███`. */
 export const barsOf = ({ points }: Inevitability): string =>
   points.map(({ estimate }) => BARS[Math.round(estimate * (BARS.length - 1))]).join('');
 
-/** `inevitable from 4.1234 s on`, or that it can be averted to the last: the last instant is usually that of the failure. */
+/**
+ * Describes the point of no return: `inevitable from 4.1234 s`. The last sampled time is usually the failure itself, so
+ * it does not count as one.
+ */
 export function noReturnText({ points, pointOfNoReturn, complete }: Inevitability): string {
   const cut = complete ? '' : ' (interrupted)';
   const last = points.at(-1);
-  if (last === undefined) return `no future was tried${cut}`;
+  if (last === undefined) return `no runs were resampled${cut}`;
   if (pointOfNoReturn === undefined || (pointOfNoReturn === last.at && last.at > 0))
-    return `some futures avert it until it happens${cut}`;
-  if (pointOfNoReturn === 0) return `every future fails: no luck is needed${cut}`;
-  return `inevitable from ${instant(pointOfNoReturn)} on${cut}`;
+    return `avoidable until it happens${cut}`;
+  if (pointOfNoReturn === 0) return `inevitable from the start: every resampled run fails${cut}`;
+  return `inevitable from ${instant(pointOfNoReturn)}${cut}`;
 }
 
-/** `9 instants from 0.0000 s to 6.4224 s, 20 futures each`. */
+/** Describes the sampling: `9 points from 0.0000 s to 6.4224 s, 20 runs each`. */
 export function spanText({ points }: Inevitability): string {
   const [first, last] = [points[0], points.at(-1)];
   if (first === undefined || last === undefined) return '';
-  const futures = first.runs === 1 ? '1 future each' : `${first.runs} futures each`;
-  return `${points.length} instants from ${instant(first.at)} to ${instant(last.at)}, ${futures}`;
+  const futures = first.runs === 1 ? '1 run each' : `${first.runs} runs each`;
+  return `${points.length} points from ${instant(first.at)} to ${instant(last.at)}, ${futures}`;
 }
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
-/** The cells of a table: `1.2000 s`, `3 of 20`, `15 % (5 %–36 %)`. */
+/** Returns the table cells for one point: `1.2000 s`, `3 of 20`, `15 % (5 %–36 %)`. */
 export const pointCells = ({
   at,
   runs,
@@ -43,4 +46,4 @@ export const pointCells = ({
   `${percent(estimate)} (${percent(low)}–${percent(high)})`,
 ];
 
-export const POINT_HEADS = ['all is drawn again after', 'futures that fail', 'share (95 % interval)'] as const;
+export const POINT_HEADS = ['resampled from', 'failing runs', 'probability (95 % CI)'] as const;

@@ -1,10 +1,10 @@
-/** An exploration of orders in words that text, Markdown and page share. */
+/** Formats the parts of an exploration of event orders. The terminal, Markdown and HTML reports share them. */
 import type { OrderFinding } from '../../sim/search/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/explore-orders.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
 import type { OrderReport } from './order-entry.ts';
 
-/** `1,000 orders (pct, depth 3): 988 held, 12 violated`. */
+/** Formats the counts of verdicts: `1,000 orders (pct, depth 3): 988 held, 12 violated`. */
 export function orderCountsText({
   runs,
   strategy,
@@ -15,70 +15,81 @@ export function orderCountsText({
   broke,
   safetyOnly,
 }: OrderSummary): string {
-  const parts = Object.entries({ held, violated, undecided, 'not judged': unjudged, 'broke off': broke }).flatMap(
-    ([word, n]) => (n === 0 ? [] : [`${grouped(n)} ${word}`]),
-  );
-  const scope = safetyOnly.length === 0 ? '' : ', progress was not judged';
+  const parts = Object.entries({
+    held,
+    violated,
+    undecided,
+    'not evaluated': unjudged,
+    'ended with an error': broke,
+  }).flatMap(([word, n]) => (n === 0 ? [] : [`${grouped(n)} ${word}`]));
+  const scope = safetyOnly.length === 0 ? '' : ', liveness not checked';
   return `${counted(runs, 'order')} (${strategy}): ${parts.join(', ') || 'nothing ran'}${scope}`;
 }
 
-/** The checks that were left out, and how to have them; undefined when all were judged. */
+/** Lists the skipped liveness checks and how to enable them. Returns undefined if none were skipped. */
 export const leftOutText = ({ safetyOnly }: OrderSummary): string | undefined =>
-  safetyOnly.length === 0 ? undefined : `${safetyOnly.join(', ')}: --liveness judges progress too`;
+  safetyOnly.length === 0 ? undefined : `${safetyOnly.join(', ')}: use --liveness to check liveness too`;
 
-/** `1 violated property`, `3.3 min virtual`, `512 decisions at most`. */
+/** Formats the totals: `1 violated check`, `3.3 min virtual`, `512 decisions in the longest run`. */
 export const orderWorkTexts = ({ findings, virtualTime, mostChoices, states }: OrderReport): string[] => [
-  findings.length === 0 ? 'no failure' : counted(findings.length, 'violated property', 'violated properties'),
+  findings.length === 0 ? 'no failures' : counted(findings.length, 'violated check', 'violated checks'),
   `${length(virtualTime)} virtual`,
   `${counted(mostChoices, 'decision')} in the longest run`,
   ...(states === undefined ? [] : [`${counted(states, 'distinct state')}`]),
 ];
 
-/** What the exploration says about the orders that it has not run. Never more than it knows. */
+/** States whether the exploration covered all orders and, if not, why. */
 export function completenessText(summary: OrderSummary): string {
   const { complete, ended, rules, mostChoices, strategy } = summary;
-  if (complete) return 'complete: every order that these rules allow was tried, or one that comes to the same';
+  if (complete) return 'complete: every order that the rules allow was explored, up to equivalence';
   const why: Record<OrderSummary['ended'], string> = {
-    exhausted: 'every order within the bounds was tried, and there are orders beyond them',
-    runs: strategy.startsWith('exhaustive') ? 'there are orders left' : 'orders were drawn, not gone through',
-    bail: 'it ended with the first failure',
-    stopped: 'it was ended early',
+    exhausted: 'every order within the bounds was explored, but more orders exist beyond them',
+    runs: strategy.startsWith('exhaustive')
+      ? 'unexplored orders remain'
+      : 'orders were sampled at random, not enumerated',
+    bail: 'stopped at the first failure',
+    stopped: 'stopped early',
   };
-  const cut = mostChoices >= rules.choices ? `; decisions end after ${grouped(rules.choices)} of a run` : '';
+  const cut =
+    mostChoices >= rules.choices ? `; only the first ${grouped(rules.choices)} decisions of a run are explored` : '';
   return `not complete: ${why[ended]}${cut}${boundText(summary)}`;
 }
 
-/** What PCT promises for one run: at least 1 in n · k^(d−1), of the most chains n and decisions k that a run had. */
+/**
+ * Describes PCT's guarantee: one run finds a bug of depth d with probability at least 1 / (n · k^(d−1)). n and k are
+ * the largest numbers of chains and decisions in any run.
+ */
 function boundText({ strategy, mostChains, mostChoices }: OrderSummary): string {
   const [, depth] = /^pct, depth (\d+)$/.exec(strategy) ?? [];
   if (depth === undefined || mostChoices === 0) return '';
   const odds = Math.max(1, mostChains) * mostChoices ** (Number(depth) - 1);
   const text = Number.isSafeInteger(odds) ? grouped(odds) : odds.toExponential(0);
-  return `; one run finds a bug of depth ${depth} with a chance of at least 1 in ${text}`;
+  return `; each run finds a bug of depth ${depth} with a probability of at least 1 in ${text}`;
 }
 
-/** `timers: clock, flight 0 µs to 50 ms, 1 drop, 0 duplicates, 1,000 decisions at most`. */
+/** Formats the rules: `timers: clock, latency 0 µs to 50 ms, 1 drop, 0 duplicates, at most 1,000 decisions`. */
 export function rulesText({ rules: { timers, latency, drops, duplicates, choices } }: OrderSummary): string {
   const { atLeast, atMost } = latency;
   const flight = atMost === undefined ? `${length(atLeast)} or more` : `${length(atLeast)} to ${length(atMost)}`;
   return [
     `timers: ${timers}`,
-    `flight ${flight}`,
+    `latency ${flight}`,
     counted(drops, 'drop'),
     counted(duplicates, 'duplicate'),
-    `${counted(choices, 'decision')} at most`,
+    `at most ${counted(choices, 'decision')}`,
   ].join(', ');
 }
 
-/** `at 2.1894 s`, or that the run did not get so far. */
-export const orderMomentText = ({ at }: OrderFinding): string => (at === undefined ? 'broke off' : `at ${instant(at)}`);
+/** Formats the time of the violation, or notes that the run ended with an error. */
+export const orderMomentText = ({ at }: OrderFinding): string =>
+  at === undefined ? 'ended with an error' : `at ${instant(at)}`;
 
-/** `in 12 of 1,000 orders`. */
+/** Formats how often a failure occurred: `in 12 of 1,000 orders`. */
 export const shareText = ({ count }: OrderFinding, { runs }: OrderSummary): string =>
   `in ${grouped(count)} of ${counted(runs, 'order')}`;
 
-/** How many decisions are against the ordinary course. */
+/** Formats the number of decisions that deviate from the default order. */
 export const deviationsText = ({ deviations }: OrderFinding): string =>
-  deviations.length === 0 ? 'the ordinary course: no deviation is needed' : counted(deviations.length, 'deviation');
+  deviations.length === 0 ? 'fails in the default order, without deviations' : counted(deviations.length, 'deviation');
 
-export const AGAIN_TEXT = 'the run breaks off and leaves no repro: the same search finds it again';
+export const AGAIN_TEXT = 'no repro file, because the run ends with an error; repeat the search to reproduce it';

@@ -1,27 +1,27 @@
 import type { OrderFinding } from '../../sim/search/order-finding.ts';
 import type { OrderSummary } from '../../sim/search/explore-orders.ts';
 
-/** What an exploration of orders came to. */
+/** The result of an exploration of event orders. */
 export interface OrderReport extends OrderSummary {
   readonly question: string;
-  /** Of all runs but those spent on minimising, µs; events handled. */
+  /** The total virtual time of all runs except those for shrinking, in µs. `events` counts the events handled. */
   readonly virtualTime: number;
   readonly events: number;
 }
 
-/** An exploration to be reported. */
+/** An exploration of event orders to report. */
 export interface OrderEntry {
   readonly summary: OrderReport;
-  /** In the order of the summary's findings. */
+  /** The findings, in the same order as in the summary. */
   readonly findings: readonly OrderFindingEntry[];
 }
 
 export interface OrderFindingEntry {
   readonly finding: OrderFinding;
-  /** The command that runs it again, as typed; absent when the run breaks off. */
+  /** The shell command that replays the failure. Absent if the run ended with an error. */
   readonly replayCommand?: string;
-  /** Address of its page, relative to the report. */
+  /** The URL of the finding's HTML report, relative to this report. */
   readonly page?: string;
-  /** The same for the reader of the terminal: relative to where the command ran. */
+  /** The path of the finding's HTML report, relative to the working directory. */
   readonly pagePath?: string;
 }

@@ -1,4 +1,4 @@
-/** An exploration of orders in Markdown. */
+/** Returns the Markdown report of an exploration of event orders. */
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
 import { code, md } from '../base/markdown-text.ts';
 import {
@@ -22,7 +22,7 @@ export function orderMarkdown({ summary, findings }: OrderEntry): string {
     [
       `- ${md(orderCountsText(summary))}`,
       `- ${md(completenessText(summary))}`,
-      ...(leftOut === undefined ? [] : [`- not judged: ${md(leftOut)}`]),
+      ...(leftOut === undefined ? [] : [`- not evaluated: ${md(leftOut)}`]),
       `- ${md(orderWorkTexts(summary).join(' · '))}`,
       `- rules: ${md(rulesText(summary))}`,
       `- seed: ${code(seed)}`,
@@ -40,7 +40,7 @@ function findingPart({ finding, replayCommand, page }: OrderFindingEntry, summar
     '',
     `- ${orderMomentText(finding)}, ${shareText(finding, summary)}; ${deviationsText(finding)}`,
     `- replay: ${replayCommand === undefined ? AGAIN_TEXT : code(replayCommand)}`,
-    ...(page === undefined ? [] : [`- page: ${code(page)}`]),
+    ...(page === undefined ? [] : [`- report: ${code(page)}`]),
     ...(finding.deviations.length === 0 ? [] : ['', ...finding.deviations.map((text, i) => `${i + 1}. ${md(text)}`)]),
   ].join('\n');
 }

@@ -1,4 +1,7 @@
-/** The page of an exploration of orders: what was violated, by which order, and how far it went. Plain HTML, no script. */
+/**
+ * The HTML report of an exploration of event orders: the violated checks, the orders that violate them, and the
+ * coverage. It contains no scripts.
+ */
 import { documentOf } from '../html/document.ts';
 import type { PageAssets } from '../html/report.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
@@ -26,7 +29,7 @@ export function orderPage({ summary, findings }: OrderEntry, { style }: Pick<Pag
       <p class="sentence">${orderCountsText(summary)}</p>
       <p>${orderWorkTexts(summary).join(' · ')}</p>
       <p class="${summary.complete ? 'quiet' : 'warning'}">${completenessText(summary)}</p>
-      ${leftOut === undefined ? '' : html`<p class="warning">not judged: ${isolated(leftOut)}</p>`}
+      ${leftOut === undefined ? '' : html`<p class="warning">not evaluated: ${isolated(leftOut)}</p>`}
       <p class="quiet">${isolated(question)}</p>
       <p class="quiet">
         seed <span class="mono">${isolated(seed)}</span>, ${rulesText(summary)}, faults in every run:
@@ -54,7 +57,7 @@ const neverSection = ({ neverHappened }: OrderReport): Markup | string =>
   neverHappened.length === 0
     ? ''
     : html`<section aria-labelledby="never">
-        <h2 id="never">Never seen</h2>
+        <h2 id="never">Never reached</h2>
         <ul>
           ${neverHappened.map((check) => html`<li>${isolated(check)}</li>`)}
         </ul>

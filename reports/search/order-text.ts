@@ -1,4 +1,7 @@
-/** An exploration of orders for the terminal: each violated property with the order that does it, then how far it went. */
+/**
+ * Formats an exploration of event orders for the terminal: each violated check with its order, followed by the
+ * coverage.
+ */
 import { printable } from '../base/markup.ts';
 import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
@@ -15,7 +18,7 @@ import {
 } from './order-description.ts';
 import { few, row } from './text-rows.ts';
 
-/** Deviations that are shown before the rest is counted. */
+/** The maximum number of deviations that are listed. The rest are counted. */
 const SHOWN = 8;
 
 export function orderText(
@@ -28,10 +31,10 @@ export function orderText(
   return [
     ...findings.flatMap((finding) => findingLines(finding, summary, paint)),
     `${paint.strong(orderCountsText(summary))}  ${paint.dim(orderWorkTexts(summary).join('  '))}`,
-    row('covered', summary.complete ? paint.good(completeness) : paint.warn(completeness), paint, 15),
-    ...(leftOut === undefined ? [] : [row('not judged', paint.warn(printable(leftOut)), paint, 15)]),
+    row('coverage', summary.complete ? paint.good(completeness) : paint.warn(completeness), paint, 15),
+    ...(leftOut === undefined ? [] : [row('not evaluated', paint.warn(printable(leftOut)), paint, 15)]),
     row('rules', rulesText(summary), paint, 15),
-    ...(neverHappened.length === 0 ? [] : [row('never seen', printable(few(neverHappened)), paint, 15)]),
+    ...(neverHappened.length === 0 ? [] : [row('never reached', printable(few(neverHappened)), paint, 15)]),
   ].join('\n');
 }
 

@@ -1,18 +1,21 @@
 import type { Divergence } from '../../sim/search/determinism.ts';
 import type { Finding, SearchSummary } from '../../sim/search/summary.ts';
 
-/** A search to be reported. */
+/** A fault search to report. */
 export interface SearchEntry {
   readonly summary: SearchSummary;
-  /** In the order of the summary's findings. */
+  /** The findings, in the same order as in the summary. */
   readonly findings: readonly FindingEntry[];
-  /** How much of what was planned it is; absent: nobody knows. */
+  /** How much of the planned search ran. Absent if that is unknown. */
   readonly extent?: SearchExtent;
-  /** Parameters that are not as by default, as typed. */
+  /** The parameters that differ from their defaults, as the user typed them. */
   readonly changed?: Readonly<Record<string, string>>;
-  /** Failures that nobody looked into, because the search was ended. Default 0. */
+  /**
+   * The number of failures that were not analysed because the search was stopped.
+   * @defaultValue `0`
+   */
   readonly unexamined?: number;
-  /** Runs that were repeated in a fresh worker, and which of them differed. */
+  /** The number of runs that were repeated in a fresh worker to check determinism, and those that diverged. */
   readonly determinism?: {
     readonly checked: number;
     readonly diverged: readonly { readonly index: number; readonly divergence: Divergence }[];
@@ -20,20 +23,20 @@ export interface SearchEntry {
 }
 
 export interface SearchExtent {
-  /** Schedules that were to run; absent: as many as there was time for. */
+  /** The number of planned schedules. Absent if the search was limited only by time. */
   readonly planned?: number;
   readonly interrupted: boolean;
-  /** So many shards of so many. */
+  /** The number of shards that are included. `of` is the total. */
   readonly shards: number;
   readonly of: number;
 }
 
 export interface FindingEntry {
   readonly finding: Finding;
-  /** The command that runs it again, as typed. */
+  /** The shell command that replays the failure. */
   readonly replayCommand: string;
-  /** Address of its page, relative to the report. */
+  /** The URL of the finding's HTML report, relative to this report. */
   readonly page?: string;
-  /** The same for the reader of the terminal: relative to where the command ran. */
+  /** The path of the finding's HTML report, relative to the working directory. */
   readonly pagePath?: string;
 }

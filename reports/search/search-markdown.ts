@@ -1,4 +1,4 @@
-/** A search in Markdown: its failures, its faults, and what was never exercised. */
+/** Writes the Markdown report of a fault search: its failures, their faults and the coverage gaps. */
 import type { Finding } from '../../sim/search/summary.ts';
 import { counted } from '../base/quantity.ts';
 import {
@@ -34,8 +34,8 @@ export function searchMarkdown(entry: SearchEntry): string {
     ...findings.map(findingPart),
     listPart(RESTRICTIONS_TITLE, restrictionTexts(summary)),
     listPart('Never exercised', gapTexts(summary)),
-    listPart('Never seen', gaps.sometimes),
-    listPart('Not judged', unjudgedTexts(summary)),
+    listPart('Never reached', gaps.sometimes),
+    listPart('Not evaluated', unjudgedTexts(summary)),
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }
@@ -53,7 +53,7 @@ function findingPart({ finding, replayCommand, page }: FindingEntry): string {
     `- ${momentText(finding)}, in ${counted(finding.count, 'schedule')}; faults ${shrinkText(finding)}`,
     ...(note === undefined ? [] : [`- ${note}`]),
     `- replay: ${code(replayCommand)}`,
-    ...(page === undefined ? [] : [`- page: ${code(page)}`]),
+    ...(page === undefined ? [] : [`- report: ${code(page)}`]),
     ...futureLines(finding),
     ...(rows.length === 0 ? [] : ['', '| id | fault | when | without it |', '| --- | --- | --- | --- |', ...rows]),
   ].join('\n');

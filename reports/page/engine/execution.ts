@@ -1,4 +1,4 @@
-/** Runs a plan with the engine of this page, and makes of it what the page shows. */
+/** Runs a plan with the embedded simulator and converts the result to the data that the report shows. */
 import {
   ConfigError,
   parseSchedule,
@@ -19,7 +19,13 @@ import type { Became, Outcome, Shown } from './messages.ts';
 
 type Judged = Pick<RunOptions, 'redraw' | 'owedFrom'>;
 
-/** The same run as the plan's, or its like with other options. Throws ConfigError and SimulationError. */
+/**
+ * Runs a plan, with optional extra run options.
+ *
+ * @throws ConfigError if the plan is invalid.
+ *
+ * @throws SimulationError if the run fails with an error.
+ */
 export const execute = (scenario: Scenario, plan: Plan, also: Pick<RunOptions, 'record'> & Judged = {}): RunResult =>
   run(scenario, {
     ...variationOf(plan),
@@ -29,7 +35,10 @@ export const execute = (scenario: Scenario, plan: Plan, also: Pick<RunOptions, '
     ...also,
   });
 
-/** What became of a property; `sometimes` is not a failure, because one run need not show everything. */
+/**
+ * Runs a plan and returns the outcome for one check. An unmet `sometimes` check is not a failure, because a single run
+ * does not have to satisfy it.
+ */
 export function became(scenario: Scenario, plan: Plan, property: string, also: Judged = {}): Became {
   let result: RunResult;
   try {

@@ -1,4 +1,7 @@
-/** What a page asks of its engine, and what the engine answers. Plain data: it crosses from thread to thread. */
+/**
+ * The requests and responses between a report and its simulator worker. They are plain data, so that they can be posted
+ * between threads.
+ */
 import type { Status } from '../../../sim/check/core/verdict.ts';
 import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../../sim/search/necessity.ts';
@@ -10,37 +13,40 @@ import type { Parts } from '../../html/sections.ts';
 import type { Plan } from '../../analysis/plan.ts';
 import type { PageTrace } from '../../packing/trace-columns.ts';
 
-/** What a run came to, for a line or two. */
+/** A short summary of a run. */
 export interface Outcome {
   readonly digest: string;
   readonly status: Status;
-  /** Names of the violated checks; those that only had to happen once, and did not; those that could not decide. */
+  /**
+   * The names of the violated checks. `neverHappened` lists the unmet `sometimes` checks, and `undecided` the undecided
+   * ones.
+   */
   readonly violated: readonly string[];
   readonly neverHappened: readonly string[];
   readonly undecided: readonly string[];
-  /** The leading check; absent when everything held. */
+  /** The leading check. Absent if all checks held. */
   readonly check?: string;
   readonly sentence: string;
-  /** `failed at 5.2000 s`; empty when nothing failed. */
+  /** The time of the failure, such as `at 5.2000 s`. Empty if nothing failed. */
   readonly when: string;
   readonly messages: number;
   readonly operations: number;
   readonly events: number;
-  /** Host time, milliseconds. */
+  /** The wall-clock duration of the run, in milliseconds. */
   readonly elapsedMs: number;
 }
 
-/** Everything that the page shows of a run. */
+/** All the data that the report shows for a run. */
 export interface Shown {
   readonly page: PageData;
   readonly parts: Parts;
   readonly trace?: PageTrace;
 }
 
-/** The run that is recorded in the page, or the one that its reader made of it. */
+/** Selects the original run or the one with the user's edits. */
 export type Which = 'recorded' | 'changed';
 
-/** A parameter of a scenario, for a form. */
+/** Describes a scenario parameter for a form field. */
 export interface ParamForm {
   readonly name: string;
   readonly kind: 'count' | 'number' | 'flag' | 'duration' | 'choice' | 'text';
@@ -48,13 +54,13 @@ export interface ParamForm {
   readonly choices?: readonly string[];
 }
 
-/** What became of a property in another run. */
+/** The outcome for a check in a modified run. */
 export type Became = NecessityRow['without'];
 
-/** The state of a node at the cursor. */
+/** The state of a node at the selected event. */
 export interface NodeState {
   readonly node: string;
-  /** The last row that changed it, 0 when none did. */
+  /** The last row that changed the state, or 0. */
   readonly changedBy: number;
   readonly fields: readonly StateField[];
 }
@@ -62,58 +68,63 @@ export interface NodeState {
 export interface StateField {
   readonly name: string;
   readonly text: string;
-  /** Whether it is another than at the row `since`. */
+  /** True if the value differs from its value at row `since`. */
   readonly changed: boolean;
-  /** A number, a text, yes or no: can be followed over time. */
+  /** True for a primitive value, which can be charted over time. */
   readonly plain: boolean;
 }
 
 export type PlainValue = number | string | boolean | null;
 
-/** What one event changed. */
+/** One state change that an event made. */
 export interface StateChange {
-  /** `log[12].term`. */
+  /** The path of the changed value, such as `log[12].term`. */
   readonly path: string;
   readonly before: string;
   readonly after: string;
 }
 
 export interface Asks {
-  /** The parameters that the scenario takes. */
+  /** Returns the parameters of the scenario. */
   describe: { ask: { readonly scenario: string }; answer: { readonly params: readonly ParamForm[] } };
-  /** Runs it, recorded, and keeps it for later questions. */
+  /** Runs and records a plan, and keeps the result for later requests. */
   run: {
     ask: { readonly which: Which; readonly plan: Plan; readonly record: TraceOptions; readonly show: boolean };
     answer: { readonly outcome: Outcome; readonly repro: Repro; readonly shown?: Shown };
   };
-  /** Where the changed run parts from the recorded one; absent when they are the same as far as they were recorded. */
+  /**
+   * Finds where the edited run diverges from the original. `parting` is absent if the recorded events are identical.
+   */
   compare: { ask: object; answer: { readonly parting?: Parting } };
-  /** Runs it unrecorded, and says what became of a property. */
+  /** Runs a plan without recording it, and returns the outcome for one check. */
   judge: {
     ask: {
       readonly plan: Plan;
       readonly property: string;
-      /** Leaves this fault out. */
+      /** The id of the fault to remove. */
       readonly without: string;
     };
     answer: { readonly became: Became };
   };
-  /** Draws everything from `at` on again, and adds the answer to those for this instant; with the first salt, 1, it counts afresh. */
+  /**
+   * Resamples all randomness from `at` onwards and adds the outcome to the tally for that time. A salt of 1 resets the
+   * tally.
+   */
   future: {
     ask: { readonly plan: Plan; readonly property: string; readonly at: number; readonly salt: number };
     answer: { readonly point: InevitabilityPoint };
   };
-  /** The states once a row has happened, of the nodes asked for, and what that row changed. */
+  /** Returns the states of the given nodes after a row, and the changes that the row made. */
   states: {
     ask: { readonly which: Which; readonly row: number; readonly since: number; readonly nodes: readonly string[] };
     answer: {
       readonly states: readonly NodeState[];
-      /** What the row changed, or else the event during which it came about: that event's row. */
+      /** The changes made by the row, or by the event that produced it. `changedBy` is the row that made them. */
       readonly changes: readonly StateChange[];
       readonly changedBy: number;
     };
   };
-  /** A plain field of a node over time: each value with the instant from which on it was so. */
+  /** Returns the history of a primitive state field: each value and the time at which it was set. */
   track: {
     ask: { readonly which: Which; readonly node: string; readonly field: string };
     answer: { readonly points: readonly (readonly [at: number, value: PlainValue])[] };
@@ -131,5 +142,5 @@ export interface Envelope {
 
 export type Reply =
   | { readonly id: number; readonly answer: unknown }
-  /** The run broke off, or the plan makes no sense. */
+  /** The run threw an error, or the plan is invalid. */
   | { readonly id: number; readonly error: string };

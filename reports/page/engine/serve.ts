@@ -1,4 +1,4 @@
-/** The engine's side: answers what the page asks, one question after the other. Bundled with one scenario into a worker. */
+/** The worker that handles a report's requests, one at a time. It is bundled with one scenario. */
 import {
   owedSince,
   parseSchedule,
@@ -15,13 +15,16 @@ import { became, execute, outcomeOf, shownOf } from './execution.ts';
 import { statesAt, trackOf } from './states-at.ts';
 import type { Answer, Ask, AskName, Envelope, ParamForm, Reply, Which } from './messages.ts';
 
-/** The worker's own end. */
+/** The worker's end of the message channel. */
 export interface Port {
   onmessage: ((event: { readonly data: Envelope }) => void) | null;
   postMessage(reply: Reply): void;
 }
 
-/** `exported`: what the scenario's module exports: a scenario, a list of them, or several of either. */
+/**
+ * Starts handling requests. `exported` holds the exports of the scenario's module, which are scenarios or arrays of
+ * scenarios.
+ */
 export function serve(exported: readonly unknown[], port: Port): void {
   const desk = new Desk(exported.flat().filter(isScenario));
   port.onmessage = ({ data: { id, ask } }) => {
@@ -90,7 +93,8 @@ class Desk {
   private judge({ plan, property, without }: Ask<'judge'>): Answer<'judge'> {
     const less = withFaultSwitched(plan, plan, without, false);
     const scenario = this.scenario(plan.scenario);
-    // As in the table of a search: a fault that does nothing is not to blame for being the last to heal.
+    // As in a search, require liveness from the same time as in the original run. Otherwise a harmless fault would look
+    // necessary just because it ends last.
     const { params, schedule, owedFrom } = plan;
     const judged = owedSince(scenario, {
       params,
@@ -128,7 +132,7 @@ class Desk {
 
   private scenario(name: string): Scenario {
     const found = this.scenarios.find((one) => one.name === name);
-    if (found === undefined) throw new Error(`the engine in this page has no scenario ${name}`);
+    if (found === undefined) throw new Error(`this report does not include the scenario ${name}`);
     return found;
   }
 

@@ -1,4 +1,4 @@
-/** The states at the cursor in words. */
+/** Formats the node states at the selected event. */
 import { canonicalJson } from '../../../sim/base/json.ts';
 import type { TraceData } from '../../../sim/trace/trace.ts';
 import { shortText } from '../../base/abbreviate.ts';
@@ -7,7 +7,7 @@ import type { Answer, NodeState, PlainValue, StateField } from './messages.ts';
 
 export interface Cursor {
   readonly row: number;
-  /** Fields that differ from this row on count as changed. */
+  /** A field counts as changed if it differs from its value at this row. */
   readonly since: number;
   readonly nodes: readonly string[];
 }
@@ -27,28 +27,31 @@ export function statesAt(history: StateHistory, trace: TraceData, { row, since, 
   return { states, changes, changedBy };
 }
 
-/** Sendings, notes and changes of phase come about while a node handles an event: that event's row, else the row itself. */
+/**
+ * Returns the row of the event whose handler produced this send, note or phase change. For other rows, returns the row
+ * itself.
+ */
 function eventOf({ cause, node, at }: TraceData, row: number): number {
   const earlier = cause[row - 1] ?? 0;
   const same = earlier > 0 && node[earlier - 1] === node[row - 1] && at[earlier - 1] === at[row - 1];
   return same ? earlier : row;
 }
 
-/** A plain field over time; equal neighbours are one. */
+/** Returns the history of a primitive field, without consecutive duplicates. */
 export function trackOf(history: StateHistory, trace: TraceData, node: string, field: string): Answer<'track'> {
   const points: [number, PlainValue][] = [];
   for (const [row, value] of history.settings(trace.nodes.indexOf(node), field)) {
     const now = isPlain(value) ? value : null;
     if (now !== points.at(-1)?.[1]) points.push([row === 0 ? trace.from : (trace.at[row - 1] as number), now]);
   }
-  // Before its first step a node has no state, at the same instant.
+  // Drop the empty state that a node has just before it boots.
   return { points: points[1]?.[0] === points[0]?.[0] ? points.slice(1) : points };
 }
 
 const isPlain = (value: unknown): value is PlainValue =>
   value === null || ['number', 'string', 'boolean'].includes(typeof value);
 
-/** Plain values first: they fit a line. */
+/** A sort key that puts primitive values first, because they fit on one line. */
 const isWhole = ([, value]: readonly [string, unknown]): number => Number(typeof value === 'object' && value !== null);
 
 function fieldsOf(state: unknown, earlier: unknown): StateField[] {
@@ -73,7 +76,7 @@ function entriesOf(state: unknown): [string, unknown][] {
   return Object.entries(state).filter(([, value]) => value !== undefined);
 }
 
-/** States share parts that nothing has changed: looking at those is not needed. */
+/** Compares deeply. States share unchanged objects, so identical references need no further comparison. */
 function isEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
@@ -87,7 +90,7 @@ function isEqual(a: unknown, b: unknown): boolean {
 const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
-/** `log[12].term`; an empty path is the whole state. */
+/** Formats a path, such as `log[12].term`. An empty path is the whole state. */
 const pathText = (path: readonly (string | number)[]): string =>
   path.length === 0
     ? 'the whole state'
