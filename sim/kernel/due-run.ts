@@ -1,10 +1,13 @@
-/** The events of the open bucket in order, taken from the front. What is pushed into the open bucket later goes elsewhere. */
+/**
+ * The sorted events of the open bucket, consumed from the front. Events that are added to the open bucket later go into
+ * the heap.
+ */
 import type { Micros } from '../base/time.ts';
 import type { EventSlots } from './event-slots.ts';
 import { REALS, SEQUENCE } from './event-slots.ts';
 
 export class DueRun {
-  /** Entries that were not taken yet, stale ones included. */
+  /** The number of remaining entries, including stale ones. */
   left = 0;
   private end = 0;
   private times = new Float64Array(64);
@@ -16,7 +19,7 @@ export class DueRun {
     this.events = events;
   }
 
-  /** Adds an entry, out of order: `sort` follows. Only when nothing is left of what was sorted before. */
+  /** Appends an entry in any order. Call it only after the previous bucket is consumed, and then call `sort`. */
   add(at: Micros, sequence: number, slot: number): void {
     const i = this.left++;
     if (i === this.slots.length) this.grow();
@@ -27,8 +30,8 @@ export class DueRun {
   }
 
   /**
-   * Sorts the entries by insertion: at once when they came in order, as within one microsecond. Returns false when sorting so
-   * would take too long; the entries are all there, in no useful order.
+   * Sorts the entries by insertion sort, which is linear if they arrived in order, as they do within one microsecond.
+   * Returns false if that would take too long. All entries are then still present, but unsorted.
    */
   sort(): boolean {
     const { times, sequences, slots, left } = this;
@@ -58,12 +61,12 @@ export class DueRun {
     return true;
   }
 
-  /** The slot of entry `index`, from 0 to `left` - 1, before anything was taken. */
+  /** Returns the slot of entry `index`, from 0 to `left` - 1. It is valid only before any entry is removed. */
   slotAt(index: number): number {
     return this.slots[index] as number;
   }
 
-  /** Time of the first entry. Only when `left` > 0. */
+  /** Returns the time of the first entry. Requires `left` > 0. */
   firstTime(): Micros {
     return this.times[this.end - this.left] as number;
   }
@@ -81,7 +84,7 @@ export class DueRun {
     this.left--;
   }
 
-  /** How many of the entries left are stale. */
+  /** Counts the remaining entries that are stale. */
   staleCount(): number {
     let stale = 0;
     for (let i = this.end - this.left; i < this.end; i++) {

@@ -1,4 +1,4 @@
-/** The loop: pop the first event by (time, sequence number), move the clock to it, hand it on. */
+/** The event loop: pop the first event by (time, sequence number), advance the clock to it, and dispatch it. */
 import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import type { EventQueue } from './event-queue.ts';
@@ -6,14 +6,15 @@ import type { Limits } from './limits.ts';
 
 export interface EngineStatistics {
   readonly events: number;
-  /** Virtual time reached, µs. */
+  /** The virtual time reached, in µs. */
   readonly reached: Micros;
   readonly mostAtOneInstant: number;
 }
 
 /**
- * Runs every event due up to and including `until`, then moves the clock there.
- * Throws SimulationError `max-events`, `max-time` or `livelock` when a limit is passed; the world is then as it was at that event.
+ * Runs every event that is due at or before `until`, then advances the clock to `until`.
+ * @throws SimulationError (`max-events`, `max-time` or `livelock`) if a limit is exceeded. The world is left as it was
+ * at that event.
  */
 export function runUntil(queue: EventQueue, until: Micros, limits: Limits, dispatch: () => void): EngineStatistics {
   if (until > limits.maxTime) {
@@ -31,7 +32,7 @@ export function runUntil(queue: EventQueue, until: Micros, limits: Limits, dispa
       if (++atInstant > limits.maxEventsAtOneInstant) {
         throw new SimulationError(
           'livelock',
-          `more than ${limits.maxEventsAtOneInstant} events at one instant, ${instantText(instant)}: time does not move on`,
+          `more than ${limits.maxEventsAtOneInstant} events at one instant, ${instantText(instant)}: virtual time is not advancing`,
         );
       }
     } else {

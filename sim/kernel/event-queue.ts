@@ -1,12 +1,14 @@
 /**
- * The pending events of a run, in the order (time, sequence number): first scheduled, first run.
+ * The priority queue of pending events, ordered by (time, sequence number). Simultaneous events run in the order they
+ * were scheduled.
  *
- * A short queue is a heap of what is due before a horizon, and a list of the rest. A long one is a window of buckets
- * (time-window.ts); the heap then holds what falls into the bucket that is open. The order is the same.
+ * A short queue is a heap of the events that are due before a horizon, plus an unsorted list of the rest. A long queue
+ * is a window of buckets (time-window.ts), and the heap then holds the events added to the open bucket. The order is
+ * the same either way.
  *
- * Events due at the present instant wait in a ring and not in the ordering structure. An event that was scheduled for this
- * instant earlier, while the clock was still behind it, is in the structure and has the smaller sequence number; so the
- * structure goes first while it has anything due, and the ring's order follows.
+ * Events scheduled for the current instant go into a FIFO ring instead. An event that was scheduled for this instant
+ * before the clock reached it is in the heap or window, and has a smaller sequence number. Those events therefore run
+ * first, and the ring follows.
  */
 import { AssertionError } from '../base/assert.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
@@ -41,13 +43,19 @@ export type { EventHandle } from './event-slots.ts';
 export { NO_EVENT } from './event-slots.ts';
 
 export interface EventQueueOptions {
-  /** Slots made at the start, from 1 to 2^24; they double when they are full. Default 256. */
+  /**
+   * The initial number of slots, from 1 to 2^24. It doubles when all are in use.
+   * @defaultValue `256`
+   */
   initialCapacity?: number;
-  /** The most events that may be pending at once, from 1 to 2^24 - 1 (the default). One more throws SimulationError. */
+  /**
+   * The maximum number of pending events, from 1 to 2^24 - 1. Exceeding it throws SimulationError.
+   * @defaultValue 2^24 - 1
+   */
   maxPending?: number;
 }
 
-/** Longer than this, the heap gives way to the window; with fewer than NARROW events left, it takes over again. */
+/** The queue switches from the heap to the window above WIDE events, and back below NARROW. */
 const WIDE = 4096;
 const NARROW = 1024;
 
@@ -59,11 +67,11 @@ const NONE = -1;
 
 const within = (field: string, value: number, most: number): number => {
   if (Number.isInteger(value) && value >= 1 && value <= most) return value;
-  throw new ConfigError(field, value, `a whole number from 1 to ${most}`);
+  throw new ConfigError(field, value, `an integer from 1 to ${most}`);
 };
 
 export class EventQueue {
-  /** The popped event: its time in microseconds, and what was pushed with it. */
+  /** The fields of the last popped event: its time in microseconds, and the values that were pushed with it. */
   at: Micros = 0;
   kind = 0;
   node = 0;
@@ -73,11 +81,11 @@ export class EventQueue {
   payload: unknown = undefined;
   /** The popped event's sequence number: 1 for the first push, and so on. */
   sequence = 0;
-  /** `currentCause` as it was when the popped event was pushed. */
+  /** The value of `currentCause` when the popped event was pushed. */
   cause = 0;
-  /** Time of the last popped event. It may be raised from outside to an instant before which nothing is due. */
+  /** The time of the last popped event. The caller may advance it, as long as it skips no pending event. */
   now: Micros = 0;
-  /** What is being handled: stored with each push. A sequence number by custom, 0 for none. */
+  /** The event being handled, which is stored with each push. By convention it is a sequence number, or 0 for none. */
   currentCause = 0;
   private readonly maxPending: number;
   private readonly slots: EventSlots;
@@ -86,13 +94,13 @@ export class EventQueue {
   private readonly run: DueRun;
   private readonly window: TimeWindow;
   private lastSequence = 0;
-  /** Entries of cancelled events in the heap, the run and the ring. */
+  /** The number of entries of cancelled events in the heap, the run and the ring. */
   private stale = 0;
-  /** The length of the heap beyond which all is laid out in a new window. */
+  /** The heap size above which all events are redistributed into a new window. */
   private heapLimit = WIDE;
-  /** Where the first event is, as `firstSlot` found it. */
+  /** The structure in which `firstSlot` found the first event. */
   private source = RING;
-  /** The first event's slot if it was looked for and nothing changed since; else NONE. */
+  /** The cached slot of the first event, or NONE if the queue has changed since it was found. */
   private peeked = NONE;
 
   constructor(options: EventQueueOptions = {}) {
@@ -104,15 +112,16 @@ export class EventQueue {
     this.window = new TimeWindow(this.slots);
   }
 
-  /** Pending events; cancelled ones do not count. */
+  /** The number of pending events, excluding cancelled ones. */
   get size(): number {
     return this.slots.size;
   }
 
   /**
-   * Adds an event due at `at`: a whole number of microseconds, from `now` to below 2^52, else AssertionError.
-   * `kind` is 0 to 255; `node`, `a`, `b` and `c` are 32-bit signed integers: what does not fit is cut off silently.
-   * Throws SimulationError `queue-length` beyond `maxPending`.
+   * Adds an event that is due at `at`. `kind` is 0 to 255. `node`, `a`, `b` and `c` are silently truncated to 32-bit
+   * signed integers.
+   * @throws AssertionError unless `at` is an integer from `now` to below 2^52.
+   * @throws SimulationError (`queue-length`) if `maxPending` is exceeded.
    */
   push(at: Micros, kind: number, node: number, a: number, b: number, c: number, payload: unknown): EventHandle {
     if (!(at >= this.now && at < NEVER) || Math.floor(at) !== at) this.refuseTime(at);
@@ -136,8 +145,8 @@ export class EventQueue {
   }
 
   /**
-   * Cancels a pending event, if it still is that, and pushes it anew, for another time and with another payload. Cheaper than
-   * both by themselves where it can be done in place, and not to be told from them otherwise.
+   * Reschedules a pending event with a new time and payload. It is equivalent to `cancel` followed by `push`, but
+   * faster when the event can be updated in place.
    */
   rearm(handle: EventHandle, at: Micros, payload: unknown): EventHandle {
     if (!this.slots.holds(handle)) throw new AssertionError(`event ${handle} is not pending: it cannot be rearmed`);
@@ -155,7 +164,7 @@ export class EventQueue {
     return this.slots.renew(slot, at, sequence, this.currentCause, payload);
   }
 
-  /** Takes a pending event back and lets its payload go. False when it has fired or was cancelled. */
+  /** Cancels a pending event and releases its payload. Returns false if it has already fired or been cancelled. */
   cancel(handle: EventHandle): boolean {
     if (!this.slots.holds(handle)) return false;
     this.peeked = NONE;
@@ -167,32 +176,35 @@ export class EventQueue {
     return true;
   }
 
-  /** Whether the event has neither fired nor been cancelled. */
+  /** Returns true if the event has neither fired nor been cancelled. */
   isPending(handle: EventHandle): boolean {
     return this.slots.holds(handle);
   }
 
-  /** When a pending event is due. AssertionError when it is not pending. */
+  /**
+   * Returns the due time of an event.
+   * @throws AssertionError if it is not pending.
+   */
   timeOf(handle: EventHandle): Micros {
     if (!this.slots.holds(handle)) throw new AssertionError(`event ${handle} is not pending: it has no time`);
     return this.slots.reals[slotOf(handle) * REALS + AT] as number;
   }
 
-  /** When the first pending event is due; NEVER (2^52) when there is none. */
+  /** Returns the due time of the first pending event, or NEVER (2^52) if there is none. */
   peekTime(): Micros {
     const slot = this.peeked >= 0 ? this.peeked : this.firstSlot();
     this.peeked = slot;
     return slot < 0 ? NEVER : (this.slots.reals[slot * REALS + AT] as number);
   }
 
-  /** Takes out the first event by (time, sequence number) into the public fields. False when there is none. */
+  /** Removes the first event and copies it into the public fields. Returns false if the queue is empty. */
   pop(): boolean {
     const popped = this.popUntil(NEVER);
     if (!popped) this.payload = undefined;
     return popped;
   }
 
-  /** As `pop`, but false as well, and nothing happens, when the first event is due after `until`. */
+  /** Like `pop`, but does nothing and returns false if the first event is due after `until`. */
   popUntil(until: Micros): boolean {
     const slot = this.peeked >= 0 ? this.peeked : this.firstSlot();
     const { reals, ints } = this.slots;
@@ -219,7 +231,10 @@ export class EventQueue {
     return true;
   }
 
-  /** The sequence number of a pending event. AssertionError when it is not pending. */
+  /**
+   * Returns the sequence number of an event.
+   * @throws AssertionError if it is not pending.
+   */
   sequenceOf(handle: EventHandle): number {
     if (!this.slots.holds(handle))
       throw new AssertionError(`event ${handle} is not pending: it has no sequence number`);
@@ -227,8 +242,9 @@ export class EventQueue {
   }
 
   /**
-   * Takes out any pending event into the public fields, whenever it is due, and moves the clock to `at`, which is not before `now`:
-   * for a run whose order is chosen. Nothing may be popped while something is pending that was due before `now`.
+   * Removes a specific event regardless of its due time, copies it into the public fields, and advances the clock to
+   * `at` (at least `now`). Directed runs use this. Do not call `pop` while an event that was due before `now` is still
+   * pending.
    */
   take(handle: EventHandle, at: Micros): void {
     if (!this.slots.holds(handle)) throw new AssertionError(`event ${handle} is not pending: it cannot be taken`);
@@ -280,7 +296,7 @@ export class EventQueue {
     }
   }
 
-  /** Cancels every pending event. The clock and the sequence numbers stay as they are. */
+  /** Cancels every pending event. The clock and the sequence numbers are unchanged. */
   clear(): void {
     for (let slot = 0; slot < this.slots.used; slot++) {
       if ((this.slots.reals[slot * REALS + HANDLE] as number) > NO_EVENT) this.slots.release(slot);
@@ -295,13 +311,14 @@ export class EventQueue {
     this.payload = undefined;
   }
 
-  /** The slot of the first pending event, or -1; `source` says where it is. Stale entries before it are dropped. */
+  /** Returns the slot of the first pending event, or -1, and sets `source`. Drops any stale entries in front of it. */
   private firstSlot(): number {
     const { heap, run, ring } = this;
     heap.settle();
     if (this.stale > 0) this.dropStale();
     while (run.left === 0 && heap.size === 0 && this.window.size > 0) this.openBucket();
-    // On a tie the run's entry is older: the heap has what came after the bucket was opened, or all of it.
+    // In a tie the run's entry is older: the heap holds either events added after the bucket was opened, or the whole
+    // bucket.
     let at = NEVER;
     this.source = RING;
     if (run.left > 0) {
@@ -346,7 +363,9 @@ export class EventQueue {
     return -1;
   }
 
-  /** Brings the next bucket of the window into the run; into the heap if it is too large and too mixed for that. */
+  /**
+   * Moves the window's next bucket into the run, or into the heap if it is too large and unordered for insertion sort.
+   */
   private openBucket(): void {
     const { window } = this;
     if (window.farSize === window.size) {
@@ -370,15 +389,15 @@ export class EventQueue {
     this.heapLimit = Math.max(this.heapLimit, 2 * count);
   }
 
-  /** The heap alone again. */
+  /** Switches back from the window to the heap. */
   private narrow(): void {
     this.window.drain(this.now, this.lastSequence, (at, sequence, slot) => this.heap.push(at, sequence, slot));
     this.heapLimit = WIDE;
   }
 
   /**
-   * The heap has grown long: all is laid out in a new window. This costs a step for each pending event, and happens at most
-   * once in a number of pushes that is in proportion to them.
+   * Redistributes all events into a new window because the heap has grown large. This takes linear time, but happens at
+   * most once per linear number of pushes, so the amortised cost is constant.
    */
   private widen(): void {
     const { heap, run, window, slots } = this;
@@ -395,7 +414,7 @@ export class EventQueue {
     }
   }
 
-  /** Keeps the stale entries below half of what is there. */
+  /** Compacts the queue so that at most half of its entries are stale. */
   private boundStale(): void {
     if (++this.stale <= 64 + ((this.heap.size + this.ring.size) >> 1) + this.run.left) return;
     this.heap.compact();
@@ -409,7 +428,7 @@ export class EventQueue {
 
   private refuseTime(at: Micros): never {
     throw new AssertionError(
-      `event time ${at}: expected a whole number of microseconds from now (${this.now}) to below 2^52`,
+      `event time ${at}: expected an integer number of microseconds from now (${this.now}) to below 2^52`,
     );
   }
 

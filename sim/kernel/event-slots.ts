@@ -1,9 +1,9 @@
 /**
- * The records of pending events: 64 bytes each, side by side in one buffer, so that an event is one cache line.
- * A freed slot goes on a free list and is used again first; the buffer doubles when it is full.
+ * Storage for pending events. Each is a 64-byte record in one buffer, so an event occupies one cache line. Freed slots
+ * go on a free list and are reused first. The buffer doubles when it is full.
  *
- * A slot's handle is generation × 2^24 + slot. Freeing a slot raises the generation, so an old handle is recognised as
- * stale until the slot has been used 2^29 times more.
+ * A slot's handle is generation × 2^24 + slot. Freeing a slot increments its generation, so an old handle is recognised
+ * as stale until the slot has been reused 2^29 times.
  */
 import type { Micros } from '../base/time.ts';
 
@@ -11,7 +11,7 @@ import type { Micros } from '../base/time.ts';
 export type EventHandle = number;
 export const NO_EVENT: EventHandle = 0;
 
-/** The most slots a handle can tell apart. */
+/** The maximum number of slots that a handle can address. */
 export const MAX_SLOTS = 2 ** 24;
 const SLOT_MASK = MAX_SLOTS - 1;
 const LAST_HANDLE = 2 ** 53 - MAX_SLOTS;
@@ -23,32 +23,32 @@ export const HANDLE = 1;
 export const SEQUENCE = 2;
 export const CAUSE = 3;
 
-/** The same record as 16 integers: these are the last 8. */
+/** The same record viewed as 16 integers. These offsets are its last 8. */
 export const INTS = 16;
 export const NODE = 8;
 export const A = 9;
 export const B = 10;
 export const C = 11;
 export const KIND = 12;
-/** Where the ordering structure keeps the event; ELSEWHERE when it cannot be taken out in one step. */
+/** The event's position in the ordering structure, or ELSEWHERE if it cannot be removed in constant time. */
 export const PLACE = 13;
 export const NEXT = 14;
 export const PREVIOUS = 15;
 
 export const ELSEWHERE = -1;
-/** Set in KIND when the slot holds a payload, so that the others need not touch the payload array. */
+/** A flag in KIND for slots that have a payload, so that other slots never touch the payload array. */
 const HAS_PAYLOAD = 256;
 
 export const slotOf = (handle: EventHandle): number => handle & SLOT_MASK;
 
 export class EventSlots {
-  /** The records as doubles. Replaced when the slots grow. */
+  /** The records viewed as doubles. The array is replaced when the buffer grows. */
   reals: Float64Array;
-  /** The records as integers, over the same buffer. */
+  /** The same buffer viewed as integers. */
   ints: Int32Array;
-  /** Slots in use. */
+  /** The number of slots in use. */
   size = 0;
-  /** Slots used at least once: the ones to visit. */
+  /** The number of slots that have ever been used, which is the range to iterate over. */
   used = 0;
   private capacity: number;
   private freeSlot = -1;
@@ -83,7 +83,7 @@ export class EventSlots {
     return slot;
   }
 
-  /** Empties a slot: its handle and its sequence number are no longer found, its payload is let go. */
+  /** Frees a slot: invalidates its handle and sequence number, and releases its payload. */
   release(slot: number): void {
     const reals = this.reals;
     const r = slot * REALS;
@@ -96,7 +96,7 @@ export class EventSlots {
     this.size--;
   }
 
-  /** Gives a slot in use another time, cause and payload, and the handle that releasing and taking it would have given it. */
+  /** Updates the time, cause and payload of a slot. Returns the same handle that `release` followed by `take` would. */
   renew(slot: number, at: Micros, sequence: number, cause: number, payload: unknown): EventHandle {
     const reals = this.reals;
     const r = slot * REALS;
@@ -122,7 +122,7 @@ export class EventSlots {
     return (this.ints[slot * INTS + KIND] as number) >= HAS_PAYLOAD ? this.payloads[slot] : undefined;
   }
 
-  /** Whether the handle's event is still pending. */
+  /** Returns true if the handle's event is still pending. */
   holds(handle: EventHandle): boolean {
     return handle > 0 && this.reals[slotOf(handle) * REALS + HANDLE] === handle;
   }

@@ -1,6 +1,6 @@
 /**
- * An unsorted list of events with their times. An entry stays where it is until its event leaves; its place is noted in the event's
- * slot. Holes are linked to one another, the last one first.
+ * An unsorted list of events with their times. An entry never moves until it is removed, and its index is stored in the
+ * event's slot. Holes form a free list, most recent first.
  */
 import type { Micros } from '../base/time.ts';
 import type { EventSlots } from './event-slots.ts';
@@ -10,13 +10,13 @@ const SAMPLES = 64;
 const NONE = -1;
 
 export class FarList {
-  /** Events in the list. */
+  /** The number of events in the list. */
   size = 0;
-  /** Entries are before this index, holes included. */
+  /** All entries and holes are below this index. */
   end = 0;
   times = new Float64Array(0);
   sequences = new Float64Array(0);
-  /** A negative slot is a hole: NONE - 1 - (the next hole). */
+  /** The slot of each entry. A negative value is a hole, encoded as NONE - 1 - (index of the next hole). */
   slots = new Int32Array(0);
   private hole = NONE;
   private readonly events: EventSlots;
@@ -36,7 +36,7 @@ export class FarList {
     this.events.ints[slot * INTS + PLACE] = index;
   }
 
-  /** Whether an event whose PLACE is an index is here, and not in a window that it has been moved to. */
+  /** Returns true if the event is still in this list, and has not been moved to a window. */
   holds(slot: number): boolean {
     const place = this.events.ints[slot * INTS + PLACE] as number;
     return place >= 0 && this.slots[place] === slot;
@@ -53,14 +53,14 @@ export class FarList {
     this.leave(this.events.ints[slot * INTS + PLACE] as number);
   }
 
-  /** Makes a hole at `index`, where an event was. */
+  /** Replaces the entry at `index` with a hole. */
   leave(index: number): void {
     this.slots[index] = NONE - 1 - this.hole;
     this.hole = index;
     this.size--;
   }
 
-  /** The earliest time; Infinity when there is none. */
+  /** Returns the earliest time, or Infinity if the list is empty. */
   first(): Micros {
     let first = Infinity;
     for (let i = 0; i < this.end; i++) {
@@ -69,7 +69,7 @@ export class FarList {
     return first;
   }
 
-  /** The latest time; 0 when there is none. */
+  /** Returns the latest time, or 0 if the list is empty. */
   last(): Micros {
     let last = 0;
     for (let i = 0; i < this.end; i++) {
@@ -78,7 +78,7 @@ export class FarList {
     return last;
   }
 
-  /** About the first eighth and the median of the times. Only when there are any. */
+  /** Estimates the 1/8 quantile and the median of the times. The list must not be empty. */
   sample(): { readonly eighth: Micros; readonly half: Micros } {
     const sample = new Float64Array(SAMPLES);
     const step = this.end / SAMPLES;
@@ -91,7 +91,7 @@ export class FarList {
     return { eighth: sample[SAMPLES / 8] as number, half: sample[SAMPLES / 2] as number };
   }
 
-  /** Closes the gaps when there are more of them than events. */
+  /** Removes the holes if they outnumber the events. */
   compact(): void {
     if (this.end <= 2 * this.size) return;
     let kept = 0;
@@ -108,8 +108,8 @@ export class FarList {
   }
 
   /**
-   * How far ahead of `now` the events lie up to the first gap: a gap is where none is for three powers of two. To within a factor
-   * of two, from above. 0 when there are none.
+   * Returns how far the events extend beyond `now` before the first gap, where a gap is three consecutive powers of two
+   * without an event. The result overestimates by at most a factor of two. It is 0 if the list is empty.
    */
   reach(now: Micros): Micros {
     let present = 0;
@@ -118,19 +118,19 @@ export class FarList {
       if ((this.slots[i] as number) < 0) continue;
       const ahead = (this.times[i] as number) - now;
       if (ahead > furthest) furthest = ahead;
-      // Half an hour and more is one power, the last.
+      // All distances of about half an hour or more share the last power.
       present |= 1 << (31 - Math.clz32(Math.min(ahead, 0x7fff_ffff) | 1));
     }
     if (present === 0) return 0;
     const lowest = 31 - Math.clz32(present & -present);
     const above = (present >>> lowest) | 0;
-    // Bit k: nothing in the powers k + 1 to k + 3.
+    // Bit k is set if the powers k + 1 to k + 3 have no event.
     const gaps = above & ~((above >>> 1) | (above >>> 2) | (above >>> 3));
     const highest = lowest + 31 - Math.clz32(gaps & -gaps);
     return highest === 30 ? furthest : Math.min(furthest, (1 << highest) * 2);
   }
 
-  /** Takes out everything that is due up to `until`. */
+  /** Removes every event that is due at or before `until`, and passes it to `take`. */
   drain(until: Micros, take: (at: Micros, sequence: number, slot: number) => void): void {
     const { end, slots, times, sequences } = this;
     const { ints } = this.events;
@@ -147,7 +147,7 @@ export class FarList {
     } else this.compact();
   }
 
-  /** Forgets everything and lets the memory go. */
+  /** Removes all entries and releases the memory. */
   clear(): void {
     this.size = this.end = 0;
     this.hole = NONE;
@@ -156,7 +156,7 @@ export class FarList {
     this.slots = new Int32Array(0);
   }
 
-  /** Makes room for one more at least, and returns the index of the first. */
+  /** Grows the arrays and returns the first new index. */
   private grow(): number {
     const capacity = Math.max(64, this.slots.length * 2);
     const times = new Float64Array(capacity);

@@ -1,9 +1,9 @@
-/** A first-in first-out ring of handles: the events due at this very instant. */
+/** A FIFO ring buffer of the handles of events that are due at the current instant. */
 import type { EventHandle } from './event-slots.ts';
 import { NO_EVENT } from './event-slots.ts';
 
 export class InstantRing {
-  /** Handles in the ring, stale ones included. */
+  /** The number of handles in the ring, including stale ones. */
   size = 0;
   private handles = new Float64Array(64);
   private head = 0;
@@ -13,18 +13,18 @@ export class InstantRing {
     this.handles[(this.head + this.size++) & (this.handles.length - 1)] = handle;
   }
 
-  /** The first handle; NO_EVENT when the ring is empty. */
+  /** Returns the first handle, or NO_EVENT if the ring is empty. */
   first(): EventHandle {
     return this.size === 0 ? NO_EVENT : (this.handles[this.head] as number);
   }
 
-  /** Only when `size` > 0. */
+  /** Removes the first handle. Requires `size` > 0. */
   removeFirst(): void {
     this.head = (this.head + 1) & (this.handles.length - 1);
     this.size--;
   }
 
-  /** Keeps the handles that `live` holds for, in their order. */
+  /** Keeps only the handles for which `live` returns true, in order. */
   keep(live: (handle: EventHandle) => boolean): void {
     const mask = this.handles.length - 1;
     let kept = 0;

@@ -1,16 +1,28 @@
-/** What a run may use before it is stopped with a clear error: a runaway design must not hang a search. */
+/** Resource limits for a run. They stop a runaway design with a clear error, so that it cannot hang a search. */
 import { refuseUnknownFields } from '../base/known-fields.ts';
 import { wholeNumber } from '../base/numbers.ts';
 import { hours, type Micros } from '../base/time.ts';
 
 export interface Limits {
-  /** Events handled in one run. Default 50,000,000. */
+  /**
+   * The maximum number of events in one run.
+   * @defaultValue `50_000_000`
+   */
   readonly maxEvents: number;
-  /** Virtual time a run may reach. Default 1,000 hours. */
+  /**
+   * The maximum virtual time of a run.
+   * @defaultValue 1,000 hours.
+   */
   readonly maxTime: Micros;
-  /** Events pending at once. Default 2^24 − 1. */
+  /**
+   * The maximum number of pending events.
+   * @defaultValue 2^24 − 1
+   */
   readonly maxPending: number;
-  /** Events handled at one instant: beyond it, time stands still and the run is a livelock. Default 1,000,000. */
+  /**
+   * The maximum number of events at one instant. A run that exceeds it is considered a livelock.
+   * @defaultValue `1_000_000`
+   */
   readonly maxEventsAtOneInstant: number;
 }
 
@@ -21,7 +33,10 @@ export const DEFAULT_LIMITS: Limits = {
   maxEventsAtOneInstant: 1_000_000,
 };
 
-/** Fills in the defaults. Throws ConfigError for a limit that is not a whole number of at least 1. */
+/**
+ * Fills in the default limits.
+ * @throws ConfigError if a limit is not a positive integer.
+ */
 export function limitsFrom(given: Partial<Limits> = {}): Limits {
   refuseUnknownFields(given, Object.keys(DEFAULT_LIMITS), 'limits');
   const limits = { ...DEFAULT_LIMITS, ...given };

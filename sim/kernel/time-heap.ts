@@ -1,23 +1,23 @@
 /**
- * A binary heap of slots ordered by (time, sequence number), over typed arrays.
+ * A binary min-heap of slots, ordered by (time, sequence number) and stored in typed arrays.
  *
- * Removing the first walks the hole down to a leaf, choosing the smaller child by arithmetic and not by a branch that a
- * processor would guess wrong half of the time, and then lifts the last entry into it. An entry carries its sequence
- * number: that settles ties, and shows that an entry is stale when its slot was released or holds another event by now.
+ * Removal moves the hole down to a leaf and then sifts the last entry up from there. The smaller child is chosen
+ * arithmetically, because a branch would be mispredicted half of the time. Each entry stores its sequence number. That
+ * breaks ties, and shows that the entry is stale once its slot is released or reused.
  */
 import type { Micros } from '../base/time.ts';
 import type { EventSlots } from './event-slots.ts';
 import { REALS, SEQUENCE } from './event-slots.ts';
 
 export class TimeHeap {
-  /** Entries, stale ones included. */
+  /** The number of entries, including stale ones. */
   size = 0;
   /**
-   * The root was removed and not filled again yet. Handling an event mostly pushes another: that one goes in at the root, and
-   * is sorted in by the same walk that the removal would have needed.
+   * True if the root has been removed and not yet refilled. Handling an event usually pushes another, which can then
+   * enter at the root, so that one pass serves both the removal and the insertion.
    */
   private vacant = false;
-  /** Time and sequence number of each entry, in turn. */
+  /** The time and sequence number of each entry, interleaved. */
   private keys: Float64Array;
   private slots: Int32Array;
   private readonly events: EventSlots;
@@ -38,7 +38,7 @@ export class TimeHeap {
     this.lift(this.size++, at, sequence, slot);
   }
 
-  /** Makes the first entry readable by `firstTime`, `firstSlot` and `firstIsLive`. */
+  /** Refills a vacant root. Call it before `firstTime`, `firstSlot` and `firstIsLive`. */
   settle(): void {
     if (!this.vacant) return;
     this.vacant = false;
@@ -48,7 +48,7 @@ export class TimeHeap {
     this.lift(hole, this.keys[size * 2] as number, this.keys[size * 2 + 1] as number, this.slots[size] as number);
   }
 
-  /** Time of the first entry. Only when settled and `size` > 0. */
+  /** Returns the time of the first entry. The heap must be settled and not empty. */
   firstTime(): Micros {
     return this.keys[0] as number;
   }
@@ -57,18 +57,18 @@ export class TimeHeap {
     return this.slots[0] as number;
   }
 
-  /** Whether the first entry's event is still pending. */
+  /** Returns true if the first entry's event is still pending. */
   firstIsLive(): boolean {
     return this.events.reals[(this.slots[0] as number) * REALS + SEQUENCE] === this.keys[1];
   }
 
-  /** Removes the first entry. Only when settled and `size` > 0. */
+  /** Removes the first entry. The heap must be settled and not empty. */
   removeFirst(): void {
     this.size--;
     this.vacant = true;
   }
 
-  /** Drops the stale entries and puts the rest in order again. */
+  /** Drops the stale entries and rebuilds the heap. */
   compact(): void {
     this.settle();
     const { keys, slots } = this;
@@ -79,13 +79,13 @@ export class TimeHeap {
       const sequence = keys[i * 2 + 1] as number;
       if (reals[slot * REALS + SEQUENCE] !== sequence) continue;
       const at = keys[i * 2] as number;
-      // Entries 0 … kept - 1 are a heap already, and the place `kept` was read before.
+      // Entries 0 … kept - 1 already form a heap, and index `kept` has already been read.
       this.lift(kept++, at, sequence, slot);
     }
     this.size = kept;
   }
 
-  /** The slot of entry `index`, from 0 to `size` - 1, in no useful order. */
+  /** Returns the slot of entry `index`, from 0 to `size` - 1, in heap order. */
   slotAt(index: number): number {
     return this.slots[index] as number;
   }
@@ -95,7 +95,7 @@ export class TimeHeap {
     this.vacant = false;
   }
 
-  /** Moves the hole at `hole` down to a leaf of a heap of `size` entries and returns its place. */
+  /** Moves a hole down to a leaf of a heap of `size` entries, and returns its new index. */
   private sink(hole: number, size: number): number {
     const { keys, slots } = this;
     let child = 2 * hole + 1;
@@ -103,7 +103,7 @@ export class TimeHeap {
       const k = child * 2;
       const left = keys[k] as number;
       const right = keys[k + 2] as number;
-      // Ties are rare or come in rows, so this branch is guessed right.
+      // Ties are either rare or come in streaks, so this branch is predicted well.
       if (right === left) child += Number((keys[k + 3] as number) < (keys[k + 1] as number));
       else child += Number(right < left);
       keys[hole * 2] = keys[child * 2] as number;
@@ -121,7 +121,7 @@ export class TimeHeap {
     return hole;
   }
 
-  /** Puts an entry into the hole at `hole`, or above. */
+  /** Inserts an entry at `hole` and sifts it up. */
   private lift(hole: number, at: Micros, sequence: number, slot: number): void {
     const { keys, slots } = this;
     while (hole > 0) {

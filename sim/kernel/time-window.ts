@@ -1,23 +1,24 @@
 /**
- * The events that are not due soon: an unsorted far list, and before it, when there are many, a window of buckets, each holding
- * what is due within one short span. Adding is a multiplication and an append; order is made one bucket at a time, when the
- * clock gets there. With few events there is no window: what is due up to the *horizon* is the heap's, the rest waits in the
- * far list, so that deadlines that are mostly cancelled never make the heap taller.
+ * Holds the events that are not due soon: an unsorted *far list* and, if there are many events, a window of buckets in
+ * front of it. Each bucket covers a short time span. Adding an event is a multiplication and an append, and a bucket is
+ * sorted only when the clock reaches it. With few events there is no window: the heap holds events up to the *horizon*,
+ * and the rest stay in the far list. Timeouts, which are mostly cancelled, therefore never make the heap deeper.
  *
- * An event is touched where it lies in its slot only when it is added and when its bucket opens: in long queues a touch is a
- * cache miss. So far list and window keep time, sequence number and slot of their own. Laying a window is a counting sort of the
- * far list's front into one array; what is added to a bucket of the window later is chained through the slots. Entries of the far
- * list never move, so that an event can be taken out of it in one step; a hole is filled by the next event that is added.
+ * An event's slot is accessed only when it is added and when its bucket opens, because in a long queue each access is a
+ * cache miss. The far list and the window therefore keep their own copies of time, sequence number and slot. A window
+ * is built by a counting sort of the earliest far events into one array. Events added to a bucket later are linked
+ * through their slots. Far entries never move, so removal takes constant time, and the next added event fills the hole.
  *
- * A window's span follows from a sample of the due times: up to their median, or up to their first eighth where that is far
- * denser than the rest (delays of 1 µs beside delays of an hour). Should a sample mislead and leave nearly all behind, the next
- * window covers everything; so a far event is looked at a bounded number of times on average.
+ * A window's span comes from a sample of the due times. It extends to their median, or to their 1/8 quantile if that
+ * range is much denser than the rest (delays of 1 µs mixed with delays of an hour). If a misleading sample leaves
+ * nearly all events behind, the next window covers everything. A far event is thus examined a bounded number of times
+ * on average.
  *
- * An event belongs where its bucket number says, (time - origin) × scale, computed in one and the same way for all; that
- * is monotone in time however it is rounded, where comparing times with rounded limits between buckets would not be.
+ * An event's bucket is always computed as (time - origin) × scale. That is monotonic in time despite rounding, which a
+ * comparison with rounded bucket boundaries would not be.
  *
- * After the lazy and ladder queues: R. Rönngren, R. Ayani, "A comparative study of parallel and sequential priority queue
- * algorithms", ACM TOMACS 7(2), 1997; W. T. Tang, R. Goh, I. Thng, "Ladder queue", ACM TOMACS 15(3), 2005.
+ * Based on the lazy and ladder queues: R. Rönngren, R. Ayani, "A comparative study of parallel and sequential priority
+ * queue algorithms", ACM TOMACS 7(2), 1997; W. T. Tang, R. Goh, I. Thng, "Ladder queue", ACM TOMACS 15(3), 2005.
  */
 import { NEVER, type Micros } from '../base/time.ts';
 import type { DueRun } from './due-run.ts';
@@ -25,33 +26,36 @@ import type { EventSlots } from './event-slots.ts';
 import { AT, ELSEWHERE, INTS, NEXT, PLACE, PREVIOUS, REALS, SEQUENCE } from './event-slots.ts';
 import { FarList } from './far-list.ts';
 
-/** Far events per bucket of a new window; a few more are pushed into it before it opens. */
+/** The target number of far events per bucket in a new window. A few more are added before the bucket opens. */
 const PER_BUCKET = 2;
 const FEWEST_BUCKETS = 64;
-/** The place of an event in the chain of bucket b is FIRST_BUCKET - b; a place of 0 and more is, or was, an index in the far list. */
+/**
+ * The PLACE of an event in the linked list of bucket b is FIRST_BUCKET - b. A PLACE of 0 or more is, or was, an index
+ * in the far list.
+ */
 const FIRST_BUCKET = ELSEWHERE - 1;
 const NONE = -1;
-/** The horizon is this many times as far away as the events that are due soon. */
+/** The distance to the horizon, as a multiple of the distance to the events that are due soon. */
 const ROOM = 8;
 
 export class TimeWindow {
-  /** Entries of buckets that are not open yet; those of cancelled events count. */
+  /** The number of entries in unopened buckets, including cancelled events. */
   private inBuckets = 0;
   private readonly far: FarList;
-  /** Bucket b of the array is from starts[b] to starts[b + 1]. */
+  /** Bucket b occupies the array indices from starts[b] to starts[b + 1]. */
   private starts = new Int32Array(0);
   private times = new Float64Array(0);
   private sequences = new Float64Array(0);
   private slots = new Int32Array(0);
-  /** The chain of each bucket, newest first. */
+  /** The head of each bucket's linked list, newest first. */
   private heads = new Int32Array(0);
-  /** Bucket number of each far entry, while a window is laid. */
+  /** The bucket number of each far entry, used while a window is built. */
   private numbers = new Int32Array(0);
   private buckets = 1;
   private origin: Micros = 0;
-  /** Buckets per microsecond. */
+  /** The number of buckets per microsecond. */
   private scale = 1;
-  /** The first bucket number that is not open yet. */
+  /** The number of the first bucket that is not open yet. */
   private closed = 1;
   private coverAll = false;
   private room = ROOM;
@@ -64,17 +68,17 @@ export class TimeWindow {
     this.far = new FarList(events);
   }
 
-  /** Entries in the far list and in buckets. */
+  /** The number of entries in the far list and the buckets. */
   get size(): number {
     return this.far.size + this.inBuckets;
   }
 
-  /** Events in the far list. */
+  /** The number of events in the far list. */
   get farSize(): number {
     return this.far.size;
   }
 
-  /** Takes the event in, unless it is due in the open bucket, up to the horizon or before: then false. */
+  /** Adds an event. Returns false, without adding it, if it is due in the open bucket or before the horizon. */
   add(at: Micros, sequence: number, slot: number): boolean {
     const number = (at - this.origin) * this.scale;
     if (number < this.closed) return false;
@@ -83,22 +87,22 @@ export class TimeWindow {
     return true;
   }
 
-  /** Whether the event is in the far list and, due at `at`, would be there again. */
+  /** Returns true if the event is in the far list and would stay there with the due time `at`. */
   staysFar(slot: number, at: Micros): boolean {
     return (at - this.origin) * this.scale >= this.buckets && this.far.holds(slot);
   }
 
-  /** Moves an event within the far list. Only when it stays there. */
+  /** Changes the time of a far event. Requires `staysFar`. */
   moveFar(slot: number, at: Micros, sequence: number): void {
     this.far.move(slot, at, sequence);
   }
 
-  /** Takes out an event whose PLACE is not ELSEWHERE, before its slot is released. */
+  /** Removes an event whose PLACE is not ELSEWHERE. Call it before the slot is released. */
   remove(slot: number): void {
     const { ints } = this.events;
     const place = ints[slot * INTS + PLACE] as number;
     if (place > ELSEWHERE) {
-      // Else it is in a bucket's array: its entry is dropped when the bucket opens.
+      // Otherwise the event is in the bucket array, and its entry is dropped when the bucket opens.
       if (this.far.holds(slot)) this.far.remove(slot);
       return;
     }
@@ -110,7 +114,7 @@ export class TimeWindow {
     if (next !== NONE) ints[next * INTS + PREVIOUS] = previous;
   }
 
-  /** Puts an event into the far list, whatever its time: for filling the window anew by `lay`. */
+  /** Adds an event to the far list regardless of its time, so that `lay` can rebuild the window. */
   spill(slot: number): void {
     const { reals } = this.events;
     this.far.add(reals[slot * REALS + AT] as number, reals[slot * REALS + SEQUENCE] as number, slot);
@@ -134,12 +138,13 @@ export class TimeWindow {
   }
 
   /**
-   * Sets a new horizon and takes all events up to it out of the far list. Only when all buckets are empty. What is due soon lies
-   * before the horizon, with some room so that this is seldom; what is due eight times as far away as all that does not.
-   * `pushed`: how many events have been pushed so far.
+   * Sets a new horizon and removes all events before it from the far list. All buckets must be empty. The horizon
+   * covers the events that are due soon, with a margin so that this is rarely needed, but not those eight times further
+   * away. `pushed` is the total number of events pushed so far.
    */
   drain(now: Micros, pushed: number, take: (at: Micros, sequence: number, slot: number) => void): void {
-    // A look at the whole list should be paid for by as many pushes: else the next horizon lies further away.
+    // Scanning the list must be amortised over at least as many pushes. If it was not, move the next horizon further
+    // out.
     this.room = pushed - this.pushedBefore < this.far.end ? Math.min(4 * this.room, 2 ** 30) : ROOM;
     this.pushedBefore = pushed;
     this.origin = Math.min(NEVER, now + this.room * this.far.reach(now));
@@ -150,7 +155,7 @@ export class TimeWindow {
     this.far.drain(this.origin, take);
   }
 
-  /** Forgets everything. The far list's memory is let go. */
+  /** Removes all events and releases the far list's memory. */
   clear(): void {
     this.heads.fill(NONE);
     this.far.clear();
@@ -158,14 +163,14 @@ export class TimeWindow {
     this.drain(0, 0, () => {});
   }
 
-  /** Lays a new window over the front of the far list. Only when all buckets are empty and the far list is not. */
+  /** Builds a new window from the earliest far events. All buckets must be empty, and the far list must not be. */
   lay(): void {
     const { far } = this;
     const count = far.size;
     far.compact();
     const first = far.first();
     const { eighth, half } = far.sample();
-    // Equal density would make `half` four times as far away as `eighth`.
+    // With uniform density, `half` would be four times as far away as `eighth`.
     let span = half - first;
     let share = count / 2;
     if (span + 1 > 16 * (eighth - first + 1)) {
@@ -185,7 +190,7 @@ export class TimeWindow {
     this.coverAll = (count - far.size) * 16 < count;
   }
 
-  /** Opens the next bucket that holds anything and puts its events into `run`, in the order in which they were added. */
+  /** Opens the next non-empty bucket and moves its events into `run`, in insertion order. */
   open(run: DueRun): void {
     const { heads, starts, events } = this;
     let b = this.closed;
@@ -218,18 +223,20 @@ export class TimeWindow {
     }
   }
 
-  /** Whether the event of an entry in the buckets' array is still pending. */
+  /** Returns true if the event of an entry in the bucket array is still pending. */
   private isLive(entry: number): boolean {
     return this.events.reals[(this.slots[entry] as number) * REALS + SEQUENCE] === this.sequences[entry];
   }
 
-  /** A counting sort: how many go into each bucket, where each bucket begins, and then each to its place. */
+  /**
+   * Distributes far events into buckets by counting sort: count per bucket, compute the offsets, then place each event.
+   */
   private distribute(): void {
     const { far, numbers, starts, origin, scale, buckets } = this;
     const { end, times, slots, sequences } = far;
     starts.fill(0, 0, buckets + 2);
     for (let i = 0; i < end; i++) {
-      // Holes and what stays far count for one bucket more.
+      // Holes and events that stay in the far list are counted in one extra bucket.
       const number =
         (slots[i] as number) < 0 ? buckets : Math.min(buckets, ((times[i] as number) - origin) * scale) | 0;
       numbers[i] = number;

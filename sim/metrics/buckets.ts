@@ -1,6 +1,7 @@
 /**
- * The time axis of a series of bounded size: equal buckets from time 0. When time runs past the last one, neighbours are merged
- * and the width doubles, so a series of n buckets always covers the run with between n/2 and n of them.
+ * The time axis of a bounded time series: equal-width buckets from time 0. When time passes the last bucket, adjacent
+ * buckets are merged and the width doubles. A series of n buckets therefore covers the run with between n/2 and n of
+ * them.
  */
 import { wholeNumber } from '../base/numbers.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -8,32 +9,38 @@ import { ms } from '../base/time.ts';
 import type { Micros } from '../base/time.ts';
 
 export interface BucketOptions {
-  /** Width of a bucket at first, at least 1 µs; default 10 ms. Doubles whenever the run outgrows the series. */
+  /**
+   * The initial bucket width, at least 1 µs. It doubles whenever the run outgrows the series.
+   * @defaultValue 10 ms.
+   */
   readonly bucket?: Micros;
-  /** The most buckets kept, an even number of at least 2; default 512. */
+  /**
+   * The maximum number of buckets, an even number of at least 2.
+   * @defaultValue `512`
+   */
   readonly most?: number;
 }
 
 export class Buckets {
   readonly most: number;
-  /** Width now. */
+  /** The current bucket width. */
   width: Micros;
 
   constructor({ bucket = ms(10), most = 512 }: BucketOptions = {}) {
-    wholeNumber(bucket, 'bucket', {}, 'a whole number of µs');
+    wholeNumber(bucket, 'bucket', {}, 'an integer number of µs');
     if (!(Number.isInteger(most) && most >= 2 && most % 2 === 0))
-      throw new ConfigError('most', most, 'an even number from 2');
+      throw new ConfigError('most', most, 'an even number of at least 2');
     this.width = bucket;
     this.most = most;
   }
 
-  /** The bucket that holds instant `at`; `most` or more if the series has to be halved first. */
+  /** Returns the index of the bucket that contains `at`. If it is `max` or more, the series must be halved first. */
   indexOf(at: Micros): number {
     return Math.floor(at / this.width);
   }
 }
 
-/** Merges neighbours of `values` in place with `merge`; an odd one out is merged with 0. */
+/** Merges adjacent pairs of `values` in place. An unpaired last value is merged with 0. */
 export function halve(values: number[], merge: (a: number, b: number) => number): void {
   const half = Math.ceil(values.length / 2);
   for (let i = 0; i < half; i++) values[i] = merge(values[2 * i] as number, values[2 * i + 1] ?? 0);

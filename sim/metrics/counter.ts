@@ -1,7 +1,7 @@
 import type { Micros } from '../base/time.ts';
 import type { SumSeries, SumSeriesJson } from './sum-series.ts';
 
-/** Whoever knows the virtual time. */
+/** A source of the current virtual time. */
 export interface Clock {
   readonly now: Micros;
 }
@@ -11,7 +11,7 @@ export interface CounterJson {
   readonly series?: SumSeriesJson;
 }
 
-/** A number that only grows. */
+/** A monotonically increasing counter. */
 export class Counter {
   readonly #clock: Clock;
   #series: SumSeries | undefined;
@@ -26,12 +26,12 @@ export class Counter {
     return this.#value;
   }
 
-  /** Keeps a series as well, unless it has counted already. */
+  /** Starts recording a time series, unless the counter has already been incremented. */
   keepSeries(series: SumSeries): void {
     if (this.#value === 0) this.#series ??= series;
   }
 
-  /** Counts n more (default 1), n ≥ 0. */
+  /** Increments the counter by `n`, which must not be negative. */
   add(n = 1): void {
     this.#value += n;
     if (this.#series !== undefined) this.#series.add(this.#clock.now, n);

@@ -1,11 +1,11 @@
 export interface FigureJson {
-  /** null: it cannot be known, such as what a node holds that is down. */
+  /** The value, or null if it is unknown, such as the contents of a node that is down. */
   readonly value: number | null;
 }
 
-/** One number for the whole run, such as the ratio of two counters. */
+/** A metric with a single value for the whole run, such as the ratio of two counters. */
 export class Figure {
-  /** Undefined: it cannot be known. */
+  /** The value, or undefined if it is unknown. */
   value: number | undefined = undefined;
 
   toJSON(): FigureJson {

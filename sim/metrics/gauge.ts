@@ -3,18 +3,18 @@ import type { Clock } from './counter.ts';
 import type { LevelSeries, LevelSeriesJson } from './level-series.ts';
 
 export interface GaugeJson {
-  /** The level now. */
+  /** The current value. */
   readonly value: number;
-  /** Time-weighted, from the gauge's making until now. */
+  /** The time-weighted mean since the gauge was created. */
   readonly mean: number;
   readonly min: number;
   readonly max: number;
-  /** The level at which it is full, where there is one. */
+  /** The value at which the measured resource is full, if there is one. */
   readonly capacity?: number;
   readonly series?: LevelSeriesJson;
 }
 
-/** A level that goes up and down: 0 at first, weighted by the time it is held. */
+/** A gauge: a value that goes up and down. It starts at 0, and its mean is time-weighted. */
 export class Gauge {
   readonly #clock: Clock;
   readonly #series: LevelSeries | undefined;
@@ -38,12 +38,12 @@ export class Gauge {
     return this.#value;
   }
 
-  /** The level summed over the time that it was held: level · µs. */
+  /** The integral of the value over time, in value × µs. */
   get area(): number {
     return this.#area + this.#value * (this.#clock.now - this.#since);
   }
 
-  /** The level is `level` from now on; not negative if the gauge keeps a series. */
+  /** Sets the current value. It must not be negative if the gauge records a time series. */
   set(level: number): void {
     const { now } = this.#clock;
     if (now !== this.#since) {
@@ -56,7 +56,7 @@ export class Gauge {
     if (this.#series !== undefined) this.#series.set(now, level);
   }
 
-  /** Moves the level by `change`, up or down. */
+  /** Adds `change`, which may be negative, to the current value. */
   add(change: number): void {
     this.set(this.#value + change);
   }

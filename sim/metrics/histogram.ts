@@ -1,7 +1,8 @@
 /**
- * A histogram of whole numbers such as latencies in microseconds, after HdrHistogram (G. Tene): exact up to 127, from there on
- * 64 buckets to each power of two. A reported quantile is the middle of its bucket: at most 1/128 (0.79 %) from the recorded
- * value. Count, minimum, maximum, mean and standard deviation are exact. At most 25 kB, made as values need it.
+ * A histogram of integers such as latencies in microseconds, based on HdrHistogram (G. Tene). Values up to 127 are
+ * exact, and above that each power of two has 64 buckets. A quantile is reported as the middle of its bucket, within
+ * 1/128 (0.79 %) of the recorded value. Count, minimum, maximum, mean and standard deviation are exact. It uses at most
+ * 25 kB, allocated on demand.
  */
 import { AssertionError } from '../base/assert.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -14,10 +15,10 @@ const FIRST_OCTAVE = 7;
 const LARGEST = 2 ** 52;
 /** 2⁰ … 2⁵². */
 const POWERS: readonly number[] = Array.from({ length: 53 }, (_, i) => Number(1n << BigInt(i)));
-/** A square of a larger value does not fit an exact term; it is summed in parts of 26 bits. */
+/** The square of a value above this is too large for `ExactSum.add`, and is added as a bigint. */
 const HALF = 2 ** 26;
 
-/** What a reader wants to know first. All zero when `count` is. */
+/** The summary statistics of a histogram. All are zero if `count` is zero. */
 export interface Summary {
   readonly count: number;
   readonly mean: number;
@@ -30,7 +31,10 @@ export interface Summary {
   readonly min: number;
 }
 
-/** Sparse: only buckets in use, as [bucket, count] in ascending order. Sums are exact, in decimal. */
+/**
+ * A serialised histogram. It lists only non-empty buckets, as ascending [bucket, count] pairs. The sums are exact
+ * decimal strings.
+ */
 export interface HistogramJson {
   readonly min: number;
   readonly max: number;
@@ -44,12 +48,12 @@ export class Histogram {
   #min = Infinity;
   #max = 0;
   readonly #small = new Float64Array(EXACT);
-  /** Indexed by exponent − 7. */
+  /** The buckets of each power of two, indexed by exponent − 7. */
   readonly #octaves: (Float64Array | undefined)[] = [];
   readonly #sum = new ExactSum();
   readonly #squares = new ExactSum();
 
-  /** Records a whole number from 0 to 2⁵², `count` times (a whole number of at least 0, default 1). */
+  /** Records an integer from 0 to 2⁵², `count` times. `count` must be a non-negative integer. */
   record(value: number, count = 1): void {
     if (!(Number.isInteger(value) && value >= 0 && value <= LARGEST)) refuse('value', value, 'to 2^52');
     if (count === 1 && value < HALF) {
@@ -71,27 +75,30 @@ export class Histogram {
     return this.#count;
   }
 
-  /** The least recorded value; 0 when there is none. */
+  /** The smallest recorded value, or 0 if there is none. */
   get min(): number {
     return this.#count === 0 ? 0 : this.#min;
   }
 
-  /** The greatest recorded value; 0 when there is none. */
+  /** The largest recorded value, or 0 if there is none. */
   get max(): number {
     return this.#max;
   }
 
-  /** The mean of all recorded values; 0 when there is none. */
+  /** The mean of the recorded values, or 0 if there are none. */
   get mean(): number {
     return this.#count === 0 ? 0 : Number(this.#sum.toBigInt()) / this.#count;
   }
 
-  /** All recorded values together, rounded to what a number can hold. */
+  /** The sum of the recorded values, rounded to a double. */
   get sum(): number {
     return Number(this.#sum.toBigInt());
   }
 
-  /** How many recorded values are no greater than each of `bounds`, which ascend. A bucket counts where it begins. */
+  /**
+   * Returns the cumulative count of values at or below each of the ascending `bounds`. A bucket is counted at its lower
+   * edge.
+   */
   countsUpTo(bounds: readonly number[]): number[] {
     const counts = bounds.map(() => 0);
     this.#eachBucket((bucket, count) => {
@@ -103,7 +110,7 @@ export class Histogram {
     return counts.map((count) => (all += count));
   }
 
-  /** The standard deviation of the recorded values (divided by n, not n − 1); 0 when there is none. */
+  /** The population standard deviation (divided by n, not n − 1), or 0 if there are no values. */
   get standardDeviation(): number {
     if (this.#count === 0) return 0;
     const sum = this.#sum.toBigInt();
@@ -112,12 +119,12 @@ export class Histogram {
   }
 
   /**
-   * The value at quantile q (0…1) by nearest rank: the smallest recorded value such that at least ⌈q·n⌉ values are no greater,
-   * as the middle of its bucket. q = 0 is the minimum, q = 1 the maximum. 0 when nothing was recorded.
+   * Returns quantile q (0…1) by the nearest-rank method: the middle of the bucket that holds the ⌈q·n⌉-th smallest
+   * value. q = 0 gives the minimum and q = 1 the maximum. Returns 0 if the histogram is empty.
    */
   quantile(q: number): number {
     if (!(q >= 0 && q <= 1)) throw new ConfigError('q', q, 'a quantile from 0 to 1');
-    // the factor undoes a product that was rounded up: 0.07 × 100 is 7.000000000000001
+    // The factor compensates for a product that was rounded up: 0.07 × 100 is 7.000000000000001.
     const rank = Math.max(1, Math.ceil(q * this.#count * (1 - 2 ** -50)));
     if (rank === 1) return this.min;
     if (rank >= this.#count) return this.#max;
@@ -145,9 +152,9 @@ export class Histogram {
     };
   }
 
-  /** Adds all that `other` recorded: the same as recording it here. */
+  /** Adds all values of `other`, as if they had been recorded here. */
   merge(other: Histogram): void {
-    // One that another copy of Orrery has made keeps its fields from this class.
+    // This class cannot read the private fields of a histogram from another copy of Orrery.
     const from = #count in other ? other : Histogram.fromJSON((other as Histogram).toJSON());
     if (from.#count === 0) return;
     this.#count += from.#count;
@@ -176,7 +183,10 @@ export class Histogram {
     };
   }
 
-  /** Reads back what toJSON wrote. Throws ConfigError for a bucket or a count that cannot be. */
+  /**
+   * Restores a histogram from the output of `toJSON`.
+   * @throws ConfigError if a bucket or count is invalid.
+   */
   static fromJSON(json: HistogramJson): Histogram {
     const histogram = new Histogram();
     for (const [i, [bucket, count]] of json.buckets.entries()) {
@@ -221,7 +231,7 @@ export class Histogram {
     this.#squares.addBig(value * value * count);
   }
 
-  /** Visits the buckets in use in ascending order until `visit` returns false. */
+  /** Visits the non-empty buckets in ascending order until `visit` returns false. */
   #eachBucket(visit: (bucket: number, count: number) => boolean): void {
     for (let i = 0; i < EXACT; i++) {
       const count = this.#small[i] as number;
@@ -237,12 +247,12 @@ export class Histogram {
   }
 }
 
-/** Apart from `record`, so that the text is only made when it is needed. */
+/** Kept out of `record`, so that the message is built only on failure. */
 function refuse(what: string, value: number, to: string): never {
-  throw new AssertionError(`Histogram.record: ${what} ${value}, expected a whole number from 0 ${to}`);
+  throw new AssertionError(`Histogram.record: ${what} ${value}, expected an integer from 0 ${to}`);
 }
 
-/** ⌊log₂ value⌋ of a whole number from 1 to 2⁵². */
+/** Returns ⌊log₂ value⌋ for an integer from 1 to 2⁵². */
 const exponentOf = (value: number): number =>
   value < 2 ** 32 ? 31 - Math.clz32(value) : 63 - Math.clz32(value / 2 ** 32);
 

@@ -1,8 +1,8 @@
 import type { Micros } from '../base/time.ts';
 
 /**
- * Since when its client waits for an operation: latencies count from here. From `invokedAt` on they would leave out the waiting that a slow
- * service imposes on clients which ask less while it is slow (coordinated omission: G. Tene).
+ * Returns the time from which an operation's latency is measured: its intended start. Measuring from `invokedAt` would
+ * hide the delay of clients that send fewer requests while the service is slow (coordinated omission: G. Tene).
  */
 export const awaitedFrom = ({
   intendedAt,

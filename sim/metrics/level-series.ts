@@ -6,22 +6,22 @@ import type { BucketOptions } from './buckets.ts';
 export interface LevelSeriesJson {
   readonly mode: 'level';
   readonly bucketUs: number;
-  /** The time-weighted mean in each bucket; in the last, of the part that has passed. */
+  /** The time-weighted mean of each bucket. The last bucket covers only the elapsed time. */
   readonly values: readonly number[];
-  /** The greatest level in each bucket, however briefly held. */
+  /** The maximum in each bucket, however briefly it lasted. */
   readonly max: readonly number[];
 }
 
-/** How high a level stood in each stretch of time: queue length, connections, leaders. 0 until first set. */
+/** The time series of a gauge, such as a queue length or a number of connections. It is 0 until it is first set. */
 export class LevelSeries {
   readonly #buckets: Buckets;
-  /** Level × µs. */
+  /** The integral over each bucket, in level × µs. */
   readonly #areas: number[] = [];
   readonly #max: number[] = [];
   #level = 0;
-  /** Everything before this instant is in the areas. */
+  /** The areas include all time before this instant. */
   #since: Micros = 0;
-  /** The bucket that `#since` is in, and where it ends. */
+  /** The index and end time of the bucket that contains `#since`. */
   #current = 0;
   #end: Micros = 0;
 
@@ -29,15 +29,15 @@ export class LevelSeries {
     this.#buckets = new Buckets(options);
   }
 
-  /** The level is `level` from instant `at` on; instants never go back. Levels are not negative. */
+  /** Sets the level from time `at`. Time must not go backwards, and the level must not be negative. */
   set(at: Micros, level: number): void {
-    if (!(level >= 0)) throw new AssertionError(`LevelSeries.set: level ${level}, expected none below 0`);
+    if (!(level >= 0)) throw new AssertionError(`LevelSeries.set: level ${level}, expected at least 0`);
     this.#advance(at);
     this.#level = level;
     this.#touch(this.#current, 0);
   }
 
-  /** The series up to instant `at`, which counts as now. */
+  /** Returns the series up to `at`, which is taken as the current time. */
   toJSON(at: Micros): LevelSeriesJson {
     this.#advance(at);
     const { width } = this.#buckets;
@@ -51,7 +51,7 @@ export class LevelSeries {
   #advance(at: Micros): void {
     if (!(at >= this.#since)) throw new AssertionError(`LevelSeries: time went back from ${this.#since} to ${at} us`);
     if (at < this.#end) {
-      // Mostly within the bucket of the last change.
+      // The common case: still in the same bucket as the last change.
       if (at > this.#since) this.#touch(this.#current, this.#level * (at - this.#since));
       this.#since = at;
     } else {

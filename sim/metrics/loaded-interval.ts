@@ -11,7 +11,9 @@ interface Unsent {
   readonly count: number;
 }
 
-/** The interval runs from the first intended start to one mean gap after the last, so that n requests have n gaps. */
+/**
+ * Returns the interval from the first intended start to one mean gap after the last, so that n requests have n gaps.
+ */
 export function loadedInterval(
   operations: readonly Request[],
   unsent: readonly Unsent[],

@@ -3,20 +3,21 @@ import type { Micros } from '../base/time.ts';
 import type { Clock } from './counter.ts';
 
 export interface MarkJson {
-  /** The state now. */
+  /** The current state. */
   readonly value: string;
-  /** Since when it was in which state, ascending; before the first it was in none. */
+  /** The state changes in time order. There is no state before the first. */
   readonly changes: readonly (readonly [at: Micros, value: string])[];
-  /** Present when there were too many changes: states that were held for less than this, µs, are left out. */
+  /** Present if there were too many changes: states that lasted less than this many µs are omitted. */
   readonly grain?: Micros;
 }
 
-/** The most changes kept. */
+/** The maximum number of changes kept. */
 const MOST = 1_024;
 
 /**
- * Which of a few named states something is in, such as a breaker that is closed, open or half-open. Memory is bounded: when it
- * changes too often the briefest states are forgotten, so that what is left still covers the whole run.
+ * A metric that records a named state over time, such as a circuit breaker being closed, open or half-open. Memory is
+ * bounded: if the state changes too often, the shortest periods are dropped, so that the rest still covers the whole
+ * run.
  */
 export class Mark {
   readonly #clock: Clock;
@@ -32,7 +33,7 @@ export class Mark {
     return this.#value;
   }
 
-  /** It is in state `value` from now on. Free when it is already. */
+  /** Sets the current state. Does nothing if it is unchanged. */
   set(value: string): void {
     if (value === this.#value) return;
     this.#value = value;

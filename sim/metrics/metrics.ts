@@ -1,4 +1,7 @@
-/** The run's measurements: counters, gauges, histograms, marks and figures by scope (a node's name, '' for the whole run) and name. */
+/**
+ * The metrics of a run: counters, gauges, histograms, marks (states) and figures (single values). Each has a name and a
+ * scope, which is a node's name or '' for the whole run.
+ */
 import { ConfigError } from '../base/errors.ts';
 import type { BucketOptions } from './buckets.ts';
 import { Counter } from './counter.ts';
@@ -16,14 +19,19 @@ import { SumSeries } from './sum-series.ts';
 
 export interface MeasureOptions {
   /**
-   * Keep a time series as well: `true`, or its bucket width and number. The first to ask decides; of a counter it
-   * can be asked until it counts (a check may have looked at it before), of a gauge only when it is made.
+   * Whether to also record a time series: `true`, or the bucket options. The first request wins. For a counter it can
+   * be requested until the first increment, because a check may fetch the counter earlier. For a gauge it can be
+   * requested only on creation.
+   * @defaultValue `false`
    */
   readonly series?: boolean | BucketOptions;
 }
 
 export interface GaugeOptions extends MeasureOptions {
-  /** The level at which it is full, such as the number of servers: levels can then be told as shares. */
+  /**
+   * The value at which the resource is full, such as the number of servers. Reports use it to show utilisation.
+   * @defaultValue None.
+   */
   readonly capacity?: number;
 }
 
@@ -32,14 +40,14 @@ interface Named {
   readonly name: string;
 }
 
-/** All measurements as plain data, each list by scope, then name, in code-unit order. */
+/** All metrics as plain data. Each list is sorted by scope and then by name, in code-unit order. */
 export interface MetricsJson {
   readonly counters: readonly (Named & CounterJson)[];
   readonly gauges: readonly (Named & GaugeJson)[];
   readonly histograms: readonly (Named & { readonly summary: Summary; readonly histogram: HistogramJson })[];
-  /** Absent when nothing is marked. */
+  /** The marks. Absent if there are none. */
   readonly marks?: readonly (Named & MarkJson)[];
-  /** What nodes have come to by the end of the run; absent when no actor gives any. */
+  /** The values that actors compute at the end of the run. Absent if there are none. */
   readonly figures?: readonly (Named & FigureJson)[];
 }
 
@@ -53,7 +61,11 @@ export class Metrics {
     this.#clock = clock;
   }
 
-  /** The counter of this scope and name; the same handle every time. Fetch it once. Throws ConfigError if it is no counter. */
+  /**
+   * Returns the counter with this scope and name, creating it if necessary. Keep the handle instead of looking it up
+   * again.
+   * @throws ConfigError if the name belongs to another kind of metric.
+   */
   counter(scope: string, name: string, options: MeasureOptions = {}): Counter {
     const made = this.#find(scope, name) ?? this.#keep(scope, name, new Counter(this.#clock));
     if (!(made instanceof Counter)) throw clash(scope, name, 'a counter');
@@ -62,7 +74,10 @@ export class Metrics {
     return made;
   }
 
-  /** The gauge of this scope and name. Throws ConfigError if it is no gauge. */
+  /**
+   * Returns the gauge with this scope and name.
+   * @throws ConfigError if the name belongs to another kind of metric.
+   */
   gauge(scope: string, name: string, options: GaugeOptions = {}): Gauge {
     const made =
       this.#find(scope, name) ??
@@ -71,21 +86,30 @@ export class Metrics {
     throw clash(scope, name, 'a gauge');
   }
 
-  /** The histogram of this scope and name. Throws ConfigError if it is no histogram. */
+  /**
+   * Returns the histogram with this scope and name.
+   * @throws ConfigError if the name belongs to another kind of metric.
+   */
   histogram(scope: string, name: string): Histogram {
     const made = this.#find(scope, name) ?? this.#keep(scope, name, new Histogram());
     if (made instanceof Histogram) return made;
     throw clash(scope, name, 'a histogram');
   }
 
-  /** The mark of this scope and name. Throws ConfigError if it is no mark. */
+  /**
+   * Returns the mark with this scope and name.
+   * @throws ConfigError if the name belongs to another kind of metric.
+   */
   mark(scope: string, name: string): Mark {
     const made = this.#find(scope, name) ?? this.#keep(scope, name, new Mark(this.#clock));
     if (made instanceof Mark) return made;
     throw clash(scope, name, 'a mark');
   }
 
-  /** The figure of this scope and name. Throws ConfigError if it is no figure. */
+  /**
+   * Returns the figure with this scope and name.
+   * @throws ConfigError if the name belongs to another kind of metric.
+   */
   figure(scope: string, name: string): Figure {
     const made = this.#find(scope, name) ?? this.#keep(scope, name, new Figure());
     if (made instanceof Figure) return made;
@@ -149,5 +173,5 @@ const clash = (scope: string, name: string, expected: string): ConfigError =>
   new ConfigError(
     'metric',
     scope === '' ? name : `${scope}: ${name}`,
-    `${expected}; the name is taken by another kind`,
+    `${expected}; the name is taken by another kind of metric`,
   );

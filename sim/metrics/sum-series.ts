@@ -5,11 +5,14 @@ import type { BucketOptions } from './buckets.ts';
 export interface SumSeriesJson {
   readonly mode: 'sum';
   readonly bucketUs: number;
-  /** What was added in each bucket, from time 0; what comes after the last is 0. */
+  /** The total of each bucket, from time 0. Buckets after the last one are 0. */
   readonly values: readonly number[];
 }
 
-/** How much was counted in each stretch of time: requests, bytes, drops. Memory is bounded, nothing is lost but detail. */
+/**
+ * The time series of a counter, such as requests, bytes or drops. Memory is bounded by lowering the resolution, and
+ * totals stay exact.
+ */
 export class SumSeries {
   readonly #buckets: Buckets;
   readonly #values: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * For each kind of distribution its mean in closed form and a way to draw from it. Specs arrive checked, all durations numbers
- * (parse-distribution.ts).
+ * The closed-form mean and the sampling function of each kind of distribution. The specs are already validated, and
+ * their durations are numbers (parse-distribution.ts).
  */
 import { exp, ln, pow, sqrt } from '../base/maths.ts';
 import type { Distribution, DistributionSpec } from './distribution-spec.ts';
@@ -8,7 +8,7 @@ import type { RandomSource } from './random-source.ts';
 import { standardExponential } from './standard-exponential.ts';
 import { normalDensity, normalQuantile, normalShare, openDraw, standardNormal } from './standard-normal.ts';
 
-/** A family with its parameters filled in; microseconds, not rounded. */
+/** A distribution's mean and sampling function, in unrounded microseconds. */
 export interface Family {
   readonly mean: number;
   readonly real: (source: RandomSource) => number;
@@ -59,7 +59,7 @@ function boundedParetoMean(scale: number, max: number, alpha: number): number {
   const below = 1 - pow(scale / max, alpha);
   const spread = ln(max / scale);
   const power = (1 - alpha) * spread;
-  // (e^power − 1) / power loses its digits near alpha = 1, where the series takes over
+  // (e^power − 1) / power loses precision near alpha = 1, so use its series there.
   const growth =
     Math.abs(power) < 1e-3
       ? 1 + power / 2 + (power * power) / 6 + (power * power * power) / 24
@@ -128,7 +128,7 @@ function erlang(spec: Of<'erlang'>): Family {
 function normal(spec: Of<'normal'>): Family {
   const mean = Number(spec.mean);
   const sd = Number(spec.sd);
-  const kept = normalShare(mean / sd); // the share of the bell that is not negative
+  const kept = normalShare(mean / sd); // The probability of a non-negative value.
   return {
     mean: mean + (sd * normalDensity(mean / sd)) / kept,
     real: (source) => Math.max(0, mean - sd * normalQuantile((1 - openDraw(source)) * kept)),
@@ -157,7 +157,7 @@ function constant(spec: Of<'constant'>): Family {
   return { mean: value, real: () => value };
 }
 
-/** Compiles a checked spec. */
+/** Compiles a validated spec. */
 export function familyOf(spec: DistributionSpec, compile: Compile): Family {
   switch (spec.kind) {
     case 'constant':

@@ -1,7 +1,7 @@
 /**
- * Keys for draws that belong to an ordered pair of names, such as a link. Two keys of each name are hashed once; those of a pair
- * are mixed from them when they are needed, which is quicker than to keep a million. They depend on the seed and on the two
- * names alone, so a name more or less changes nobody else's luck.
+ * Random keys for ordered pairs of names, such as links. Each name is hashed once into two keys. A pair's keys are
+ * mixed from those on demand, which is faster than storing a million of them. They depend only on the seed and the two
+ * names, so adding or removing a node does not change the random values of other links.
  */
 import { GOLDEN, mix } from './mix.ts';
 import { keysFor } from './seed-key.ts';
@@ -9,17 +9,17 @@ import { keysFor } from './seed-key.ts';
 export class PairKeys {
   private readonly salt0: number;
   private readonly salt1: number;
-  /** Two for each name. */
+  /** Two keys for each name. */
   private keys = new Int32Array(128);
 
-  /** `consumer` keeps the pairs of one use apart from those of another. */
+  /** `consumer` separates the keys of different uses. */
   constructor(seed: string, consumer: string) {
     const { key0, key1 } = keysFor(seed, consumer);
     this.salt0 = key0;
     this.salt1 = key1;
   }
 
-  /** Gives `name` its place: a whole number from 0, chosen by the caller, dense. */
+  /** Stores the keys of `name` at index `place`. The caller assigns dense indices from 0. */
   set(place: number, name: string): void {
     if (2 * place + 1 >= this.keys.length) this.grow(2 * place + 2);
     let a = this.salt0;
@@ -34,12 +34,12 @@ export class PairKeys {
     this.keys[2 * place + 1] = mix(b ^ name.length);
   }
 
-  /** The pair's first key. */
+  /** Returns the pair's first key. */
   first(from: number, to: number): number {
     return mix((this.keys[2 * from] as number) + (this.keys[2 * to + 1] as number));
   }
 
-  /** The pair's second key: to be used with the first, which has the avalanche. */
+  /** Returns the pair's second key. Use it only together with the first, which provides the avalanche. */
   second(from: number, to: number): number {
     return (this.keys[2 * from + 1] as number) ^ Math.imul(this.keys[2 * to] as number, GOLDEN);
   }

@@ -1,19 +1,24 @@
-/** Reads a distribution from untrusted data: every field checked, durations as whole microseconds, unknown fields refused. */
+/**
+ * Parses a distribution from untrusted data: validates every field, converts durations to microseconds and rejects
+ * unknown fields.
+ */
 import { ConfigError } from '../base/errors.ts';
 import { parseDuration } from '../base/time.ts';
 import type { Micros } from '../base/time.ts';
 import type { DistributionSpec, LogNormal, Mixture } from './distribution-spec.ts';
 
 const MAX_NESTING = 8;
-/** exp(z²/2) at the 99th percentile: no log-normal has a p99 further from its mean. */
+/**
+ * The largest possible ratio of p99 to mean for a log-normal distribution: exp(z²/2), with z at the 99th percentile.
+ */
 const WIDEST_P99 = 14.97;
 
 type Raw = Readonly<Record<string, unknown>>;
 type Reader = (raw: Raw, field: string, depth: number) => DistributionSpec;
 
 /**
- * A checked copy of `value` with all durations in microseconds; a bare duration becomes a constant. `field` names the input in
- * errors. Throws ConfigError.
+ * Validates a distribution and returns a copy with all durations in microseconds. A plain duration becomes a constant.
+ * @throws ConfigError for `field` if the value is invalid.
  */
 export function toDistribution(value: unknown, field: string): DistributionSpec {
   return read(value, field, 0);
@@ -106,7 +111,7 @@ function readEmpirical(raw: Raw, field: string): DistributionSpec {
     if (typeof quantile !== 'number' || !(quantile > last[0] && quantile <= 1)) {
       throw new ConfigError(`${at}[0]`, quantile, 'quantiles that ascend from 0 to 1');
     }
-    if (value < last[1]) throw new ConfigError(`${at}[1]`, raw, `values that never fall: at least ${last[1]} us`);
+    if (value < last[1]) throw new ConfigError(`${at}[1]`, raw, `non-decreasing values: at least ${last[1]} us`);
     points.push([quantile, value]);
   }
   if (points[0]?.[0] !== 0 || points.at(-1)?.[0] !== 1) throw new ConfigError(`${field}.points`, listed, expected);
@@ -130,7 +135,7 @@ function readMixture(raw: Raw, field: string, depth: number): Mixture {
 
 function readErlang(raw: Raw, field: string): DistributionSpec {
   const k = number(raw, 'k', field, 1, 1000);
-  if (!Number.isInteger(k)) throw new ConfigError(`${field}.k`, k, 'a whole number');
+  if (!Number.isInteger(k)) throw new ConfigError(`${field}.k`, k, 'an integer');
   return { kind: 'erlang', k, mean: positive(raw, 'mean', field) };
 }
 

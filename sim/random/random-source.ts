@@ -1,8 +1,9 @@
-/** What a sampler draws from. */
+/** A source of uniform random numbers for samplers. */
 export interface RandomSource {
   /**
-   * Uniform in [0, 1): a multiple of 2⁻³². The smallest non-zero draw is 2.3e-10, so a sampler's tail ends at that quantile
-   * (22 means for an exponential). A sampler that needs more bits draws twice.
+   * Returns a uniform value in [0, 1) that is a multiple of 2⁻³². The smallest non-zero value is 2.3e-10, so a
+   * sampler's tail ends at that quantile (22 times the mean for an exponential). A sampler that needs more bits calls
+   * this twice.
    */
   next(): number;
 }

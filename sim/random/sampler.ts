@@ -1,4 +1,4 @@
-/** Distributions, ready to be drawn from. */
+/** Compiled distributions that can be sampled. */
 import { NEVER } from '../base/time.ts';
 import type { Micros } from '../base/time.ts';
 import type { Distribution, DistributionSpec } from './distribution-spec.ts';
@@ -6,13 +6,13 @@ import { familyOf } from './families.ts';
 import { toDistribution } from './parse-distribution.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** Draws from one distribution. One class for all families, so that the call from the engine stays fast. */
+/** Samples one distribution. All kinds share this class, so that the engine's call site stays monomorphic. */
 export class Sampler {
-  /** What was compiled, durations in microseconds. */
+  /** The compiled distribution, with durations in microseconds. */
   readonly spec: DistributionSpec;
   /** The exact mean in microseconds, before rounding; Infinity for a Pareto with alpha ≤ 1 and no `max`. */
   readonly mean: number;
-  /** A value that is not rounded, in microseconds; for those who add up many before they round. */
+  /** Returns an unrounded sample in microseconds, for callers that add many samples before rounding. */
   readonly sampleReal: (source: RandomSource) => number;
 
   constructor(spec: DistributionSpec) {
@@ -22,14 +22,17 @@ export class Sampler {
     this.sampleReal = real;
   }
 
-  /** A value in whole microseconds, the nearest to the real one, at most NEVER (2⁵² µs). */
+  /** Returns a sample rounded to integer microseconds, at most NEVER (2⁵² µs). */
   sample(source: RandomSource): Micros {
     const x = this.sampleReal(source);
-    return x < NEVER ? Math.floor(x + 0.5) : NEVER; // half the time of Math.round
+    return x < NEVER ? Math.floor(x + 0.5) : NEVER; // Twice as fast as Math.round.
   }
 }
 
-/** Compiles a distribution or a bare duration. `field` names the input if it is wrong. Throws ConfigError. */
+/**
+ * Compiles a distribution or a plain duration into a sampler.
+ * @throws ConfigError for `field` if it is invalid.
+ */
 export function compile(distribution: Distribution, field = 'distribution'): Sampler {
   return new Sampler(toDistribution(distribution, field));
 }

@@ -1,34 +1,35 @@
 import alea from 'seedrandom/lib/alea.js';
 
-/** What the streams use of seedrandom's generator. */
+/** The part of seedrandom's generator that the streams use. */
 export interface Generator {
   (): number;
-  /** 32 bits, as a signed integer. */
+  /** Returns 32 random bits as a signed integer. */
   int32(): number;
 }
 
-/** Versions of the random streams: how a seed and a name become draws. */
+/** The versions of the algorithm that derives a random stream from a seed and a name. */
 export type Streams = 1 | 2;
 
-/** A seed that begins so is of the first streams. */
+/** A seed with this prefix uses version 1 of the streams. */
 const OF_FIRST = '\u0001';
 
-/** What a run with these streams gives to everything that draws. */
+/** Encodes the streams version in the seed that a run passes to all its generators. */
 export const seedFor = (seed: string, streams: Streams): string => (streams === 1 ? OF_FIRST + seed : seed);
 
 /**
- * The text that the generator is made of. The length of the seed comes first, so that ('ab', 'c') and ('a', 'bc') stay apart.
+ * Returns the string that seeds a generator. It starts with the seed's length, so that ('ab', 'c') and ('a', 'bc')
+ * differ.
  *
- * Alea's hash takes in one character after the other and hardly stirs the last one: with names that differ only there (n1, n2, n3) the
- * first draws form an arithmetic progression in half of all seeds. So two more follow. The first streams had none.
+ * Alea's hash barely mixes the last character. For names that differ only there (n1, n2, n3), the first values form an
+ * arithmetic progression for half of all seeds. Version 2 therefore appends two characters, and version 1 does not.
  */
 const seedOf = (seed: string, name: string): string =>
   seed.startsWith(OF_FIRST) ? `${seed.length - 1}:${seed.slice(1)}/${name}` : `${seed.length}:${seed}/${name}//`;
 
-/** A generator for one (seed, name). */
+/** Creates the generator for a seed and a name. */
 export const generatorFor = (seed: string, name: string): Generator => alea(seedOf(seed, name));
 
-/** Alea's hash (J. Baagøe's Mash): feeds `text` to the state `n`. */
+/** Mixes `text` into the state `n` with Alea's hash (J. Baagøe's Mash). */
 function mash(n: number, text: string): number {
   for (let i = 0; i < text.length; i++) {
     n += text.charCodeAt(i);
@@ -49,14 +50,14 @@ const SECOND = mash(FIRST, ' ');
 const THIRD = mash(SECOND, ' ');
 
 /**
- * The first two int32 draws of `generatorFor(seed, name)`, without the generator. A large network makes a million links, each
- * with keys of its own, and a generator takes three times as long to make.
+ * Returns the first two int32 values of `generatorFor(seed, name)` without creating the generator. A large network has
+ * a million links with their own keys, and creating a generator takes three times as long.
  */
 export function keysFor(seed: string, name: string): { readonly key0: number; readonly key1: number } {
   const text = seedOf(seed, name);
   const once = mash(THIRD, text);
   const twice = mash(once, text);
-  // Alea's state is s0, s1, s2 and a carry that starts at 1; two draws use up s0 and s1.
+  // Alea's state is s0, s1, s2 and a carry that starts at 1. The first two values consume s0 and s1.
   const s0 = unit(FIRST) - unit(once);
   const s1 = unit(SECOND) - unit(twice);
   const t0 = 2_091_639 * (s0 < 0 ? s0 + 1 : s0) + 2 ** -32;

@@ -1,11 +1,13 @@
-/** The one generator of seedrandom that is used; @types/seedrandom declares only the package's default entry. */
+/**
+ * Types for the only seedrandom generator in use. @types/seedrandom declares only the package's default entry point.
+ */
 declare module 'seedrandom/lib/alea.js' {
   interface Alea {
-    /** Uniform in [0, 1), a multiple of 2⁻³². */
+    /** Returns a uniform value in [0, 1), a multiple of 2⁻³². */
     (): number;
-    /** Uniform in [0, 1), a multiple of 2⁻⁵³; two draws. */
+    /** Returns a uniform value in [0, 1), a multiple of 2⁻⁵³. It consumes two values. */
     double(): number;
-    /** Uniform signed 32-bit integer. */
+    /** Returns a uniform signed 32-bit integer. */
     int32(): number;
   }
   export default function alea(seed: string): Alea;

@@ -1,17 +1,22 @@
 /**
- * Exponential variates of mean 1 by the ziggurat (Marsaglia and Tsang, "The ziggurat method for generating random variables",
- * 2000, 256 layers): 98.9 % of the time one draw, one comparison and one product instead of a logarithm.
- * The layer comes from the draw's low 8 bits and the place in the layer from all 32, so a layer holds 2²⁴ distinct values: steps
- * of at most 4.6e-7 of the mean. The tables are built at load with deterministic maths.
+ * Exponential variates with mean 1, by the ziggurat method with 256 layers (Marsaglia and Tsang, "The ziggurat method
+ * for generating random variables", 2000). In 98.9 % of cases it needs one random value, one comparison and one
+ * multiplication instead of a logarithm.
+ *
+ * The low 8 bits of the value select the layer, and all 32 give the position in it. A layer therefore has 2²⁴ distinct
+ * values, at most 4.6e-7 of the mean apart. The tables are built at load time with deterministic maths.
  */
 import { exp, ln } from '../base/maths.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** Where the tail begins, and the area of each layer. */
+/** The start of the tail, and the area of each layer. */
 const TAIL = 7.69711747013105;
 const AREA = 0.003949659822581557;
 
-/** Per layer: accept at once below `SURE`; width of one step; height of the curve at the right edge. */
+/**
+ * For each layer: the threshold for immediate acceptance, the width of one step, and the curve's height at the right
+ * edge.
+ */
 const SURE = new Float64Array(256);
 const STEP = new Float64Array(256);
 const HEIGHT = new Float64Array(256);
@@ -34,7 +39,7 @@ function fillTables(): void {
 }
 fillTables();
 
-/** An exponential variate of mean 1. Takes a varying number of draws, 1.03 on average. */
+/** Returns an exponential variate with mean 1. It consumes 1.03 random values on average. */
 export function standardExponential(source: RandomSource): number {
   const bits = source.next() * 2 ** 32;
   const layer = bits & 255;
@@ -43,7 +48,7 @@ export function standardExponential(source: RandomSource): number {
 }
 
 function edgeOfLayer(source: RandomSource, bits: number, layer: number): number {
-  if (layer === 0) return TAIL - ln(1 - source.next()); // the tail of an exponential is an exponential
+  if (layer === 0) return TAIL - ln(1 - source.next()); // The tail of an exponential is again exponential.
   const x = bits * (STEP[layer] as number);
   const low = HEIGHT[layer] as number;
   const high = HEIGHT[layer - 1] as number;

@@ -1,11 +1,11 @@
 /**
- * The normal distribution with mean 0 and standard deviation 1. Variates come from the inverse of its distribution function: one
- * draw each, and a larger draw gives a larger value.
+ * The standard normal distribution. Variates use inverse transform sampling, so each consumes one random value and is
+ * monotonic in it.
  */
 import { PI, exp, ln, sqrt } from '../base/maths.ts';
 import type { RandomSource } from './random-source.ts';
 
-/** Coefficients of numerator and denominator, highest power first: centre, tails, far tails. */
+/** The numerator and denominator coefficients, highest power first, for the centre, the tails and the far tails. */
 const CENTRE = [
   [
     2509.0809287301226727, 33430.575583588128105, 67265.770927008700853, 45921.953931549871457, 13731.693765509461125,
@@ -45,7 +45,7 @@ const polynomial = (c: Coefficients, x: number): number =>
 const ratio = (pair: readonly [Coefficients, Coefficients], x: number): number =>
   polynomial(pair[0], x) / polynomial(pair[1], x);
 
-/** The value below which a share `p` lies, 0 < p < 1, to about 1e-15 (M. Wichura, algorithm AS 241, PPND16, 1988). */
+/** Returns the quantile for 0 < p < 1, accurate to about 1e-15 (M. Wichura, algorithm AS 241, PPND16, 1988). */
 export function normalQuantile(p: number): number {
   const q = p - 0.5;
   if (Math.abs(q) <= 0.425) return q * ratio(CENTRE, 0.180625 - q * q);
@@ -54,10 +54,13 @@ export function normalQuantile(p: number): number {
   return q < 0 ? -size : size;
 }
 
-/** The density at z. */
+/** Returns the probability density at z. */
 export const normalDensity = (z: number): number => exp(-(z * z) / 2) / sqrt(2 * PI);
 
-/** The share below z, to about 1e-15 absolute: the series of G. Marsaglia, "Evaluating the normal distribution", 2004. */
+/**
+ * Returns the cumulative probability at z, with an absolute error of about 1e-15 (G. Marsaglia, "Evaluating the normal
+ * distribution", 2004).
+ */
 export function normalShare(z: number): number {
   if (z < -8.3) return 0;
   if (z > 8.3) return 1;
@@ -70,8 +73,8 @@ export function normalShare(z: number): number {
   return 0.5 + sum * normalDensity(z);
 }
 
-/** A draw moved to the middle of its step, so that it is never 0 or 1. */
+/** Returns a uniform value in the open interval (0, 1), by adding half a step. */
 export const openDraw = (source: RandomSource): number => source.next() + 2 ** -33;
 
-/** A normal variate; one draw. Reaches ±6.3. */
+/** Returns a standard normal variate within ±6.3. It consumes one random value. */
 export const standardNormal = (source: RandomSource): number => normalQuantile(openDraw(source));

@@ -1,13 +1,13 @@
 /**
- * Named random streams: every consumer of randomness has its own, derived from the run's seed and a stable name
- * (`workload/c1`, `node/n3`). What one consumer draws never moves another's draws, so that taking one fault or one client out of
- * a run leaves the rest of the run's luck as it was.
+ * Named random streams. Every consumer of randomness has its own stream, derived from the run's seed and a stable name
+ * (`workload/c1`, `node/n3`). Streams are independent, so removing one fault or client from a run does not change the
+ * random values of the others.
  */
 import { ConfigError } from '../base/errors.ts';
 import type { RandomSource } from './random-source.ts';
 import { generatorFor } from './seed-key.ts';
 
-/** Anything that turns draws into values: see distribution.ts. */
+/** An object that can be sampled, such as a compiled distribution (sampler.ts). */
 export interface Sampled<T> {
   sample(source: RandomSource): T;
 }
@@ -17,29 +17,28 @@ export class RandomStream implements RandomSource {
   readonly name: string;
   #draw: (() => number) | undefined;
 
-  /** Costs nothing until the first draw. */
+  /** Creates a stream. Its generator is initialised on first use. */
   constructor(seed: string, name: string) {
     this.seed = seed;
     this.name = name;
   }
 
-  /** Uniform in [0, 1), a multiple of 2⁻³². */
+  /** Returns a uniform value in [0, 1), a multiple of 2⁻³². */
   next(): number {
     return (this.#draw ??= generatorFor(this.seed, this.name))();
   }
 
-  /** Uniform unsigned 32-bit integer. */
+  /** Returns a uniform unsigned 32-bit integer. */
   uint32(): number {
     return this.next() * 2 ** 32;
   }
 
   /**
-   * Uniform integer in 0…n−1, without bias: a draw beyond the last whole multiple of n is drawn again. n is 1…2⁵². No draw when
-   * n is 1.
+   * Returns a uniform integer from 0 to n − 1, for n from 1 to 2⁵². Rejection sampling avoids modulo bias. It consumes
+   * no randomness if n is 1.
    */
   int(n: number): number {
-    if (!(Number.isInteger(n) && n >= 1 && n <= 2 ** 52))
-      throw new ConfigError('n', n, 'a whole number from 1 to 2^52');
+    if (!(Number.isInteger(n) && n >= 1 && n <= 2 ** 52)) throw new ConfigError('n', n, 'an integer from 1 to 2^52');
     if (n === 1) return 0;
     const range = n <= 2 ** 32 ? 2 ** 32 : 2 ** 52;
     const limit = range - (range % n);
@@ -49,27 +48,27 @@ export class RandomStream implements RandomSource {
     }
   }
 
-  /** Uniform integer from lo to hi, both included. No draw when they are equal. */
+  /** Returns a uniform integer from `lo` to `hi` inclusive. It consumes no randomness if they are equal. */
   between(lo: number, hi: number): number {
-    if (!Number.isSafeInteger(lo)) throw new ConfigError('lo', lo, 'a whole number');
-    if (!Number.isSafeInteger(hi) || hi < lo) throw new ConfigError('hi', hi, `a whole number of at least ${lo}`);
+    if (!Number.isSafeInteger(lo)) throw new ConfigError('lo', lo, 'an integer');
+    if (!Number.isSafeInteger(hi) || hi < lo) throw new ConfigError('hi', hi, `an integer of at least ${lo}`);
     return lo + this.int(hi - lo + 1);
   }
 
-  /** True with probability p, from 0 to 1 (included). No draw when p is 0 or 1. */
+  /** Returns true with probability p, from 0 to 1 inclusive. It consumes no randomness if p is 0 or 1. */
   chance(p: number): boolean {
     if (!(p >= 0 && p <= 1)) throw new ConfigError('p', p, 'a probability from 0 to 1');
     if (p === 0 || p === 1) return p === 1;
     return this.next() < p;
   }
 
-  /** One item, all equally likely. No draw when there is only one. */
+  /** Returns a uniformly chosen item. It consumes no randomness if there is only one. */
   pick<T>(items: readonly T[]): T {
     if (items.length === 0) throw new ConfigError('items', items, 'at least one item to pick from');
     return items[this.int(items.length)] as T;
   }
 
-  /** A shuffled copy, every order equally likely (Fisher and Yates). */
+  /** Returns a uniformly shuffled copy (Fisher-Yates). */
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = items.slice();
     for (let i = shuffled.length - 1; i > 0; i--) {
@@ -81,12 +80,12 @@ export class RandomStream implements RandomSource {
     return shuffled;
   }
 
-  /** What is drawn from now on is drawn afresh: another `salt`, other luck. What has been drawn stays as it was. */
+  /** Reseeds the stream with `salt`, so that all future values change. */
   redraw(salt: number): void {
     this.#draw = generatorFor(this.seed, `${this.name}/redrawn/${salt}`);
   }
 
-  /** One value of a distribution. */
+  /** Returns one sample of a distribution. */
   sample<T>(distribution: Sampled<T>): T {
     return distribution.sample(this);
   }

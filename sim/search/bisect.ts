@@ -1,13 +1,21 @@
-/** The least whole number that is accepted, found by halving; what is asked is taken for monotone, and nothing breaks if it is not. */
+/**
+ * Binary search for the smallest accepted integer. It assumes a monotonic predicate, but is safe if that does not hold.
+ */
 
 export interface Halving {
-  /** Asked at most so often. */
+  /** The maximum number of calls of the predicate. */
   readonly tries: number;
-  /** Numbers asked are multiples of it. Default 1. */
+  /**
+   * Candidates are multiples of this number.
+   * @defaultValue `1`
+   */
   readonly grain?: number;
 }
 
-/** Between `low` (may be accepted) and `high` (known to be accepted, not asked): the last number that `accept` took, or `high`. */
+/**
+ * Searches from `low` to `high`, which is known to be accepted and is not tested. Returns the last number that `accept`
+ * accepted, or `high`.
+ */
 export function least(
   low: number,
   high: number,

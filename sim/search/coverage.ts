@@ -1,8 +1,8 @@
 /**
- * What a search has exercised, and what it has not.
+ * Search coverage: the situations that a search has and has not exercised.
  *
- * Plain counts, so that coverages of shards can be merged in any order and grouping: fault kind × role × phase in which it struck,
- * how often `sometimes` checks held, planned faults that changed nothing, operations completed under each mix of faults.
+ * It consists of plain counts, so shards can be merged in any order and grouping. It counts faults by kind, role and
+ * phase, `sometimes` checks that held, faults without effect, and operations completed under each mix of faults.
  */
 import { byName } from '../base/by-name.ts';
 import { parseSchedule } from '../faults/core/schedule.ts';
@@ -11,24 +11,27 @@ import type { RunResult } from '../run/result.ts';
 import { familyOf } from './families.ts';
 import { mapMerged, type Counts } from './merge.ts';
 
-/** How often a fault was planned for a role in a phase, and in how many of these it changed something. */
+/** The number of faults planned for a role in a phase, and the number of those that had an effect. */
 export type Cell = Counts<'planned' | 'felt'>;
 
 export interface Coverage {
   readonly schedules: number;
-  /** Virtual time of all runs, µs. */
+  /** The total virtual time of all runs, in µs. */
   readonly virtualTime: number;
-  /** By fault kind, role, and the phase that nodes of the role were in when the fault began or ended. */
+  /** Fault counts by fault kind, target role, and the target's phase when the fault started or ended. */
   readonly cells: Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, Cell>>>>>>;
-  /** By role: in how many runs a phase was seen. */
+  /** For each role and phase, the number of runs in which it was observed. */
   readonly phases: Readonly<Record<string, Readonly<Record<string, number>>>>;
-  /** By `sometimes` check: in how many of the runs it held. */
+  /** For each `sometimes` check, the number of runs and the number in which it held. */
   readonly sometimes: Readonly<Record<string, Counts<'runs' | 'held'>>>;
-  /** By check: in how many of the runs it had nothing to judge. */
+  /** For each check, the number of runs in which it had nothing to evaluate. */
   readonly unjudged: Readonly<Record<string, number>>;
-  /** By fault kind: planned faults, and those that changed nothing. */
+  /** For each fault kind, the number of faults planned and the number that had no effect. */
   readonly faults: Readonly<Record<string, Counts<'planned' | 'ineffective'>>>;
-  /** By mix of fault families (`crash+partition`; `none`): runs, operations begun and completed ok. */
+  /**
+   * For each mix of fault families (`crash+partition`, `none`), the number of runs, started operations and successful
+   * operations.
+   */
   readonly mixes: Readonly<Record<string, Counts<'runs' | 'begun' | 'ok'>>>;
 }
 
@@ -43,10 +46,10 @@ export const NO_COVERAGE: Coverage = {
   mixes: {},
 };
 
-/** Associative and commutative, with NO_COVERAGE as its zero. */
+/** Adds two coverages. The operation is associative and commutative, and NO_COVERAGE is its identity. */
 export const mergeCoverage = (a: Coverage, b: Coverage): Coverage => mapMerged(a, b);
 
-/** The coverage of one run, in which these checks had nothing to judge. */
+/** Returns the coverage of one run. `unjudged` names the checks that had nothing to evaluate. */
 export function coverageOf(result: RunResult, unjudged: readonly string[] = []): Coverage {
   const planned = parseSchedule(result.schedule);
   const cells = byName<Record<string, Record<string, Cell>>>();
@@ -82,17 +85,17 @@ export function coverageOf(result: RunResult, unjudged: readonly string[] = []):
   };
 }
 
-/** A family that could have struck a role in a phase that was seen, and never did with an effect. */
+/** A coverage gap: a fault family that could have affected a role in an observed phase, but never did. */
 export interface UnexercisedCell {
   readonly family: FaultFamily;
   readonly role: string;
   readonly phase: string;
 }
 
-/** Which families could hit which roles in a search: by role. */
+/** For each role, the fault families that a search can inject into it. */
 export type Reach = Readonly<Record<string, readonly FaultFamily[]>>;
 
-/** The never-exercised cells of families within reach, sorted by family, role, phase. */
+/** Returns the coverage gaps of the families in `reach`, sorted by family, role and phase. */
 export function unexercised(coverage: Coverage, reach: Reach): readonly UnexercisedCell[] {
   const felt = new Set<string>();
   for (const [kind, roles] of Object.entries(coverage.cells)) {
@@ -115,7 +118,7 @@ export function unexercised(coverage: Coverage, reach: Reach): readonly Unexerci
   );
 }
 
-/** `sometimes` checks that held in no run of the search, sorted. */
+/** Returns the sorted names of the `sometimes` checks that held in no run of the search. */
 export const neverFired = ({ sometimes }: Coverage): readonly string[] =>
   Object.keys(sometimes)
     .filter((name) => sometimes[name]?.held === 0)

@@ -1,9 +1,12 @@
 /**
- * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", TSE 2002): a subset that still
- * fails and of which no single element can be left out.
+ * Delta debugging (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", TSE 2002). It finds a
+ * subset that still fails and from which no single element can be removed.
  */
 
-/** `fails` must be true of all `items`; it is asked of subsets in their given order. Its answer false may also mean "stop now". */
+/**
+ * Returns a minimal failing subset. `fails` must be true for the whole list. Subsets keep the original order. To stop
+ * early, let `fails` return false.
+ */
 export function ddmin<T>(items: readonly T[], fails: (subset: readonly T[]) => boolean): readonly T[] {
   if (items.length === 0 || fails([])) return [];
   let kept = items;

@@ -1,9 +1,9 @@
 /**
- * The determinism guard: two runs of one trial, compared event by event.
+ * The determinism check: runs one trial twice and compares the runs event by event.
  *
- * They must be the same run. Where they differ something leaks in from outside the simulated world: state kept between runs in a
- * module, the host's clock, its randomness, the order of an unordered structure. The first event that differs says where to
- * look. Run the second one in a fresh worker to find what a worn process hides.
+ * Any difference means that something leaks in from outside the simulation: module state that survives between runs,
+ * the host's clock or randomness, or the iteration order of an unordered structure. The first differing event shows
+ * where to look. Use a fresh worker for the second run to expose leaks that a long-running process hides.
  */
 import { canonicalJson } from '../base/json.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -12,35 +12,41 @@ import { run } from '../run/run.ts';
 import type { TraceData } from '../trace/trace.ts';
 import { optionsOf, type Trial } from './trial.ts';
 
-/** An event of a trace in words. */
+/** A readable description of a trace event. */
 export interface EventText {
-  /** Virtual time, µs. */
+  /** The virtual time, in µs. */
   readonly at: number;
-  /** What happened, where, and with what. */
+  /** The event's kind, label, nodes and details. */
   readonly text: string;
 }
 
-/** Where two runs part. */
+/** The first difference between two runs. */
 export type Divergence =
   | {
       readonly kind: 'event';
-      /** Number of the event in both traces, from 1. */
+      /** The event's position in both traces, counted from 1. */
       readonly row: number;
-      /** Absent: this run had ended. */
+      /** The event in each run. It is absent if that run had already ended. */
       readonly first?: EventText;
       readonly second?: EventText;
     }
-  /** The traces agree as far as they go, but not what came of them: the first part of the results that differs. */
+  /** The traces agree but the results do not. `part` is the first field of the results that differs. */
   | { readonly kind: 'outcome'; readonly part: string; readonly first: string; readonly second: string };
 
-/** Undefined when the two are the same run. Record both with the same trace options to be shown an event. */
+/**
+ * Returns the first difference between two runs, or undefined if they are identical. To locate an event, record both
+ * with the same trace options.
+ */
 export function firstDivergence(first: RunResult, second: RunResult): Divergence | undefined {
   const event =
     first.trace === undefined || second.trace === undefined ? undefined : divergentEvent(first.trace, second.trace);
   return event ?? divergentOutcome(first, second);
 }
 
-/** Runs a trial twice, recorded, and compares. A leak that shows on the fast path only differs in its digest. */
+/**
+ * Checks that a trial is deterministic by running it twice with a trace and twice without. Returns the first
+ * difference, if any.
+ */
 export function checkDeterminism(scenario: Scenario, trial: Trial): Divergence | undefined {
   const once = (record: boolean): RunResult => run(scenario, { ...optionsOf(trial), record });
   return firstDivergence(once(true), once(true)) ?? firstDivergence(once(false), once(false));
@@ -99,7 +105,7 @@ function divergentOutcome(a: RunResult, b: RunResult): Divergence | undefined {
 
 const CONTEXT = 60;
 
-/** The two texts from a little before their first difference on. */
+/** Returns the parts of two strings around their first difference. */
 function around(a: string, b: string): { first: string; second: string } {
   let i = 0;
   while (i < a.length && a[i] === b[i]) i++;

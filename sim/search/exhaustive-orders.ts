@@ -1,15 +1,16 @@
 /**
- * Every order, by running again and again: stateless model checking (Godefroid, "Model checking for programming languages using
- * VeriSoft", POPL 1997; Musuvathi et al., "Finding and reproducing heisenbugs in concurrent programs", OSDI 2008).
+ * Exhaustive exploration of event orders by re-execution: stateless model checking (Godefroid, "Model checking for
+ * programming languages using VeriSoft", POPL 1997; Musuvathi et al., "Finding and reproducing heisenbugs in concurrent
+ * programs", OSDI 2008).
  *
- * A run is fixed by its decisions. Each run follows a prefix of decisions, then takes the first alternative to the end; every
- * alternative that it passed by is a prefix for a later run. Prefixes with fewer *deviations* (decisions for another than the
- * first alternative) go first, so that the first violation found is one nearest to the ordinary course of things, and a bound on
- * deviations cuts off the orders farthest from it (the delay bound of Emmi, Qadeer, Rakamarić, POPL 2011, counted once for each
- * decision).
+ * A run is determined by its decisions. Each run follows a prefix of decisions and then always takes the first
+ * alternative. Every alternative that it skips becomes the prefix of a later run. A *deviation* is a decision for any
+ * alternative but the first. Prefixes with fewer deviations run first, so the first violation found is closest to the
+ * normal order. A bound on deviations excludes the most unusual orders (the delay bound of Emmi, Qadeer, Rakamarić,
+ * POPL 2011, counted once per decision).
  *
- * Where two prefixes lead to the same state (see OrderState), what follows is explored once. That is partial-order reduction by
- * remembering: the second prefix still has to be run to find out. The memory needed is a prefix for each alternative not yet tried.
+ * If two prefixes reach the same state (see OrderState), its successors are explored only once. This is partial-order
+ * reduction by state caching, so the second prefix still has to run. Memory use is one prefix per untried alternative.
  */
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -17,11 +18,20 @@ import { SimulationError } from '../base/errors.ts';
 import type { Chooser, Course, Explored, Strategy } from './order-strategy.ts';
 
 export interface ExhaustiveOptions {
-  /** Most runs; beyond them the exploration is incomplete. Default 100,000. */
+  /**
+   * The maximum number of runs. If it is reached, the exploration is incomplete.
+   * @defaultValue `100_000`
+   */
   readonly runs?: number;
-  /** Most decisions of a run for another than the first alternative. Default: any number. */
+  /**
+   * The maximum number of decisions per run that deviate from the default order.
+   * @defaultValue No limit.
+   */
   readonly deviations?: number;
-  /** What follows from states that are the same is explored once. Default true. */
+  /**
+   * Whether to explore the successors of identical states only once.
+   * @defaultValue `true`
+   */
   readonly prune?: boolean;
 }
 
@@ -40,7 +50,7 @@ export function exhaustive(options: ExhaustiveOptions = {}): Strategy {
   };
 }
 
-/** Decisions that lead to an alternative not yet tried: those of `before` up to `at`, where it takes `index` instead. */
+/** The path to an untried alternative: the decisions of `before` up to position `at`, followed by `index`. */
 interface Prefix {
   readonly before: readonly number[];
   readonly at: number;
@@ -48,7 +58,7 @@ interface Prefix {
 }
 
 class Tree implements Course {
-  /** By number of deviations; the last of a list is tried first. */
+  /** The untried prefixes, by number of deviations. Each list is a stack. */
   private readonly open: Prefix[][] = [[]];
   private readonly most: number;
   private readonly prune: boolean;
@@ -87,7 +97,7 @@ class Tree implements Course {
         if (decision < alternatives.length) return decision;
         throw new SimulationError(
           'determinism',
-          `decision ${at} had an alternative ${decision} before, and has none now`,
+          `decision ${at} had an alternative ${decision} in an earlier run but not in this one: the scenario is not deterministic`,
         );
       }
       isKnown ||= this.prune && this.knows(position.state());

@@ -1,9 +1,11 @@
 /**
- * Exploring orders: one scenario, one seed, one schedule of faults; run after run, and in each another order of what happens.
+ * Explores event orders (interleavings): the same scenario, seed and fault schedule run repeatedly, each time in a
+ * different order.
  *
- * What is drawn (losses, sizes of jobs, flushes) stays as it is; the order alone changes. Only safety is judged by default: an
- * order that starves somebody for a while breaks any promise of progress. What a strategy does in run k may depend on the runs
- * before it, so one exploration is not split over workers; other seeds, schedules and parameters are.
+ * Random values (losses, job sizes, flush times) stay the same, and only the order changes. By default only safety is
+ * checked, because an order that starves a node for a while violates any liveness check. A strategy's choices may
+ * depend on earlier runs, so one exploration cannot be split across workers. Different seeds, schedules and parameters
+ * can.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -21,25 +23,43 @@ import { describeOrder, Scribe, type OrderFinding } from './order-finding.ts';
 import type { Course, Strategy } from './order-strategy.ts';
 
 export interface ExploreOrdersOptions {
-  /** Of the runs, and of what the strategy draws. */
+  /** The seed of the runs and of the strategy's random choices. */
   readonly seed: string;
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Replaces the scenario's own faults. */
+  /**
+   * The faults to inject.
+   * @defaultValue The scenario's own faults.
+   */
   readonly faults?: readonly Fault[];
-  /** Which orders are possible. */
+  /**
+   * The rules that determine which orders are possible.
+   * @defaultValue The defaults of `orderRules`.
+   */
   readonly rules?: OrderOptions;
-  /** Judge safety only. Default true. `sometimes` is never judged of one run: see `neverHappened`. */
+  /**
+   * Whether to check only safety. `sometimes` checks are never evaluated per run: see `neverHappened`.
+   * @defaultValue `true`
+   */
   readonly safetyOnly?: boolean;
-  /** Ends with the first violation. Default false. */
+  /**
+   * Whether to stop at the first violation.
+   * @defaultValue `false`
+   */
   readonly bail?: boolean;
-  /** Runs spent on taking deviations out of one violation. Default 200; 0: it is shown as it was found. */
+  /**
+   * The maximum number of runs for shrinking the deviations of one violation. 0 disables shrinking.
+   * @defaultValue `200`
+   */
   readonly minimiseRuns?: number;
-  /** What a finding says of the error that ends its run. Default: the error's message. */
+  /**
+   * Formats an error that ends a run, for the finding's message.
+   * @defaultValue The error's message.
+   */
   readonly errorText?: ErrorText;
 }
 
 const EXPLORE_ORDERS_OPTIONS: OptionFields<ExploreOrdersOptions> = {
-  seed: 'a text, from which everything drawn derives',
+  seed: 'a string that seeds all randomness',
   params: true,
   faults: true,
   rules: true,
@@ -49,21 +69,21 @@ const EXPLORE_ORDERS_OPTIONS: OptionFields<ExploreOrdersOptions> = {
   errorText: true,
 };
 
-/** What one run did. */
+/** The outcome of one run. */
 export interface OrderOutcome extends SearchOutcome {
   readonly order: ChosenOrder;
-  /** Findings whose example it is; absent: none. */
+  /** The findings that this run discovered. Absent if there are none. */
   readonly found?: readonly OrderFinding[];
 }
 
-/** What an exploration leaves behind: plain data. */
+/** The result of an exploration, as plain data. */
 export interface OrderSummary {
-  /** Version of the engine. */
+  /** The engine's version. */
   readonly version: string;
   readonly scenario: string;
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;
-  /** As `parseSchedule` reads it. */
+  /** The fault schedule, in the format that `parseSchedule` reads. */
   readonly schedule: readonly Readonly<Record<string, unknown>>[];
   readonly strategy: string;
   readonly rules: OrderRules;
@@ -71,27 +91,30 @@ export interface OrderSummary {
   readonly held: number;
   readonly violated: number;
   readonly undecided: number;
-  /** Orders in which a check had nothing to judge. */
+  /** The number of orders in which a check had nothing to evaluate. */
   readonly unjudged: number;
   readonly broke: number;
-  /** Every order that the rules allow has been tried, or one that comes to the same. */
+  /** True if every order that the rules allow, or an equivalent one, has been tried. */
   readonly complete: boolean;
-  /** `exhausted`: the strategy has nothing left, within its bounds. */
+  /** The reason why the exploration ended. `exhausted` means that the strategy has no order left within its bounds. */
   readonly ended: 'exhausted' | 'runs' | 'bail' | 'stopped';
-  /** Distinct states in which a decision was due, where the strategy tells states apart. */
+  /** The number of distinct states at decision points, if the strategy tracks states. */
   readonly states?: number;
-  /** The most decisions and causal chains of a run: the k and n of PCT's bound. */
+  /** The largest numbers of decisions and of causal chains in any run. They are k and n in PCT's bound. */
   readonly mostChoices: number;
   readonly mostChains: number;
-  /** One for each violated property, in order of discovery. */
+  /** One finding for each violated check, in order of discovery. */
   readonly findings: readonly OrderFinding[];
-  /** `sometimes` checks that held in no run. */
+  /** The `sometimes` checks that held in no run. */
   readonly neverHappened: readonly string[];
-  /** Checks of progress that were left out, because only safety was judged. */
+  /** The liveness checks that were skipped because only safety was checked. */
   readonly safetyOnly: readonly string[];
 }
 
-/** Explores orders, and yields what each run did; what it returns sums everything up. Throws ConfigError. */
+/**
+ * Explores event orders. Yields the outcome of each run and returns a summary.
+ * @throws ConfigError if an option is invalid.
+ */
 export function* searchOrders(
   scenario: Scenario,
   strategy: Strategy,
@@ -110,7 +133,10 @@ export function* searchOrders(
   }
 }
 
-/** Explores orders to the end. Throws ConfigError. */
+/**
+ * Explores event orders with a strategy such as `pct` or `exhaustive`, and returns a summary.
+ * @throws ConfigError if an option is invalid.
+ */
 export function exploreOrders(
   scenario: Scenario,
   strategy: Strategy,
@@ -143,7 +169,7 @@ class Exploration {
 
   constructor(scenario: Scenario, strategy: Strategy, options: ExploreOrdersOptions, stop: () => boolean) {
     const { seed } = options;
-    if (typeof seed !== 'string' || seed === '') throw new ConfigError('seed', seed, 'a non-empty text');
+    if (typeof seed !== 'string' || seed === '') throw new ConfigError('seed', seed, 'a non-empty string');
     this.scenario = scenario;
     this.strategy = strategy;
     this.stop = stop;
@@ -158,7 +184,7 @@ class Exploration {
     return this.course.complete;
   }
 
-  /** One more run; undefined when the strategy has nothing left. */
+  /** Performs the next run. Returns undefined if the strategy has no order left. */
   next(): OrderOutcome | undefined {
     const { safetyOnly = true } = this.options;
     const chooser = this.course.begin(this.runs);
@@ -222,7 +248,7 @@ class Exploration {
   }
 }
 
-/** The faults given, or else the scenario's own, which need its world to be built. */
+/** Returns the given faults, or else the scenario's own, which requires building its world. */
 function plannedFaults(
   scenario: Scenario,
   seed: string,

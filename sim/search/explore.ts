@@ -1,4 +1,4 @@
-/** A whole search: schedules are run, failures minimised and grouped, and everything that was seen is summed up. */
+/** A complete fault search: runs random schedules, shrinks and groups the failures, and summarises the results. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { Findings } from './findings.ts';
@@ -8,11 +8,21 @@ import type { Finding, SearchSummary } from './summary.ts';
 import { emptySummary, Tally } from './tally.ts';
 
 export interface ExploreOptions extends SearchOptions {
-  /** Runs spent on minimising one failure. Default 300. */
+  /**
+   * The maximum number of runs for shrinking one failure.
+   * @defaultValue `300`
+   */
   readonly minimiseRuns?: number;
-  /** Redrawn runs at each of 9 instants for each finding. Default 0: no inevitability. */
+  /**
+   * The number of reseeded runs at each of 9 instants, to estimate when a failure became inevitable. 0 skips this
+   * analysis.
+   * @defaultValue `0`
+   */
   readonly futures?: number;
-  /** Ends the search with the first finding. Default false. */
+  /**
+   * Whether to stop at the first finding.
+   * @defaultValue `false`
+   */
   readonly bail?: boolean;
 }
 
@@ -25,10 +35,14 @@ const EXPLORE_OPTIONS: OptionFields<ExploreOptions> = {
 
 export type SearchEvent =
   | { readonly kind: 'schedule'; readonly outcome: SearchOutcome }
-  /** A failure that is not one of those found before, minimised. */
+  /** A new, distinct failure, after shrinking. */
   | { readonly kind: 'finding'; readonly finding: Finding };
 
-/** Searches, and yields each schedule's outcome and each new finding; what it returns sums everything up. Throws ConfigError. */
+/**
+ * Searches for failures with random fault schedules, and shrinks them. Yields each schedule's outcome and each new
+ * finding, and returns a summary.
+ * @throws ConfigError if an option is invalid.
+ */
 export function* explore(
   scenario: Scenario,
   options: ExploreOptions,

@@ -1,4 +1,4 @@
-/** Which family of the nemesis a kind of fault belongs to. */
+/** Maps each fault kind to its family in the nemesis. */
 import type { Fault, FaultKind } from '../faults/core/fault.ts';
 import type { FaultFamily } from '../faults/nemesis/family.ts';
 

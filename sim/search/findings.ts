@@ -1,9 +1,11 @@
 /**
- * The failures of a search, taken in the order of their schedules whatever the order in which workers answer.
+ * Groups the failures of a search into findings. Failures are processed in schedule order, regardless of the order in
+ * which workers finish.
  *
- * A failure whose drawn faults include all causes of a finding that violates the same property in the same way is that finding once more: minimising it
- * would lead to the same place. Any other is looked into, each property of a run by itself; those next in line already while the
- * first is under way, and what turns out not to be needed is thrown away. So the findings are the same for any number of workers.
+ * A failure counts as a duplicate of a finding if it violates the same check in the same way and its faults include all
+ * causes of that finding, because shrinking would give the same result. Any other failure is investigated, separately
+ * for each violated check. Queued failures may be investigated speculatively in parallel, and unneeded results are
+ * discarded. The findings are therefore the same for any number of workers.
  */
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import { parseSchedule } from '../faults/core/schedule.ts';
@@ -14,21 +16,21 @@ import { groupFindings, type Finding } from './summary.ts';
 
 export interface FindingsOptions {
   readonly nodes: NemesisTopology['nodes'];
-  /** False: failures are told apart by their property alone. */
+  /** Whether failures are shrunk. If not, they are grouped by check only. */
   readonly minimised: boolean;
 }
 
-/** A schedule that violated something, as far as it matters which failures are the same. */
+/** A failing schedule, reduced to the fields needed to detect duplicates. */
 export interface FailedSchedule {
   readonly index: number;
   readonly violated: readonly string[];
-  /** In which way each of them is violated. */
+  /** The kind of violation for each violated check. */
   readonly ways: readonly string[];
-  /** Kinds and roles of its faults. */
+  /** The kinds and target roles of the schedule's faults. */
   readonly causes: readonly string[];
 }
 
-/** What came of looking into one of its violations. */
+/** The result of investigating one violation of a schedule. */
 export interface Examined extends Investigated {
   readonly index: number;
   readonly property: string;
@@ -42,28 +44,28 @@ interface Violation {
 interface Failure {
   readonly index: number;
   readonly causes: readonly string[];
-  /** Violated properties that are not yet attributed, and in which way each is violated. */
+  /** The violations that are not yet attributed to a finding. */
   readonly open: Violation[];
-  /** By property. */
+  /** The results of investigations, by check. */
   readonly answers: Map<string, Investigated>;
 }
 
-/** A failure that has to be looked into, or may have to. */
+/** A failure that needs to be investigated, or may need to be. */
 export interface Wanted {
   readonly index: number;
   readonly property: string;
 }
 
 export class Findings {
-  /** Distinct failures so far. */
+  /** The distinct failures found so far. */
   found: readonly Finding[] = [];
-  /** Failing schedules that did not fail again. */
+  /** The indices of failing schedules that did not fail when they were run again. */
   readonly notReproduced: number[] = [];
-  /** Failures that nobody looked into, because the search ended first. */
+  /** The number of failures that were not investigated because the search ended first. */
   unexamined = 0;
-  /** Runs that the investigations took. */
+  /** The number of runs that the investigations used. */
   runs = 0;
-  /** The investigations that the findings come from. */
+  /** The investigations that produced the findings. */
   readonly examined: Examined[] = [];
   private readonly options: FindingsOptions;
   private readonly queue: Failure[] = [];
@@ -73,7 +75,7 @@ export class Findings {
     this.options = options;
   }
 
-  /** Takes what a schedule did. In order of the schedules. Returns what it keeps of a failure. */
+  /** Adds the outcome of a schedule. Call it in schedule order. Returns the stored record if the schedule failed. */
   add({ index, violated, ways, schedule }: SearchOutcome): FailedSchedule | undefined {
     if (violated.length === 0) return undefined;
     const failed = { index, violated, ways, causes: causesOf(parseSchedule(schedule), this.options.nodes) };
@@ -81,7 +83,7 @@ export class Findings {
     return failed;
   }
 
-  /** The same of a schedule that ran elsewhere. */
+  /** Adds a failing schedule that ran elsewhere. */
   addFailed({ index, violated, ways, causes }: FailedSchedule): void {
     const open = violated.map((property, i) => ({ property, way: ways[i] ?? '' }));
     this.queue.push({ index, causes, open, answers: new Map() });
@@ -94,15 +96,16 @@ export class Findings {
     this.settle();
   }
 
-  /** From now on one example for each property is enough. */
+  /** Limits further investigation to one example per check. */
   hurry(): void {
     this.hurried = true;
     this.settle();
   }
 
   /**
-   * What to look into next, `most` at most. The first is needed for certain; the others are guesses. With `idle` workers, who
-   * have nothing better to do, also those that violate a property which is already being looked into: most of them are the same.
+   * Returns up to `most` failures to investigate next. The first is certainly needed, and the others are speculative.
+   * If workers are `idle`, it includes failures of a check that is already being investigated, although most of those
+   * are duplicates.
    */
   wanted(most: number, idle: boolean): readonly Wanted[] {
     const wanted: Wanted[] = [];
@@ -117,7 +120,7 @@ export class Findings {
     return wanted;
   }
 
-  /** Attributes failures, first come first served, as far as the answers go. */
+  /** Attributes queued failures to findings in order, until one has to wait for its investigation. */
   private settle(): void {
     for (let failure = this.queue[0]; failure !== undefined; failure = this.queue[0]) {
       while (failure.open.length > 0 && this.attribute(failure)) failure.open.shift();
@@ -126,7 +129,7 @@ export class Findings {
     }
   }
 
-  /** False: it has to wait for an answer. */
+  /** Attributes the first open violation of a failure. Returns false if its investigation has not finished. */
   private attribute({ index, causes, open, answers }: Failure): boolean {
     const violation = open[0] as Violation;
     const { property } = violation;
@@ -165,7 +168,7 @@ export class Findings {
     );
   }
 
-  /** Without minimising the faults left say nothing about which failure it is. */
+  /** Groups unshrunk findings by check only, because their faults do not identify the failure. */
   private named(finding: Finding): Finding {
     return this.options.minimised ? finding : { ...finding, signature: finding.property };
   }

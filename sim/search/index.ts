@@ -1,5 +1,5 @@
 /**
- * Searches for what breaks a scenario: fault schedules, orders of events, and what is necessary of a finding.
+ * Searches for failures over random fault schedules and event orders, then shrinks and explains them.
  *
  * @module orrery/search
  */

@@ -1,10 +1,12 @@
 /**
- * When did the failure become inevitable? P(violation) by time, when everything after an instant is drawn again.
+ * Estimates when a failure became inevitable, as the probability of the violation if the run is reseeded at a given
+ * time.
  *
- * The schedule stays as it is, and so does the past up to the instant: states, messages and timers under way. What is drawn
- * afterwards is drawn anew: latencies and fates of messages, the nodes' own streams, disks, NTP, faults. Draws that a model
- * made keyed beforehand, such as the instants of an open workload, stay. Before the faults the probability says how much luck
- * the failure needs; where it reaches 1 and stays there, the failure can no longer be averted.
+ * The schedule is unchanged, and so is the run up to that time: states, messages in flight and timers. All later random
+ * values change: message latencies and losses, the nodes' own streams, disks, NTP and faults. Values from a model's own
+ * counter-based generator, such as the arrival times of an open workload, stay the same. Before the faults, the
+ * probability shows how much the failure depends on chance. Once it reaches 1 and stays there, the failure is
+ * inevitable.
  */
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -16,7 +18,7 @@ import { attempt, type Trial } from './trial.ts';
 import { wilson, type Proportion } from './wilson.ts';
 
 export interface InevitabilityPoint extends Proportion {
-  /** From here on everything was drawn again. */
+  /** The time at which the runs were reseeded. */
   readonly at: Micros;
   readonly runs: number;
   readonly violated: number;
@@ -24,21 +26,29 @@ export interface InevitabilityPoint extends Proportion {
 
 export interface Inevitability {
   readonly points: readonly InevitabilityPoint[];
-  /** The first instant from which on every redrawn run was violated; absent when the last instant still left a way out. */
+  /**
+   * The earliest time from which every reseeded run violated the check. Absent if some run at the last instant did not.
+   */
   readonly pointOfNoReturn?: Micros;
   readonly runs: number;
-  /** False when somebody said stop before all instants were done. */
+  /** False if the analysis was stopped before all instants were done. */
   readonly complete: boolean;
 }
 
 export interface InevitabilityOptions {
-  /** Name of the check. */
+  /** The name of the check. */
   readonly property: string;
-  /** Judge safety only. Default false. */
+  /**
+   * Whether to check only safety.
+   * @defaultValue `false`
+   */
   readonly safetyOnly?: boolean;
-  /** Where to draw again, ascending: usually from 0 to the violation. At least one. */
+  /** The times at which to reseed, in ascending order, usually from 0 to the violation. At least one is required. */
   readonly instants: readonly Micros[];
-  /** Redrawn runs at each instant, at least 1. Default 20. */
+  /**
+   * The number of reseeded runs at each instant, at least 1.
+   * @defaultValue `20`
+   */
   readonly samples?: number;
   readonly stop?: () => boolean;
 }
@@ -51,11 +61,14 @@ const INEVITABILITY_OPTIONS: OptionFields<InevitabilityOptions> = {
   stop: true,
 };
 
-/** Instants from 0 to `until`, evenly spread: `count` of them, at least 2. */
+/** Returns `count` evenly spaced instants from 0 to `until`. `count` must be at least 2. */
 export const evenly = (until: Micros, count: number): Micros[] =>
   Array.from({ length: count }, (_, i) => Math.round((until * i) / (count - 1)));
 
-/** Runs `samples` futures at each instant. Throws ConfigError. */
+/**
+ * Estimates the probability of a violation when a failing run is reseeded at each of several instants.
+ * @throws ConfigError if an option is invalid.
+ */
 export function inevitability(scenario: Scenario, trial: Trial, options: InevitabilityOptions): Inevitability {
   checkOptions(options, INEVITABILITY_OPTIONS, 'inevitability');
   const { property, safetyOnly = false, instants, samples = 20, stop = () => false } = options;

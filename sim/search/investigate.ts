@@ -1,4 +1,4 @@
-/** One violation of one schedule, made small and explained: what a search shows for a failure. */
+/** Shrinks and explains one violation of one schedule, to produce the finding that a search reports. */
 import { isCheckNamed } from '../check/core/check-id.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Verdict } from '../check/core/verdict.ts';
@@ -16,13 +16,26 @@ import type { ErrorText } from './trial.ts';
 import { wayOf } from './violation-kind.ts';
 
 export interface InvestigateOptions {
-  /** Runs spent on minimising. Default 300; 0: it is shown as it was drawn. */
+  /**
+   * The maximum number of runs for shrinking. 0 disables shrinking.
+   * @defaultValue `300`
+   */
   readonly minimiseRuns?: number | undefined;
-  /** Redrawn runs at each of 9 instants. Default 0: no inevitability. */
+  /**
+   * The number of reseeded runs at each of 9 instants, to estimate when the failure became inevitable. 0 skips this
+   * analysis.
+   * @defaultValue `0`
+   */
   readonly futures?: number | undefined;
-  /** Asked before each run: true ends the work early. */
+  /**
+   * Called before each run. Return true to stop early.
+   * @defaultValue Never stops early.
+   */
   readonly stop?: (() => boolean) | undefined;
-  /** What a finding says of the error that ends its run. Default: the error's message. */
+  /**
+   * Formats an error that ends a run, for the finding's message.
+   * @defaultValue The error's message.
+   */
   readonly errorText?: ErrorText | undefined;
 }
 
@@ -34,17 +47,17 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
 };
 
 export interface Investigated {
-  /** Absent when the run did not violate the property again. */
+  /** The finding. Absent if the violation could not be reproduced. */
   readonly finding?: Finding;
-  /** Runs that it took; 0 when there is no finding. */
+  /** The number of runs used, or 0 if there is no finding. */
   readonly runs: number;
 }
 
 const INSTANTS = 9;
 
 /**
- * Minimises the run of this schedule so that it still violates `property`, and says what it needs. What comes out depends on
- * nothing else: not on other properties that the run violates, nor on what was found before.
+ * Shrinks a failing schedule while it still violates `property`, and determines which faults are necessary. The result
+ * does not depend on other checks that the run violates, or on earlier findings.
  */
 export function investigate(
   space: SearchSpace,

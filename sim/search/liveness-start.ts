@@ -1,11 +1,17 @@
-/** Since when progress is owed: what a run without some of its faults is judged by as well, so that both are asked the same. */
+/**
+ * The time from which liveness is required. A run with some faults removed keeps the original's time, so that both are
+ * checked in the same way.
+ */
 import type { Micros } from '../base/time.ts';
 import { healedAt } from '../faults/core/schedule.ts';
 import { readParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { Trial } from './trial.ts';
 
-/** Absent where a fault lasts: then no progress is owed at all. */
+/**
+ * Returns the `owedFrom` run option for a trial. It is absent if a fault never heals, because liveness is then not
+ * required.
+ */
 export function owedSince(
   scenario: Scenario,
   { params, faults, owedFrom }: Pick<Trial, 'params' | 'faults' | 'owedFrom'>,

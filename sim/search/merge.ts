@@ -1,11 +1,13 @@
-/** Sums of nested counts. */
+/** Adds nested records of counts. */
 
 import { byName } from '../base/by-name.ts';
 
 /** Named counts. */
 export type Counts<K extends string> = Readonly<Record<K, number>>;
 
-/** Nested records with numbers at the leaves, added leaf by leaf; keys come out sorted, so that the order of merging does not show. */
+/**
+ * Adds two nested records of numbers, leaf by leaf. Keys are sorted, so the result does not depend on the merge order.
+ */
 export function mapMerged<T extends object>(a: T, b: T): T {
   return merged(a as Tree, b as Tree) as T;
 }

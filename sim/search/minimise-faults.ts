@@ -1,4 +1,4 @@
-/** Fewer faults, weaker ones, shorter ones. */
+/** Shrinking steps that remove, weaken and shorten faults. */
 import type { Fault } from '../faults/core/fault.ts';
 import { withoutFault } from '../faults/core/schedule.ts';
 import { ms, s, type Micros } from '../base/time.ts';
@@ -7,18 +7,18 @@ import { ddmin } from './ddmin.ts';
 import type { Minimiser } from './minimiser.ts';
 import { weakerThan } from './weaken.ts';
 
-/** Delta debugging, then each that is left once more. */
+/** Removes faults by delta debugging, then tries to remove each remaining one. */
 export function removeFaults(m: Minimiser): void {
   ddmin(m.trial.faults, (subset) => m.acceptFaults('faults', subset));
   dropOneByOne(m);
 }
 
-/** From the last to the first: later faults are more often mere company. */
+/** Tries to remove each fault, starting with the last, because later faults are more often irrelevant. */
 export function dropOneByOne(m: Minimiser): void {
   for (const { id } of m.trial.faults.toReversed()) m.acceptFaults('faults', withoutFault(m.trial.faults, id));
 }
 
-/** Replaces each fault by the weakest form that suffices. */
+/** Replaces each fault with its weakest form that still causes the failure. */
 export function weakenFaults(m: Minimiser): void {
   for (const { id } of m.trial.faults) {
     for (let fault = m.fault(id), better = true; fault !== undefined && better; fault = m.fault(id)) {
@@ -29,7 +29,7 @@ export function weakenFaults(m: Minimiser): void {
 
 const TRIES = 5;
 
-/** Ends each fault earlier, begins it later, and puts instants later: the window that matters is left. */
+/** Narrows each fault to the time window that matters, by ending it earlier and starting it later. */
 export function shortenFaults(m: Minimiser): void {
   for (const { id } of m.trial.faults) {
     endEarlier(m, id);
@@ -37,7 +37,7 @@ export function shortenFaults(m: Minimiser): void {
   }
 }
 
-/** No window is made shorter than this: what happens within a millisecond is no question of faults any more. */
+/** The minimum length of a fault window. Anything shorter is a matter of event timing and not of faults. */
 const SHORTEST = ms(1);
 
 const grainFor = (length: Micros): Micros => (length >= s(1) ? ms(10) : length >= ms(20) ? ms(1) : 1);
@@ -70,7 +70,7 @@ const shortest = (length: Micros): Micros => Math.max(SHORTEST, Math.floor(lengt
 
 const isInstant = ({ kind }: Fault): boolean => kind === 'restart' || kind === 'destroy' || kind === 'bit-rot';
 
-/** Round numbers read better: whole seconds, or tenths, hundredths, thousandths, where the failure allows it. */
+/** Rounds fault times for readability, to 1 s, 100 ms, 10 ms or 1 ms, as long as the failure remains. */
 export function roundTimes(m: Minimiser): void {
   for (const { id } of m.trial.faults) {
     [s(1), ms(100), ms(10), ms(1)].some((unit) => {

@@ -1,4 +1,4 @@
-/** Fewer operations of clients, fewer nodes, no luck in the network. */
+/** Shrinking steps that remove client operations, nodes and network jitter. */
 import { ConfigError } from '../base/errors.ts';
 import { ms } from '../base/time.ts';
 import { parseFault, type Fault } from '../faults/core/fault.ts';
@@ -15,7 +15,10 @@ import type { Trial } from './trial.ts';
 
 const TRIES = 5;
 
-/** No operation after the failure, then none of most clients. `shown`: a run that failed, for who asks for what and when. */
+/**
+ * Removes the operations after the failure, then all operations of unneeded clients. `shown` is a failing run, which
+ * supplies the clients and times.
+ */
 export function withholdOperations(m: Minimiser, shown: RunResult): void {
   const { operations } = shown;
   const last = operations.at(-1);
@@ -35,17 +38,19 @@ export function withholdOperations(m: Minimiser, shown: RunResult): void {
   });
 }
 
-/** Operations that begin after the last fault are seldom needed; those before it sometimes are not either, but for a few. */
+/**
+ * Moves the cut-off for operations earlier. Those after the last fault are rarely needed, so it tries that range first.
+ */
 function stopEarlier({ faults }: Trial, low: number, high: number, stopAt: (before: number) => boolean): void {
   const halving = { tries: TRIES, grain: ms(10) };
   const lastFault = Math.max(low, Math.min(faults.at(-1)?.at ?? 0, high));
   if (least(lastFault, high, stopAt, halving) === lastFault) least(low, lastFault, stopAt, halving);
 }
 
-/** A client is a node, and perhaps one of its sessions. */
+/** Returns the node of a client name, which may have a session suffix. */
 const nodeOf = (client: string): string => client.split('/')[0] as string;
 
-/** Lowers the parameters that say how many nodes there are. Faults lose the targets that are gone. */
+/** Lowers the parameters that set the number of nodes. Removed nodes are also removed from the faults' targets. */
 export function removeNodes(m: Minimiser): void {
   for (const name of sizesOf(m.scenario, m.trial.params)) {
     const size = m.trial.params[name] as number;
@@ -63,7 +68,7 @@ function acceptSize(m: Minimiser, name: string, size: number): boolean {
       smaller.limited === undefined ? smaller : { ...smaller, limited: limitsOf(smaller.limited, known) },
     );
   } catch (error) {
-    // Out of the parameter's bounds, or no such world.
+    // The value is out of bounds, or the scenario cannot be built with it.
     if (error instanceof ConfigError) return false;
     throw error;
   }
@@ -80,7 +85,7 @@ function limitsOf(
   };
 }
 
-/** Names of the parameters of which one less makes a world of fewer nodes. */
+/** Returns the names of the count parameters that reduce the number of nodes when decremented. */
 function sizesOf(scenario: Scenario, params: Trial['params']): string[] {
   const all = topologyOf(scenario, params).nodes.length;
   return Object.entries(scenario.params).flatMap(([name, { kind }]) => {
@@ -95,7 +100,7 @@ function sizesOf(scenario: Scenario, params: Trial['params']): string[] {
   });
 }
 
-/** The schedule in a smaller world: names that are gone are left out, and faults that have nothing else to hit. */
+/** Adapts a schedule to a smaller world: drops the names of missing nodes, and faults that have no target left. */
 export function pruned(faults: FaultSchedule, known: Known): FaultSchedule {
   return faults.flatMap((fault) => {
     try {
@@ -122,7 +127,7 @@ function prunedFault(fault: Fault, nodes: ReadonlySet<string>): Record<string, u
   return left;
 }
 
-/** Every message takes its mean latency. */
+/** Tries to fix every message's latency at its mean. */
 export function flattenNoise(m: Minimiser): void {
   if (m.trial.noise === undefined) m.accept('noise', { ...m.trial, noise: 'nominal' });
 }

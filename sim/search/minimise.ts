@@ -1,11 +1,11 @@
 /**
- * The minimiser: from a run that violates a property to the smallest one that still violates it.
+ * The shrinker: reduces a run that violates a check to a minimal run that still violates it.
  *
- * It works on every axis: fewer faults (under another seed where that helps), weaker, shorter and later ones; fewer operations of clients; fewer nodes; latencies
- * without noise. Each step is kept only if the run then violates *the same* property; in the same way; a run that fails otherwise does not count.
- * Faults keep their ids, and with these their draws, so that taking one away leaves the luck of all else as it was. The result
- * is no global minimum: no single step that is tried makes it smaller. At the end the trial runs twice more; what does not
- * violate the property both times, to the same digest, is not given out.
+ * It removes faults (with another seed if that helps), weakens, shortens and delays them, removes client operations and
+ * nodes, and removes latency jitter. A step is kept only if the run still violates the same check in the same way.
+ * Faults keep their ids and therefore their random streams, so removing one does not change any other random value. The
+ * result is a local minimum: none of the attempted steps makes it smaller. Finally the trial runs twice more, and is
+ * returned only if it fails both times with the same digest.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { RunResult } from '../run/result.ts';
@@ -19,7 +19,10 @@ import { attempt, type Attempt, type Trial } from './trial.ts';
 import { wayOf } from './violation-kind.ts';
 
 export interface MinimiseOptions extends Omit<OracleOptions, 'budget'> {
-  /** Runs at most, besides the two that verify the result. Default 300. */
+  /**
+   * The maximum number of runs, excluding the two that verify the result.
+   * @defaultValue `300`
+   */
   readonly budget?: number;
 }
 
@@ -34,26 +37,26 @@ const MINIMISE_OPTIONS: OptionFields<MinimiseOptions> = {
 export interface Minimised {
   /** The smallest trial found. */
   readonly trial: Trial;
-  /** Its run; absent when the property is that the run ends without an error. */
+  /** The result of that trial. Absent if the failure is an error that ends the run. */
   readonly result?: RunResult;
-  /** The error that it ends by, then. */
+  /** The message of the error that ends the run, if any. */
   readonly error?: string;
   readonly thrown?: Error;
-  /** Runs made, the two of the verification included. */
+  /** The number of runs used, including the two for verification. */
   readonly runs: number;
-  /** Steps that made it smaller, by axis. */
+  /** The number of successful shrinking steps of each kind. */
   readonly steps: Readonly<Partial<Record<Axis, number>>>;
-  /** `done`: no single step makes it smaller. Else what ended the work early. */
+  /** The reason why shrinking ended. `done` means that no step makes the trial smaller. */
   readonly ended: 'done' | 'budget' | 'stopped';
 }
 
 const DEFAULT_BUDGET = 300;
-/** Rounds over all axes at most; hardly ever more than two find anything. */
+/** The maximum number of rounds over all shrinking steps. More than two rarely help. */
 const ROUNDS = 4;
 
 /**
- * Shrinks a trial that violates `property`. Undefined when it does not reproduce: neither what was found nor the trial itself
- * violates the property twice with one digest.
+ * Shrinks a trial that violates `property` to a minimal reproduction. Returns undefined if the failure is not
+ * reproducible: neither the shrunk nor the original trial fails twice with the same digest.
  */
 export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOptions): Minimised | undefined {
   checkOptions(options, MINIMISE_OPTIONS, 'minimise');
@@ -69,7 +72,7 @@ export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOpti
     if (m.trial === before) break;
   }
   roundTimes(m);
-  // What was shortened last may have made company of another.
+  // The last changes may have made another fault unnecessary.
   dropOneByOne(m);
   for (const [i, found] of [m.trial, trial].entries()) {
     const verified = verify(oracle, found);
@@ -89,11 +92,11 @@ function oneRound(m: Minimiser, { result }: Attempt): void {
   weakenFaults(m);
   dropOneByOne(m);
   shortenFaults(m);
-  // A run that breaks off is told by a command line, which cannot say that there is no noise.
+  // A run that ends with an error is reported as a command line, which has no flag for removing jitter.
   if (result !== undefined) flattenNoise(m);
 }
 
-/** Runs it twice: the same failure and the same digest. */
+/** Runs a trial twice, and returns the attempt if both runs have the same failure and digest. */
 function verify({ scenario, property, safetyOnly, way }: Oracle, trial: Trial): Attempt | undefined {
   const [first, second] = [attempt(scenario, trial), attempt(scenario, trial)];
   const both = [first, second].every((one) => answerOf(one, property, safetyOnly, way) === 'same');

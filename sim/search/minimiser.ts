@@ -1,4 +1,4 @@
-/** A failing trial on its way to a smaller one: what is tried, what is kept. */
+/** The state of the shrinker: the smallest failing trial so far, and the test of candidates. */
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
@@ -7,7 +7,7 @@ import { topologyOf } from '../run/topology-of.ts';
 import type { Oracle } from './oracle.ts';
 import { keyOf, type Trial } from './trial.ts';
 
-/** What a step of the minimiser changed. */
+/** The aspect of a trial that a shrinking step changes. */
 export type Axis = 'faults' | 'seed' | 'operations' | 'nodes' | 'severity' | 'time' | 'noise';
 
 export class Minimiser {
@@ -15,7 +15,7 @@ export class Minimiser {
   /** The smallest trial so far that violates the property. */
   trial: Trial;
   topology: NemesisTopology;
-  /** Steps that were kept, by axis. */
+  /** The number of accepted steps for each axis. */
   readonly kept: Partial<Record<Axis, number>> = {};
 
   constructor(oracle: Oracle, trial: Trial) {
@@ -32,12 +32,12 @@ export class Minimiser {
     return this.topology.nodes.map(({ id }) => id);
   }
 
-  /** Length of the run. */
+  /** The duration of the run. */
   get end(): number {
     return this.topology.end;
   }
 
-  /** Keeps `next` when it violates the same property. The trial as it is counts as accepted, and changes nothing. */
+  /** Keeps `next` if it violates the same check. A candidate equal to the current trial is accepted without a run. */
   accept(axis: Axis, next: Trial): boolean {
     if (keyOf(next) === keyOf(this.trial)) return true;
     if (this.oracle.ask(next) !== 'same') return false;
@@ -51,7 +51,7 @@ export class Minimiser {
     return this.accept(axis, { ...this.trial, faults });
   }
 
-  /** Tries another fault in the place of the one with its id. */
+  /** Tries to replace the fault that has the same id. */
   acceptInstead(axis: Axis, fault: Fault): boolean {
     return this.acceptFaults(
       axis,
@@ -59,7 +59,7 @@ export class Minimiser {
     );
   }
 
-  /** The fault as it is now; undefined when it has gone. */
+  /** Returns the current form of a fault, or undefined if it has been removed. */
   fault(id: string): Fault | undefined {
     return this.trial.faults.find((fault) => fault.id === id);
   }

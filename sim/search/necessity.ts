@@ -1,4 +1,4 @@
-/** The necessity table: for each fault of a failing trial, what happens without it. */
+/** The necessity table: the outcome of a failing trial without each of its faults. */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { faultText, withoutFault } from '../faults/core/schedule.ts';
 import { faultJson } from '../faults/core/fault-json.ts';
@@ -9,20 +9,29 @@ import { attempt, type Trial } from './trial.ts';
 
 export interface NecessityRow {
   readonly id: string;
-  /** One line for people. */
+  /** A one-line description of the fault. */
   readonly text: string;
-  /** The fault, as `parseSchedule` reads it. */
+  /** The fault, in the format that `parseSchedule` reads. */
   readonly fault: Readonly<Record<string, unknown>>;
-  /** What becomes of the run without this fault; of all its operations, where those left decide nothing. */
+  /**
+   * The outcome of the run without this fault. If the shrunk workload is inconclusive, it is the outcome with all
+   * operations.
+   */
   readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided';
 }
 
 export interface NecessityOptions {
-  /** Name of the check. */
+  /** The name of the check. */
   readonly property: string;
-  /** Judge safety only. Default false. */
+  /**
+   * Whether to check only safety.
+   * @defaultValue `false`
+   */
   readonly safetyOnly?: boolean;
-  /** In which way it is violated; another way is another failure. Default: in any. */
+  /**
+   * The kind of violation. A violation of another kind counts as a different failure.
+   * @defaultValue Any kind.
+   */
   readonly way?: string | undefined;
 }
 
@@ -41,13 +50,15 @@ const WITHOUT = {
 } as const;
 
 /**
- * One run for each fault. Where so few operations are left that it decides nothing, another with all of them: clients that the failure
- * does not need may be those who would have shown that all is well.
+ * Determines which faults a failure needs, by running the trial once without each. If a run is undecided because
+ * shrinking left too few operations, it is repeated with all of them: the removed clients may be the ones that show
+ * that the check holds.
  */
 export function necessity(scenario: Scenario, trial: Trial, options: NecessityOptions): readonly NecessityRow[] {
   checkOptions(options, NECESSITY_OPTIONS, 'necessity');
   const { property, safetyOnly = false, way } = options;
-  // Progress stays owed where it was: else a fault that did nothing is to blame for being the last to heal.
+  // Keep the time from which liveness is required. Otherwise a harmless fault looks necessary only because it heals
+  // last.
   const judged = owedSince(scenario, trial);
   const answerTo = (without: Trial): NecessityRow['without'] =>
     WITHOUT[answerOf(attempt(scenario, without, judged), property, safetyOnly, way)];

@@ -1,36 +1,48 @@
-/** The three-way oracle of the minimiser: the same failure, no failure, or another one. It remembers what it has seen. */
+/**
+ * The shrinker's test oracle: it reports the same failure, no failure or a different failure, and caches its results.
+ */
 import { ConfigError } from '../base/errors.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { attempt, ENDS_WITHOUT_ERROR, failuresOf, keyOf, undecidedIn, type Attempt, type Trial } from './trial.ts';
 import { wayOf } from './violation-kind.ts';
 
 /**
- * `same`: the property is violated; `other`: it is not, but another one is; `undecided`: nobody can tell; `impossible`: there is
- * no such run (a parameter out of bounds, a fault without a target).
+ * `same`: the check is violated. `passes`: no check is. `other`: there is a different failure. `undecided`: the check
+ * is inconclusive. `impossible`: the trial is invalid, for example because a parameter is out of bounds or a fault has
+ * no target.
  */
 export type OracleAnswer = 'same' | 'passes' | 'other' | 'undecided' | 'impossible';
 
 export interface OracleOptions {
-  /** Name of the check. */
+  /** The name of the check. */
   readonly property: string;
-  /** Judge safety only. Default false. */
+  /**
+   * Whether to check only safety.
+   * @defaultValue `false`
+   */
   readonly safetyOnly?: boolean;
-  /** In which way it is violated (way.ts). Default: in any. */
+  /**
+   * The kind of violation (see violation-kind.ts).
+   * @defaultValue Any kind.
+   */
   readonly way?: string | undefined;
-  /** Runs at most. */
+  /** The maximum number of runs. */
   readonly budget: number;
-  /** Asked before each run: true ends the work early. */
+  /**
+   * Called before each run. Return true to stop early.
+   * @defaultValue Never stops early.
+   */
   readonly stop?: (() => boolean) | undefined;
 }
 
-/** What an attempt means for one property, violated in this way; undefined: in any. */
+/** Classifies an attempt for one check and kind of violation. If `way` is undefined, any kind matches. */
 export function answerOf(outcome: Attempt, property: string, safetyOnly: boolean, way?: string): OracleAnswer {
   const failures = failuresOf(outcome, safetyOnly);
   if (failures.includes(property)) {
     const { result } = outcome;
     return way === undefined || result === undefined || wayOf(result, property) === way ? 'same' : 'other';
   }
-  // Any error at all, where nobody said which.
+  // Without a specific kind of error, any error matches.
   if (property === ENDS_WITHOUT_ERROR && outcome.result === undefined) return 'same';
   if (failures.length > 0) return 'other';
   return undecidedIn(outcome, safetyOnly).includes(property) ? 'undecided' : 'passes';
@@ -41,9 +53,9 @@ export class Oracle {
   readonly property: string;
   readonly safetyOnly: boolean;
   readonly way: string | undefined;
-  /** Runs made so far; answers that were known cost none. */
+  /** The number of runs so far. Cached results do not count. */
   runs = 0;
-  /** Why it answers no more. */
+  /** The reason why the oracle accepts no more trials. */
   ended: 'budget' | 'stopped' | undefined = undefined;
   private readonly budget: number;
   private readonly stop: () => boolean;
@@ -58,7 +70,7 @@ export class Oracle {
     this.stop = stop;
   }
 
-  /** Undefined when the budget is used up or somebody said stop. */
+  /** Runs and classifies a trial. Returns undefined if the budget is used up or `stop` returned true. */
   ask(trial: Trial): OracleAnswer | undefined {
     const key = keyOf(trial);
     const known = this.known.get(key);

@@ -1,4 +1,4 @@
-/** A violation that an order has brought about: with as few deviations as will do, in words, and as a repro. */
+/** A violation caused by an event order, shrunk to a minimal set of deviations, with a description and a repro. */
 import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Repro } from '../run/repro.ts';
 import { reproOf } from '../run/repro.ts';
@@ -10,24 +10,24 @@ import { wayOf } from './violation-kind.ts';
 import { attempt, type Attempt, type ErrorText, type Trial } from './trial.ts';
 
 export interface OrderFinding {
-  /** Name of the violated check. */
+  /** The name of the violated check. */
   readonly property: string;
-  /** The contradiction in one sentence. */
+  /** A one-sentence description of the violation. */
   readonly message: string;
-  /** When, µs; absent when the run broke. */
+  /** The time of the violation, in µs. Absent if the run ended with an error. */
   readonly at?: number;
-  /** Index of the first run that violated it, and how many did. */
+  /** The index of the first run that violated the check. `count` is the number of such runs. */
   readonly run: number;
   readonly count: number;
-  /** The order with as few deviations as were found to do. */
+  /** The failing order with the fewest deviations found. */
   readonly order: ChosenOrder;
-  /** One line for each deviation: what happened, and instead of what. */
+  /** One line for each deviation, naming the chosen event and the event that it overtook. */
   readonly deviations: readonly string[];
-  /** The minimised run; absent when the property is that the run ends without an error. */
+  /** The repro of the shrunk run. Absent if the failure is an error that ends the run. */
   readonly repro?: Repro;
 }
 
-/** Notes what a director decides. */
+/** Wraps a director and records its decisions. */
 export class Scribe implements Director {
   private readonly director: Director;
   readonly taken: number[] = [];
@@ -66,9 +66,9 @@ function deviationText(chosen: Alternative, first: Alternative): string {
 interface Judged {
   readonly property: string;
   readonly safetyOnly: boolean;
-  /** Runs at most for minimising. */
+  /** The maximum number of runs for shrinking. */
   readonly budget: number;
-  /** Asked before each of them: true ends it early. */
+  /** Called before each run. Return true to stop early. */
   readonly stop: () => boolean;
   readonly errorText: ErrorText;
 }
@@ -79,14 +79,14 @@ interface Example {
   readonly outcome: Attempt;
 }
 
-/** Runs an order again. */
+/** Replays an order. */
 function again(scenario: Scenario, trial: Trial, order: ChosenOrder): Example {
   const scribe = new Scribe(following(order, { lenient: true }));
   const outcome = attempt(scenario, trial, { director: scribe });
   return { order: scribe.order, deviations: scribe.deviations, outcome };
 }
 
-/** Leaves out deviations while the property stays violated (delta debugging), and describes what is left. */
+/** Removes deviations by delta debugging while the check stays violated, and describes the result. */
 export function describeOrder(
   scenario: Scenario,
   trial: Trial,

@@ -1,36 +1,36 @@
-/** What a strategy is: it says how each run of an exploration decides. */
+/** The interface of strategies that choose the event order in each run of an exploration. */
 import type { Alternative, OrderRules, Position } from '../world/director.ts';
 
-/** Decides one run: as `Director.choose`. */
+/** Makes the decisions of one run, like `Director.choose`. */
 export type Chooser = (alternatives: readonly Alternative[], position: Position) => number;
 
-/** What an exploration knows of a run that is over. */
+/** Statistics of a finished run, for the strategy. */
 export interface Explored {
-  /** Decisions that it took. */
+  /** The number of decisions in the run. */
   readonly choices: number;
-  /** Causal chains that it had. */
+  /** The number of causal chains in the run. */
   readonly chains: number;
-  /** It ran out of decisions before it was over: there are orders beyond the bound. */
+  /** True if the run reached the limit on decisions, so that later orders were not explored. */
   readonly cut: boolean;
 }
 
-/** A strategy at work. */
+/** The state of a strategy during one exploration. */
 export interface Course {
-  /** Decides run `index` (0, 1, …); undefined when there is nothing left to try. */
+  /** Returns the chooser for run `index` (0, 1, …), or undefined if no order is left to try. */
   begin(index: number): Chooser | undefined;
-  /** The run is over. */
+  /** Called when the run has finished. */
   end(run: Explored): void;
-  /** Every order that the rules allow has been tried, or one like it. */
+  /** True if every order that the rules allow, or an equivalent one, has been tried. */
   readonly complete: boolean;
-  /** Distinct states in which a decision was due, where the strategy tells them apart. */
+  /** The number of distinct states at decision points, if the strategy tracks states. */
   readonly states?: number | undefined;
 }
 
 export interface Strategy {
-  /** For people: `pct, depth 3`. */
+  /** A display name, such as `pct, depth 3`. */
   readonly name: string;
-  /** Most runs. */
+  /** The maximum number of runs. */
   readonly runs: number;
-  /** Everything that it draws derives from `seed`. */
+  /** Starts an exploration. All random choices derive from `seed`. */
   start(seed: string, rules: OrderRules): Course;
 }

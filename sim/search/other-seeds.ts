@@ -1,7 +1,7 @@
 /**
- * Another seed instead of company. Some failures hang on a coincidence of a millisecond, and then faults are left that do nothing but
- * tune the timing: none can go alone. Under another seed the same few faults may do without them. The seed is part of a repro as
- * the schedule is, so a smaller schedule under another seed is a smaller example of the same failure.
+ * A shrinking step that changes the seed. Some failures depend on millisecond timing, so faults remain that only adjust
+ * the timing and cannot be removed individually. With another seed, the essential faults may be enough. A repro
+ * includes its seed, so a smaller schedule with another seed is a smaller example of the same failure.
  */
 import type { Minimiser } from './minimiser.ts';
 
@@ -10,8 +10,9 @@ const FEW = 2;
 const SEEDS = 6;
 
 /**
- * While more than two faults are left, tries each alone, then each left out, under other seeds. At most 6 runs for each fault and
- * step. Operations must not be withheld yet: under another seed they are others.
+ * While more than two faults remain, tries other seeds with each fault alone, and then with each fault removed. Each
+ * candidate takes at most 6 runs. It must run before operations are limited, because another seed generates different
+ * operations.
  */
 export function tryOtherSeeds(m: Minimiser): void {
   if (m.trial.limited !== undefined) return;

@@ -1,18 +1,18 @@
 /**
- * PCT: random priorities and few changes of them (Burckhardt, Kothari, Musuvathi, Nagarakatte, "A randomized scheduler with
- * probabilistic guarantees of finding bugs", ASPLOS 2010).
+ * Probabilistic concurrency testing (PCT): random priorities with a few priority changes (Burckhardt, Kothari,
+ * Musuvathi, Nagarakatte, "A randomized scheduler with probabilistic guarantees of finding bugs", ASPLOS 2010).
  *
- * A bug has depth d when d ordering constraints between events suffice to show it. In a run of at most k decisions over at most n
- * threads of control, a bug of depth d is found with a probability of at least 1 / (n · k^(d−1)): every thread has a random
- * priority, the first of those that can go on goes on, and at d − 1 decisions, drawn from the k, the thread that would go
- * on falls below all others.
+ * A bug has depth d if d ordering constraints between events are enough to expose it. In a run with at most k decisions
+ * and n threads, PCT finds such a bug with a probability of at least 1 / (n · k^(d−1)). Every thread gets a random
+ * priority, and the enabled thread with the highest priority runs. At d − 1 randomly chosen decisions, that thread's
+ * priority drops below all others.
  *
- * There are no threads here. What takes their place are causal chains, as in its successor for distributed systems (Ozkan et al.,
- * "Randomized testing of distributed systems with probabilistic guarantees", OOPSLA 2018): an event and the first message that it
- * sent belong to one chain, the others begin chains of their own, and timers that keep their order are one. Simplified: the
- * partition into chains is this greedy one and not the smallest possible, so n is larger than it need be; and only steps with an
- * alternative count towards k, because at the others there is nothing to constrain. Each drop and duplicate happens at a decision
- * drawn from the k: each divides the bound by k once more.
+ * Here causal chains replace threads, as in PCT's successor for distributed systems (Ozkan et al., "Randomized testing
+ * of distributed systems with probabilistic guarantees", OOPSLA 2018). An event and the first message that it sends
+ * belong to one chain, its other messages start new chains, and timers with a fixed order form one chain.
+ * Simplifications: this greedy partition into chains is not minimal, so n is larger than necessary, and only steps with
+ * an alternative count towards k. Each drop and duplicate happens at a randomly chosen decision, and divides the bound
+ * by k again.
  */
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -21,11 +21,20 @@ import type { Alternative, OrderRules, Position } from '../world/director.ts';
 import type { Chooser, Strategy } from './order-strategy.ts';
 
 export interface PctOptions {
-  /** How many runs. Default 1,000. */
+  /**
+   * The number of runs.
+   * @defaultValue `1_000`
+   */
   readonly runs?: number;
-  /** d, the depth of the bugs looked for, at least 1. Default 3. */
+  /**
+   * The depth d of the bugs to look for, at least 1.
+   * @defaultValue `3`
+   */
   readonly depth?: number;
-  /** k, the decisions of a run. Default: the most of the runs so far (the first run then changes no priority). */
+  /**
+   * The number k of decisions per run.
+   * @defaultValue The maximum of the earlier runs, so the first run changes no priority.
+   */
   readonly steps?: number;
 }
 
@@ -38,12 +47,12 @@ interface PctBoundOptions {
 }
 
 const PCT_BOUND_OPTIONS: OptionFields<PctBoundOptions> = {
-  depth: 'a whole number of preemptions',
-  steps: 'a whole number of decisions',
-  chains: 'a whole number of chains',
+  depth: 'a number of preemptions',
+  steps: 'a number of decisions',
+  chains: 'a number of chains',
 };
 
-/** The probability, at least, with which one run finds a bug of depth `depth`. */
+/** Returns a lower bound on the probability that one PCT run finds a bug of the given depth. */
 export function pctBound(options: PctBoundOptions): number {
   checkOptions(options, PCT_BOUND_OPTIONS, 'pctBound');
   const { depth, steps, chains } = options;
@@ -74,7 +83,7 @@ export function pct(options: PctOptions = {}): Strategy {
 }
 
 function chooser(random: RandomStream, rules: OrderRules, depth: number, steps: number): Chooser {
-  // Decision → the priority that a chain falls to there: all different, and below every one that was drawn.
+  // Maps each change point to the new priority. These priorities are distinct, and lower than all random ones.
   const changes = new Map<number, number>();
   for (let i = 1; i < depth && steps > 0; i++) changes.set(random.int(steps), -i);
   const drawn = (count: number): number[] => Array.from({ length: steps > 0 ? count : 0 }, () => random.int(steps));

@@ -1,10 +1,11 @@
 /**
- * Liveness in two phases: any faults; then a quorum core is healed, the other faults freeze, and progress is owed.
+ * Two-phase liveness testing. First any faults may occur. Then a quorum *core* heals, the remaining faults become
+ * permanent, and the core must make progress.
  *
- * How a schedule says so: the faults of restricted profiles all end in good time before the run does. Here some of them, which
- * hit a minority of each role and no client, are made to last (`stays`). The core, all other nodes, has healed when the last fault
- * without that mark has; that instant is the run's `healedAt`, and liveness checks count from there. The schedule alone
- * carries it, so that a repro needs nothing more.
+ * A restricted profile generates faults that all end well before the run does. This module makes some of them permanent
+ * (`stays`), provided that they affect only a minority of each role and no client. All other nodes form the core. It
+ * has healed when the last temporary fault ends. That time is the run's `healedAt`, from which liveness checks count.
+ * The schedule encodes all of this, so a repro needs no extra field.
  */
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
@@ -13,10 +14,12 @@ import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisNode, NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { RandomStream } from '../random/stream.ts';
 
-/** Clients ask for the progress that is owed: all of them belong to the core. */
+/** Clients observe the required progress, so they all belong to the core. */
 const CLIENT = 'client';
 
-/** Freezes faults on one minority, drawn among those that the schedule hits; half of the schedules stay as they are. */
+/**
+ * Makes faults permanent on one random minority that the schedule affects. Half of all schedules are left unchanged.
+ */
 export function freezeOutsideCore(
   planned: FaultSchedule,
   { nodes }: NemesisTopology,
@@ -56,8 +59,8 @@ function isMinority(hit: readonly string[], nodes: readonly NemesisNode[], most:
 }
 
 /**
- * The fewest nodes such that whatever the fault bends belongs to one of them or is a link of one of them; undefined for a fault
- * that cannot stay.
+ * Returns the smallest set of nodes such that the fault affects only those nodes and their links. Returns undefined if
+ * the fault cannot be made permanent.
  */
 export function coverOf(fault: Fault, nodes: readonly NemesisNode[]): readonly string[] | undefined {
   if (fault.for === undefined) return undefined;
@@ -86,7 +89,7 @@ export function coverOf(fault: Fault, nodes: readonly NemesisNode[]): readonly s
   }
 }
 
-/** All groups but the largest. */
+/** Returns the nodes of all groups except the largest. */
 function smallSides(groups: readonly (readonly string[])[], nodes: readonly NemesisNode[]): readonly string[] {
   const named = new Set(groups.flat());
   const rest = nodes.flatMap(({ id }) => (named.has(id) ? [] : [id]));

@@ -1,17 +1,22 @@
-/** Random orders: at each step every alternative is equally likely. The baseline that other strategies are measured against. */
+/**
+ * Random event orders: at each step, every alternative is equally likely. This is the baseline for other strategies.
+ */
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Strategy } from './order-strategy.ts';
 
 export interface RandomOrderOptions {
-  /** How many runs. Default 1,000. */
+  /**
+   * The number of runs.
+   * @defaultValue `1_000`
+   */
   readonly runs?: number;
 }
 
 const RANDOM_ORDER_OPTIONS: OptionFields<RandomOrderOptions> = { runs: true };
 
-/** Each run takes one of the alternatives at each step, all equally likely. */
+/** Creates a strategy that chooses the next event uniformly at random. */
 export function randomOrder(options: RandomOrderOptions = {}): Strategy {
   checkOptions(options, RANDOM_ORDER_OPTIONS, 'randomOrder');
   const { runs = 1_000 } = options;

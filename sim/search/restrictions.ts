@@ -1,4 +1,7 @@
-/** The faults that a scenario's `nemesis` field keeps out of a search. A search without findings says nothing about them. */
+/**
+ * The faults that a scenario's `nemesis` field excludes from a search. A search without findings is no evidence about
+ * them.
+ */
 import { byName } from '../base/by-name.ts';
 import { Arena } from '../faults/nemesis/arena.ts';
 import { FAULT_FAMILIES, type FaultFamily } from '../faults/nemesis/family.ts';
@@ -11,9 +14,12 @@ import type { NemesisOf } from '../run/topology-of.ts';
 export interface SearchRestrictions {
   /** The bundled profiles with healing faults that the scenario does not claim to withstand. A search uses them only on request. */
   readonly unclaimedProfiles: readonly string[];
-  /** For each searched profile that loses any, the fault families that the limits let hit no node at all. */
+  /**
+   * For each searched profile, the fault families that the limits exclude on every node. Unaffected profiles are
+   * omitted.
+   */
   readonly removedFaults: Readonly<Record<string, readonly FaultFamily[]>>;
-  /** For each role that is exempt from any, the fault families that can hit other nodes but not those of this role. */
+  /** For each role with exemptions, the fault families that can target other nodes but not this role. */
   readonly exemptRoles: Readonly<Record<string, readonly FaultFamily[]>>;
   /** The effects that a bad version may not have, if the search generates bad versions. */
   readonly removedReleaseEffects: readonly ReleaseEffect[];
@@ -23,7 +29,10 @@ export interface SearchRestrictions {
   readonly keepsNodesUp: boolean;
 }
 
-/** Throws ConfigError for limits that do not fit the scenario's nodes. */
+/**
+ * Returns the restrictions of a search.
+ * @throws ConfigError if the limits do not match the scenario's nodes.
+ */
 export function restrictionsOf(nemesis: NemesisOf, searched: readonly NemesisProfile[]): SearchRestrictions {
   const { topology, limits, profiles: claimed } = nemesis;
   // The time window does not affect which nodes a family can hit, and an unrestricted profile has the widest one.

@@ -1,8 +1,9 @@
 /**
- * Random search: schedule k with seed k, for one k after the other, on the fast path.
+ * Random fault search: runs schedule k with seed k, for successive k, without recording traces.
  *
- * Run k depends on (scenario, seed, profile, parameters, k) alone, so that a search can be split over workers and machines in any
- * way, and any one of its runs made again. Nothing here reads a clock: a caller who has only so much time says stop.
+ * Run k depends only on the scenario, seed, profile, parameters and k. A search can therefore be split across workers
+ * and machines in any way, and any run can be repeated. This module reads no clock: a caller with a time limit passes a
+ * `stop` function.
  */
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -20,22 +21,35 @@ import { attempt, failuresOf, undecidedIn, unjudgedIn, type Attempt, type Trial 
 import { wayOf } from './violation-kind.ts';
 
 export interface SearchOptions {
-  /** Every schedule and every run's seed derive from it. */
+  /** The seed from which every schedule and every run's seed derive. */
   readonly seed: string;
   readonly profile: NemesisProfile;
   readonly params?: Readonly<Record<string, unknown>>;
-  /** Index of the first schedule. Default 0. */
+  /**
+   * The index of the first schedule.
+   * @defaultValue `0`
+   */
   readonly from?: number;
-  /** How many schedules. Default: until somebody says stop. */
+  /**
+   * The number of schedules.
+   * @defaultValue No limit: the search runs until it is stopped.
+   */
   readonly count?: number;
-  /** Distance between indices: shard i of n begins at i and steps by n. Default 1. */
+  /**
+   * The step between indices. Shard i of n starts at i and steps by n.
+   * @defaultValue `1`
+   */
   readonly step?: number;
-  /** False: every fault of a profile that heals does heal. Default true: in half of the schedules some stay outside a quorum core. */
+  /**
+   * Whether half of the schedules leave some faults permanent outside a quorum core. If false, every fault of a healing
+   * profile heals.
+   * @defaultValue `true`
+   */
   readonly freeze?: boolean;
 }
 
 export const SEARCH_OPTIONS: OptionFields<SearchOptions> = {
-  seed: 'a text, from which everything drawn derives',
+  seed: 'a string that seeds all randomness',
   profile: 'a profile, such as profileNamed("crashes")',
   params: true,
   from: true,
@@ -44,55 +58,58 @@ export const SEARCH_OPTIONS: OptionFields<SearchOptions> = {
   freeze: true,
 };
 
-/** What one schedule did; plain data. */
+/** The outcome of one schedule, as plain data. */
 export interface SearchOutcome {
   readonly index: number;
   readonly seed: string;
-  /** As `parseSchedule` reads it. */
+  /** The fault schedule, in the format that `parseSchedule` reads. */
   readonly schedule: readonly Readonly<Record<string, unknown>>[];
-  /** `unjudged`: some check had nothing to judge, and no other one an objection. `broke`: the run ended by an error. */
+  /**
+   * `unjudged` means that a check had nothing to evaluate and all others held. `broke` means that the run ended with an
+   * error.
+   */
   readonly status: 'held' | 'violated' | 'undecided' | 'unjudged' | 'broke';
-  /** Names of the violated checks, of those that are judged. */
+  /** The names of the violated checks, among those that the search evaluates. */
   readonly violated: readonly string[];
-  /** In which way each of them is violated; '' where no ways are told apart. */
+  /** The kind of violation for each of them, or '' if the check has no distinct kinds. */
   readonly ways: readonly string[];
-  /** Names of the checks that could not decide, and of those that had nothing to judge. */
+  /** The names of the checks that were inconclusive. `unjudged` lists those that had nothing to evaluate. */
   readonly undecided: readonly string[];
   readonly unjudged: readonly string[];
-  /** What broke the run. */
+  /** The message of the error that ended the run. */
   readonly error?: string;
   readonly virtualTime: Micros;
   readonly events: number;
-  /** Ids of planned faults that changed nothing. */
+  /** The ids of the faults that had no effect. */
   readonly ineffective: readonly string[];
-  /** '' when the run broke. */
+  /** The run's digest, or '' if it ended with an error. */
   readonly digest: string;
   readonly operations: { readonly begun: number; readonly ok: number };
   readonly coverage: Coverage;
 }
 
-/** Where a search draws its runs from. */
+/** Generates the trials of a search. */
 export class SearchSpace {
   readonly scenario: Scenario;
   readonly options: SearchOptions;
   readonly nemesis: NemesisOf;
   readonly params: Readonly<Record<string, unknown>>;
 
-  /** Throws ConfigError for bad parameters. */
+  /** @throws ConfigError if a parameter is invalid. */
   constructor(scenario: Scenario, options: SearchOptions) {
-    if (options.seed === '') throw new ConfigError('seed', options.seed, 'a non-empty text');
+    if (options.seed === '') throw new ConfigError('seed', options.seed, 'a non-empty string');
     this.scenario = scenario;
     this.options = options;
     this.params = readParams(scenario.params, options.params);
     this.nemesis = nemesisOf(scenario, this.params);
   }
 
-  /** Nothing has to heal under this profile: only safety is judged. */
+  /** True if faults need not heal under this profile, so that only safety is checked. */
   get safetyOnly(): boolean {
     return this.options.profile.unrestricted;
   }
 
-  /** The trial with this index: always the same. */
+  /** Returns the trial with this index. The result is deterministic. */
   trial(index: number): Trial {
     const { seed } = this.options;
     return { seed: `${seed}/${index}`, params: this.params, faults: this.faults(index) };
@@ -107,7 +124,10 @@ export class SearchSpace {
   }
 }
 
-/** Runs one schedule after the other, and yields what each did. Asks `stop` before each. Throws ConfigError. */
+/**
+ * Runs random fault schedules and yields the outcome of each. It calls `stop` before each run.
+ * @throws ConfigError if an option is invalid.
+ */
 export function* searchSchedules(
   scenario: Scenario,
   options: SearchOptions,
@@ -126,7 +146,7 @@ function outcomeOf(space: SearchSpace, index: number): SearchOutcome {
   return outcomeFrom(index, trial, attempt(space.scenario, trial), space.safetyOnly);
 }
 
-/** What has become of the trial with this index. */
+/** Converts the attempt of a trial into a search outcome. */
 export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safetyOnly: boolean): SearchOutcome {
   const { result, error } = outcome;
   const violated = failuresOf(outcome, safetyOnly);

@@ -1,6 +1,6 @@
 /**
- * Which failures are the same one? Two findings are grouped when they violate the same property, their witnesses are of the same
- * kind (where the check tells kinds apart) and speak of nodes of the same roles, and the faults that are left after minimising are of the same kinds on the same roles.
+ * Failure signatures, for deduplication. Two findings are grouped if they violate the same check, their witnesses have
+ * the same kind and node roles, and their shrunk schedules have the same fault kinds on the same roles.
  */
 import type { Verdict } from '../check/core/verdict.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
@@ -13,7 +13,10 @@ function rolesOf(names: readonly string[], nodes: readonly NemesisNode[]): strin
   return sorted(nodes.filter(({ id }) => names.includes(id)).map(({ role }) => role));
 }
 
-/** `crash@broker`, `partition@client+replica`: each kind with the roles that it hits, once, sorted. */
+/**
+ * Returns each fault kind with its target roles, sorted and without duplicates: `crash@broker`,
+ * `partition@client+replica`.
+ */
 export function causesOf(faults: FaultSchedule, nodes: readonly NemesisNode[]): string[] {
   return sorted(
     faults.map((fault) => {
@@ -24,7 +27,10 @@ export function causesOf(faults: FaultSchedule, nodes: readonly NemesisNode[]): 
   );
 }
 
-/** The property, the way in which it is violated, what its witness speaks of, and the causes. `verdict` is absent when the run broke. */
+/**
+ * Returns a failure's signature: the check, the kind of violation, the witness's roles and the causes. `verdict` is
+ * absent if the run ended with an error.
+ */
 export function signatureOf(
   { property, way }: { readonly property: string; readonly way: string },
   verdict: Verdict | undefined,

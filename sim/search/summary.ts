@@ -1,4 +1,4 @@
-/** What a search leaves behind: plain, versioned data. Summaries of shards are merged into one. */
+/** The result of a search, as plain, versioned data. The summaries of shards can be merged. */
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
 import type { Repro } from '../run/repro.ts';
@@ -9,76 +9,76 @@ import type { NecessityRow } from './necessity.ts';
 import type { SearchRestrictions } from './restrictions.ts';
 import type { Trial } from './trial.ts';
 
-/** Bumped when a field changes its meaning. */
+/** The version of the summary's schema. It is incremented when a field changes its meaning. */
 export const SEARCH_SCHEMA_VERSION = 1;
 
 type Schedule = readonly Readonly<Record<string, unknown>>[];
 
-/** One distinct failure, shown by its smallest example. */
+/** A distinct failure, represented by its smallest example. */
 export interface Finding {
-  /** Name of the violated check. */
+  /** The name of the violated check. */
   readonly property: string;
-  /** In which way it is violated, where ways are told apart. */
+  /** The kind of violation, if the check distinguishes kinds. */
   readonly way?: string;
-  /** Equal for failures that count as the same. */
+  /** A key that is equal for duplicates of the same failure. */
   readonly signature: string;
-  /** The contradiction in one sentence, from the minimised run. */
+  /** A one-sentence description of the violation in the shrunk run. */
   readonly message: string;
-  /** When, µs; absent when the run broke. */
+  /** The time of the violation, in µs. Absent if the run ended with an error. */
   readonly at?: number;
-  /** Schedules of the search that failed so. */
+  /** The number of schedules with this failure. */
   readonly count: number;
-  /** Index of the schedule that the example comes from; its seed. */
+  /** The index of the schedule that the example comes from. `seed` is the seed of that run. */
   readonly index: number;
   readonly seed: string;
-  /** The schedule as it was drawn, and as it was minimised. */
+  /** The schedule as it was generated. `schedule` is the shrunk version. */
   readonly drawn: Schedule;
   readonly schedule: Schedule;
-  /** Kinds and roles of the drawn faults that are left after minimising. */
+  /** The kinds and target roles of the generated faults that remain after shrinking. */
   readonly causes: readonly string[];
-  /** Seed and parameters of the minimised run, when it breaks off and so has no repro. */
+  /** The seed and parameters of the shrunk run, if it ends with an error and therefore has no repro. */
   readonly broken?: Pick<Trial, 'seed' | 'params'>;
   readonly minimising: Pick<Minimised, 'runs' | 'steps' | 'ended'>;
   readonly necessity: readonly NecessityRow[];
   readonly inevitability?: Inevitability;
-  /** The minimised run, verified; absent when the property is that the run ends without an error. */
+  /** The verified repro of the shrunk run. Absent if the failure is an error that ends the run. */
   readonly repro?: Repro;
 }
 
 export interface SearchSummary {
   readonly schemaVersion: typeof SEARCH_SCHEMA_VERSION;
-  /** Version of the engine. */
+  /** The engine's version. */
   readonly version: string;
   readonly scenario: string;
   readonly question: string;
   readonly seed: string;
   readonly profile: string;
   readonly params: Readonly<Record<string, unknown>>;
-  /** Schedules tried, and what became of them. */
+  /** The number of schedules that were run. The following fields count them by status. */
   readonly schedules: number;
   readonly held: number;
   readonly violated: number;
   readonly undecided: number;
-  /** A check had nothing to judge, and no other one an objection. */
+  /** The number of schedules in which a check had nothing to evaluate and all others held. */
   readonly unjudged: number;
   readonly broke: number;
-  /** Virtual time of all schedules, µs; events handled. */
+  /** The total virtual time of all schedules, in µs. */
   readonly virtualTime: number;
   readonly events: number;
-  /** Runs spent on minimising and on necessity. */
+  /** The number of runs spent on shrinking and on necessity tables. */
   readonly extraRuns: number;
-  /** Smallest index first. */
+  /** The distinct failures, in order of schedule index. */
   readonly findings: readonly Finding[];
-  /** Failing schedules that reproduced no failure: a leak of determinism. Their indices. */
+  /** The indices of failing schedules that did not fail again, which indicates non-determinism. */
   readonly notReproduced: readonly number[];
   readonly coverage: Coverage;
-  /** Which families of faults could hit which roles. */
+  /** For each role, the fault families that could target it. */
   readonly reach: Reach;
   /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
   readonly restrictions?: SearchRestrictions;
   readonly gaps: {
     readonly cells: readonly UnexercisedCell[];
-    /** `sometimes` checks that never held. */
+    /** The `sometimes` checks that never held. */
     readonly sometimes: readonly string[];
   };
 }
@@ -88,11 +88,18 @@ export const gapsOf = (coverage: Coverage, reach: Reach): SearchSummary['gaps'] 
   sometimes: neverFired(coverage),
 });
 
-/** One summary of two disjoint parts of one search. Throws ConfigError when they are not of the same search. */
+/**
+ * Merges the summaries of two disjoint shards of a search.
+ * @throws ConfigError if they belong to different searches.
+ */
 export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummary {
   for (const field of ['schemaVersion', 'version', 'scenario', 'seed', 'profile', 'params'] as const) {
     if (canonicalJson(a[field]) !== canonicalJson(b[field])) {
-      throw new ConfigError(`summary.${field}`, b[field], `that of the other part, ${canonicalJson(a[field])}`);
+      throw new ConfigError(
+        `summary.${field}`,
+        b[field],
+        `the same value as in the other summary, ${canonicalJson(a[field])}`,
+      );
     }
   }
   const coverage = mergeCoverage(a.coverage, b.coverage);
@@ -114,7 +121,10 @@ export function mergeSummaries(a: SearchSummary, b: SearchSummary): SearchSummar
   };
 }
 
-/** One finding for each signature: the smallest example, the counts added. In order of the examples' indices. */
+/**
+ * Merges findings with the same signature, keeping the smallest example and adding the counts. The result is sorted by
+ * index.
+ */
 export function groupFindings(findings: readonly Finding[]): readonly Finding[] {
   const groups = new Map<string, Finding>();
   for (const finding of findings) {
@@ -128,7 +138,10 @@ export function groupFindings(findings: readonly Finding[]): readonly Finding[] 
   return [...groups.values()].sort((x, y) => x.index - y.index || (x.signature < y.signature ? -1 : 1));
 }
 
-/** Fewer faults, then a shorter text, then the lower index: a total order, so that merging gives the same example in any order. */
+/**
+ * Orders findings by number of faults, then JSON length, then index. A total order makes the chosen example independent
+ * of the merge order.
+ */
 const compareFindings = (a: Finding, b: Finding): number =>
   a.schedule.length - b.schedule.length ||
   canonicalJson(a.schedule).length - canonicalJson(b.schedule).length ||

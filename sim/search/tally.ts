@@ -1,4 +1,4 @@
-/** What the schedules of a search did, summed up in their order. */
+/** Accumulates the outcomes of a search's schedules. */
 import { byName } from '../base/by-name.ts';
 import { FAULT_FAMILIES } from '../faults/nemesis/family.ts';
 import { resolveLimits } from '../faults/nemesis/limits.ts';
@@ -28,7 +28,7 @@ export class Tally {
     this.coverage = mergeCoverage(this.coverage, coverage);
   }
 
-  /** `empty`: the summary of no schedules at all. */
+  /** Returns the summary so far. `empty` is the result of `emptySummary`. */
   summary(empty: SearchSummary, findings: Findings): SearchSummary {
     return {
       ...empty,
@@ -45,7 +45,10 @@ export class Tally {
   }
 }
 
-/** The summary of a search under these profiles before its first schedule. Throws ConfigError. */
+/**
+ * Returns the summary of a search before its first schedule.
+ * @throws ConfigError if the seed, a parameter or a limit is invalid.
+ */
 export function emptySummary(
   scenario: Scenario,
   seed: string,
@@ -78,7 +81,7 @@ export function emptySummary(
   };
 }
 
-/** The families that the profile and the limits let hit each role. */
+/** Returns, for each role, the fault families that the profile and the limits allow. */
 function reachOf({ nemesis, options: { profile } }: SearchSpace): Reach {
   const { roles, families } = resolveLimits(nemesis.limits, nemesis.topology, profile.unrestricted);
   const drawn = FAULT_FAMILIES.filter(

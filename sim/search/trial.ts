@@ -1,4 +1,4 @@
-/** One run as a search sees it: everything that decides what happens, as plain data. */
+/** All inputs of one run of a search, as plain data. */
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 import type { Status, Verdict } from '../check/core/verdict.ts';
@@ -13,25 +13,28 @@ export interface Trial {
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;
   readonly faults: FaultSchedule;
-  /** Latencies at their nominal values. */
+  /** Set if network latencies are fixed at their means. */
   readonly noise?: 'nominal';
-  /** The run is of the streams of version 0.1.0. */
+  /** Set if the run uses the random streams of version 0.1.0. */
   readonly streams?: 1;
-  /** Operations that clients may begin; absent: all. */
+  /** The limits on client operations, if any. */
   readonly limited?: OperationLimits;
-  /** Progress is owed from this instant on, µs; absent: when the last fault has healed. */
+  /** The time from which liveness is required, in µs. If absent, it is the time at which the last fault heals. */
   readonly owedFrom?: Micros;
 }
 
 /**
- * The property of a run that ends by an error: a rule of the simulation broken, or an exception in an actor. Said of an error of one
- * kind, the kind follows it, so that another error is another failure.
+ * The implicit check that a run violates if it ends with an error, such as a broken simulation rule or an exception in
+ * an actor. The kind of error is appended to this name, so that different errors are different failures.
  */
 export const ENDS_WITHOUT_ERROR = 'the run ends without an error';
 
 const LONGEST_KIND = 120;
 
-/** What runs that end by such an error violate: which rule, or what was thrown, whatever the numbers in it. */
+/**
+ * Returns the name of the check that an error violates. It includes the broken rule, or the exception's text with
+ * numbers masked.
+ */
 function brokenBy(error: Error): string {
   const { cause } = error;
   const thrown = cause instanceof Error ? `${cause.name}: ${cause.message}` : error.message;
@@ -40,17 +43,17 @@ function brokenBy(error: Error): string {
   return `${ENDS_WITHOUT_ERROR}: ${kind.slice(0, LONGEST_KIND)}`;
 }
 
-/** What became of a trial. */
+/** The result of running a trial, or the error that ended it. */
 export interface Attempt {
-  /** Absent when the run broke. */
+  /** The result. Absent if the run ended with an error. */
   readonly result?: RunResult;
-  /** What broke the run, and the property that it violates so. */
+  /** The error's message. `broken` is the name of the check that it violates. */
   readonly error?: string;
   readonly broken?: string;
   readonly thrown?: Error;
 }
 
-/** How an error is told, such as with the line that threw it. */
+/** Formats an error for a finding, for example with the source line that threw it. */
 export type ErrorText = (error: Error) => string;
 
 export const optionsOf = ({ seed, params, faults, noise, streams, limited, owedFrom }: Trial): RunOptions => ({
@@ -63,10 +66,13 @@ export const optionsOf = ({ seed, params, faults, noise, streams, limited, owedF
   ...(owedFrom === undefined ? {} : { owedFrom }),
 });
 
-/** Equal for trials that are the same run. */
+/** Returns a key that is equal for identical trials. */
 export const keyOf = ({ faults, ...rest }: Trial): string => canonicalJson({ ...rest, faults: scheduleJson(faults) });
 
-/** Runs it. An error in the simulated program is an outcome; throws ConfigError when the trial itself makes no sense. */
+/**
+ * Runs a trial. An error in the simulated program is returned as an outcome.
+ * @throws ConfigError if the trial itself is invalid.
+ */
 export function attempt(
   scenario: Scenario,
   trial: Trial,
@@ -81,24 +87,24 @@ export function attempt(
 }
 
 /**
- * Names of the checks that were violated, of those that are judged. `sometimes` is not: one run need not show everything. With
- * `safetyOnly` (nothing has to heal) neither is any form of progress.
+ * Returns the names of the violated checks. `sometimes` checks are ignored, because one run need not cover everything.
+ * With `safetyOnly`, liveness checks are ignored too.
  */
 export function failuresOf({ result, broken = ENDS_WITHOUT_ERROR }: Attempt, safetyOnly: boolean): string[] {
   return result === undefined ? [broken] : judged(result, safetyOnly, 'violated');
 }
 
-/** Names of the judged checks that could not decide. */
+/** Returns the names of the evaluated checks that were undecided. */
 export const undecidedIn = ({ result }: Attempt, safetyOnly: boolean): string[] =>
   result === undefined ? [] : judged(result, safetyOnly, 'undecided');
 
-/** Those of them that had nothing to judge in this run. */
+/** Returns the names of the undecided checks that had nothing to evaluate. */
 export const unjudgedIn = ({ result }: Attempt, safetyOnly: boolean): string[] =>
   result === undefined
     ? []
     : judged({ verdicts: result.verdicts.filter(({ unjudged }) => unjudged) }, safetyOnly, 'undecided');
 
-/** Checks of this kind promise that something happens in time, and are left out where only safety is judged. */
+/** Returns true for liveness and SLO checks, which are skipped when only safety is checked. */
 export const isProgress = (kind: Verdict['kind']): boolean => kind === 'eventually' || kind === 'slo';
 
 function judged({ verdicts }: Pick<RunResult, 'verdicts'>, safetyOnly: boolean, status: Status): string[] {

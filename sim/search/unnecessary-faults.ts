@@ -1,4 +1,7 @@
-/** Takes out the faults of a finding that its own necessity table calls needless: a budget that ran out may have left some. */
+/**
+ * Removes the faults that a finding's necessity table shows to be unnecessary. Some can remain if the shrinker runs out
+ * of budget.
+ */
 import { withoutFault } from '../faults/core/schedule.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { minimise, type Minimised } from './minimise.ts';
@@ -10,7 +13,10 @@ export interface Needed {
   readonly table: readonly NecessityRow[];
 }
 
-/** `stop`: asked before each fault that could go. `minimised.runs` comes back with the runs that this took. */
+/**
+ * Removes unnecessary faults one by one, calling `stop` before each. The returned `minimised.runs` includes the extra
+ * runs.
+ */
 export function withoutNeedless(
   scenario: Scenario,
   given: Minimised,
@@ -20,7 +26,7 @@ export function withoutNeedless(
   let minimised = given;
   let table = necessity(scenario, minimised.trial, judged);
   let runs = given.runs + table.length;
-  // Those that the failure turns out to need after all, such as for its way.
+  // The faults that turn out to be necessary after all, for example for this kind of violation.
   const kept = new Set<string>();
   for (;;) {
     const needless = table.find(({ id, without }) => without === 'still fails' && !kept.has(id));
@@ -33,7 +39,7 @@ export function withoutNeedless(
     const fewer =
       again({ ...trial, faults }) ??
       (limited === undefined ? undefined : again({ ...unlimited, faults })) ??
-      // It only put off when progress is owed: the schedule can do without it, if that instant stays.
+      // The fault only delayed the time from which liveness is required. It can be removed if that time is kept.
       again({ ...trial, ...owed, faults });
     if (fewer === undefined) {
       kept.add(needless.id);

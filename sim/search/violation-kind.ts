@@ -1,14 +1,14 @@
 /**
- * In which way a check is violated. One check can be broken by different mistakes: an operation that took effect twice, and one that took none.
- * Minimising must not lead from the one to the other, and a search tells them apart.
+ * Classifies the way in which a check is violated. Different bugs can violate one check: an operation may take effect
+ * twice, or not at all. Shrinking must not turn one into the other, and a search reports them separately.
  */
 import { isCheckNamed } from '../check/core/check-id.ts';
 import type { RunResult } from '../run/result.ts';
 
-/** Kinds of witnesses that one mistake leaves behind, depending on who looks when. */
+/** Witness kinds that a single bug can produce, depending on which client reads when. */
 const ALIKE: readonly string[] = ['stale-read', 'new-old-inversion', 'unexplained', 'exhausted', 'order'];
 
-/** '' when the check is not violated, or tells no ways apart. */
+/** Returns the kind of violation, or '' if the check is not violated or has no distinct kinds. */
 export function wayOf({ verdicts, nodes }: Pick<RunResult, 'verdicts' | 'nodes'>, property: string): string {
   const verdict = verdicts.find((one) => isCheckNamed(one, property));
   const witness = verdict?.witness;
@@ -20,7 +20,7 @@ export function wayOf({ verdicts, nodes }: Pick<RunResult, 'verdicts' | 'nodes'>
   return patternOf(witness.sentence, nodes);
 }
 
-/** The sentence without numbers, values and names: what is left says what is wrong, and not of whom. */
+/** Masks the numbers, values and node names in a sentence, leaving only the description of the problem. */
 function patternOf(sentence: string, nodes: RunResult['nodes']): string {
   const names = new Set(nodes.map(({ id }) => id));
   return sentence

@@ -1,19 +1,19 @@
-/** Numbers of faults brought nearer to where they do no harm, and rounded so that they read well. */
+/** Moves the numeric parameters of faults towards their harmless values, and rounds them for readability. */
 import { ConfigError } from '../base/errors.ts';
 import type { DistributionSpec } from '../random/distribution-spec.ts';
 import { toDistribution } from '../random/parse-distribution.ts';
 
 /**
- * What a number measures: a probability or share (harmless at 0), a factor (at 1), a shift of a clock in µs (0), a drift in parts
- * per million (0), a duration in µs (0), a rate (the more the better), a distribution of durations.
+ * The meaning of a parameter, with its harmless value: a probability or fraction (0), a factor (1), a clock shift in µs
+ * (0), a drift in ppm (0), a duration in µs (0), a rate (higher is milder), or a distribution of durations (`law`).
  */
 export type Measure = 'share' | 'factor' | 'shift' | 'ppm' | 'duration' | 'rate' | 'law';
 
-/** Below these a fault counts as harmless already. */
+/** Below these values a fault is considered harmless. */
 const LEAST = { share: 0.02, factor: 0.1, shift: 1_000, ppm: 10, duration: 1_000 } as const;
 const FASTEST = 1e9;
 
-/** The number with a share `by` (0…1) of its harm left; undefined when hardly any is. */
+/** Scales a value's distance from harmless by `by` (0…1). Returns undefined if the result is practically harmless. */
 export function weakerNumber(value: number, measure: Measure, by: number): number | undefined {
   if (measure === 'law') return undefined;
   if (measure === 'rate') return value >= FASTEST ? undefined : Math.min(FASTEST, twoDigits(value / by));
@@ -27,8 +27,8 @@ export function weakerNumber(value: number, measure: Measure, by: number): numbe
 }
 
 /**
- * The same law with every duration a share `by` of what it was; undefined when they are below a millisecond then, or when rounding
- * leaves no law: a deviation or a tail of a microsecond.
+ * Scales every duration of a distribution by `by`. Returns undefined if all are then below a millisecond, or if
+ * rounding makes the distribution invalid.
  */
 export function weakerLaw(spec: DistributionSpec, by: number): DistributionSpec | undefined {
   const scaled = scale(spec, by);
@@ -47,7 +47,7 @@ function isLaw(spec: DistributionSpec): boolean {
 
 const twoDigits = (x: number): number => Number(x.toPrecision(2));
 
-/** Fields of a distribution that are no durations. */
+/** The fields of a distribution that are not durations. */
 const PLAIN: ReadonlySet<string> = new Set(['kind', 'alpha', 'sigma', 'k', 'weight']);
 
 function scale(spec: DistributionSpec, by: number): DistributionSpec {
@@ -64,7 +64,7 @@ function part(field: string, value: unknown, by: number): unknown {
   return typeof value === 'object' && value !== null ? scale(value as DistributionSpec, by) : value;
 }
 
-/** The largest duration that the law names. */
+/** Returns the largest duration among a distribution's parameters. */
 function longest(spec: DistributionSpec): number {
   let most = 0;
   for (const [field, value] of Object.entries(spec) as [string, unknown][]) {

@@ -1,16 +1,17 @@
 /**
- * Weaker forms of a fault. Each step leads to a fault that does less: fewer nodes, one way instead of both, loss instead of a
- * cut, delay instead of loss, a pause instead of a crash or a stall, half the number. No chain of steps comes back to where it began.
+ * Weaker forms of a fault: fewer nodes, one direction instead of both, loss instead of a partition, delay instead of
+ * loss, a pause instead of a crash or stall, or a smaller parameter. Every step is strictly weaker, so shrinking
+ * terminates.
  */
 import type { Fault, FaultOf } from '../faults/core/fault.ts';
 import { weakerLaw, weakerNumber } from './weaken-number.ts';
 
-/** What is tried in place of `fault`, the weakest first. The id stays. `nodes`: names of all nodes. */
+/** Returns the candidates to replace `fault`, weakest first and with the same id. `nodes` lists all node names. */
 export function weakerThan(fault: Fault, nodes: readonly string[]): readonly Fault[] {
   return [...otherKinds(fault, nodes), ...fewerTargets(fault, nodes), ...smallerNumbers(fault)];
 }
 
-/** The fields that every fault has. */
+/** Returns the fields that all faults have. */
 const frame = ({ id, at, for: length, stays }: Fault) => ({
   id,
   at,
@@ -93,7 +94,7 @@ function sidesOf({ groups }: FaultOf<'partition'>, nodes: readonly string[]): re
   return groups.map((group) => (group[0] === '*' ? nodes.filter((id) => !named.has(id)) : group));
 }
 
-/** Lists without a half of their names, and without one. */
+/** Returns shorter lists: each half, and the list without each single item. */
 function fewerOf<T>(items: readonly T[]): (readonly T[])[] {
   const { length } = items;
   if (length < 2) return [];
@@ -153,7 +154,7 @@ function fewerEnds<F extends WithEnds>(fault: F, nodes: readonly string[]): F[] 
   return [...end(fault.to).map((to) => ({ ...fault, to })), ...end(fault.from).map((from) => ({ ...fault, from }))];
 }
 
-/** A bold step, then a small one. */
+/** The scale factors to try: a large step, then a small one. */
 const STEPS = [0.125, 0.5] as const;
 
 function smallerNumbers(fault: Fault): Fault[] {
@@ -163,7 +164,7 @@ function smallerNumbers(fault: Fault): Fault[] {
   });
 }
 
-/** `by`: the share of its harm that is left. Undefined when the fault has no number that could be smaller. */
+/** Scales the severity of a fault by `by`. Returns undefined if it has no parameter that can be reduced. */
 function smaller(fault: Fault, by: number): Fault | undefined {
   const fields: Record<string, unknown> = {};
   const put = (field: string, value: unknown): void => void (value === undefined || (fields[field] = value));

@@ -1,16 +1,19 @@
-/** Wilson's score interval for a proportion (E. B. Wilson, JASA 1927): it stays within 0…1 and holds for few trials, and for none or all. */
+/**
+ * The Wilson score interval for a proportion (E. B. Wilson, JASA 1927). It stays within 0…1, and works for few trials
+ * and for proportions of 0 or 1.
+ */
 
 export interface Proportion {
   readonly estimate: number;
-  /** Bounds of the interval, both within 0…1. */
+  /** The bounds of the interval, both within 0…1. */
   readonly low: number;
   readonly high: number;
 }
 
-/** 95 % confidence. */
+/** The normal quantile for 95 % confidence. */
 const Z = 1.959963984540054;
 
-/** `hits` of `trials`, at least 1. */
+/** Returns the proportion of `hits` in `trials` (at least 1), with its 95 % Wilson confidence interval. */
 export function wilson(hits: number, trials: number): Proportion {
   const estimate = hits / trials;
   const square = (Z * Z) / trials;

@@ -1,14 +1,14 @@
 /**
- * The type of Orrery's arbitraries: fast-check's `Arbitrary` by its members. There may be two copies of fast-check, yours and the one
- * beside a linked folder of this package. Each runs with what the other has made, but the compiler never takes one's classes for the
- * other's, because some of them have private fields. So no class of fast-check is named here.
+ * A structural copy of fast-check's `Arbitrary` type. There may be two copies of fast-check: the user's, and the one
+ * next to a linked Orrery package. They work together at run time, but the compiler treats their classes as
+ * incompatible because some have private fields. This type therefore names no fast-check class.
  */
 
-/** Fast-check's `Value`, `Stream` and `Random`, of whichever copy. */
+/** Stands for fast-check's `Value`, `Stream` and `Random`, from any copy. */
 // oxlint-disable-next-line typescript/no-explicit-any -- only `any` fits a class with private fields, wherever it stands
 type Theirs = any;
 
-/** Goes wherever fast-check takes an arbitrary. */
+/** An arbitrary that can be used wherever fast-check accepts one. */
 export interface Arbitrary<T> {
   generate(random: Theirs, biasFactor: number | undefined): Theirs;
   canShrinkWithoutContext(value: unknown): value is T;

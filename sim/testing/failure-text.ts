@@ -1,13 +1,13 @@
-/** What a failed expectation says: what is wrong, under which faults, and how to see it again. */
+/** The message of a failed matcher: the failing checks, the fault schedule and the command to reproduce the run. */
 import type { RunResult } from '../run/result.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { durationText, instantText } from '../base/time.ts';
 
-/** For a POSIX shell. */
+/** Quotes a word for a POSIX shell. */
 const quoted = (word: string): string =>
   /^[A-Za-z0-9_./:=@%+,-][A-Za-z0-9_./:=@%+,#-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
-/** The command that shows the run again; `file` is the file that the scenario is in, absent for one that comes with Orrery. */
+/** Returns the command that reproduces a run. `file` is the scenario's file, and is absent for a bundled scenario. */
 export function commandOf(result: RunResult, file?: string): string {
   const { scenario, durations = [] } = result;
   const words = ['orrery', 'run', file === undefined || file === scenario ? scenario : `${file}#${scenario}`];
@@ -31,7 +31,7 @@ const faultLines = ({ faults }: RunResult): string[] =>
 const verdictLines = (verdicts: readonly Verdict[]): string[] =>
   verdicts.flatMap(({ check, status, message }) => [`  ${status}: ${check}`, `    ${message}`]);
 
-/** `headline`, these verdicts, the schedule, the seed and the command. */
+/** Formats a failure as the headline, the verdicts, the schedule, the seed and the replay command. */
 export function failureText(
   headline: string,
   result: RunResult,

@@ -1,4 +1,4 @@
-/** Arbitrary fault schedules for fast-check: drawn by the nemesis of a scenario, and shrunk as its faults can be. */
+/** Fault schedules for property-based testing with fast-check. The scenario's nemesis generates them. */
 import fc from 'fast-check';
 import { ConfigError } from '../base/errors.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
@@ -11,15 +11,22 @@ import type { Arbitrary } from './arbitrary.ts';
 import { fewer, milder } from './shrink-schedule.ts';
 
 export interface FaultSchedulesOptions {
-  /** A profile or its name. Default: one of those that the scenario's claims cover, drawn for each schedule. */
+  /**
+   * The fault profile, or its name.
+   * @defaultValue A random one of the scenario's profiles for each schedule.
+   */
   readonly profile?: string | NemesisProfile;
-  /** Parameters of the scenario, which decide what nodes there are. Default: its defaults. */
+  /**
+   * The scenario's parameters, which determine its nodes.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
 /**
- * Any schedule that the nemesis may draw for the scenario, within the scenario's limits. It shrinks to fewer faults, then to
- * shorter and weaker ones. Throws ConfigError for an unknown profile or bad parameters.
+ * Creates a fast-check arbitrary for fault schedules within the scenario's limits. It shrinks to fewer faults, then to
+ * shorter and weaker ones.
+ * @throws ConfigError if the profile is unknown or a parameter is invalid.
  */
 export function faultSchedules(scenario: Scenario, options: FaultSchedulesOptions = {}): Arbitrary<FaultSchedule> {
   const { profile, params } = options;
@@ -27,12 +34,12 @@ export function faultSchedules(scenario: Scenario, options: FaultSchedulesOption
   const profiles =
     profile === undefined ? nemesis.profiles : [typeof profile === 'string' ? profileNamed(profile) : profile];
   if (profiles.length === 0) {
-    throw new ConfigError('profile', profile, `a profile, because scenario ${scenario.name} covers none`);
+    throw new ConfigError('profile', profile, `a profile, because scenario ${scenario.name} lists none`);
   }
   return new FaultSchedules(nemesis, profiles);
 }
 
-/** A schedule that was made milder is not tried with fewer faults again: that has been done. */
+/** The shrink context of a weakened schedule. Removing faults has already been tried for it. */
 const MILDER = 'milder';
 
 class FaultSchedules extends fc.Arbitrary<FaultSchedule> {

@@ -1,5 +1,6 @@
 /**
- * The testing door: arbitraries for fast-check, and matchers for Jest and Vitest. fast-check is a peer dependency: the version is yours.
+ * Property-based testing: arbitraries for fast-check, and matchers for Jest and Vitest. fast-check is a peer
+ * dependency.
  *
  *     expect.extend(orreryMatchers);
  *     fc.assert(
@@ -8,7 +9,8 @@
  *       }),
  *     );
  *
- * The braces are for Vitest: its expectations return an object, and fast-check takes anything but `true` and `undefined` for a failure.
+ * Vitest needs the braces: its expectations return an object, and fast-check treats any result but `true` and
+ * `undefined` as a failure.
  *
  * @module orrery/testing
  */

@@ -1,31 +1,35 @@
 /**
- * `toHold` and its kin for the compiler: for `@jest/globals` in the module `expect`, for `@types/jest` in the global `jest.Matchers`, for
- * Vitest among Chai's assertions, where it looks for the methods of plugins. None of them has to be installed, and what is global is found
- * wherever this package lies. Vitest's own `Matchers` has other type parameters in version 5 than before, so it cannot be extended for both.
+ * Type declarations for `toHold` and the other matchers. They extend the module `expect` for `@jest/globals`, the
+ * global `jest.Matchers` for `@types/jest`, and Chai's assertions for Vitest. None of these has to be installed, and
+ * the global ones work wherever this package is located. Vitest's own `Matchers` changed its type parameters in version
+ * 5, so no single declaration can extend it.
  */
 import type {} from 'expect';
 import type { RunResult } from '../run/result.ts';
 
 export interface ReplayOptions {
   /**
-   * Path of your scenario's file, for the replay command, as seen from where you will type it. Default: the scenario's name alone, which
-   * is enough for one that comes with Orrery.
+   * The path of the scenario's file for the replay command, relative to where you run that command.
+   * @defaultValue The scenario's name, which is enough for a bundled scenario.
    */
   readonly scenario?: string;
 }
 
 export interface HoldOptions extends ReplayOptions {
-  /** Also everything that should happen `sometimes`: for a run under faults of your own, not for random ones. Default false. */
+  /**
+   * Whether `sometimes` checks must hold too. Use it with hand-written faults, and not with random ones.
+   * @defaultValue `false`
+   */
   readonly exercised?: boolean;
 }
 
-/** What `expect.extend(orreryMatchers)` adds to an expectation; `R` is what a matcher returns. */
+/** The matchers that `expect.extend(orreryMatchers)` adds. `R` is their return type. */
 export interface OrreryMatchers<R> {
-  /** Every promise of the scenario was kept in this run. `sometimes` checks are judged on request only. */
+  /** Asserts that every check held in this run. `sometimes` checks count only with `exercised: true`. */
   toHold(options?: HoldOptions): R;
-  /** The check called so was violated; without a name, any. */
+  /** Asserts that the named check was violated or, without a name, that any check was. */
   toViolate(check?: string, options?: ReplayOptions): R;
-  /** Both runs went the same way to the last event. */
+  /** Asserts that two runs are identical, event for event. */
   toBeIdenticalTo(other: RunResult, options?: ReplayOptions): R;
 }
 
