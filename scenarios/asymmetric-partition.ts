@@ -1,10 +1,11 @@
-/** The primary hears the others, and they do not hear it. */
+/** A one-way partition: the primary receives messages from its replicas, but its own messages do not reach them. */
 import { holds, partitionOneWay, s, violates } from '../sim/index.ts';
 import { groupParams } from './worlds/group-params.ts';
 import { leasedNemesis, replicatedGroup, replicatedGroupChecks } from './worlds/replicated-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'network partition', 'failover', 'quorum', 'split brain'],
   seed: 'asymmetric-partition',
   params: groupParams,
   duration: s(18),
@@ -19,18 +20,22 @@ const design = sharing({
 });
 
 export default [
-  // A firewall rule, a half-dead link. To its replicas the primary is dead, so n2 takes over; to its clients it is alive, and it goes on
-  // acknowledging. A failure detector that looks one way only sees half.
+  // A firewall rule or a faulty link blocks one direction. The replicas consider the primary dead, so n2 takes over,
+  // while clients still reach the old primary and it keeps acknowledging writes. A failure detector that tests only one
+  // direction misses this.
   design({
     name: 'asymmetric-partition',
-    question: 'What becomes of acknowledged writes when the primary still hears the others but they no longer hear it?',
+    title: 'Asymmetric network partition',
+    question: 'Are acknowledged writes lost when the primary can receive from its replicas but cannot send to them?',
     with: { failover: 'naive' },
     expect: violates('no acknowledged write is lost', { also: ['linearizable register'] }),
   }),
-  // A primary that gets no answers from a majority steps down within a lease, before its voters become free to elect another one.
+  // A primary that gets no responses from a majority steps down within one lease period, before its voters may elect
+  // another primary.
   design({
     name: 'asymmetric-partition-quorum',
-    question: 'Does a primary that needs the answers of a majority survive a cut in one direction?',
+    title: 'Asymmetric partition with a majority quorum',
+    question: 'Are acknowledged writes safe in a one-way partition when the primary needs responses from a majority?',
     with: { failover: 'quorum' },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A new version that fails one request in five reaches the servers, with nothing else being wrong. */
+/** A new version that fails one request in five is deployed. There are no other faults. */
 import { count, holds, ms, number, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import {
   requestMix,
@@ -22,9 +22,9 @@ interface Released {
 }
 
 const MOST = 0.01;
-const BUDGET = 'a bad version spoils at most one answer in a hundred';
+const BUDGET = 'a bad version fails at most 1 % of requests';
 
-/** Of all answers of the run. */
+/** Checks the error rate over all requests of the run. */
 const withinBudget = ({ servers }: Released): Check => ({
   name: BUDGET,
   kind: 'slo',
@@ -34,7 +34,7 @@ const withinBudget = ({ servers }: Released): Check => ({
       const sum = (name: string): number => servers.reduce((all, { id }) => all + metrics.counter(id, name).value, 0);
       const [errors, served] = [sum('errors'), sum('served')];
       const common = { check: BUDGET, kind: 'slo' } as const;
-      const message = `${errors} of ${errors + served} requests failed by what was released`;
+      const message = `the deployed versions failed ${errors} of ${errors + served} requests`;
       if (errors <= MOST * (errors + served)) return { ...common, status: 'held', message };
       return { ...common, status: 'violated', message, witness: { sentence: message, at: 0, operations: [] } };
     },
@@ -42,10 +42,11 @@ const withinBudget = ({ servers }: Released): Check => ({
 });
 
 const design = sharing({
+  tags: ['deployment', 'canary release', 'rolling deployment', 'error budget', 'rollback'],
   seed: 'bad-release',
   params: {
-    rate: count(300, { min: 10, max: 5_000, doc: 'requests a second' }),
-    errors: number(0.2, { min: 0, max: 1, doc: 'share of the requests that the new version fails' }),
+    rate: count(300, { min: 10, max: 5_000, doc: 'requests per second' }),
+    errors: number(0.2, { min: 0, max: 1, doc: 'fraction of requests that the new version fails' }),
   },
   duration: s(14),
   recovery: false,
@@ -80,7 +81,8 @@ const design = sharing({
       },
     ),
   ],
-  // Who stands in the way of those that release keeps a bad version where it is. Customers who all come at once after a pause get it from the canary before anybody can judge it.
+  // Faults spare the rollout controller and its network, because blocking it leaves the bad version in place. Clients
+  // are not paused: the burst after a pause reaches the canary before it can be evaluated.
   nemesis: {
     profiles: ['crashes', 'clocks', 'load'],
     limits: {
@@ -90,17 +92,20 @@ const design = sharing({
 });
 
 export default [
-  // Each server gets ready, so the next one has its turn.
+  // Each server passes its readiness check, so the rollout continues with the next one.
   design({
     name: 'bad-release',
-    question: 'Does a version that fails one request in five reach every server when only readiness is asked for?',
+    title: 'Bad release that passes readiness checks',
+    question: 'Does a version with a 20 % error rate reach every server when the rollout checks only readiness?',
     with: {},
     expect: violates(BUDGET),
   }),
-  // One server in ten shows it to a few, and gets the old version back. One failure in 70 is let pass: this version is so lucky three times in a million.
+  // One server in ten receives the new version, serves a few requests and is rolled back. The canary tolerates one
+  // failure in 70 requests, which this version achieves with a probability of three in a million.
   design({
     name: 'bad-release-canary',
-    question: 'Does a canary that is judged by its answers keep a bad version from most customers?',
+    title: 'Bad release stopped by a canary',
+    question: 'Does a canary that is evaluated by its error rate keep a bad version away from most customers?',
     with: { canary: { requests: 70, failures: 0.02 } },
     expect: holds(),
   }),

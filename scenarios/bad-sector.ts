@@ -1,14 +1,14 @@
-/** A sector in the middle of a database's log has gone bad, and nobody reads it until the next restart. */
+/** A sector in the middle of a database's write-ahead log (WAL) is corrupt, and is not read until the next restart. */
 import { crash, holds, ms, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery, type LsmState, type StorageEngine } from '../models/index.ts';
 import { oneDiskChecks, oneDiskNemesis } from './worlds/one-disk.ts';
 import { sharing } from './worlds/sharing.ts';
 import { slowDisks } from './worlds/slow-disks.ts';
 
-/** Where the sector is. It is part of the world, since faults that heal never damage what is durable. */
+/** The location of the bad sector. It is part of the setup, because faults that heal never damage durable data. */
 const BAD = { file: 'wal-1', record: 10 };
 
-/** The engine, on a disk that cannot read back what was written there. */
+/** Wraps a storage engine so that it cannot read the record in the bad sector. */
 const onBadSector = (engine: StorageEngine<LsmState>): StorageEngine<LsmState> => ({
   ...engine,
   recovered: (disk) =>
@@ -23,9 +23,10 @@ const onBadSector = (engine: StorageEngine<LsmState>): StorageEngine<LsmState> =
 });
 
 const design = sharing({
+  tags: ['storage engines', 'WAL', 'write-ahead log', 'corruption', 'crash recovery'],
   seed: 'bad-sector',
   duration: s(10),
-  // What the sector held is on no other disk: the way back is a backup (unread-backup.ts).
+  // Recovery is not required: the sector has no replica, so only a backup can restore it (see unread-backup.ts).
   recovery: false,
   build: ({ world, duration }, own: { readonly recovery: LogRecovery }) =>
     slowDisks({ world, duration, keys: 20, rate: 30, store: { engine: onBadSector(lsm(own)) } }),
@@ -35,17 +36,20 @@ const design = sharing({
 });
 
 export default [
-  // It takes the damage for a torn tail, and serves the rows of three seconds ago without a word.
+  // Recovery mistakes the corruption for a torn tail, and the database silently serves rows that are three seconds old.
   design({
     name: 'bad-sector',
-    question: 'Are the answers of a database right when it recovers up to the first damage in its log, and goes on?',
+    title: 'Corrupt WAL record silently truncated',
+    question:
+      'Does a database return correct data when it replays its WAL only up to the first corrupt record and then resumes?',
     with: { recovery: 'point-in-time' },
     expect: violates('linearizable register'),
   }),
-  // No answer is wrong, since none is given. The price is broken-log-torn.
+  // The database stays offline, so it returns no wrong data. broken-log-torn shows the cost of this policy.
   design({
     name: 'bad-sector-refused',
-    question: 'Does a database that refuses a damaged log spare its clients wrong answers?',
+    title: 'Corrupt WAL rejected at startup',
+    question: 'Does a database avoid returning wrong data when it does not start with a corrupt WAL?',
     with: { recovery: 'absolute' },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A good version is slow at first, as every server is that has just been started, and is taken for a bad one. */
+/** A good version is slow while it warms up, like any server that has just started, and canary analysis rejects it. */
 import { count, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { rollout, steppedCanary, type RolloutState } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
@@ -18,13 +18,14 @@ const REACHES = 'a good version reaches every server';
 const reachesAll = ({ release }: Released): Check => ({
   name: REACHES,
   kind: 'slo',
-  promise: 'nobody takes it back',
+  promise: 'the version is not rolled back',
   begin: (view) => ({
     finish() {
       const common = { check: REACHES, kind: 'slo' } as const;
       const { stage, given } = view.state<RolloutState>(release) ?? {};
-      if (stage === undefined) return { ...common, status: 'undecided', message: 'the release is down at the end' };
-      const message = `the release is ${stage}, and ${given} servers have the new version`;
+      if (stage === undefined)
+        return { ...common, status: 'undecided', message: 'the rollout controller is down at the end of the run' };
+      const message = `the rollout is ${stage}, and ${given} servers have the new version`;
       if (stage === 'done') return { ...common, status: 'held', message };
       return {
         ...common,
@@ -37,13 +38,14 @@ const reachesAll = ({ release }: Released): Check => ({
 });
 
 const design = sharing({
+  tags: ['deployment', 'canary release', 'canary analysis', 'cold start', 'rollback'],
   seed: 'blamed-canary',
-  params: { rate: count(200, { min: 50, max: 2_000, doc: 'requests a second' }) },
+  params: { rate: count(200, { min: 50, max: 2_000, doc: 'requests per second' }) },
   duration: s(60),
   recovery: false,
   build({ world, duration, params: { rate } }, { baseline }: Own): Released {
     const versions = { old: { service: ms(3) }, new: { service: ms(3) } };
-    // Twelve milliseconds at first, and ten are late.
+    // A cold server takes 12 ms per request, and anything over 10 ms counts as late.
     const server = { versions, startUp: s(1), warmUp: { for: s(10), factor: 4 }, late: ms(10) };
     const servers = releasedService({ world, duration, servers: 8, spare: 2, server, rate });
     const strategy = steppedCanary({
@@ -56,20 +58,22 @@ const design = sharing({
   },
   faults: () => [],
   checks: (built) => [reachesAll(built), isReleased(built.servers)],
-  // A fault of the canary's own machine may well be laid to its version.
+  // Faults spare the servers, because a fault on the canary's machine can reasonably be attributed to its version.
   nemesis: { profiles: ['clocks'], limits: { roles: { ...RELEASE_LIMITS.roles, server: [] } } },
 });
 
 export default [
   design({
     name: 'blamed-canary',
-    question: 'Is a good version taken back because its servers have only just been started?',
+    title: 'Canary rolled back for a cold start',
+    question: 'Is a good version rolled back only because its servers are still warming up?',
     with: { baseline: 0 },
     expect: violates(REACHES),
   }),
   design({
     name: 'blamed-canary-baseline',
-    question: 'Is a good version released when it is compared with old servers that have just been started too?',
+    title: 'Canary compared with a fresh baseline',
+    question: 'Is a good version released when the canary is compared with a baseline of freshly started old servers?',
     with: { baseline: 1 },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A sync of a database's log fails, or a loss of power tears its last record. */
+/** An fsync of a database's write-ahead log (WAL) fails, or a power failure tears the last record. */
 import { fsyncFail, holds, ms, restart, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery } from '../models/index.ts';
 import { oneDiskNemesis } from './worlds/one-disk.ts';
@@ -11,10 +11,12 @@ interface Logging {
 }
 
 const design = sharing({
+  tags: ['storage engines', 'WAL', 'write-ahead log', 'fsync', 'fsyncgate', 'torn write', 'durability'],
   seed: 'broken-log',
   duration: s(10),
   recovery: s(2),
-  // Three shards: a search lets syncs fail only where most nodes of a role go on.
+  // There are three shards because the search injects fsync failures only if a majority of the nodes in a role keep
+  // running.
   build: ({ world, duration }, { recovery = 'point-in-time', ...own }: Logging) =>
     slowDisks({
       world,
@@ -36,23 +38,28 @@ const design = sharing({
 });
 
 export default [
-  // The second sync succeeds, since the pages of the first count as clean. The log has a hole, and the next restart ends there.
+  // The second fsync succeeds because the failed one marked its pages as clean. The log now has a gap, and recovery
+  // stops there at the next restart.
   design({
     name: 'broken-log',
-    question: 'Does a database keep what it has acknowledged when it tries a failed sync again?',
+    title: 'Retrying a failed fsync',
+    question: 'Does a database keep acknowledged writes when it retries a failed fsync?',
     with: { afterFailedSync: 'retry' },
     expect: violates('linearizable register'),
   }),
-  // Nobody was told of the torn record, and nothing is lost with it. The store stays shut all the same.
+  // The torn record was never acknowledged, so dropping it would lose nothing. The store still does not start.
   design({
     name: 'broken-log-torn',
-    question: 'Does a database come back from a loss of power when it refuses a log with any damage?',
+    title: 'Torn WAL record blocks startup',
+    question: 'Does a database recover from a power failure when it rejects a WAL with any damage?',
     with: { recovery: 'absolute' },
     expect: violates(OPENS, { also: ['goodput returns'] }),
   }),
   design({
     name: 'broken-log-cut-off',
-    question: 'Does a database keep its word when it stops at a failed sync, and cuts a torn record off its log?',
+    title: 'Stop on a failed fsync, truncate a torn record',
+    question:
+      'Does a database keep acknowledged writes when it stops after a failed fsync and truncates a torn WAL record?',
     with: {},
     expect: holds(),
   }),

@@ -1,11 +1,12 @@
-/** A late fill pins an old value in the cache, after the write has deleted it there. */
+/** A delayed cache fill stores an old value after a write has invalidated the key. */
 import { count, holds, linearizable, register, s, violates } from '../sim/index.ts';
 import { cachedStore, cachedStoreChecks, cachedStoreNemesis, delayedReads } from './worlds/cached-store.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['caching', 'cache-aside', 'race condition', 'invalidation', 'stale read', 'lease'],
   seed: 'cache-race',
-  params: { rate: count(80, { min: 1, max: 500, doc: 'operations a second' }) },
+  params: { rate: count(80, { min: 1, max: 500, doc: 'operations per second' }) },
   duration: s(12),
   recovery: s(3),
   build: ({ world, params, duration }, own: { leases: boolean }) =>
@@ -16,19 +17,22 @@ const design = sharing({
 });
 
 export default [
-  // The race of cache-aside. An application misses, reads the old value, and is held up; another one writes the new value and deletes the
-  // key from the cache; then the first fills in the old value, which nobody deletes any more.
+  // This is the cache-aside race. One application misses, reads the old value and is delayed. Another writes the new
+  // value and deletes the key from the cache. The first then stores the old value, and nothing invalidates it.
   design({
     name: 'cache-race',
-    question: 'Does a read that is held up pin an old value in the cache after the write has deleted it?',
+    title: 'Cache-aside race',
+    question: 'Can a delayed read put a stale value in the cache after a write has invalidated the key?',
     with: { leases: false },
     expect: violates('staleness within 100ms'),
   }),
-  // Whoever misses gets a lease, a delete takes it back, and the late fill is refused: its reader starts over. A write is acknowledged when
-  // the key is gone from the cache, and nobody reads past it: together they are linearizable.
+  // A cache miss grants a lease and a delete revokes it, so the late fill is rejected and the reader retries. A write
+  // is acknowledged only after the key is deleted from the cache, and no read bypasses the cache, so the system is
+  // linearizable.
   design({
     name: 'cache-race-leases',
-    question: 'A read is held up while another application writes: do leases keep the old value out of the cache?',
+    title: 'Cache-aside with leases',
+    question: 'Do leases keep a stale value out of the cache when a read is delayed during a write?',
     with: { leases: true },
     checks: (built) => [...cachedStoreChecks(built), linearizable(register())],
     expect: holds(),

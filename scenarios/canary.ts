@@ -1,11 +1,10 @@
 /**
- * A store acknowledges every write, and forgets one now and then. Nothing is wrong around it, no node crashes, no message is lost. If this
- * run is ever found to hold, it is the checks that are broken, and no other result means anything.
+ * A self-test of the checks: a store acknowledges every write but occasionally drops one. There are no faults. If this
+ * run ever passes, the checks are broken and no other result can be trusted.
  */
 import {
   count,
   defineActor,
-  defineScenario,
   linearizable,
   noAcknowledgedWriteLost,
   register,
@@ -16,6 +15,7 @@ import {
 } from '../sim/index.ts';
 import { kvClient, type KvStore } from '../models/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK } from './worlds/claims.ts';
+import { bundledScenario } from './worlds/sharing.ts';
 
 interface ForgetfulState {
   value: string | number | null;
@@ -53,10 +53,12 @@ const storeAt = (node: NodeRef<ForgetfulProtocol>): KvStore => ({
   },
 });
 
-export default defineScenario({
+export default bundledScenario({
   name: 'canary',
-  question: 'Do the checks catch a store that forgets acknowledged writes?',
-  params: { forgetsEvery: count(20, { min: 2, max: 1_000, doc: 'it forgets every n-th write' }) },
+  title: 'Self-test: a store that drops writes',
+  question: 'Do the checks detect a store that loses acknowledged writes?',
+  tags: ['storage engines', 'self-test', 'linearizability', 'durability'],
+  params: { forgetsEvery: count(20, { min: 2, max: 1_000, doc: 'the store drops every n-th write' }) },
   duration: s(5),
   build({ world, params }) {
     const store = world.node('store', { actor: forgetful(params.forgetsEvery) });

@@ -1,10 +1,13 @@
-/** The network splits, and each side can answer alone with what it has, or refuse. */
+/**
+ * The CAP theorem: during a network partition, each side can either respond from its local state or reject requests.
+ */
 import { holds, s, violates } from '../sim/index.ts';
 import { capChecks, capGroup, capParams, capSplit } from './worlds/cap-group.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'CAP theorem', 'network partition', 'linearizability', 'quorum', 'eventual consistency'],
   seed: 'cap',
   params: capParams,
   duration: s(10),
@@ -16,19 +19,21 @@ const design = sharing({
 });
 
 export default [
-  // Any node answers, alone. Every request is answered at once, on both sides; the sides read and overwrite different values meanwhile,
-  // which no single register could explain, and agree again after the heal.
+  // Each node responds without consulting the others, so every request succeeds immediately on both sides. The sides
+  // read and overwrite different values, which is not linearizable, and converge after the partition heals.
   design({
     name: 'cap-available',
-    question: 'What does a store that prefers availability give its clients during a partition?',
+    title: 'CAP: choosing availability',
+    question: 'Is a store linearizable when both sides of a network partition keep serving requests?',
     with: { mode: 'available' },
     expect: violates('linearizable register'),
   }),
-  // Every operation needs a majority. The smaller side cannot have one, and says so: its clients learn that nothing has happened. What is
-  // answered is linearizable, and the larger side never notices.
+  // Every operation needs a majority. The minority side rejects requests with a definite failure, so its clients know
+  // that nothing happened. Successful operations are linearizable, and the majority side is unaffected.
   design({
     name: 'cap-consistent',
-    question: 'What does a store that prefers consistency do on the smaller side of a partition?',
+    title: 'CAP: choosing consistency',
+    question: 'Does a store stay linearizable when the minority side of a network partition rejects requests?',
     with: { mode: 'consistent' },
     expect: holds(),
   }),

@@ -1,14 +1,23 @@
-/** One slow leaf, the least essential of all services, exhausts every pool upstream. */
+/** One slow, non-essential service at the end of a call chain exhausts every thread pool upstream. */
 import { count, holds, ms, s, slow, sometimes, span, violates } from '../sim/index.ts';
 import { bulkhead, circuitBreaker, errorRate, fallback, timeoutPolicy } from '../models/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import { PAGES_COME, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
 
 const design = sharing({
+  tags: [
+    'overload and resilience',
+    'cascading failure',
+    'circuit breaker',
+    'bulkhead',
+    'fallback',
+    'timeout',
+    'microservices',
+  ],
   seed: 'cascading-failure',
   params: {
-    rate: count(80, { min: 1, max: 300, doc: 'pages a second' }),
-    faultFor: span('5s', 'how long ratings are slow'),
+    rate: count(80, { min: 1, max: 300, doc: 'page requests per second' }),
+    faultFor: span('5s', 'how long the ratings service is slow'),
   },
   duration: s(14),
   recovery: s(2),
@@ -19,39 +28,42 @@ const design = sharing({
   nemesis: shopNemesis,
 });
 
-/** What stands around a call for reviews, the first outermost. */
+/** The resilience policies around a call to the reviews service, outermost first. */
 const contained = [
-  // A page without reviews is a page.
+  // A page without reviews is still useful.
   fallback({ answer: () => ({ by: 'nobody' }) }),
-  // Once most of the last twenty calls failed nobody waits for them any more; five probes a second find out when that is over.
+  // The breaker opens when most of the last 20 calls have failed. Five probes per second detect recovery.
   circuitBreaker({ trip: errorRate({ size: 20, minimumCalls: 10 }), openFor: s(1), probes: 5 }),
-  // However slow they are, they hold six threads at most.
+  // Calls to the reviews service hold at most six threads, however slow they are.
   bulkhead({ limit: 6 }),
   timeoutPolicy({ after: ms(250) }),
 ];
 
 export default [
-  // Callers of the slow service wait, each holding a thread, then their callers; soon every thread of the shop waits for reviews, and pages
-  // that never needed any do not come either.
+  // Each caller of the slow service blocks a thread, and so do their callers. Soon every thread of the shop is waiting
+  // for reviews, and even pages that need no reviews fail.
   design({
     name: 'cascading-failure',
+    title: 'Cascading failure',
     question:
-      'Ratings are slow for five seconds: do pages of the shop still come, when every call waits for its answer?',
+      'Does the shop keep serving pages when the ratings service is slow for 5 s and every caller waits for it?',
     with: { reviews: { deadline: s(10) } },
     expect: violates(PAGES_COME),
   }),
-  // The shop waits for reviews for a quarter of a second, in six of its twenty threads, stops asking while they fail, and serves pages
-  // without them.
+  // The shop waits at most 250 ms for reviews, uses at most six of its 20 threads for them, stops calling while they
+  // fail, and serves pages without them.
   design({
     name: 'cascading-failure-contained',
+    title: 'Cascading failure contained by a circuit breaker',
     question:
-      'Ratings are slow for five seconds: do pages of the shop still come, with a breaker, a bulkhead and a fallback?',
+      'Do a circuit breaker, a bulkhead and a fallback keep the shop serving pages while ratings are slow for 5 s?',
     with: { reviews: { policies: contained, propagates: 'always' } },
-    // The breaker can open before every thread of ratings is taken: what shows that they were slow is a page without them.
+    // The breaker can open before the ratings service runs out of threads, so the evidence of the slowdown is a page
+    // served without reviews.
     checks: (built) => [
       ...shopChecks(built).filter(({ kind }) => kind !== 'sometimes'),
       sometimes(
-        'a page comes without its reviews',
+        'a page is served without reviews',
         ({ metrics }) => metrics.counter(built.shop.id, 'reviews fallback').value > 0,
         { roles: ['client'] },
       ),

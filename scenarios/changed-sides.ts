@@ -1,4 +1,4 @@
-/** Half of the people try a new version, and some of them get the old one again at the next click. */
+/** Half of the traffic goes to a new version, and some users get the old version again on their next request. */
 import { count, holds, ms, s, sometimes, violates, type Check, type Operation } from '../sim/index.ts';
 import {
   requestMix,
@@ -13,18 +13,18 @@ import type { ComponentResponse, ComponentRequest } from '../models/index.ts';
 import { COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const STAYS = 'who has seen the new version keeps it';
+const STAYS = 'a user who has seen the new version stays on it';
 
-/** Of `customers.7-12`: `customers.7`. */
+/** Returns the user of an operation: `customers.7` for `customers.7-12`. */
 const personOf = (operation: string): string => operation.slice(0, operation.lastIndexOf('-'));
 
 const answeredBy = ({ output }: Operation, side: string): boolean => output === side;
 
-/** As long as the trial lasts, which is to the end of the run. */
+/** Checks that no user returns to the old version during the trial, which lasts until the end of the run. */
 const staysOnItsSide: Check = {
   name: STAYS,
   kind: 'history',
-  promise: 'once the new version has answered somebody, the old one does not answer what he asks later',
+  promise: "after the new version has served a user, the old version serves none of that user's later requests",
   begin: ({ operations }) => ({
     finish() {
       const common = { check: STAYS, kind: 'history' } as const;
@@ -38,9 +38,10 @@ const staysOnItsSide: Check = {
         const first = since.get(personOf(String(one.input)));
         return answeredBy(one, 'live') && first !== undefined && first.completedAt < one.invokedAt;
       });
-      if (back === undefined) return { ...common, status: 'held', message: `${since.size} people have seen it` };
+      if (back === undefined)
+        return { ...common, status: 'held', message: `${since.size} users have seen the new version` };
       const person = personOf(String(back.input));
-      const message = `${person} was answered by the new version, and then by the old one again`;
+      const message = `${person} was served by the new version, and then by the old one again`;
       const operationsOf = [since.get(person) as Operation, back].map(({ id }) => id);
       const witness = { sentence: message, at: back.invokedAt, operations: operationsOf };
       return { ...common, status: 'violated', message, witness };
@@ -49,10 +50,11 @@ const staysOnItsSide: Check = {
 };
 
 const design = sharing({
+  tags: ['deployment', 'canary release', 'traffic splitting', 'sticky sessions', 'A/B testing'],
   seed: 'changed-sides',
   params: {
-    rate: count(60, { min: 10, max: 2_000, doc: 'requests a second' }),
-    people: count(20, { min: 2, max: 1_000, doc: 'how many people ask' }),
+    rate: count(60, { min: 10, max: 2_000, doc: 'requests per second' }),
+    people: count(20, { min: 2, max: 1_000, doc: 'number of users' }),
   },
   duration: s(16),
   recovery: false,
@@ -63,7 +65,7 @@ const design = sharing({
     const sessionOf = (_message: string, { operation = '' }: ComponentRequest): string => personOf(operation);
     const pinned = isPinned ? { sessionOf: sessionOf as (message: string, payload: unknown) => string } : {};
     const split = world.node('split', { actor: trafficSplit({ sides: { live, next }, ...pinned }) });
-    // The trial is judged after the run.
+    // The first canary analysis is due after the run has ended.
     const strategy = trafficCanary({ split, servers: [next], stepWeight: 50, maxWeight: 50, interval: '10m' });
     world.node('release', { actor: rollout({ servers: [live], from: 'old', to: 'new', at: s(2), strategy }) });
     const actor = client({
@@ -78,9 +80,13 @@ const design = sharing({
   faults: () => [],
   checks: () => [
     staysOnItsSide,
-    sometimes('the new version answers', ({ operations }) => operations.some((one) => answeredBy(one, 'next')), {
-      roles: ['client'],
-    }),
+    sometimes(
+      'the new version serves a request',
+      ({ operations }) => operations.some((one) => answeredBy(one, 'next')),
+      {
+        roles: ['client'],
+      },
+    ),
   ],
   nemesis: {
     profiles: ['crashes', 'partitions', 'network', 'load'],
@@ -91,14 +97,16 @@ const design = sharing({
 export default [
   design({
     name: 'changed-sides',
-    question: 'Do those who try a new version keep it when half of all requests go there?',
+    title: 'Traffic split by request',
+    question: 'Do users stay on the new version when half of all requests are routed to it?',
     with: { isPinned: false },
     expect: violates(STAYS),
   }),
-  // Whose request it is decides, and nobody has to remember it: not even a server that comes back.
+  // The route depends only on the user, so the router keeps no state that a crash could lose.
   design({
     name: 'changed-sides-pinned',
-    question: 'Do those who try a new version keep it when half of all people go there, also while servers crash?',
+    title: 'Traffic split by user',
+    question: 'Do users stay on the new version when half of all users are routed to it, even if servers crash?',
     with: { isPinned: true },
     expect: holds(),
   }),

@@ -1,12 +1,13 @@
-/** The caches of a CDN come back empty, and everybody is there already. */
+/** The edge caches of a CDN restart empty under full load. */
 import { correlated, count, goodputReturns, holds, ms, s, violates } from '../sim/index.ts';
 import { COMES_BACK } from './worlds/claims.ts';
 import { deliveredSite, servesFromCache, SLOW_PAGE, type DeliveredSiteOptions } from './worlds/delivered-site.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['CDN', 'cold cache', 'thundering herd', 'request collapsing', 'origin shield'],
   seed: 'cold-edge',
-  params: { rate: count(300, { min: 1, max: 2_000, doc: 'reads a second; the origin can do 100' }) },
+  params: { rate: count(300, { min: 1, max: 2_000, doc: 'reads per second; the origin can serve 100' }) },
   duration: s(14),
   build: ({ world, params, duration }, own: Pick<DeliveredSiteOptions, 'edge' | 'shield'>) =>
     deliveredSite({
@@ -34,18 +35,21 @@ const design = sharing({
 });
 
 export default [
-  // Every reader of a page that is not there yet is a request to the origin. It is asked for more than it can do, answers too late for anybody to keep what it
-  // says, and is asked again.
+  // Every read of an uncached page goes to the origin. The overloaded origin responds too late for the edges to cache
+  // the response, so they request the page again.
   design({
     name: 'cold-edge',
-    question: 'Three edges come back empty under load: how long does the origin need until readers are served again?',
+    title: 'Cold CDN caches overload the origin',
+    question:
+      'Does the site recover when three edge caches restart empty under load and forward every miss to the origin?',
     with: { edge: { collapses: false } },
     expect: violates('goodput returns'),
   }),
-  // One request for each page, of the whole network; and it goes on when those who wait for it have given up.
+  // The whole CDN sends one request per page, and that request continues even after the waiting readers have timed out.
   design({
     name: 'cold-edge-shielded',
-    question: 'Three edges come back empty under load: does one request for each page warm them up?',
+    title: 'Origin shield with request collapsing',
+    question: 'Do three empty edge caches warm up under load when the origin receives only one request per page?',
     with: { shield: true, edge: { deadline: s(5) } },
     expect: holds(),
   }),

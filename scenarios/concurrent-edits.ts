@@ -1,4 +1,4 @@
-/** Both sides of a partition edit the same values, and the clock of one node is behind. */
+/** Both sides of a partition edit the same values, and one node's clock is behind. */
 import { holds, ms, s, violates } from '../sim/index.ts';
 import { lwwValues, mergedCounter, mergedSet, siblings } from '../models/index.ts';
 import {
@@ -14,6 +14,7 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'multi-primary', 'conflict resolution', 'last write wins', 'LWW', 'CRDT', 'clock skew'],
   seed: 'concurrent-edits-lww',
   params: multiPrimaryParams,
   duration: s(9),
@@ -26,28 +27,31 @@ const design = sharing({
 });
 
 export default [
-  // The last write wins, by the clock of the node that took it, and a basket or a number is one value. What one side of the split changes,
-  // the other side's next change overwrites; and a node whose clock is behind loses even what it changes alone.
+  // The last write wins according to the clock of the node that accepted it, and a basket or counter is a single value.
+  // Each side's changes overwrite the other's, and a node whose clock is behind loses even edits that had no conflict.
   design({
     name: 'concurrent-edits-lww',
+    title: 'Concurrent edits with last write wins',
     question: 'Do edits on both sides of a partition survive when the last write wins?',
     with: { baskets: lwwValues(), visitors: lwwValues() },
     expect: violates([BASKET_EDITS_SURVIVE, VISITORS_COUNTED]),
   }),
-  // Values whose writers knew nothing of each other are kept side by side, and the application takes the union of the baskets: nothing that
-  // was put in is lost, and what was taken out on one side comes back from the other (Dynamo, SOSP 2007, §4.4: "deleted items can
-  // resurface"). The larger of two numbers is not their sum.
+  // Concurrent values are kept as siblings, and the application takes the union of the baskets. No added item is lost,
+  // but an item removed on one side reappears from the other (Dynamo, SOSP 2007, §4.4: "deleted items can resurface").
+  // Counters lose increments, because the maximum of two counts is not their sum.
   design({
     name: 'concurrent-edits-siblings',
-    question: 'What becomes of edits on both sides of a partition when the application merges siblings by union?',
+    title: 'Concurrent edits merged by union',
+    question: 'Do edits on both sides of a partition survive when the application merges siblings by union?',
     with: { baskets: siblings(), visitors: siblings() },
     expect: violates(VISITORS_COUNTED, { also: [BASKET_EDITS_SURVIVE] }),
   }),
-  // A basket is an OR-set and the number a PN-counter: edits that knew nothing of each other add up, whatever clocks say. Not claimed: that
-  // an acknowledged edit outlives its node, if that is lost for good before it has told another one.
+  // The basket is an OR-set and the counter a PN-counter, so concurrent edits merge regardless of clocks. An
+  // acknowledged edit is not guaranteed to survive if its node is permanently lost before replicating it.
   design({
     name: 'concurrent-edits-merged',
-    question: 'Do edits on both sides of a partition survive when values are conflict-free types?',
+    title: 'Concurrent edits with CRDTs',
+    question: 'Do edits on both sides of a partition survive when the values are CRDTs?',
     with: { baskets: mergedSet(), visitors: mergedCounter() },
     expect: holds(),
   }),

@@ -1,4 +1,7 @@
-/** A column is renamed while two versions of the program use the table, and one of them needs what is gone or reads what is not there yet. */
+/**
+ * A column is renamed while two versions of the application use the table. One version needs a column that has been
+ * dropped, or reads one that is not yet filled.
+ */
 import { ANSWERED_IN_TIME, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import { columnTable, rolling, schemaChange, type SchemaStep, type ServerVersion } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
@@ -23,13 +26,15 @@ const EXPAND: readonly SchemaStep[] = [{ add: 'full_name' }, { release: 'writes 
 const MIGRATE: readonly SchemaStep[] = [{ copy: { from: 'name', to: 'full_name' } }, { release: 'reads new' }];
 
 const design = sharing({
+  tags: ['deployment', 'schema migration', 'expand and contract', 'zero downtime'],
   seed: 'contract-too-early',
-  params: { rate: count(100, { min: 10, max: 1_000, doc: 'requests a second' }) },
+  params: { rate: count(100, { min: 10, max: 1_000, doc: 'requests per second' }) },
   duration: s(20),
   recovery: false,
   build({ world, duration, params: { rate } }, { steps }: Own): Changed {
     const table = world.node('table', { actor: columnTable({ columns: ['name'] }) });
-    // What a version still works on is cut off before the next one is ready: on a slow server it would write to columns of steps ago.
+    // A version's in-flight requests are aborted before the next version is ready. Otherwise a slow server could write
+    // to the columns of an earlier migration step.
     const server = { versions: VERSIONS, startUp: s(1), drain: ms(300), grace: ms(200), table };
     const servers = releasedService({ world, duration, servers: 4, server, rate, asks: { keys: 200 } });
     world.node('change', {
@@ -53,20 +58,25 @@ export default [
   // The version that reads the new column still writes the old one.
   design({
     name: 'contract-too-early',
-    question: 'What happens when a column is dropped that the present version does not read any more?',
+    title: 'Column dropped too early',
+    question:
+      'Do requests fail when a migration drops a column that the current version no longer reads but still writes?',
     with: { steps: [...EXPAND, ...MIGRATE, { drop: 'name' }, { release: 'new' }] },
     expect: violates(ANSWERED_IN_TIME),
   }),
-  // While servers change, half of the customers read what the other half cannot write.
+  // During the rollout, the new servers read a column that the old servers do not write.
   design({
     name: 'contract-too-early-at-once',
-    question: 'Do customers read what they wrote when the new column comes with the version that uses it?',
+    title: 'Schema and code changed in one step',
+    question: 'Do customers read their own writes when a new column ships together with the version that uses it?',
     with: { steps: [{ add: 'full_name' }, { copy: { from: 'name', to: 'full_name' } }, { release: 'new' }] },
     expect: violates('linearizable register'),
   }),
   design({
     name: 'contract-too-early-in-steps',
-    question: 'Does nobody notice a new column that is filled by one version, read by the next, and alone only then?',
+    title: 'Expand-and-contract migration',
+    question:
+      'Is a column rename invisible to users when successive versions write both columns, read the new one, and stop writing the old one?',
     with: { steps: [...EXPAND, ...MIGRATE, { release: 'new' }, { drop: 'name' }] },
     expect: holds(),
   }),

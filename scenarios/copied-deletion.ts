@@ -1,4 +1,4 @@
-/** Somebody deletes orders by mistake, and the standby deletes them at the same moment. */
+/** An operator deletes orders by mistake, and the deletion is replicated to the standby immediately. */
 import { count, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
 import type { PlannedRestore } from '../models/index.ts';
 import { backedUpStore, mistakenDeletion, nothingGone, objectives } from './worlds/backed-up-store.ts';
@@ -6,11 +6,12 @@ import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['disaster recovery', 'backup', 'point-in-time recovery', 'PITR', 'hot standby', 'RPO', 'RTO'],
   seed: 'copied-deletion',
-  params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations a second' }) },
+  params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },
   duration: s(18),
   recovery: s(3),
-  // The mistake is made at 6 s, and noticed at 12 s.
+  // The deletion happens at 6 s and is noticed at 12 s.
   build({ world, params: { rate }, duration }, { undo }: Pick<PlannedRestore, 'undo'>) {
     const restore = { at: s(12), ...(undo === undefined ? {} : { undo }) };
     const built = backedUpStore({
@@ -30,27 +31,29 @@ const design = sharing({
   nemesis: {
     profiles: ALL_THAT_HEALS,
     limits: {
-      // The instants of a mistake are found in the store's log, by the store's clock.
+      // The store has no clock faults, because the restore finds the mistake by the timestamps in the store's log.
       roles: { store: COMES_BACK.filter((family) => family !== 'clock'), backup: COMES_BACK, proxy: [], operator: [] },
       families: OVER_CONNECTIONS,
-      // A deletion that is sent again, three seconds later at most, has to arrive before the mistake is noticed.
+      // A retried deletion, up to three seconds later, must arrive before the mistake is noticed.
       quietAfter: ms(9_500),
     },
   },
 });
 
 export default [
-  // A hot standby has all that the store has, and lacks all that it lacks. To fail over to it brings nothing back.
+  // A hot standby mirrors the store, including its deletions, so failing over to it restores nothing.
   design({
     name: 'copied-deletion',
-    question: 'Does a hot standby bring back what was deleted by mistake?',
+    title: 'Replication is not a backup',
+    question: 'Does failing over to a hot standby restore data that was deleted by mistake?',
     with: {},
     expect: violates('the last acknowledged write is there'),
   }),
-  // The newest copy from before the mistake is restored, and every change since is made again but the deletions.
+  // The restore loads the latest backup from before the mistake and replays every later change except the deletions.
   design({
     name: 'copied-deletion-undone',
-    question: 'Do a copy and the log bring back what was deleted by mistake, without losing what was written since?',
+    title: 'Point-in-time recovery',
+    question: 'Do a backup and log replay restore deleted data without losing later writes?',
     with: { undo: { from: s(6), to: s(12) } },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A new version is tried with copies of what customers ask, and what it does for a copy is done for real. */
+/** A new version is tested with mirrored production traffic, and its side effects are real. */
 import { count, holds, ms, s, sometimes, exactlyOnce, violates, type NodeRef, type RunView } from '../sim/index.ts';
 import {
   requestMix,
@@ -19,15 +19,16 @@ interface Copied {
 }
 
 interface Own {
-  /** Whether the new version has a ledger of its own. */
+  /** Whether the new version writes to a separate ledger. */
   readonly isApart: boolean;
 }
 
-const CHARGED = 'customers are charged for what they ordered, once';
+const CHARGED = 'each order is charged exactly once';
 
 const design = sharing({
+  tags: ['deployment', 'shadow traffic', 'traffic mirroring', 'dark launch', 'side effects'],
   seed: 'copied-order',
-  params: { rate: count(50, { min: 1, max: 1_000, doc: 'orders a second' }) },
+  params: { rate: count(50, { min: 1, max: 1_000, doc: 'orders per second' }) },
   duration: s(10),
   recovery: false,
   build({ world, duration, params: { rate } }, { isApart }: Own): Copied {
@@ -36,7 +37,8 @@ const design = sharing({
     const version = (name: string, target: typeof ledger) =>
       world.node(name, serverNode({ service: ms(2), calls: [{ target, deadline: ms(200) }] }));
     const sides = { live: version('old', ledger), next: version('new', trial) };
-    // The new version names its charges in its own way, so no ledger takes one for a repetition of the old one's.
+    // The new version uses its own idempotency keys, so a ledger cannot detect its charges as duplicates of the old
+    // version's.
     const copy = (_message: string, payload: unknown): ComponentRequest => {
       const ask = payload as ComponentRequest;
       return { ...ask, operation: `new/${ask.operation}` };
@@ -58,7 +60,7 @@ const design = sharing({
         return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(order));
       },
     }),
-    sometimes('a request is copied', ({ metrics }) => metrics.counter(split.id, 'mirrored').value > 0, {
+    sometimes('a request is mirrored', ({ metrics }) => metrics.counter(split.id, 'mirrored').value > 0, {
       roles: ['split'],
     }),
   ],
@@ -71,13 +73,16 @@ const design = sharing({
 export default [
   design({
     name: 'copied-order',
-    question: 'What do customers pay while a new version is tried with copies of their orders?',
+    title: 'Shadow traffic with real side effects',
+    question:
+      'Are customers charged twice when their orders are mirrored to a new version that uses the production ledger?',
     with: { isApart: false },
     expect: violates(CHARGED),
   }),
   design({
     name: 'copied-order-apart',
-    question: 'Is a copy without effect on customers when the new version writes to a ledger of its own?',
+    title: 'Shadow traffic with an isolated ledger',
+    question: 'Are customers unaffected by mirrored orders when the new version writes to a separate ledger?',
     with: { isApart: true },
     expect: holds(),
   }),

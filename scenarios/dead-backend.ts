@@ -1,4 +1,4 @@
-/** A balancer keeps sending requests to a server that has crashed. */
+/** A load balancer keeps sending requests to a server that has crashed. */
 import { count, crash, holds, ms, NO_REQUEST_LOST, s, span, violates } from '../sim/index.ts';
 import { roundRobin } from '../models/index.ts';
 import {
@@ -11,11 +11,12 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['load balancing', 'load balancer', 'health check', 'retry', 'outlier detection'],
   seed: 'dead-backend',
   params: {
-    rate: count(150, { min: 10, max: 1_000, doc: 'requests a second, of all clients together; a server can do 500' }),
+    rate: count(150, { min: 10, max: 1_000, doc: 'total requests per second; one server can handle 500' }),
     faultFor: span('3s', 'how long the server is down'),
-    within: span('1s', 'how long a design may take to notice'),
+    within: span('1s', 'time allowed to detect the failure'),
   },
   duration: s(10),
   recovery: s(2),
@@ -27,19 +28,21 @@ const design = sharing({
 });
 
 export default [
-  // Without health checks every fifth request is lost, to the end of the outage: four healthy servers do not help those who are sent to the
-  // fifth.
+  // Without health checks, one request in five is lost until the outage ends, even though four servers are healthy.
   design({
     name: 'dead-backend',
-    question: 'One of five servers crashes: how long does a balancer without health checks go on losing requests?',
+    title: 'Load balancer without health checks',
+    question:
+      'How long does a load balancer without health checks keep losing requests after one of five servers crashes?',
     with: { passive: false, attempts: 1 },
     expect: violates(NO_REQUEST_LOST),
   }),
-  // What failed is taken to another server: requests may be done twice, so an attempt that was not answered may be repeated. A dead server
-  // costs the requests that are sent to it a hundred milliseconds, and after two failed probes none is sent any more.
+  // Requests are idempotent, so one that times out is retried on another server. A dead server adds 100 ms to the
+  // requests sent to it, and receives none after two failed health checks.
   design({
     name: 'dead-backend-probed',
-    question: 'One of five servers crashes: does a balancer that probes and retries lose any request?',
+    title: 'Load balancer with health checks and retries',
+    question: 'Does a load balancer with health checks and retries lose any request when one of five servers crashes?',
     with: {
       idempotent: ['request'],
       deadline: ms(100),

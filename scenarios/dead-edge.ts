@@ -1,11 +1,12 @@
-/** The CDN is down, and the site behind it is not. */
+/** The CDN is down while the origin behind it is healthy. */
 import { correlated, count, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
 import { deliveredSite, servesFromCache } from './worlds/delivered-site.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['CDN', 'fallback', 'outage', 'single point of failure'],
   seed: 'dead-edge',
-  params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads a second' }) },
+  params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(10),
   recovery: s(2),
   build: ({ world, params, duration }, own: { fallsBack: boolean }) =>
@@ -25,14 +26,16 @@ const design = sharing({
 export default [
   design({
     name: 'dead-edge',
-    question: 'All edges of the CDN are down for three seconds: what do readers get who know nobody else?',
+    title: 'CDN outage without a fallback',
+    question: 'Are requests lost when all CDN edges are down for 3 s and clients have no fallback?',
     with: { fallsBack: false },
     expect: violates(NO_REQUEST_LOST),
   }),
-  // Slower, and more than the origin is asked for otherwise: it has to have room for that.
+  // The fallback is slower, and the origin needs spare capacity for the extra load.
   design({
     name: 'dead-edge-origin',
-    question: 'All edges of the CDN are down: is every reader served who turns to the origin then?',
+    title: 'CDN outage with fallback to the origin',
+    question: 'Is every request served when all CDN edges are down and clients fall back to the origin?',
     with: { fallsBack: true },
     expect: holds(),
   }),

@@ -1,19 +1,20 @@
-/** A region is gone, and the name of the service still leads there. */
+/** A region is down, but DNS still resolves the service to it. */
 import { count, crash, holds, hours, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['disaster recovery', 'multi-region', 'DNS failover', 'TTL', 'health check'],
   seed: 'dead-region',
-  params: { rate: count(60, { min: 1, max: 500, doc: 'requests a second' }) },
+  params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(12),
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'ttl' | 'holds' | 'several'>) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(5) })],
-  // Detection takes three checks, an answer lives for half a second, and whoever is connected has to fail once.
+  // Detection takes three health checks, DNS records have a TTL of 500 ms, and each connected client must fail once.
   checks: (built) => [noRequestLost({ needs: ['site'], within: s(3) }), somebodyMoves(built)],
-  // One region at a time.
+  // Only one region fails at a time.
   nemesis: {
     profiles: ['crashes', 'zones', 'mixed'],
     limits: {
@@ -26,27 +27,31 @@ const design = sharing({
 export default [
   design({
     name: 'dead-region',
-    question: 'A region is down for five seconds: who notices when answers about its name may be kept for a day?',
+    title: 'DNS failover with a long TTL',
+    question: 'Do clients leave a region that is down for 5 s when its DNS record has a TTL of one day?',
     with: { ttl: hours(24) },
     expect: violates(NO_REQUEST_LOST),
   }),
-  // The answers are right again after a second. One resolver does not ask.
+  // The DNS record is correct again after a second, but one resolver does not refresh it.
   design({
     name: 'dead-region-held-answer',
-    question: 'A region is down: what helps a short time to live when a resolver keeps its answers for an hour?',
+    title: 'DNS resolver that ignores the TTL',
+    question: 'Does a short TTL help in a region outage when a resolver caches records for an hour regardless?',
     with: { holds: hours(1) },
     expect: violates(NO_REQUEST_LOST),
   }),
   design({
     name: 'dead-region-several-answers',
+    title: 'DNS records with several addresses',
     question:
-      'A region is down, and a resolver keeps its answers for an hour: does it help that they have both addresses?',
+      'Do clients survive a region outage when a resolver caches records for an hour but they list both regions?',
     with: { holds: hours(1), several: true },
     expect: holds(),
   }),
   design({
     name: 'dead-region-short-answers',
-    question: 'A region is down: has everybody left it within three seconds when answers are kept for half a second?',
+    title: 'DNS failover with a short TTL',
+    question: 'Do all clients leave a failed region within 3 s when the DNS TTL is 500 ms?',
     with: {},
     expect: holds(),
   }),

@@ -1,11 +1,12 @@
-/** The answer to a charge is lost, and the customer asks for it again, as one should after a timeout. */
+/** The response to a charge is lost, and the customer retries after the timeout, as clients should. */
 import { count, crash, holds, linkDelay, loss, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import { CHARGED_ONCE, till, tillChecks, tillNemesis, type Till } from './worlds/till.ts';
 
 const design = sharing({
+  tags: ['APIs and payments', 'idempotency key', 'retry', 'exactly-once', 'duplicate'],
   seed: 'double-charge',
-  params: { rate: count(40, { min: 1, max: 1_000, doc: 'payments a second' }) },
+  params: { rate: count(40, { min: 1, max: 1_000, doc: 'payments per second' }) },
   duration: s(12),
   recovery: s(2),
   build: ({ world, params, duration }, own: { keys: 'ignored' | 'in-memory' | 'durable' }) =>
@@ -15,7 +16,7 @@ const design = sharing({
 });
 
 const lossy = {
-  params: { faultFor: span('3s', 'how long replies are lost') },
+  params: { faultFor: span('3s', 'how long responses are lost') },
   faults: ({ server, customers, params }: Till & { params: { faultFor: Micros } }) => [
     loss({ from: server, to: customers, at: s(3), for: params.faultFor, probability: 0.3 }),
   ],
@@ -24,16 +25,18 @@ const lossy = {
 export default [
   design({
     name: 'double-charge',
-    question: 'Replies are lost for three seconds: is anybody charged twice when customers try again?',
+    title: 'Double charge on retry',
+    question: 'Are customers charged twice when responses are lost for 3 s and they retry?',
     ...lossy,
     with: { keys: 'ignored' },
     expect: violates(CHARGED_ONCE),
   }),
-  // Idempotency keys in a cache beside the charges: all is well while replies are lost, until the server restarts between two attempts and
-  // remembers the charge, but not its key.
+  // Idempotency keys are held in a cache, apart from the charges. That handles lost responses, but if the server
+  // restarts between two attempts it keeps the charge and loses the key.
   design({
     name: 'double-charge-forgotten',
-    question: 'A server of payments restarts: is anybody charged twice when it keeps idempotency keys in memory only?',
+    title: 'Idempotency keys lost on restart',
+    question: 'Are customers charged twice when the payment server keeps idempotency keys only in memory and restarts?',
     with: { keys: 'in-memory' },
     faults: ({ server, customers }) => [
       linkDelay({ from: server, to: customers, at: s(3), for: ms(500), extra: { kind: 'constant', value: ms(300) } }),
@@ -41,10 +44,11 @@ export default [
     ],
     expect: violates(CHARGED_ONCE),
   }),
-  // Every attempt of a payment has the same key, and the key is written with the charge, as one record.
+  // Every attempt of a payment has the same key, and the key is stored in the same record as the charge.
   design({
     name: 'double-charge-keys',
-    question: 'Replies are lost for three seconds: is anybody charged twice when attempts carry an idempotency key?',
+    title: 'Durable idempotency keys',
+    question: 'Do durable idempotency keys prevent double charges when responses are lost for 3 s?',
     ...lossy,
     with: { keys: 'durable' },
     expect: holds(),

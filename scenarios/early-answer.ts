@@ -1,13 +1,14 @@
-/** A database answers before its log is on disk, and the machine loses power. */
+/** A database acknowledges writes before its write-ahead log (WAL) is on disk, and the machine loses power. */
 import { choice, count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/one-disk.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['storage engines', 'WAL', 'write-ahead log', 'fsync', 'group commit', 'durability'],
   seed: 'early',
   params: {
-    engine: choice<'lsm' | 'btree'>('lsm', ['lsm', 'btree'], 'a log-structured merge-tree or a B+ tree'),
-    rate: count(200, { min: 1, max: 2_000, doc: 'operations a second' }),
+    engine: choice<'lsm' | 'btree'>('lsm', ['lsm', 'btree'], 'storage engine: LSM tree or B+ tree'),
+    rate: count(200, { min: 1, max: 2_000, doc: 'operations per second' }),
   },
   duration: s(12),
   recovery: s(3),
@@ -19,17 +20,20 @@ const design = sharing({
 });
 
 export default [
-  // The log is synced every 200 ms, and nobody waits for that: the last answers before the crash were promises.
+  // The log is synced every 200 ms and responses do not wait for it, so the last writes acknowledged before the crash
+  // are lost.
   design({
     name: 'early-answer',
-    question: 'Does a database that answers before its log is on disk keep what it has acknowledged?',
+    title: 'Acknowledging before fsync',
+    question: 'Do acknowledged writes survive a power failure when the database responds before its WAL is on disk?',
     with: { fsync: 'interval' },
     expect: violates('linearizable register'),
   }),
-  // An answer waits for the log. Writes that come while the disk is busy share its next sync.
+  // Each response waits for the fsync. Writes that arrive while the disk is busy share the next one.
   design({
     name: 'early-answer-awaited',
-    question: 'Does a database keep what it has acknowledged when each answer waits for the log to be on disk?',
+    title: 'Group commit',
+    question: 'Do acknowledged writes survive a power failure when each response waits for the WAL to reach the disk?',
     with: { fsync: 'group' },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A burst of requests falls on the edge between two windows of a rate limit. */
+/** A burst of requests straddles the boundary between two windows of a rate limiter. */
 import { choice, count, holds, ms, s, span, trafficSpike, violates } from '../sim/index.ts';
 import {
   burstAndRate,
@@ -22,11 +22,12 @@ import { sharing } from './worlds/sharing.ts';
 type Policy = LimiterPolicy<unknown>;
 
 const design = sharing({
+  tags: ['rate limiting', 'rate limiter', 'fixed window', 'sliding window', 'burst'],
   seed: 'edge-burst',
   params: {
-    limit: count(100, { min: 1, max: 1_000, doc: 'requests that a tenant may make in a second' }),
-    rate: count(60, { min: 1, max: 500, doc: 'requests a second that it makes' }),
-    spikeFor: span('800ms', 'how long it makes twenty times as many'),
+    limit: count(100, { min: 1, max: 1_000, doc: 'requests per second that a tenant is allowed' }),
+    rate: count(60, { min: 1, max: 500, doc: 'requests per second that the tenant sends' }),
+    spikeFor: span('800ms', 'how long the tenant sends 20 times as many'),
   },
   duration: s(15),
   recovery: s(2),
@@ -49,11 +50,12 @@ const SLIDING = {
 };
 
 export default [
-  // A fixed window counter lets its limit through at the end of one window and again at the beginning of the next: a burst across the edge
-  // gets nearly twice the limit within half a second.
+  // A fixed window counter admits its full limit at the end of one window and again at the start of the next, so a
+  // burst across the boundary gets nearly twice the limit within half a second.
   design({
     name: 'edge-burst',
-    question: 'Does a limit of so many requests a second hold when a burst falls on the edge between two windows?',
+    title: 'Fixed window rate limiter',
+    question: 'Does a fixed window enforce a per-second limit when a burst straddles the boundary between two windows?',
     with: ({ limit }) => ({ policy: fixedWindow({ limit }) as Policy }),
     checks: (built) => {
       const { limit } = built.params;
@@ -61,16 +63,18 @@ export default [
     },
     expect: violates(['the limit holds in any second', GATE_KEEPS]),
   }),
-  // The log keeps the limit in every second; the counter, with two numbers instead of a hundred instants, promises what a token bucket does:
-  // the limit at once, and the rest no faster than the limit's rate.
+  // The sliding window log enforces the limit in every second. The sliding window counter stores two numbers instead of
+  // a hundred timestamps and gives the guarantee of a token bucket: a burst up to the limit, then no more than the
+  // limit's rate.
   design({
     name: 'edge-burst-sliding',
-    question: 'Does a limit of so many requests a second hold under the same burst when the window slides?',
+    title: 'Sliding window rate limiter',
+    question: 'Does a sliding window enforce a per-second limit under the same burst?',
     params: {
       policy: choice<keyof typeof SLIDING>(
         'sliding-window-log',
         ['sliding-window-log', 'sliding-window-counter'],
-        'how requests are counted',
+        'rate limiting algorithm',
       ),
     },
     with: ({ limit, policy }) => ({ policy: SLIDING[policy](limit), afterCrash: 'wait' }),

@@ -1,4 +1,4 @@
-/** Somebody counts requests by customer, and each customer is one series more in the memory of whoever watches. */
+/** A per-customer label causes a cardinality explosion that exhausts the monitor's memory. */
 import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
 import {
   requestMix,
@@ -25,11 +25,12 @@ groups:
 `;
 
 const design = sharing({
+  tags: ['observability', 'monitoring', 'metrics', 'cardinality', 'Prometheus', 'alerting'],
   seed: 'endless-label',
   params: {
-    rate: count(300, { min: 1, max: 2_000, doc: 'requests a second' }),
-    customers: count(5_000, { min: 1, max: 100_000, doc: 'values that the label can have' }),
-    memory: count(1_000, { min: 50, max: 100_000, doc: 'series that fit into the memory of the monitor' }),
+    rate: count(300, { min: 1, max: 2_000, doc: 'requests per second' }),
+    customers: count(5_000, { min: 1, max: 100_000, doc: 'number of distinct label values' }),
+    memory: count(1_000, { min: 50, max: 100_000, doc: "number of time series that fit in the monitor's memory" }),
   },
   duration: s(14),
   recovery: s(1),
@@ -47,7 +48,7 @@ const design = sharing({
   faults: () => [crash({ node: 'shop', at: s(8), for: s(3) })],
   checks: ({ watch }) => [
     noticed(watch),
-    sometimes('customers get no answer', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
+    sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
       roles: ['client'],
     }),
   ],
@@ -55,16 +56,18 @@ const design = sharing({
 });
 
 export default [
-  // All goes well until the thousandth customer comes. Nobody watches whoever watches.
+  // The monitor runs out of memory at about the thousandth customer, and nothing monitors the monitor.
   design({
     name: 'endless-label',
-    question: 'Is anybody woken by an outage when each customer has a series of his own?',
+    title: 'Cardinality explosion',
+    question: 'Does an outage trigger an alert when a per-customer label creates one time series for each customer?',
     with: {},
     expect: violates(NOTICED),
   }),
   design({
     name: 'endless-label-dropped',
-    question: 'Is somebody woken when the monitor keeps no series with that label?',
+    title: 'High-cardinality label dropped',
+    question: 'Does an outage trigger an alert when the monitor drops the series with the per-customer label?',
     with: { drops: ['key'] },
     expect: holds(),
   }),

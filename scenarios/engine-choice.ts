@@ -1,5 +1,5 @@
-/** One workload, one crash, and either of two storage engines: what each costs is in the figures of the store. */
-import { choice, ConfigError, constant, count, crash, defineScenario, holds, ms, number, s, us } from '../sim/index.ts';
+/** Runs one workload and one crash on either of two storage engines. The store's metrics show the costs of each. */
+import { choice, ConfigError, constant, count, crash, holds, ms, number, s, us } from '../sim/index.ts';
 import { btree, lsm, type Compaction, type EngineState, type StorageEngine } from '../models/index.ts';
 import {
   keyedOperations,
@@ -8,14 +8,15 @@ import {
   storeAndClients,
   type ScannedOperations,
 } from './worlds/one-disk.ts';
+import { bundledScenario } from './worlds/sharing.ts';
 
-/** Rows of a page, and of what is read from a table together. */
+/** The number of rows in a B+ tree page, and in a block of an LSM table. */
 const PAGE = 32;
-/** Rows that either engine has memory for. */
+/** The number of rows that either engine can hold in memory. */
 const MEMORY = 3_200;
-/** Of a memory table; there can be two of them. */
+/** The number of rows in a memtable. There can be two memtables at a time. */
 const TABLE = 400;
-/** Rows of 1 kB on a disk that writes 100 MB a second. */
+/** The time to write a 1 kB row to a disk that writes 100 MB per second. */
 const ROW_TIME = us(10);
 
 const engineFrom = (engine: 'lsm' | 'btree', compaction: Compaction): StorageEngine<EngineState> =>
@@ -34,9 +35,14 @@ interface Mix {
   readonly keys: number;
 }
 
-/** What is neither a read nor a scan is a write. */
+/** Creates the operation mix. Operations that are neither reads nor scans are writes. */
 function operationsOf({ reads, scans, keys }: Mix): ScannedOperations {
-  if (reads + scans > 1) throw new ConfigError('reads', reads, `a share from 0 to ${1 - scans}, what scans leave`);
+  if (reads + scans > 1)
+    throw new ConfigError(
+      'reads',
+      reads,
+      `a fraction from 0 to ${1 - scans}, so that reads and scans add up to at most 1`,
+    );
   const readShare = scans === 1 ? 0 : Math.min(1, reads / (1 - scans));
   const { operation, outcome } = keyedOperations({ keys, readShare });
   return {
@@ -49,21 +55,23 @@ function operationsOf({ reads, scans, keys }: Mix): ScannedOperations {
   };
 }
 
-export default defineScenario({
+export default bundledScenario({
   name: 'engine-choice',
-  question: 'Which storage engine is the right one for my mix of reads and writes?',
+  title: 'LSM tree or B+ tree',
+  question: 'Which storage engine performs better for a given mix of reads, scans and writes?',
+  tags: ['storage engines', 'LSM tree', 'B-tree', 'compaction', 'write amplification', 'read amplification'],
   seed: 'engine',
   params: {
-    engine: choice<'lsm' | 'btree'>('lsm', ['lsm', 'btree'], 'a log-structured merge-tree or a B+ tree'),
+    engine: choice<'lsm' | 'btree'>('lsm', ['lsm', 'btree'], 'storage engine: LSM tree or B+ tree'),
     compaction: choice<Compaction>(
       'levelled',
       ['levelled', 'tiered', 'lazy-levelled', 'universal'],
-      'how lsm merges its tables',
+      'compaction strategy of the LSM tree',
     ),
-    reads: number(0.5, { min: 0, max: 1, doc: 'share of operations that read one key' }),
-    scans: number(0, { min: 0, max: 1, doc: 'share that read 20 neighbours; the others write' }),
-    keys: count(10_000, { min: 1, max: 50_000, doc: 'keys; there is memory for 3,200' }),
-    rate: count(1_000, { min: 1, max: 20_000, doc: 'operations a second' }),
+    reads: number(0.5, { min: 0, max: 1, doc: 'fraction of operations that read one key' }),
+    scans: number(0, { min: 0, max: 1, doc: 'fraction of operations that scan 20 adjacent keys; the rest are writes' }),
+    keys: count(10_000, { min: 1, max: 50_000, doc: 'number of keys; 3,200 fit in memory' }),
+    rate: count(1_000, { min: 1, max: 20_000, doc: 'operations per second' }),
   },
   duration: s(20),
   recovery: s(3),
@@ -77,7 +85,7 @@ export default defineScenario({
         engine: engineFrom(engine, compaction),
         service: constant(us(20)),
         readTime: us(100),
-        // A page is written whole.
+        // A B+ tree always writes a whole page.
         rowTime: engine === 'btree' ? PAGE * ROW_TIME : ROW_TIME,
       },
       operations: operationsOf(params),

@@ -1,4 +1,4 @@
-/** A shop captures a card payment when the goods are packed, and by then the authorisation has expired. */
+/** A shop captures a card payment after packing the goods, but by then the authorisation has expired. */
 import { crash, holds, ms, s, violates } from '../sim/index.ts';
 import {
   cardShop,
@@ -11,10 +11,11 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['APIs and payments', 'card payment', 'authorisation', 'capture', 'reconciliation'],
   seed: 'expired-hold',
   duration: s(14),
   recovery: s(2),
-  // A second and a half stand for the week that a hold lasts.
+  // A hold lasts 1.5 s here, instead of the usual week.
   build: ({ world, duration }, own: Pick<CardShopOptions, 'soldWhen'>) =>
     cardShop({ world, duration, rate: 14, capturesAfter: ms(700), holdFor: s(1.5), ...own }),
   faults: ({ merchant }) => [crash({ node: merchant, at: s(3), for: s(1.5) })],
@@ -23,16 +24,18 @@ const design = sharing({
 });
 
 export default [
-  // The sale is in the books, and its money never comes.
+  // The sale is recorded, but the money never arrives.
   design({
     name: 'expired-hold',
-    question: 'Is each sale paid for when the shop takes an authorisation for money?',
+    title: 'Expired card authorisation',
+    question: 'Is every sale paid for when the shop treats an authorisation as a completed payment?',
     with: { soldWhen: 'authorised' },
     expect: violates(ONE_SALE, { also: [SETTLED] }),
   }),
   design({
     name: 'expired-hold-heeded',
-    question: 'Is each sale paid for when an order whose capture is refused is turned away?',
+    title: 'Sale confirmed only after capture',
+    question: 'Is every sale paid for when the shop rejects an order whose capture is declined?',
     with: { soldWhen: 'captured' },
     expect: holds(),
   }),

@@ -1,20 +1,22 @@
-/** Two regions at sixty per cent each, and one of them has to do it all. */
+/** Two regions each run at 60 % utilisation, and one of them must take over all traffic. */
 import { latencySlo, count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const SERVED = 'four requests of five are answered in time';
+const SERVED = '80 % of requests meet the latency SLO';
 
 const design = sharing({
+  tags: ['disaster recovery', 'multi-region', 'failover', 'load shedding', 'capacity planning', 'SLO'],
   seed: 'failover-overload',
-  params: { rate: count(120, { min: 1, max: 1_000, doc: 'requests a second; two workers can do 100' }) },
+  params: { rate: count(120, { min: 1, max: 1_000, doc: 'requests per second; two workers can handle 100' }) },
   duration: s(16),
   recovery: false,
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'workers' | 'queue' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(9) })],
   checks: (built) => [latencySlo({ within: ms(300), share: 0.8, name: SERVED }), somebodyMoves(built)],
-  // One region goes, once. Two workers serve five requests of six at best: over a longer outage, chance decides whether it is four of five.
+  // One region fails, once. Two workers can serve at most five requests in six, so in a longer outage chance decides
+  // whether they reach 80 %.
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
@@ -27,23 +29,29 @@ const design = sharing({
 });
 
 export default [
-  // Everybody moves to the region that is left, waits there behind everybody else, gives up, and comes again.
+  // All clients move to the remaining region, queue there, time out and retry.
   design({
     name: 'failover-overload',
-    question: 'One of two regions at 60 % is lost: what do users get when the other one takes all that come?',
+    title: 'Failover overloads the remaining region',
+    question:
+      'Is the latency SLO met when one of two regions at 60 % utilisation fails and the other accepts all traffic?',
     with: { workers: 2 },
     expect: violates(SERVED),
   }),
-  // Somebody is refused, and the others are served. There is no room for moving twice: a region that comes and goes stays out.
+  // Some requests are rejected so that the rest are served. There is no capacity for a second migration, so a flapping
+  // region stays out of rotation.
   design({
     name: 'failover-overload-shedding',
-    question: 'One of two regions at 60 % is lost: how many are served when the other one refuses what it cannot do?',
+    title: 'Regional failover with load shedding',
+    question:
+      'Is the latency SLO met when one of two regions at 60 % utilisation fails and the other sheds excess load?',
     with: { workers: 2, queue: 12, up: 8 },
     expect: holds(),
   }),
   design({
     name: 'failover-overload-headroom',
-    question: 'One of two regions is lost: is everybody served when each has room for all?',
+    title: 'Regional failover with spare capacity',
+    question: 'Is the latency SLO met when one of two regions fails and each has capacity for all traffic?',
     with: { workers: 4 },
     expect: holds(),
   }),

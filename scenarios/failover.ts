@@ -1,4 +1,4 @@
-/** The primary crashes when the replica that is first in line has heard nothing for a second. */
+/** The primary crashes while the first replica in the failover order lags by one second. */
 import { choice, holds, s, span, violates } from '../sim/index.ts';
 import {
   cutThenCrash,
@@ -10,6 +10,14 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'replication',
+    'failover',
+    'replication lag',
+    'asynchronous replication',
+    'semi-synchronous replication',
+    'RPO',
+  ],
   seed: 'failover-behind',
   params: { faultFor: span('3s', 'how long the primary is down') },
   duration: s(10),
@@ -22,32 +30,35 @@ const design = sharing({
 });
 
 export default [
-  // The primary acknowledges what only its own disk has. The operator promotes the replica that is first in line, and what it had not got
-  // yet is cut off when the old primary returns.
+  // The primary acknowledges writes that are only on its own disk. The operator promotes the first replica in the
+  // failover order, and the writes that it had not received are truncated when the old primary rejoins.
   design({
     name: 'failover-behind',
-    question: 'Do acknowledged writes survive failover to the first replica in line when replication is asynchronous?',
+    title: 'Failover to a lagging replica',
+    question: 'Do acknowledged writes survive failover to a lagging replica when replication is asynchronous?',
     params: {
       lostTail: choice<'cut' | 'fetch'>(
         'cut',
         ['cut', 'fetch'],
-        'what becomes of what the old primary alone has, when it is back',
+        "whether the old primary's unreplicated writes are truncated or fetched when it rejoins",
       ),
     },
     with: ({ lostTail }) => ({ replication: 'async', choose: 'rank', answers: 1, lostTail }),
-    // Fetched, it comes back late: until then nobody can read it.
+    // Fetched writes are not lost, but they are unreadable until the old primary rejoins.
     expect: ({ lostTail }) =>
       violates([
         ...(lostTail === 'cut' ? ['no acknowledged write is lost'] : []),
         'a new primary has all that was acknowledged',
       ]),
   }),
-  // A write is acknowledged once a replica has it on disk as well, and the operator fences two of three nodes before it promotes the one
-  // whose log is longer: it has every acknowledged write. Not claimed: linearizable reads. A primary that is cut off answers reads until it
-  // hears of its successor.
+  // A write is acknowledged once a replica also has it on disk. The operator fences two of the three nodes and promotes
+  // the one with the longer log, which has every acknowledged write. Reads are not guaranteed to be linearizable: an
+  // isolated primary serves reads until it learns of its successor.
   design({
     name: 'failover-freshest',
-    question: 'Do acknowledged writes survive failover to the freshest replica when replication is semi-synchronous?',
+    title: 'Failover with semi-synchronous replication',
+    question:
+      'Do acknowledged writes survive failover to the most up-to-date replica when replication is semi-synchronous?',
     with: { replication: 'semi-sync' },
     expect: holds(),
   }),

@@ -1,15 +1,15 @@
-/** A health checker cannot reach a region that everybody else can. */
+/** A health checker cannot reach a region that all clients can reach. */
 import { count, holds, ms, partitionPartial, s, sometimes, violates } from '../sim/index.ts';
 import type { Check, RunView, Witness } from '../sim/index.ts';
 import type { NameServerState } from '../models/index.ts';
 import { globalService, type GlobalService } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const TAKEN_OUT = 'no region is taken out that serves';
+const TAKEN_OUT = 'no healthy region is taken out of rotation';
 
 /**
- * A region serves that has answered somebody just now, and also between the three checks that take it out, of which the first began 550 ms ago.
- * One that was away for all three is rightly taken out, even if it is back by then.
+ * A region counts as healthy if it served a request just now, and also during the three failed health checks, the first
+ * of which began 550 ms ago. A region that was down for all three is correctly removed, even if it has since recovered.
  */
 const WINDOWS = [
   [ms(540), ms(300)],
@@ -25,7 +25,7 @@ const staysIn = ({ names, sites }: GlobalService): Check => {
   return {
     name: TAKEN_OUT,
     kind: 'always',
-    promise: 'a region that answers users is not found unhealthy',
+    promise: 'a region that serves users is not marked unhealthy',
     watches: () => [names.id],
     begin(view) {
       const out = new Set<string>();
@@ -38,13 +38,18 @@ const staysIn = ({ names, sites }: GlobalService): Check => {
             else if (!out.has(id)) {
               out.add(id);
               if (!serves(view, id)) continue;
-              witness ??= { sentence: `${id} is taken out, and serves`, at: view.now, operations: [], nodes: [id] };
+              witness ??= {
+                sentence: `${id} was taken out of rotation while it was serving requests`,
+                at: view.now,
+                operations: [],
+                nodes: [id],
+              };
             }
           }
         },
         finish: () =>
           witness === undefined
-            ? { ...base, status: 'held', message: 'every region that was taken out had stopped to serve' }
+            ? { ...base, status: 'held', message: 'every region that was taken out of rotation had stopped serving' }
             : { ...base, status: 'violated', message: witness.sentence, witness },
       };
     },
@@ -54,21 +59,22 @@ const staysIn = ({ names, sites }: GlobalService): Check => {
 const checks = (built: GlobalService): readonly Check[] => [
   staysIn(built),
   sometimes(
-    'a check fails',
+    'a health check fails',
     ({ metrics }) => built.checkers.some(({ id }) => metrics.counter(id, 'failures').value > 0),
     { roles: ['checker'] },
   ),
 ];
 
 const design = sharing({
+  tags: ['disaster recovery', 'multi-region', 'health check', 'DNS failover', 'false positive', 'network partition'],
   seed: 'false-outage',
-  params: { rate: count(60, { min: 1, max: 500, doc: 'requests a second' }) },
+  params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(12),
   build: ({ world, params, duration }, own: { checkers: number }) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [partitionPartial({ at: s(2), for: s(3), pairs: [['k1', 'east']] })],
   checks,
-  // Regions and checkers are cut off, in any combination; where there are five checkers, no fault aims at the last one.
+  // Regions and checkers are partitioned in any combination. With five checkers, no fault targets the last one.
   nemesis: {
     profiles: ['partitions', 'mixed'],
     limits: ({ checkers }) => ({
@@ -82,14 +88,16 @@ const design = sharing({
 export default [
   design({
     name: 'false-outage',
-    question: 'The only health checker is cut off from a region that serves: what becomes of the region?',
+    title: 'False outage from a single health checker',
+    question: 'Is a healthy region taken out of rotation when the only health checker cannot reach it?',
     with: { checkers: 1 },
     expect: violates(TAKEN_OUT),
   }),
   design({
     name: 'false-outage-many-checkers',
+    title: 'Health checks from five locations',
     question:
-      'One health checker of five is cut off from a region: does it stay in when one that reaches it is enough?',
+      'Does a region stay in rotation when one of five health checkers cannot reach it and one success is enough?',
     with: { checkers: 5 },
     expect: holds(),
   }),

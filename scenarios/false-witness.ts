@@ -1,4 +1,4 @@
-/** A member that hears nobody for a while, though it is heard, takes the whole group for dead. */
+/** A member that temporarily receives no messages, although it can still send, declares the whole group dead. */
 import { holds, s, violates } from '../sim/index.ts';
 import {
   gossipGroup,
@@ -10,6 +10,7 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['consensus and coordination', 'failure detector', 'gossip', 'membership', 'heartbeat', 'false positive'],
   seed: 'false-witness',
   params: gossipGroupParams,
   duration: s(14),
@@ -22,18 +23,22 @@ const design = sharing({
 });
 
 export default [
-  // Each member believes its own eyes. n1 would act as if it were alone, while all the others hear each other.
+  // Each member trusts its own failure detector. n1 acts as if it were alone, while the others can all reach each
+  // other.
   design({
     name: 'false-witness',
-    question: 'Whom does a member take for dead that hears nobody for a while, when it needs no second witness?',
+    title: 'Gossip failure detection without confirmation',
+    question:
+      'Does a member that temporarily receives no messages declare live nodes dead when it needs no confirmation?',
     with: { witnesses: 1 },
-    expect: violates('no live node is declared dead that only one other misses'),
+    expect: violates('no live node is declared dead on the evidence of one member'),
   }),
-  // A second member must miss whom n1 misses, and none does: n1 suspects everybody and declares nobody dead. n4, which really crashes, is
-  // missed by all and declared dead.
+  // A second member must confirm each suspicion, and none does, so n1 suspects all members but declares none dead. All
+  // members miss n4, which really crashes, and declare it dead.
   design({
     name: 'false-witness-second',
-    question: 'Does a second witness keep a member that hears nobody from taking the group for dead?',
+    title: 'Gossip failure detection with confirmation',
+    question: 'Does requiring a second witness stop a member that receives no messages from declaring the group dead?',
     with: { witnesses: 2 },
     expect: holds(),
   }),

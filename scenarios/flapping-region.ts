@@ -1,24 +1,25 @@
-/** A region comes back and goes again, and everybody follows it each time. */
+/** A region repeatedly fails and recovers, and traffic returns to it each time. */
 import { latencySlo, choice, count, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const SERVED = 'nine requests of ten are answered in time';
+const SERVED = '90 % of requests meet the latency SLO';
 
-/** Longer than a region that comes and goes is there at a time. */
+/** This is longer than the flapping region stays up at a time. */
 const QUIET = { quiet: s(6) } as const;
 const MANY_CHECKS = 30;
 
 const design = sharing({
+  tags: ['disaster recovery', 'multi-region', 'flapping', 'failback', 'hysteresis', 'health check'],
   seed: 'flapping-region',
-  params: { rate: count(60, { min: 1, max: 500, doc: 'requests a second' }) },
+  params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(20),
   recovery: false,
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'failBack' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, connectedFor: ms(500), ...own }),
   faults: () => [crashLoop({ node: 'east', at: s(3), for: s(12), every: ms(2_400), down: ms(1_000) })],
   checks: (built) => [latencySlo({ within: ms(300), share: 0.9, name: SERVED }), somebodyMoves(built)],
-  // One region comes and goes, or only goes.
+  // One region flaps or crashes.
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
@@ -30,22 +31,25 @@ const design = sharing({
 });
 
 export default [
-  // Each time it has answered three checks everybody goes back, and finds out by failing that it is gone.
+  // After three successful health checks all clients return to the region, and their requests fail when it goes down
+  // again.
   design({
     name: 'flapping-region',
-    question: 'A region comes back and goes again: what do users get who are sent there each time it is well?',
+    title: 'Flapping region',
+    question: 'Is the latency SLO met when traffic fails back to a flapping region as soon as it looks healthy?',
     with: {},
     expect: violates(SERVED),
   }),
   design({
     name: 'flapping-region-hysteresis',
+    title: 'Failback with hysteresis',
     question:
-      'A region comes back and goes again: are users spared who are sent there only when it has been well for a while?',
+      'Is the latency SLO met when traffic fails back to a flapping region only after it has been stable for a while?',
     params: {
       by: choice<'quiet' | 'checks'>(
         'quiet',
         ['quiet', 'checks'],
-        'the name server waits, or checkers want to see it well more often than they want to see it ill',
+        'quiet: the name server delays failback; checks: recovery needs more health checks than failure does',
       ),
     },
     with: ({ by }) => (by === 'quiet' ? { failBack: QUIET } : { up: MANY_CHECKS }),

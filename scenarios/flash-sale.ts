@@ -1,4 +1,4 @@
-/** Fifty times as many people as usual want the same article within a second. */
+/** A flash sale: within a second, demand for one product rises to 50 times the normal rate. */
 import {
   always,
   count,
@@ -28,9 +28,9 @@ import {
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const NO_OVERSELL = 'we never sell what we do not have';
-const PAID_ONCE = 'nobody pays twice, and nobody pays for nothing';
-/** Orders end so long before the run that each can come to its end. */
+const NO_OVERSELL = 'stock is never oversold';
+const PAID_ONCE = 'each successful order is paid exactly once';
+/** Orders stop this long before the end of the run, so that every order can complete. */
 const LAST_ORDER = s(6);
 
 interface Sale extends FlashSaleShop {
@@ -57,7 +57,7 @@ function sale({ world, duration, params }: World, own: Omit<FlashSaleShopOptions
     ...requestMix({ does: true, people: 1_000 }),
     target: shop.gate,
     workload: openLoop({ rate, until }),
-    // Nobody looks for longer at a page that does not answer: one clicks again.
+    // A buyer waits this long for a response before clicking again.
     deadline: ms(1_500),
     retry: fullJitter({ attempts: 8, base: ms(200), cap: s(1) }),
   });
@@ -65,7 +65,7 @@ function sale({ world, duration, params }: World, own: Omit<FlashSaleShopOptions
   return { ...shop, crowd, pieces };
 }
 
-/** Some answers are lost on the way, as they are when half the town is on the phone. */
+/** Injects the traffic spike, and the packet loss of a congested network. */
 const everybodyComes = ({ crowd, gate }: Sale): Fault[] => [
   trafficSpike({ nodes: crowd, factor: 50, at: s(2), for: s(1) }),
   loss({ from: gate, to: crowd, at: s(1), for: s(3), probability: 0.1 }),
@@ -73,7 +73,7 @@ const everybodyComes = ({ crowd, gate }: Sale): Fault[] => [
 
 const stockOf = (view: RunView, built: Sale): WarehouseState | undefined => view.state(built.warehouse);
 
-/** Whose order it is, also where a second click is a second one. */
+/** Returns the original order, even if a second click created another one. */
 const customerOf = (order: string): string => order.replace(/#.*/, '');
 
 const paidOrders = (view: RunView, { cards }: Sale): readonly string[] | undefined => {
@@ -84,7 +84,7 @@ const paidOrders = (view: RunView, { cards }: Sale): readonly string[] | undefin
 const checks = (built: Sale): readonly Check[] => [
   always(NO_OVERSELL, (view) => (stockOf(view, built)?.sold.size ?? 0) <= built.pieces, { roles: ['warehouse'] }),
   always(
-    'every piece is on the shelf, set aside, or sold',
+    'every item is available, reserved or sold',
     (view) => {
       const state = stockOf(view, built);
       return state === undefined || state.free + state.reserved.size + state.sold.size === built.pieces;
@@ -97,7 +97,7 @@ const checks = (built: Sale): readonly Check[] => [
     effects: (view) => paidOrders(view, built)?.map(customerOf),
   }),
   eachHasOne({
-    name: 'who has paid gets a parcel, and nobody else',
+    name: 'each payment has exactly one parcel',
     cause: 'payment',
     effect: 'parcel',
     causes: (view) => paidOrders(view, built),
@@ -107,22 +107,27 @@ const checks = (built: Sale): readonly Check[] => [
     },
   }),
   eachHasOne({
-    name: 'money in the till is goods out of the door',
+    name: 'each payment has exactly one sold item',
     cause: 'payment',
-    effect: 'sold piece',
+    effect: 'sold item',
     causes: (view) => paidOrders(view, built),
     effects: (view) => stockOf(view, built)?.sold,
   }),
-  sometimes('somebody buys', ({ operations }) => operations.some(({ f, outcome }) => f === 'do' && outcome === 'ok'), {
-    roles: ['client'],
-  }),
+  sometimes(
+    'a purchase succeeds',
+    ({ operations }) => operations.some(({ f, outcome }) => f === 'do' && outcome === 'ok'),
+    {
+      roles: ['client'],
+    },
+  ),
 ];
 
 const design = sharing({
+  tags: ['applications', 'e-commerce', 'traffic spike', 'inventory', 'overselling', 'waiting room', 'idempotency key'],
   seed: 'flash-sale',
   params: {
-    rate: count(10, { min: 1, max: 1_000, doc: 'orders a second, on other days' }),
-    pieces: count(300, { min: 1, max: 10_000, doc: 'what there is to sell' }),
+    rate: count(10, { min: 1, max: 1_000, doc: 'orders per second before the sale' }),
+    pieces: count(300, { min: 1, max: 10_000, doc: 'number of items in stock' }),
   },
   duration: s(12),
   recovery: false,
@@ -151,24 +156,28 @@ const design = sharing({
 });
 
 export default [
-  // The number on the page was right a second ago. Hundreds have bought since.
+  // The stock level on the page is a second old, and hundreds of customers have bought since then.
   design({
     name: 'flash-sale',
-    question: 'Does a shop sell more than it has when its till believes the stock that its pages show?',
+    title: 'Flash sale with cached stock levels',
+    question: 'Does a shop oversell when checkout trusts the cached stock level shown on its pages?',
     with: { stock: 'as-shown' },
     expect: violates(NO_OVERSELL),
   }),
-  // Who waits for his turn clicks again, and the shop takes it for one more order.
+  // A waiting customer clicks again, and the shop treats the click as a new order.
   design({
     name: 'flash-sale-clicked-again',
-    question: 'Who clicks again while the shop is slow: does he pay twice?',
+    title: 'Flash sale with duplicate orders',
+    question: 'Do customers pay twice when they click again while the shop is slow?',
     with: { oneOrder: 'request' },
     expect: violates(PAID_ONCE),
   }),
-  // Pages may be out of date, the till may not: it sets a piece aside, under the order's own name, before it takes the money.
+  // Pages may be stale, but checkout is not: it reserves an item under the order's idempotency key before it takes the
+  // payment.
   design({
     name: 'flash-sale-reserved',
-    question: 'Does a shop with reservations and a waiting room get through a sale with its books in order?',
+    title: 'Flash sale with reservations and a waiting room',
+    question: 'Do stock, payments and shipments stay consistent in a flash sale with reservations and a waiting room?',
     with: {},
     expect: holds(),
   }),

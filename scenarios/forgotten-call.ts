@@ -1,4 +1,4 @@
-/** A lift stops between two floors, on its way to somebody who waits. */
+/** A lift breaks down between floors on its way to a waiting passenger. */
 import { crash, fullJitter, holds, noAcknowledgedWriteLost, number, s, sometimes, violates } from '../sim/index.ts';
 import type { Check, Fault, Micros, RunView, WorldBuilder } from '../sim/index.ts';
 import {
@@ -15,7 +15,7 @@ import { sharing } from './worlds/sharing.ts';
 
 const NO_CALL_FORGOTTEN = 'no call is forgotten';
 const FLOORS = 10;
-/** After that nobody calls: what waits then is still in the queue when the run ends, or a lift has come. */
+/** Calls stop this long before the end of the run. By the end, each call has either been served or is still queued. */
 const LAST_CALL = s(15);
 
 interface World {
@@ -36,11 +36,11 @@ function building({ world, duration, params }: World, own: LiftDispatchOptions):
   return built;
 }
 
-/** One after the other, and then all over again. */
+/** Crashes each lift in turn, twice. */
 const liftsStop = ({ lifts }: LiftDispatch): Fault[] =>
   [...lifts, ...lifts].map((node, i) => crash({ node, at: s(20) + i * s(10), for: s(8) }));
 
-/** Calls that a lift has come to (or that were for no floor), and those that still wait for one. */
+/** Returns the calls that were served (or were for an invalid floor) and those that are still waiting. */
 function remembered(view: RunView, { calls }: LiftDispatch): readonly unknown[] | undefined {
   const queue = view.state<QueueState>(calls);
   if (queue === undefined) return undefined;
@@ -50,14 +50,19 @@ function remembered(view: RunView, { calls }: LiftDispatch): readonly unknown[] 
 
 const checks = (built: LiftDispatch): readonly Check[] => [
   noAcknowledgedWriteLost({ name: NO_CALL_FORGOTTEN, f: 'do', survivors: (view) => remembered(view, built) }),
-  sometimes('a lift comes', ({ operations }) => operations.some(({ f, outcome }) => f === 'stop' && outcome === 'ok'), {
-    roles: ['lift'],
-  }),
+  sometimes(
+    'a lift arrives',
+    ({ operations }) => operations.some(({ f, outcome }) => f === 'stop' && outcome === 'ok'),
+    {
+      roles: ['lift'],
+    },
+  ),
 ];
 
 const design = sharing({
+  tags: ['applications', 'lift', 'elevator', 'work queue', 'acknowledgement', 'at-least-once'],
   seed: 'forgotten-call',
-  params: { rate: number(0.5, { min: 0.01, max: 10, doc: 'calls a second' }) },
+  params: { rate: number(0.5, { min: 0.01, max: 10, doc: 'calls per second' }) },
   duration: s(120),
   recovery: false,
   build: building,
@@ -70,17 +75,19 @@ const design = sharing({
 });
 
 export default [
-  // It has taken the call, and the call went with it.
+  // The lift has removed the call from the queue, so the call is lost when the lift fails.
   design({
     name: 'forgotten-call',
-    question: 'A lift stops on its way: does another one come when a call is over as soon as a lift has taken it?',
+    title: 'Lift call acknowledged on assignment',
+    question: 'Does another lift come when the assigned one breaks down and the call was removed on assignment?',
     with: { answered: 'taken' },
     expect: violates(NO_CALL_FORGOTTEN),
   }),
-  // A lift that does not say any more that it is on its way has lost the call to the others.
+  // When a lift stops reporting that it is on its way, its call becomes available to the other lifts.
   design({
     name: 'forgotten-call-kept',
-    question: 'Does a lift come to each call that stays until one has been there?',
+    title: 'Lift call acknowledged on arrival',
+    question: 'Is every call served when it stays in the queue until a lift has arrived?',
     with: {},
     expect: holds(),
   }),

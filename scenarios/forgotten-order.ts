@@ -1,4 +1,4 @@
-/** Services of a shop react to each other's events. One dies with orders in its hands. */
+/** The services of a shop react to each other's events. One crashes while it is processing orders. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   choreographedShop,
@@ -12,10 +12,11 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['event-driven systems', 'choreography', 'saga', 'at-most-once', 'idempotency key'],
   seed: 'forgotten-order',
   params: {
-    rate: count(40, { min: 1, max: 1_000, doc: 'orders a second' }),
-    pieces: count(150, { min: 1, max: 10_000, doc: 'what there is to sell' }),
+    rate: count(40, { min: 1, max: 1_000, doc: 'orders per second' }),
+    pieces: count(150, { min: 1, max: 10_000, doc: 'number of items in stock' }),
   },
   duration: s(12),
   recovery: s(2),
@@ -27,18 +28,19 @@ const design = sharing({
 });
 
 export default [
-  // It has taken note of the event, and nobody tells it again.
+  // The service has already marked the event as processed, so the event is not redelivered.
   design({
     name: 'forgotten-order',
-    question: 'Does each order come to an end when services note an event before they act on it?',
+    title: 'Event marked as processed too early',
+    question: 'Does every order complete when services mark an event as processed before they act on it?',
     with: { remembers: 'first' },
     expect: violates(TOLD_ONCE, { also: [PAID_IS_SHIPPED] }),
   }),
-  // What was interrupted is done again, under the same name.
+  // Interrupted work is repeated with the same idempotency key.
   design({
     name: 'forgotten-order-taken-up',
-    question:
-      'Does each order end shipped or paid back when services act first, and everything they ask for has a name?',
+    title: 'Idempotent event handlers',
+    question: 'Is every order shipped or refunded when services act before marking an event, and use idempotency keys?',
     with: {},
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A message comes when nobody is waiting for one. */
+/** A message arrives between two long polls, when the client has no request open. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceOptions } from '../models/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
@@ -9,8 +9,9 @@ const POLLS = { by: 'long-polling', pollInterval: ms(20), hold: s(1), connectTim
 const COMES_AGAIN = { first: ms(200), most: s(1) } as const;
 
 const design = sharing({
+  tags: ['real-time messaging', 'long polling', 'WebSocket', 'cursor', 'reconnect'],
   seed: 'gap-between-polls',
-  params: { rate: count(10, { min: 1, max: 500, doc: 'messages a second' }) },
+  params: { rate: count(10, { min: 1, max: 500, doc: 'messages per second' }) },
   duration: s(18),
   recovery: s(4),
   build: ({ world, params, duration }, own: Omit<DeviceOptions, 'channel' | 'gateways'>) =>
@@ -24,7 +25,8 @@ const design = sharing({
     }),
   faults: () => [crash({ node: 'g1', at: s(4), for: s(1) })],
   checks: (built) => [heardByAll(built), somebodyHears(built)],
-  // A device that is cut off for good hears nothing: what is claimed is about gateways and the feed.
+  // The guarantee covers faults of the gateways and the feed. A permanently disconnected device cannot receive
+  // anything.
   nemesis: {
     profiles: ALL_THAT_HEALS,
     limits: {
@@ -36,23 +38,26 @@ const design = sharing({
 });
 
 export default [
-  // Whoever waits is told. Between an answer and the next question nobody waits.
+  // The gateway notifies only open polls, and none is open between one response and the next request.
   design({
     name: 'gap-between-polls',
-    question: 'Does a device hear of everything when it is told what comes while it waits?',
+    title: 'Long polling without a cursor',
+    question: 'Does a device miss messages when it receives only those that arrive while a long poll is open?',
     with: { ...POLLS, resumes: false },
     expect: violates(HEARD_BY_ALL),
   }),
   design({
     name: 'gap-between-polls-position',
-    question: 'Does a device hear of everything when it says with each question up to where it has heard?',
+    title: 'Long polling with a cursor',
+    question: 'Does a device receive every message when each poll carries the position of the last one received?',
     with: POLLS,
     expect: holds(),
   }),
   design({
     name: 'gap-between-polls-connection',
+    title: 'WebSocket that resumes from a cursor',
     question:
-      'Does a device hear of everything over one connection that goes on elsewhere, where the last one has ended?',
+      'Does a device receive every message over a WebSocket that resumes from its last position on another gateway?',
     with: { by: 'websocket', connectTimeout: s(1), silence: s(1) },
     expect: holds(),
   }),

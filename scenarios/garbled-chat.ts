@@ -1,12 +1,13 @@
-/** People chat while servers restart, phones come and go, and a clock is wrong. */
+/** Users chat while servers restart, phones disconnect and reconnect, and one clock is wrong. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import { chatChecks, IN_ORDER, NOTHING_LOST, NOTHING_TWICE, STAYS_READ, TICKS_ARE_TRUE } from './worlds/chat-checks.ts';
 import { chatGroup, chatGroupNemesis, muchHappens, type ChatGroupOptions } from './worlds/chat-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['real-time messaging', 'chat', 'ordering', 'deduplication', 'read receipts', 'clock skew'],
   seed: 'garbled-chat',
-  params: { rate: count(20, { min: 1, max: 500, doc: 'messages a second' }) },
+  params: { rate: count(20, { min: 1, max: 500, doc: 'messages per second' }) },
   duration: s(18),
   recovery: false,
   build: ({ world, params, duration }, own: Omit<ChatGroupOptions, 'world' | 'duration' | 'rate'>) =>
@@ -17,38 +18,45 @@ const design = sharing({
 });
 
 export default [
-  // The server stores it and dies before it answers. Whoever wrote it sends it again.
+  // The server stores a message and crashes before it responds, so the sender retries.
   design({
     name: 'garbled-chat',
-    question: 'Is anything shown twice when a chat takes a message that is sent again for another one?',
+    title: 'Chat without deduplication',
+    question: 'Is a message shown twice when the server treats a retry as a new message?',
     with: { repeats: 'new' },
     expect: violates(NOTHING_TWICE),
   }),
-  // A clock that is set back puts answers above their questions.
+  // When a clock steps back, replies are sorted before the messages that they reply to.
   design({
     name: 'garbled-chat-by-time',
-    question: 'Do answers stand below their questions when a chat is sorted by time?',
+    title: 'Chat ordered by timestamp',
+    question: 'Do replies always follow the original message when a chat is sorted by timestamp?',
     with: { sorts: 'time' },
     expect: violates(IN_ORDER),
   }),
-  // The laptop has been asleep, and says what was read on it an hour ago.
+  // A laptop wakes from sleep and reports a read position that is an hour old.
   design({
     name: 'garbled-chat-last-mark',
-    question: 'Does what was read stay read when the last device that says something is right?',
+    title: 'Chat read position with last write wins',
+    question: 'Do read messages stay read when the last device to report its read position wins?',
     with: { lateMarks: 'go-back' },
     expect: violates(STAYS_READ, { also: [TICKS_ARE_TRUE] }),
   }),
-  // Between a message and its delivery somebody leaves, and somebody else joins.
+  // One member leaves and another joins between the sending of a message and its delivery.
   design({
     name: 'garbled-chat-late-members',
-    question: 'Does everybody get what is said while he is in a chat when a message goes to whoever is there by then?',
+    title: 'Chat membership resolved at delivery',
+    question:
+      'Do the right members receive a message when recipients are determined at delivery instead of when it is sent?',
     with: { members: 'when-delivered' },
     expect: violates(NOTHING_LOST),
   }),
-  // Senders name messages, one store gives them their places, and everything else goes by name and place.
+  // Senders assign message IDs, one store assigns sequence numbers, and all other components rely on those two.
   design({
     name: 'garbled-chat-places',
-    question: 'Does everybody see everything once, and in one order, when each message has a name and a place?',
+    title: 'Chat with message IDs and sequence numbers',
+    question:
+      'Does every member see each message once and in the same order when messages have IDs and sequence numbers?',
     with: {},
     expect: holds(),
   }),

@@ -1,11 +1,12 @@
-/** Messages are lost, come twice, and overtake each other, where their order and completeness matter. */
+/** The network loses, duplicates and reorders the messages of a feed that must be complete and ordered. */
 import { holds, s, span, violates } from '../sim/index.ts';
 import { messagePipe, messagePipeChecks, messagePipeFaults, messagePipeNemesis } from './worlds/message-pipe.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['real-time messaging', 'UDP', 'TCP', 'packet loss', 'reordering', 'duplication'],
   seed: 'garbled-feed',
-  params: { faultFor: span('4s', 'how long the network misbehaves') },
+  params: { faultFor: span('4s', 'how long the network is faulty') },
   duration: s(12),
   recovery: false,
   build: ({ world, duration }, own: { transport: 'datagram' | 'stream' }) => messagePipe({ world, duration, ...own }),
@@ -15,22 +16,25 @@ const design = sharing({
 });
 
 export default [
-  // As long as the network behaves nobody notices; then the receiver, which takes each datagram for the next one, has a feed with holes and
-  // repetitions.
+  // This works while the network is healthy. During the fault, the receiver treats each datagram as the next message,
+  // so its feed has gaps and duplicates.
   design({
     name: 'garbled-feed',
-    question: 'What does an application receive that takes datagrams for a stream when the network loses and reorders?',
+    title: 'Datagrams treated as a stream',
+    question:
+      'Is a feed complete and in order when it is sent as datagrams over a network that loses and reorders them?',
     with: { transport: 'datagram' },
-    expect: violates('messages come in order, without gap or duplicate', {
+    expect: violates('messages arrive in order, without gaps or duplicates', {
       also: ['messages of one session are processed in order'],
     }),
   }),
-  // A stream sends again what is lost, drops what came twice and holds back what came too early; when the receiver has crashed its senders
-  // learn that from a reset and begin anew.
+  // A stream retransmits lost messages, drops duplicates and buffers early arrivals. If the receiver crashes, its
+  // senders get a reset and start a new session.
   design({
     name: 'garbled-feed-stream',
+    title: 'Reliable ordered stream',
     question:
-      'Does a stream deliver in order and without gaps whatever the network does, and say so when the peer is gone?',
+      'Does a stream deliver messages in order and without gaps on a faulty network, and report a crashed peer?',
     with: { transport: 'stream' },
     expect: holds(),
   }),

@@ -1,18 +1,18 @@
-/** Somebody has gone, and is shown as present. */
+/** A user who has disconnected is still shown as online. */
 import { count, crash, holds, hours, ms, s, violates, type Check } from '../sim/index.ts';
 import { connectionsOf, type ConnectionDirectoryState, type DeviceState } from '../models/index.ts';
 import { COMES_BACK } from './worlds/claims.ts';
 import { liveChannel, somebodyHears, type LiveChannel } from './worlds/live-channel.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const PRESENCE = 'the directory shows who is connected, and where';
+const PRESENCE = 'the presence directory matches the open connections';
 
 const presence = ({ devices, gateways }: LiveChannel): Check => {
   const base = { check: PRESENCE, kind: 'eventually' } as const;
   return {
     name: PRESENCE,
     kind: 'eventually',
-    promise: 'some time after the last change each device is known at its gateway, and nobody else is known',
+    promise: 'eventually the directory lists each connected device at its gateway, and no other device',
     begin: (view) => ({
       finish() {
         const directory = view.state<ConnectionDirectoryState>('directory');
@@ -23,7 +23,7 @@ const presence = ({ devices, gateways }: LiveChannel): Check => {
           const truth = device.isConnected ? (gateways[device.gateway]?.id ?? 'nowhere') : 'nowhere';
           const shown = connectionsOf(directory, id, view.now)[0]?.gateway.id ?? 'nowhere';
           if (shown === truth) continue;
-          const sentence = `${id} is connected to ${truth}, and is shown at ${shown}`;
+          const sentence = `${id} is connected to ${truth}, but the directory shows ${shown}`;
           return {
             ...base,
             status: 'violated',
@@ -31,15 +31,16 @@ const presence = ({ devices, gateways }: LiveChannel): Check => {
             witness: { sentence, at: view.end, operations: [] },
           };
         }
-        return { ...base, status: 'held', message: `${devices.length} devices are where they are shown, or away` };
+        return { ...base, status: 'held', message: `the directory is correct for all ${devices.length} devices` };
       },
     }),
   };
 };
 
 const design = sharing({
+  tags: ['real-time messaging', 'presence', 'heartbeat', 'TTL', 'WebSocket'],
   seed: 'ghost-online',
-  params: { devices: count(8, { min: 2, max: 500, doc: 'devices; every other one leaves after ten seconds' }) },
+  params: { devices: count(8, { min: 2, max: 500, doc: 'number of devices; half of them disconnect after 10 s' }) },
   duration: s(18),
   recovery: false,
   build: ({ world, params, duration }, own: { expires: number }) =>
@@ -67,17 +68,20 @@ const design = sharing({
 });
 
 export default [
-  // A gateway that has crashed says goodbye for nobody.
+  // A crashed gateway sends no disconnect events for its users.
   design({
     name: 'ghost-online',
-    question: 'A gateway crashes: who is still shown as present when each gateway says who comes and who goes?',
+    title: 'Stale presence after a gateway crash',
+    question:
+      'Are disconnected users still shown as online after a gateway crash, if presence relies on connect and disconnect events?',
     with: { expires: hours(24) },
     expect: violates(PRESENCE),
   }),
   design({
     name: 'ghost-online-expiring',
+    title: 'Presence with heartbeats and a TTL',
     question:
-      'A gateway crashes: is presence right again when gateways repeat whom they have, and what is not repeated is over?',
+      'Does presence become correct after a gateway crash when gateways refresh their entries and stale ones expire?',
     with: { expires: ms(1_500) },
     expect: holds(),
   }),

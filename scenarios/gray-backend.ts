@@ -1,6 +1,6 @@
 /**
- * One of five servers is twenty times slower, but answers every probe and fails no request. A gray failure (P. Huang et al., "Gray
- * failure: the Achilles' heel of cloud-scale systems", HotOS 2017).
+ * A gray failure: one of five servers is 20 times slower, but passes every health check and fails no request (P. Huang
+ * et al., "Gray failure: the Achilles' heel of cloud-scale systems", HotOS 2017).
  */
 import {
   ANSWERED_IN_TIME,
@@ -20,10 +20,19 @@ import { balancedService, latencyChecks, slowServerNemesis, type Policy } from '
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'load balancing',
+    'load balancer',
+    'gray failure',
+    'round robin',
+    'least connections',
+    'peak EWMA',
+    'power of two choices',
+  ],
   seed: 'gray-backend',
   params: {
-    rate: count(150, { min: 10, max: 1_000, doc: 'requests a second, of all clients together; a server can do 500' }),
-    factor: number(20, { min: 2, max: 100, doc: 'how much slower' }),
+    rate: count(150, { min: 10, max: 1_000, doc: 'total requests per second; one server can handle 500' }),
+    factor: number(20, { min: 2, max: 100, doc: 'slowdown factor' }),
     faultFor: span('4s', 'how long the server is slow'),
   },
   duration: s(11),
@@ -50,30 +59,33 @@ export default [
   // Round robin gives the slow server every fifth request.
   design({
     name: 'gray-backend',
+    title: 'Round robin with a slow server',
     question:
-      'One of five servers is twenty times slower, but healthy by every probe: what does round robin make of that?',
+      'Does round robin meet the latency SLO when one of five servers is 20 times slower but passes its health checks?',
     with: { policy: roundRobin() as Policy },
     expect: violates(ANSWERED_IN_TIME),
   }),
-  // Peak EWMA leaves the slow server at the first slow answer. Least connections, and the best of two, need no clock: what is slow has more
-  // requests in progress and gets fewer new ones.
+  // Peak EWMA avoids the slow server after its first slow response. Least connections and power of two choices need no
+  // timing: a slow server has more requests in flight, so it gets fewer new ones.
   design({
     name: 'gray-backend-avoided',
+    title: 'Load-aware balancing around a slow server',
     question:
-      'One of five servers is twenty times slower, but healthy by every probe: does a policy that looks keep answers quick?',
+      'Does a load-aware policy meet the latency SLO when one of five servers is 20 times slower but passes its health checks?',
     params: {
       policy: choice<keyof typeof POLICIES>(
         'peak-ewma',
         ['peak-ewma', 'least-connections', 'two-choices'],
-        'how the balancer chooses',
+        'load balancing policy',
       ),
     },
     with: ({ policy }) => ({ policy: POLICIES[policy]() }),
-    // Answers need not be late. Longer than this they take in one run of four without the fault, and always with it.
+    // No response has to miss the SLO here. A response over 70 ms always occurs with the fault, and in one run in four
+    // without it.
     checks: (built) => [
       ...latencyChecks(built).filter(({ kind }) => kind !== 'sometimes'),
       sometimes(
-        'an answer takes 70 ms',
+        'a response takes more than 70 ms',
         ({ metrics }) => built.clients.some(({ id }) => metrics.histogram(id, 'latency').max > ms(70)),
         { roles: ['client'] },
       ),

@@ -1,16 +1,17 @@
-/** The orchestrator loses power with orders under way. */
+/** A saga orchestrator loses power while orders are in progress. */
 import { count, holds, number, s, violates } from '../sim/index.ts';
 import { orderSaga, orderSagaChecks, orderSagaFaults, orderSagaNemesis, SAGAS_WHOLE } from './worlds/order-saga.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['event-driven systems', 'saga', 'orchestration', 'compensation', 'distributed transaction'],
   seed: 'half-done-saga',
   params: {
-    rate: number(50, { min: 1, max: 500, doc: 'orders a second' }),
-    stock: count(120, { min: 0, max: 10_000, doc: 'pieces in stock' }),
+    rate: number(50, { min: 1, max: 500, doc: 'orders per second' }),
+    stock: count(120, { min: 0, max: 10_000, doc: 'number of items in stock' }),
   },
   duration: s(9),
-  // The stock runs out: orders are refused from then on, whoever is up.
+  // Recovery is not required: once the stock runs out, orders are rejected even with all nodes up.
   recovery: false,
   build: ({ world, params, duration }, own: { log: 'none' | 'durable' }) =>
     orderSaga({ world, ...own, ...params, duration }),
@@ -20,18 +21,20 @@ const design = sharing({
 });
 
 export default [
-  // The orchestrator keeps its sagas in memory: customers have been charged for what nobody will ever ship, or give back the money for,
-  // because nobody knows of it any more.
+  // The orchestrator keeps its sagas in memory and loses them in the crash. Some customers have been charged for orders
+  // that will never be shipped or refunded.
   design({
     name: 'half-done-saga',
-    question: 'Is every order done or undone as a whole when the orchestrator loses power?',
+    title: 'Saga state kept in memory',
+    question: 'Is every saga completed or compensated when the orchestrator keeps its state in memory and loses power?',
     with: { log: 'none' },
     expect: violates(SAGAS_WHOLE),
   }),
-  // The orchestrator takes up every saga where it was.
+  // After the restart, the orchestrator resumes each saga from its log.
   design({
     name: 'half-done-saga-logged',
-    question: 'Does an orchestrator that keeps a log bring every order to its end?',
+    title: 'Saga with a durable log',
+    question: 'Is every saga completed or compensated when the orchestrator keeps a durable log?',
     with: { log: 'durable' },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A B+ tree splits a leaf, and the disk is full or power fails before all pages of the split are there. */
+/** A B+ tree splits a leaf, and the disk fills up or power fails before all affected pages are written. */
 import { choice, diskFull, holds, s, violates } from '../sim/index.ts';
 import { btree, type BtreeOptions } from '../models/index.ts';
 import { atEnd } from './worlds/at-end.ts';
@@ -9,31 +9,36 @@ import { powerFlickers, slowDisks } from './worlds/slow-disks.ts';
 const FOUND = 'a row that was stored is found';
 const DAMAGED: readonly unknown[] = ['page-damaged', 'storage-refused'];
 
-const storedIsFound = atEnd(FOUND, 'no read misses a stored row, and nobody meets a damaged tree', ({ operations }) => {
-  const stored = new Map(
-    operations
-      .filter(({ f, outcome }) => f === 'write' && outcome === 'ok')
-      .map(({ key, completedAt }) => [key, completedAt] as const)
-      .reverse(),
-  );
-  const missed = operations.find(
-    ({ f, key, outcome, output, error, invokedAt }) =>
-      DAMAGED.includes(error) ||
-      (f === 'read' && outcome === 'ok' && output === null && invokedAt > (stored.get(key) ?? Infinity)),
-  );
-  return (
-    missed && {
-      sentence: `the tree no longer leads to ${missed.key}: ${missed.error ?? 'a read found nothing'}`,
-      operations: [missed.id],
-    }
-  );
-});
+const storedIsFound = atEnd(
+  FOUND,
+  'no read misses a stored row, and no operation finds the tree corrupt',
+  ({ operations }) => {
+    const stored = new Map(
+      operations
+        .filter(({ f, outcome }) => f === 'write' && outcome === 'ok')
+        .map(({ key, completedAt }) => [key, completedAt] as const)
+        .reverse(),
+    );
+    const missed = operations.find(
+      ({ f, key, outcome, output, error, invokedAt }) =>
+        DAMAGED.includes(error) ||
+        (f === 'read' && outcome === 'ok' && output === null && invokedAt > (stored.get(key) ?? Infinity)),
+    );
+    return (
+      missed && {
+        sentence: `the tree no longer leads to ${missed.key}: ${missed.error ?? 'a read found nothing'}`,
+        operations: [missed.id],
+      }
+    );
+  },
+);
 
 const design = sharing({
+  tags: ['storage engines', 'B-tree', 'page split', 'WAL', 'full page writes', 'disk full'],
   seed: 'half-split',
   duration: s(14),
   recovery: s(2),
-  // No page is torn here, as in torn-page.ts: each is on the disk as a whole, or not at all.
+  // Unlike in torn-page.ts, no page is torn: each page is written completely or not at all.
   build: ({ world, duration }, own: BtreeOptions) =>
     slowDisks({
       world,
@@ -51,26 +56,30 @@ const design = sharing({
 const LOSES_ROWS = violates(FOUND, { also: ['linearizable register', 'goodput returns'] });
 
 export default [
-  // The leaf is on disk without its upper half, and the branch above does not know the new one; or the other way round.
+  // The leaf is on disk without its upper half while its parent does not yet point to the new leaf, or the other way
+  // round.
   design({
     name: 'half-split',
-    question: 'Does a B+ tree need no page images on a disk that never tears a page?',
+    title: 'Incomplete B+ tree page split',
+    question: 'Can a B+ tree without page images lose rows in a crash, even on a disk that never tears a page?',
     with: { protection: 'none' },
     expect: LOSES_ROWS,
   }),
-  // The write is refused, and takes rows of others with it.
+  // The write is rejected, but the aborted split loses other rows.
   design({
     name: 'half-split-full-disk',
-    question: 'Does a B+ tree keep its rows when it cuts a leaf before it knows that the disk has room?',
+    title: 'B+ tree split on a full disk',
+    question: 'Does a B+ tree lose rows when it splits a leaf in place before it knows that the disk has space?',
     with: { splits: 'in-place' },
     expect: LOSES_ROWS,
   }),
   design({
     name: 'half-split-logged',
+    title: 'B+ tree split logged with page images',
     question:
-      'Does a B+ tree keep its rows when a split takes effect only once the log has it, with images of its pages?',
+      'Does a B+ tree keep its rows when a split takes effect only after it is logged with images of its pages?',
     params: {
-      protection: choice('page-images', ['page-images', 'double-write'], 'what makes half-written pages good'),
+      protection: choice('page-images', ['page-images', 'double-write'], 'protection against partial page writes'),
     },
     with: ({ protection }) => ({ protection }),
     expect: holds(),

@@ -1,4 +1,7 @@
-/** A transfer between two accounts stops halfway: the database crashes while it commits, or two transfers wait for each other. */
+/**
+ * A transfer between two accounts stops halfway, because the database crashes during the commit or two transfers
+ * deadlock.
+ */
 import { always, constant, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
 import {
   isDeadlocked,
@@ -14,9 +17,10 @@ import { databaseNemesis, somethingCommitted } from './worlds/database.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const ACCOUNTS = 2;
-const NO_DEADLOCK = 'no transactions are left waiting for each other';
+const NO_DEADLOCK = 'no deadlock is left unresolved';
 
 const design = sharing({
+  tags: ['transactions', 'atomicity', 'WAL', 'deadlock', 'two-phase locking'],
   seed: 'half-transfer',
   duration: s(12),
   recovery: s(2),
@@ -24,7 +28,7 @@ const design = sharing({
     const rows = openedAccounts(ACCOUNTS);
     const store = world.node('db', {
       actor: transactionalStore({ level: twoPhaseLocking(), rows, idleTimeout: ms(250), ...own }),
-      // Slow, so that crashes fall into commits.
+      // The disk is slow so that crashes interrupt commits.
       disk: { fsync: constant(ms(100)), crashKeeps: 'torn' },
     });
     const work = transfers({ accounts: Object.keys(rows), reports: 0.2 });
@@ -55,26 +59,30 @@ const design = sharing({
 });
 
 export default [
-  // The money has left one account on disk, and has not reached the other.
+  // The debit has reached the disk, but the credit has not.
   design({
     name: 'half-transfer',
-    question: 'Does a bank keep its sum through crashes when each row of a commit has its own record in the log?',
+    title: 'Non-atomic commit',
+    question: 'Is the total balance preserved across crashes when each row of a transaction has its own WAL record?',
     with: { logs: 'row' },
     expect: violates(SUM_STAYS),
   }),
-  // Both have read an account, and want to write it. They wait, and all others behind them, until a client gives up.
+  // Two transactions have read an account and both want to write it. They block each other, and every later
+  // transaction, until a client times out.
   design({
     name: 'half-transfer-deadlock',
-    question: 'Do transfers get on when nobody looks for deadlocks, and a lock is waited for for 50 seconds?',
+    title: 'Deadlock without detection',
+    question: 'Do transfers make progress with no deadlock detection and a lock timeout of 50 s?',
     with: { level: twoPhaseLocking({ deadlocks: 'timeout', lockTimeout: s(50) }) },
-    // Without faults it gets next to nothing done either: there is no goodput to return to.
+    // Recovery is not required: goodput is close to zero even without faults.
     recovery: false,
     expect: violates(NO_DEADLOCK),
   }),
   design({
     name: 'half-transfer-whole',
+    title: 'Atomic commit with deadlock detection',
     question:
-      'Do one record for each commit and a graph of who waits for whom let each transfer end, whole or not at all?',
+      'Does every transfer commit or abort completely with one WAL record per transaction and a wait-for graph?',
     with: {},
     expect: holds(),
   }),

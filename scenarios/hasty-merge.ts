@@ -1,4 +1,4 @@
-/** A log-structured merge-tree merges its tables while power fails, rows are removed, and the disk falls behind. */
+/** An LSM tree compacts its tables while power fails, rows are deleted and the disk is slow. */
 import { always, diskSlow, goodputReturns, holds, ms, s, violates, type Check } from '../sim/index.ts';
 import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
 import { oneDiskNemesis } from './worlds/one-disk.ts';
@@ -6,7 +6,7 @@ import { sharing } from './worlds/sharing.ts';
 import { OPENS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
 
 const SMALL: LsmOptions = { memoryRows: 4, gather: 2, ratio: 2, stopFrom: 3 };
-/** When writes are stopped, one more memory table may be full already. */
+/** When writes stall, one more memtable may already be full. */
 const MOST_TABLES = 4;
 const FEW_TABLES = `a read has at most ${MOST_TABLES} unmerged tables to look into`;
 
@@ -20,6 +20,7 @@ const checks = (built: SlowDisks): readonly Check[] => [
 ];
 
 const design = sharing({
+  tags: ['storage engines', 'LSM tree', 'compaction', 'tombstone', 'write stall', 'backpressure', 'manifest'],
   seed: 'hasty-merge',
   duration: s(18),
   recovery: s(2),
@@ -34,31 +35,37 @@ const design = sharing({
 });
 
 export default [
-  // Power fails between the new table and the manifest, which still names the old ones.
+  // Power fails after the new table is written but before the manifest is updated, so the manifest lists deleted
+  // tables.
   design({
     name: 'hasty-merge',
-    question: 'Does a merge-tree survive a crash when it removes merged tables before its manifest names the new one?',
+    title: 'LSM compaction deletes tables too early',
+    question:
+      'Does an LSM tree survive a crash when compaction deletes its input tables before it updates the manifest?',
     with: { dropsTables: 'before-manifest' },
     expect: violates(OPENS, { also: ['goodput returns'] }),
   }),
-  // A deeper level still has the row that the tombstone hid.
+  // A deeper level still holds the row that the tombstone was hiding.
   design({
     name: 'hasty-merge-tombstones',
-    question: 'Does a removed row stay removed when each merge leaves tombstones out?',
+    title: 'LSM compaction drops tombstones too early',
+    question: 'Does a deleted row stay deleted when every compaction drops tombstones?',
     with: { dropsTombstones: 'any-merge' },
     expect: violates('linearizable register'),
   }),
-  // Flushes take all the time that the disk has, and merges never have their turn.
+  // Flushes use all the disk's time, so compaction never runs.
   design({
     name: 'hasty-merge-no-stalls',
-    question: 'Do reads stay cheap when writes never wait for merges that have fallen behind?',
+    title: 'LSM tree without write stalls',
+    question: 'Does read amplification stay bounded when writes never wait for compaction to catch up?',
     with: { slowFrom: Infinity, stopFrom: Infinity },
     expect: violates(FEW_TABLES),
   }),
   design({
     name: 'hasty-merge-patient',
+    title: 'Safe LSM compaction with write stalls',
     question:
-      'Does a merge-tree stay right and quick when it keeps tables and tombstones while they are needed, and lets writes wait?',
+      'Is an LSM tree correct and fast to read when it keeps tables and tombstones as long as needed and stalls writes?',
     with: {},
     recovery: false,
     // After a long partition, a connection retransmits up to 3 s later.

@@ -1,4 +1,7 @@
-/** One number calls half the country within a second: everybody looks it up, and many mark it as spam. */
+/**
+ * A caller ID service gets a hot key: one number calls half the country within a second, every phone looks it up, and
+ * many users report it as spam.
+ */
 import { converges, count, fullJitter, holds, hotKey, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, WorldBuilder } from '../sim/index.ts';
 import {
@@ -15,9 +18,9 @@ import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './worlds
 import { sharing } from './worlds/sharing.ts';
 
 const NUMBERS = 1_000;
-/** Marks end so long before the run that all regions can have them. */
+/** Reports stop this long before the end of the run, so that they can reach all regions. */
 const LAST_CALL = s(3);
-const EVERY_MARK_COUNTS = 'every mark counts, in every region';
+const EVERY_MARK_COUNTS = 'every spam report reaches every region';
 
 interface HotNumber extends CallerIdentification {
   readonly phones: NodeRef;
@@ -58,17 +61,18 @@ const checks = ({ directories, caches, marksIn }: HotNumber): readonly Check[] =
       }),
     elements: { add: 'write', of: (marks) => (marks as ReturnType<typeof marksIn>).map(([, by]) => by) },
   }),
-  sometimes('a number is marked', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
+  sometimes('a number is reported as spam', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
   sometimes(
-    'who calls is known without asking a directory',
+    'a lookup is served from a cache',
     ({ metrics }) => caches.some(({ id }) => metrics.counter(id, 'hits').value > 0),
     { roles: ['cache'] },
   ),
 ];
 
 const design = sharing({
+  tags: ['applications', 'caller ID', 'hot key', 'CRDT', 'last write wins', 'multi-region'],
   seed: 'hot-number',
-  params: { rate: count(100, { min: 10, max: 1_000, doc: 'calls a second' }) },
+  params: { rate: count(100, { min: 10, max: 1_000, doc: 'calls per second' }) },
   duration: s(12),
   recovery: s(2),
   build: calls,
@@ -76,7 +80,8 @@ const design = sharing({
   checks,
   nemesis: {
     profiles: ALL_THAT_HEALS,
-    // A directory has marks of its own that are nowhere else yet, and each region has one of everything.
+    // Nodes always restart: a directory may hold reports that are not yet replicated, and each region has only one
+    // instance of each component.
     limits: {
       families: OVER_CONNECTIONS,
       roles: {
@@ -93,18 +98,19 @@ const design = sharing({
 });
 
 export default [
-  // Two regions each write the list of those who have marked the number, with one more.
+  // Two regions each add one reporter to the list and overwrite each other's version.
   design({
     name: 'hot-number',
-    question:
-      'One number calls half the country: does each mark as spam count when the last list that is written wins?',
+    title: 'Spam reports with last write wins',
+    question: 'Does every spam report for a hot number count when regions overwrite the list of reports?',
     with: { marks: 'last-write-wins' },
     expect: violates(EVERY_MARK_COUNTS),
   }),
-  // A set of those who have marked it takes what every region adds.
+  // The set of reporters merges the additions of all regions.
   design({
     name: 'hot-number-merged',
-    question: 'Do spam marks of all regions add up when they are merged?',
+    title: 'Spam reports merged as a CRDT',
+    question: "Does every spam report for a hot number count when the regions' reports are merged as a set?",
     with: { marks: 'merged' },
     expect: holds(),
   }),

@@ -1,12 +1,13 @@
-/** NTP sets the clock back under a generator of Snowflake ids, which are unique because time goes on. */
+/** NTP steps back the clock of a Snowflake ID generator, whose IDs are unique only if time moves forward. */
 import { choice, holds, ms, number, s, span, violates } from '../sim/index.ts';
 import { clockedIds, clockFaults, idNemesis, IN_ORDER, snowflakeChecks, UNIQUE } from './worlds/id-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['sharding and unique IDs', 'Snowflake', 'clock skew', 'NTP'],
   seed: 'id-clock-back',
   params: {
-    rate: number(200, { min: 30, max: 3_000, doc: 'ids a second, from three generators' }),
+    rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second, across three generators' }),
     by: span('1s', 'how far the clock goes back'),
   },
   duration: s(7),
@@ -19,20 +20,26 @@ const design = sharing({
 });
 
 export default [
-  // The generator takes the clock's word, lives through the same milliseconds again, and gives out the same ids.
+  // The generator trusts its clock, passes through the same milliseconds again and issues the same IDs.
   design({
     name: 'id-clock-back',
-    question: 'Are Snowflake ids unique when NTP sets the clock of a generator back?',
+    title: 'Snowflake IDs after a clock step',
+    question: "Are Snowflake IDs unique when NTP steps a generator's clock back?",
     with: { clockBack: 'trust' },
     expect: violates([UNIQUE, IN_ORDER]),
   }),
-  // The generator makes no ids until its clock has caught up, and its clients go to another one. What it has used is reserved on disk
-  // beforehand, so that a restart does not make it forget.
+  // The generator issues no IDs until its clock has caught up, and its clients use another generator. It reserves
+  // timestamps on disk in advance, so a restart cannot make it reuse them.
   design({
     name: 'id-clock-back-waits',
-    question: 'Does a generator that waits for its clock to catch up keep Snowflake ids unique?',
+    title: 'Snowflake generator that waits for its clock',
+    question: 'Are Snowflake IDs unique when a generator waits for its clock to catch up?',
     params: {
-      clockBack: choice<'wait' | 'refuse'>('wait', ['wait', 'refuse'], 'wait for a short time, or refuse at once'),
+      clockBack: choice<'wait' | 'refuse'>(
+        'wait',
+        ['wait', 'refuse'],
+        'after a clock step, wait briefly or reject requests immediately',
+      ),
     },
     with: ({ clockBack }) => ({ clockBack }),
     expect: holds(),

@@ -1,11 +1,12 @@
-/** Two generators of ids were made from the same image, and have the same machine number. */
+/** Two Snowflake ID generators were cloned from one image and have the same machine ID. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import { IN_ORDER, leasedNemesis, numberedIds, restartFaults, snowflakeChecks, UNIQUE } from './worlds/id-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['sharding and unique IDs', 'Snowflake', 'machine ID', 'lease', 'misconfiguration'],
   seed: 'id-same-machine',
-  params: { rate: number(200, { min: 30, max: 3_000, doc: 'ids a second, from three generators' }) },
+  params: { rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second, across three generators' }) },
   duration: s(7),
   recovery: s(1),
   build: ({ world, params, duration }, own: { numbers: 'configured' | 'leased' }) =>
@@ -16,18 +17,20 @@ const design = sharing({
 });
 
 export default [
-  // Each is right by itself; whenever both make an id in the same millisecond, it is the same id.
+  // Each generator is correct in isolation, but two IDs issued in the same millisecond collide.
   design({
     name: 'id-same-machine',
-    question: 'Are Snowflake ids unique when two generators are configured with the same machine number?',
+    title: 'Duplicate Snowflake machine ID',
+    question: 'Are Snowflake IDs unique when two generators are configured with the same machine ID?',
     with: { numbers: 'configured' },
     expect: violates([UNIQUE, IN_ORDER]),
   }),
-  // Each generator leases its number, together with the timestamps that it may use, from a registry. After a restart it goes on behind the
-  // last of them, whatever its clock says.
+  // Each generator leases its machine ID and a range of timestamps from a registry. After a restart it continues after
+  // the end of that range, regardless of its clock.
   design({
     name: 'id-same-machine-leased',
-    question: 'Do leased machine numbers keep Snowflake ids unique across restarts?',
+    title: 'Leased Snowflake machine IDs',
+    question: 'Do leased machine IDs keep Snowflake IDs unique across restarts?',
     with: { numbers: 'leased' },
     expect: holds(),
   }),

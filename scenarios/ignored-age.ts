@@ -1,12 +1,13 @@
-/** Two tiers of caches, and the second one begins to count where the first one did. */
+/** A page passes through two tiers of caches, and the second tier restarts its TTL from zero. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
 import { deliveredSite, freshnessChecks, ON_TIME } from './worlds/delivered-site.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['CDN', 'HTTP caching', 'TTL', 'Age header', 'staleness'],
   seed: 'ignored-age',
-  params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads a second' }) },
+  params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(12),
   recovery: s(3),
   build: ({ world, params, duration }, own: { age: boolean }) =>
@@ -23,18 +24,19 @@ const design = sharing({
 });
 
 export default [
-  // A page lies in the shield for nearly three seconds, and then for three more at an edge: each tier adds its own.
+  // A page stays in the shield for nearly three seconds and then at an edge for three more, so the TTLs add up.
   design({
     name: 'ignored-age',
-    question:
-      'A page may be cached for three seconds: how old is it behind two caches that do not tell each other its age?',
+    title: 'TTLs add up across cache tiers',
+    question: 'Can a page with a TTL of 3 s be served older than that behind two caches that ignore the Age header?',
     with: { age: false },
     expect: violates('staleness within 3s'),
   }),
-  // The age travels with the page.
+  // Each response carries the age of the page.
   design({
     name: 'ignored-age-told',
-    question: 'Does a page keep its three seconds behind two caches when the first one tells its age?',
+    title: 'Cache tiers with the Age header',
+    question: 'Does a TTL of 3 s hold across two cache tiers when the first one sends the Age header?',
     with: { age: true },
     expect: holds(),
   }),

@@ -1,5 +1,6 @@
 /**
- * The registry: every bundled scenario. A file holds the designs that answer one question, and its name is what theirs begin with.
+ * The registry of all bundled scenarios. Each file holds the variants of one design problem, and their names start with
+ * the name of the file.
  *
  * @module orrery/scenarios
  */
@@ -129,7 +130,9 @@ import wrongTotal from './wrong-total.ts';
 import wrongWindow from './wrong-window.ts';
 import zombieRow from './zombie-row.ts';
 
-/** The designs that answer the same question, side by side: those that fail come first. */
+/**
+ * The bundled scenarios, grouped by design problem. In each group, the broken variants come before the correct ones.
+ */
 export const questions: readonly (readonly Scenario[])[] = [
   asymmetricPartition,
   badRelease,
@@ -257,5 +260,5 @@ export const questions: readonly (readonly Scenario[])[] = [
   zombieRow,
 ];
 
-/** Sorted by name. */
+/** All bundled scenarios, sorted by name. */
 export const scenarios: readonly Scenario[] = questions.flat().sort((a, b) => (a.name < b.name ? -1 : 1));

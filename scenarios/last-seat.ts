@@ -1,4 +1,4 @@
-/** Two tills sell the last seat of a show at the same moment: two writers of one stream. */
+/** Two box offices sell the last seat of a show at the same time, as two writers of one event stream. */
 import { constant, holds, linkDelay, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import {
   client,
@@ -18,12 +18,13 @@ const SOLD_ONCE = 'no seat is sold twice';
 const soldOnce = (store: NodeRef): Check =>
   atEnd(SOLD_ONCE, 'the last seat of each show has one buyer', (view) => {
     const sales = eventsOf(view.state<EventStoreState>(store));
-    if (sales === undefined) return 'nothing to judge';
+    if (sales === undefined) return 'nothing to check';
     const second = sales.find(({ version }) => version > 0);
     return second && { sentence: `the last seat of ${second.stream} was sold again, as ${second.id}` };
   });
 
 const design = sharing({
+  tags: ['event-driven systems', 'event sourcing', 'optimistic concurrency', 'CQRS', 'double booking'],
   seed: 'last-seat',
   duration: s(10),
   recovery: s(2),
@@ -39,7 +40,7 @@ const design = sharing({
     for (const [i, buyer] of ['ann', 'bob'].entries()) {
       const actor = client<CommandProtocol<null>>({
         target: world.node(`till${i + 1}`, { actor: till }),
-        // Bob is always a little later.
+        // Bob's requests always come slightly after Ann's.
         workload: openLoop({ gap: ms(200), from: i * ms(30), until: duration - s(1) }),
         operation(_ctx, n) {
           const payload = { stream: `show-${n}`, operation: `${buyer}-${n}`, command: null };
@@ -62,16 +63,20 @@ const design = sharing({
 });
 
 export default [
-  // The store refuses the second append. The till takes that for a hitch, and sends the same sale with the new version.
+  // The store rejects the second append. The box office treats that as a transient error and appends the same sale at
+  // the new version.
   design({
     name: 'last-seat',
-    question: 'Is a seat sold once when a till that finds another version appends its sale again?',
+    title: 'Version conflict retried blindly',
+    question: 'Is a seat sold twice when a writer responds to a version conflict by appending the same event again?',
     with: { conflicts: 'append-again' },
     expect: violates(SOLD_ONCE),
   }),
   design({
     name: 'last-seat-decided-again',
-    question: 'Is a seat sold once when a till that finds another version reads the stream and decides again?',
+    title: 'Optimistic concurrency with re-validation',
+    question:
+      'Is a seat sold only once when a writer responds to a version conflict by re-reading the stream and deciding again?',
     with: { conflicts: 'decide-again' },
     expect: holds(),
   }),

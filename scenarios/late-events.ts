@@ -1,4 +1,4 @@
-/** The events of one device are held up, and arrive when those of another have closed their windows. */
+/** One device's events are delayed, and arrive after another device's events have closed their windows. */
 import { constant, holds, linkDelay, ms, s, violates, type Check, type Duration, type NodeRef } from '../sim/index.ts';
 import {
   checkpointCoordinator,
@@ -14,21 +14,22 @@ import { addedUpChecks, addedUpNemesis, WINDOWING } from './worlds/added-up.ts';
 import { atEnd } from './worlds/at-end.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const ALL_COUNT = 'no event is left out for being late';
+const ALL_COUNT = 'no late event is dropped';
 
 const allCount = (sink: NodeRef): Check =>
-  atEnd(ALL_COUNT, 'each event that a source has taken is in its window', (view) => {
+  atEnd(ALL_COUNT, 'every event that a source accepted is counted in its window', (view) => {
     const missed = view.state<ResultSinkState>(sink)?.missed;
-    if (missed === undefined) return 'nothing to judge';
+    if (missed === undefined) return 'nothing to check';
     const [first] = missed;
     return (
       first && {
-        sentence: `${first.id} came when the window from ${first.start / s(1)} s was gone; left out in all: ${missed.length}`,
+        sentence: `${first.id} arrived after the window from ${first.start / s(1)} s was discarded; ${missed.length} dropped in total`,
       }
     );
   });
 
 const design = sharing({
+  tags: ['event-driven systems', 'stream processing', 'watermark', 'event time', 'windowing', 'late data'],
   seed: 'late-events',
   duration: s(14),
   recovery: s(2),
@@ -54,17 +55,20 @@ const design = sharing({
 });
 
 export default [
-  // A watermark is a guess. Each window is right by what came in time, and too small.
+  // A watermark is only an estimate. Each window correctly sums the events that arrived in time, but its total is too
+  // low.
   design({
     name: 'late-events',
-    question: 'Does each event count when a window is forgotten as soon as the watermark has passed it?',
+    title: 'Late events dropped at the watermark',
+    question: 'Is every event counted when a window is discarded as soon as the watermark passes it?',
     with: { lateness: 0 },
     expect: violates(ALL_COUNT),
   }),
-  // The first answer comes as soon as before, and each late event corrects it.
+  // The first result is emitted as early as before, and each late event emits a correction.
   design({
     name: 'late-events-allowed',
-    question: 'Does each event count when windows are kept for longer than events can be held up?',
+    title: 'Windows with allowed lateness',
+    question: 'Is every event counted when windows are kept for longer than events can be delayed?',
     with: { lateness: '1m' },
     expect: holds(),
   }),

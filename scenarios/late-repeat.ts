@@ -1,4 +1,7 @@
-/** An acknowledgement is lost, and the queue brings the order again when billing has forgotten its id. */
+/**
+ * An acknowledgement is lost, and the queue redelivers an order after its ID has left the consumer's deduplication
+ * window.
+ */
 import { holds, loss, s, sometimes, exactlyOnce, violates, type Duration } from '../sim/index.ts';
 import { queuedMessages } from '../design/index.ts';
 import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
@@ -7,6 +10,7 @@ import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['queues and logs', 'deduplication', 'inbox', 'redelivery', 'exactly-once', 'TTL'],
   seed: 'late-repeat',
   duration: '30m',
   recovery: '1m',
@@ -47,16 +51,18 @@ const design = sharing({
 });
 
 export default [
-  // Five minutes are the window of Amazon SQS. This queue waits for six before it delivers again.
+  // Five minutes is the deduplication window of Amazon SQS. This queue redelivers after six.
   design({
     name: 'late-repeat',
-    question: 'Is each order billed once when repeats are known for five minutes?',
+    title: 'Deduplication window too short',
+    question: 'Is each order billed once when duplicates are detected for 5 minutes but redelivery takes 6?',
     with: { keepFor: '5m' },
     expect: violates(BILLED_ONCE),
   }),
   design({
     name: 'late-repeat-remembered',
-    question: 'Is each order billed once when ids are kept for longer than any outage and redelivery take?',
+    title: 'Long deduplication window',
+    question: 'Is each order billed once when IDs are kept for longer than any outage and redelivery?',
     with: { keepFor: '24h' },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** The clock of one machine is ahead for a while, and its measurements make those of all others late. */
+/** One machine's clock is temporarily ahead, and its samples make those of all other machines look too old. */
 import {
   always,
   clockStep,
@@ -34,10 +34,16 @@ interface Measured {
   readonly store: NodeRef<TimeSeriesProtocol>;
 }
 
-/** What samples are stamped with when clocks read 0: one that is set back behind the start of the run still reads a time. */
+/**
+ * The timestamp of a sample when the clock reads 0. It keeps timestamps positive if a clock steps back to before the
+ * start of the run.
+ */
 const EPOCH = 3_600_000;
 
-/** Places `store`, and machines m1 to m4 that each measure something every 20 ms. Blocks are short, so that crashes fall into their writing. */
+/**
+ * Adds `store` and the machines m1 to m4, which each send a sample every 20 ms. Blocks are short so that crashes
+ * interrupt their writes.
+ */
 function measured(
   { world, duration }: { readonly world: WorldBuilder; readonly duration: Micros },
   outOfOrder: Duration,
@@ -64,7 +70,7 @@ function measured(
   return { machines, store };
 }
 
-const NONE_LATE = 'no measurement is refused for being late';
+const NONE_LATE = 'no sample is rejected as too old';
 
 const checks = ({ store }: Measured): readonly Check[] => [
   always(NONE_LATE, (view) => view.metrics.counter(store.id, 'late-sample').value === 0, { roles: ['store'] }),
@@ -84,6 +90,7 @@ const checks = ({ store }: Measured): readonly Check[] => [
 ];
 
 const design = sharing({
+  tags: ['observability', 'time-series database', 'clock skew', 'out-of-order samples', 'Prometheus'],
   seed: 'late-samples',
   params: { ahead: span('8s', "how far m1's clock is ahead") },
   duration: s(14),
@@ -93,7 +100,7 @@ const design = sharing({
   faults: ({ machines: [m1], params }) =>
     m1 === undefined ? [] : [clockStep({ node: m1, at: s(3), for: s(2), by: params.ahead })],
   checks,
-  // There is one disk: its machine comes back with it.
+  // The store has the only copy of the data, so it always restarts with its disk.
   nemesis: {
     profiles: ALL_THAT_HEALS,
     limits: { roles: { store: COMES_BACK }, families: OVER_CONNECTIONS, quietAfter: s(6) },
@@ -101,18 +108,20 @@ const design = sharing({
 });
 
 export default [
-  // Prometheus' default: samples come in order, and none is much older than the newest of all. Nobody is heard until true time has reached what the wrong
-  // clock said.
+  // By default, Prometheus requires samples to arrive in order and to be not much older than the newest sample of any
+  // series. It rejects all samples until real time catches up with the wrong clock.
   design({
     name: 'late-samples',
-    question: 'Does a time-series store go on taking measurements when one clock has been ahead?',
+    title: 'Samples rejected after clock skew',
+    question: "Does a time-series database keep accepting samples after one machine's clock has been ahead?",
     with: { outOfOrder: 0 },
     expect: violates(NONE_LATE, { also: ['goodput returns'] }),
   }),
-  // Late samples are taken for as long as clocks can be apart.
+  // The out-of-order window is longer than the largest clock skew.
   design({
     name: 'late-samples-window',
-    question: 'Does a window for late samples, longer than clocks are apart, keep all measurements?',
+    title: 'Out-of-order window for samples',
+    question: 'Are all samples accepted when the out-of-order window is longer than the clock skew?',
     with: { outOfOrder: '2m' },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** The leader of a partition is lost, with messages that it alone has acknowledged. */
+/** The leader of a log partition fails while it holds acknowledged messages that no follower has. */
 import { holds, s, violates } from '../sim/index.ts';
 import {
   anotherLeader,
@@ -11,6 +11,7 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['queues and logs', 'Kafka', 'in-sync replicas', 'ISR', 'leader election', 'replication', 'durability'],
   seed: 'leader-lost',
   duration: s(18),
   // A stream retransmits up to 3 s after a fault has healed, and a producer needs a moment more.
@@ -28,22 +29,26 @@ const design = sharing({
 });
 
 export default [
-  // acks = 1: a message is acknowledged when the leader has it. The leader is cut off with a producer, and goes on acknowledging; the
-  // controller takes it for dead, a follower leads, and after the heal the old leader cuts off what only it has.
+  // With acks = 1, a message is acknowledged as soon as the leader has it. The leader is isolated together with a
+  // producer and keeps acknowledging. The controller elects a follower, and after the partition heals the old leader
+  // truncates its unreplicated messages.
   design({
     name: 'leader-lost',
-    question: 'Does a message that the leader of a partition has acknowledged survive the loss of that leader?',
+    title: 'Partition leader lost with acks=1',
+    question: 'Does a message that only the partition leader has acknowledged survive the loss of that leader?',
     with: { acks: 'leader', minInSync: 1 },
-    expect: violates(['no acknowledged message is lost', 'the other subscriber sees every message too']),
+    expect: violates(['no acknowledged message is lost', 'the audit group receives every message']),
   }),
-  // acks = all, but of as few in-sync replicas as there are. Cut off from its followers the leader is soon the only one in sync, acknowledges
-  // by itself, and crashes; rather than wait for it the controller elects a follower that has nothing of that. Consumers that have read beyond
-  // it go back to where the logs part, and so do their commits.
+  // With acks = all but no minimum number of in-sync replicas, an isolated leader soon becomes the only in-sync
+  // replica, acknowledges alone and crashes. Instead of waiting for it, the controller elects a follower that lacks
+  // those messages. Consumers that have read further rewind to where the logs diverge, and so do their committed
+  // offsets.
   design({
     name: 'leader-lost-unclean',
+    title: 'Unclean leader election',
     question: 'Does an acknowledged message survive the election of a leader that was not in sync?',
     with: { minInSync: 1, uncleanElection: true },
-    expect: violates(['the other subscriber sees every message too'], {
+    expect: violates(['the audit group receives every message'], {
       also: [
         'no acknowledged message is lost',
         'a new primary has all that was acknowledged (orders-0)',
@@ -53,11 +58,12 @@ export default [
       ],
     }),
   }),
-  // A message is acknowledged when all in-sync replicas have it, of which there must be two, and only these are elected: a cut-off leader
-  // refuses its producers, and a partition without a replica in sync waits for one.
+  // A message is acknowledged when all in-sync replicas have it, there must be at least two, and only they can be
+  // elected. An isolated leader rejects its producers, and a partition with no in-sync replica waits for one.
   design({
     name: 'leader-lost-in-sync',
-    question: 'Do two in-sync replicas and clean elections keep every acknowledged message when leaders are lost?',
+    title: 'Two in-sync replicas with acks=all',
+    question: 'Do two in-sync replicas and clean leader election keep every acknowledged message when leaders fail?',
     with: {},
     expect: holds(),
   }),

@@ -1,4 +1,6 @@
-/** A new version leaks memory: it answers well for ten minutes, and then all servers that have it die at about the same time. */
+/**
+ * A new version leaks memory. It works for ten minutes, and then all servers that run it crash at about the same time.
+ */
 import { ANSWERED_IN_TIME, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
 import { regionByRegion, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
@@ -17,8 +19,9 @@ const MINUTE = s(60);
 const RELEASE_AT = 2 * MINUTE;
 
 const design = sharing({
+  tags: ['deployment', 'memory leak', 'bake time', 'staged rollout', 'correlated failure'],
   seed: 'leaky-release',
-  params: { rate: count(3, { min: 1, max: 100, doc: 'requests a second' }) },
+  params: { rate: count(3, { min: 1, max: 100, doc: 'requests per second' }) },
   duration: 45 * MINUTE,
   recovery: false,
   build({ world, duration, params: { rate } }, { strategy }: Own): Released {
@@ -48,14 +51,18 @@ const design = sharing({
 export default [
   design({
     name: 'leaky-release',
-    question: 'What is left of a service when a version that leaks memory was released everywhere at once?',
+    title: 'Memory leak released everywhere',
+    question:
+      'Does a service stay available when a version with a slow memory leak is rolled out to all regions at once?',
     with: { strategy: () => rolling() },
     expect: violates(ANSWERED_IN_TIME),
   }),
-  // Two servers die while the others still have the old version. Whoever dies has no answers to judge.
+  // Two servers crash while the others still run the old version. A crashed server has no responses for the analysis to
+  // evaluate.
   design({
     name: 'leaky-release-baked',
-    question: 'Does a quarter of an hour in each region keep a version that leaks memory from the others?',
+    title: 'Regional rollout with bake time',
+    question: 'Does a bake time of 15 minutes per region keep a version with a memory leak out of the other regions?',
     with: {
       strategy: (regions) =>
         regionByRegion({ regions, bake: 15 * MINUTE, analysis: { interval: s(20), consecutiveErrorLimit: 1 } }),

@@ -1,7 +1,8 @@
 /**
- * A holder with a slow clock believes in a lease that has ended. A lease is a promise about time, and time is not the same everywhere:
- * h1 goes on working when the service has given the lease to another, and later a change of h2 is held up in the network until its lease is
- * long over. A margin helps against drift that is known; nothing helps against delay but the resource itself.
+ * A lease holder with a slow clock keeps using a lease that has expired. h1 continues to work after the service has
+ * granted the lease to another holder. Later, a write from h2 is delayed in the network until long after its lease has
+ * expired. A safety margin protects against bounded clock drift, but only a check at the resource protects against
+ * delay.
  */
 import { holds, number, s, span, violates } from '../sim/index.ts';
 import {
@@ -14,15 +15,16 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['consensus and coordination', 'distributed lock', 'lease', 'fencing token', 'clock skew', 'clock drift'],
   seed: 'lease-drift',
   params: {
     driftPpm: number(-300_000, {
       min: -900_000,
       max: 0,
-      doc: 'how much slower the clock of h1 runs, parts per million',
+      doc: 'clock drift of h1 in parts per million; negative is slower',
     }),
-    term: span('1s', 'length of a lease'),
-    margin: span('5ms', 'how much before its end a holder stops trusting its lease'),
+    term: span('1s', 'lease duration'),
+    margin: span('5ms', 'how long before expiry a holder stops using its lease'),
   },
   duration: s(16),
   recovery: s(2),
@@ -34,17 +36,21 @@ const design = sharing({
 });
 
 export default [
-  // Both holders overwrite work that they have not seen.
+  // Each holder overwrites changes that it has not seen.
   design({
     name: 'lease-drift',
-    question: "Does a lease keep others from a shared document when a holder's clock runs slow?",
+    title: 'Distributed lock with clock drift',
+    question: "Does a lease give exclusive access to a shared document when the holder's clock runs slow?",
     with: { fencing: false },
     expect: violates(['at most one holder acts', 'no work is overwritten']),
   }),
-  // Two holders still believe at once that they hold the lease; the document refuses the one with the lower token, so only one of them acts.
+  // Two holders still believe that they hold the lease at the same time, but the document rejects the lower token, so
+  // only one can write.
   design({
     name: 'lease-drift-fenced',
-    question: 'Do fencing tokens protect a shared document from a holder whose lease is over without its knowing?',
+    title: 'Distributed lock with fencing tokens',
+    question:
+      'Do fencing tokens protect a shared document from a holder that does not know that its lease has expired?',
     with: { fencing: true },
     checks: (group) => [...leaseGroupChecks(group), staleTokenRefused(group)],
     expect: holds(),

@@ -1,15 +1,16 @@
-/** Gateways that keep a limit together race for the count in their store. */
+/** Gateways that enforce a shared rate limit race to update the counter in their store. */
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { readThenWrite, scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis, type CentralServiceOptions } from './worlds/limited-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['rate limiting', 'rate limiter', 'distributed counter', 'race condition', 'Redis', 'atomic'],
   seed: 'limit-race',
   params: {
-    limit: count(100, { min: 1, max: 1_000, doc: 'requests that a tenant may make in a second' }),
-    rate: count(60, { min: 1, max: 500, doc: 'requests a second that it makes' }),
-    spikeFor: span('2s', 'how long it makes ten times as many'),
+    limit: count(100, { min: 1, max: 1_000, doc: 'requests per second that a tenant is allowed' }),
+    rate: count(60, { min: 1, max: 500, doc: 'requests per second that the tenant sends' }),
+    spikeFor: span('2s', 'how long the tenant sends 10 times as many'),
   },
   duration: s(15),
   recovery: s(2),
@@ -21,18 +22,21 @@ const design = sharing({
 });
 
 export default [
-  // What two gateways have read before either writes is let through twice and counted once: the more requests, the more of them race, and
-  // the limit gives way just when it is needed.
+  // When two gateways read the counter before either writes it, two requests are admitted and one is counted. Races
+  // become more frequent with load, so the limit fails when it is needed most.
   design({
     name: 'limit-race',
-    question: 'Does a limit that gateways keep together hold when each reads the count and writes it back?',
+    title: 'Rate limiter with a read-modify-write race',
+    question: 'Does a shared rate limit hold when each gateway reads the counter and then writes it back?',
     with: { counting: readThenWrite },
     expect: violates('the limit holds in any second'),
   }),
-  // The decision is made by a script in the store, one at a time, so that no two requests see the same count; it costs a round trip less.
+  // A script in the store counts and decides atomically, so no two requests see the same count. It also saves a round
+  // trip.
   design({
     name: 'limit-race-script',
-    question: 'Does a limit that gateways keep together hold when the store counts and decides in one step?',
+    title: 'Rate limiter with an atomic script',
+    question: 'Does a shared rate limit hold when the store counts and decides in one atomic step?',
     with: { counting: scripted },
     expect: holds(),
   }),

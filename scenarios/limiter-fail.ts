@@ -1,15 +1,16 @@
-/** Gateways cannot reach the store of counts, while a tenant asks for nearly a third more than it may have. */
+/** Gateways cannot reach the store that holds their counters, while a tenant exceeds its rate limit by 30 %. */
 import { count, goodputReturns, holds, partition, s, span, violates } from '../sim/index.ts';
 import { scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis } from './worlds/limited-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['rate limiting', 'rate limiter', 'fail open', 'fail closed', 'network partition'],
   seed: 'limiter-fail-open',
   params: {
-    limit: count(100, { min: 1, max: 1_000, doc: 'requests that a tenant may make in a second' }),
-    rate: count(130, { min: 1, max: 500, doc: 'requests a second that it makes' }),
-    faultFor: span('3s', 'how long the store cannot be reached'),
+    limit: count(100, { min: 1, max: 1_000, doc: 'requests per second that a tenant is allowed' }),
+    rate: count(130, { min: 1, max: 500, doc: 'requests per second that the tenant sends' }),
+    faultFor: span('3s', 'how long the store is unreachable'),
   },
   duration: s(15),
   recovery: s(2),
@@ -18,23 +19,27 @@ const design = sharing({
   faults: ({ gateways, store, params }) => [
     partition({ groups: [gateways, store === undefined ? [] : [store]], at: s(4), for: params.faultFor }),
   ],
-  // A gateway that stays slow goes on taking of the limit, for requests that it refuses: the store counts them too late.
+  // Only 25 % of goodput is required: a slow gateway keeps consuming quota for requests that it has rejected, because
+  // the store counts them too late.
   checks: (built) => [...limitChecks(built.params.limit, built), goodputReturns({ within: s(2), share: 0.25 })],
   nemesis: limitNemesis,
 });
 
 export default [
-  // The service stays available and nobody is limited.
+  // The service stays available, but no tenant is limited.
   design({
     name: 'limiter-fail-open',
-    question: 'Does the limit hold while gateways cannot reach the store of counts, and let everything pass?',
+    title: 'Rate limiter that fails open',
+    question: 'Does the rate limit hold when gateways admit every request while the counter store is unreachable?',
     with: { onStoreFailure: 'open' },
     expect: violates('the limit holds in any second'),
   }),
-  // Gateways refuse what they cannot count: the limit holds, nobody is served for as long, and service is back as soon as the store is.
+  // Gateways reject requests that they cannot count. The limit holds, no request is served during the outage, and
+  // service resumes as soon as the store is reachable.
   design({
     name: 'limiter-fail-closed',
-    question: 'Does the limit hold while gateways cannot reach the store of counts, and refuse everything?',
+    title: 'Rate limiter that fails closed',
+    question: 'Does the rate limit hold when gateways reject every request while the counter store is unreachable?',
     with: { onStoreFailure: 'closed' },
     expect: holds(),
   }),

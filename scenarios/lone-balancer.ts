@@ -1,4 +1,4 @@
-/** The only balancer crashes: it was there to have no single point of failure, and is one. */
+/** The only load balancer crashes. It was added to remove a single point of failure, and is one itself. */
 import { choice, count, crash, holds, ms, NO_REQUEST_LOST, s, span, violates } from '../sim/index.ts';
 import { roundRobin } from '../models/index.ts';
 import {
@@ -13,11 +13,12 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['load balancing', 'load balancer', 'single point of failure', 'VRRP', 'virtual IP', 'failover'],
   seed: 'lone-balancer',
   params: {
-    rate: count(150, { min: 10, max: 1_000, doc: 'requests a second, of all clients together; a server can do 500' }),
-    faultFor: span('3s', 'how long the balancer is down'),
-    within: span('1s', 'how long a design may take to notice'),
+    rate: count(150, { min: 10, max: 1_000, doc: 'total requests per second; one server can handle 500' }),
+    faultFor: span('3s', 'how long the load balancer is down'),
+    within: span('1s', 'time allowed to detect the failure'),
   },
   duration: s(10),
   recovery: s(2),
@@ -42,23 +43,27 @@ const design = sharing({
 });
 
 export default [
-  // One balancer with every precaution but a second one. Five healthy servers are out of reach, and clients try again in vain.
+  // The load balancer has health checks and retries, but no standby. Five healthy servers are unreachable, and client
+  // retries do not help.
   design({
     name: 'lone-balancer',
-    question: 'The only balancer crashes: what are five healthy servers worth?',
+    title: 'Load balancer as a single point of failure',
+    question: 'Can clients reach five healthy servers when the only load balancer crashes?',
     with: { redundancy: 'one' },
     expect: violates(NO_REQUEST_LOST),
   }),
-  // With a shared address the second takes over when it has heard nothing for three advertisements and a bit (VRRP, RFC 5798); known to the
-  // clients both, the other one is simply asked at the next attempt. Either way a request that is tried again is answered.
+  // With a virtual IP address, the standby takes over after it has missed a little more than three advertisements
+  // (VRRP, RFC 5798). If clients know both load balancers, they use the other one on the next attempt. Either way, a
+  // retried request succeeds.
   design({
     name: 'lone-balancer-pair',
-    question: 'One of two balancers crashes: does the other one take over before clients give up?',
+    title: 'Redundant load balancers',
+    question: 'When one of two load balancers crashes, does the other take over before clients run out of retries?',
     params: {
       redundancy: choice<Redundancy>(
         'shared-address',
         REDUNDANCIES.slice(1),
-        'one address that moves, or both known to clients',
+        'a shared virtual IP address, or two addresses known to clients',
       ),
     },
     with: ({ redundancy }) => ({ redundancy }),

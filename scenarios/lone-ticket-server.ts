@@ -1,11 +1,12 @@
-/** The only server that gives out ids crashes. */
+/** The only server that issues IDs crashes. */
 import { ANSWERED_IN_TIME, latencySlo, holds, number, s, violates } from '../sim/index.ts';
 import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure'],
   seed: 'lone-ticket-server',
-  params: { rate: number(200, { min: 30, max: 3_000, doc: 'ids a second' }) },
+  params: { rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second' }) },
   duration: s(7),
   recovery: s(1),
   build: ({ world, params, duration }, own: { servers: 1 | 2 }) =>
@@ -16,17 +17,19 @@ const design = sharing({
 });
 
 export default [
-  // It never gives an id out twice; and while it is down, nobody gets any.
+  // The server never issues an ID twice, but issues none while it is down.
   design({
     name: 'lone-ticket-server',
-    question: 'Are ids to be had while the ticket server is down?',
+    title: 'Single ticket server',
+    question: 'Can clients get IDs while the only ticket server is down?',
     with: { servers: 1 },
     expect: violates(ANSWERED_IN_TIME),
   }),
-  // The second server gives out even numbers, and the first one odd ones.
+  // The first server issues odd numbers and the second even numbers.
   design({
     name: 'lone-ticket-server-pair',
-    question: 'Are ids to be had, and unique, while one of two ticket servers is down?',
+    title: 'Two ticket servers',
+    question: 'Are IDs available and unique while one of two ticket servers is down?',
     with: { servers: 2 },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** One of eight cache servers is lost, and the keys of others move with its own. */
+/** One of eight cache servers fails, and the keys of the other servers are remapped along with its own. */
 import { count, holds, ms, s, violates } from '../sim/index.ts';
 import { hashRing, modulo, type Placement } from '../models/index.ts';
 import {
@@ -11,8 +11,9 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['sharding and unique IDs', 'consistent hashing', 'hash ring', 'cache cluster', 'rehashing'],
   seed: 'lost-cache-node',
-  params: { rate: count(400, { min: 1, max: 800, doc: 'reads a second; the database can do 200' }) },
+  params: { rate: count(400, { min: 1, max: 800, doc: 'reads per second; the database can serve 200' }) },
   duration: s(9),
   recovery: ms(1_500),
   build: ({ world, params, duration }, own: { placement: (members: readonly string[]) => Placement }) =>
@@ -23,19 +24,20 @@ const design = sharing({
 });
 
 export default [
-  // Keys are placed by their hash modulo the number of cache servers. When one of eight is away, seven keys of eight have another home, where
-  // nobody has put them: the database is asked for nearly everything.
+  // Keys are placed by their hash modulo the number of cache servers. When one of eight fails, seven keys in eight map
+  // to a different server that does not have them, so nearly every read goes to the database.
   design({
     name: 'lost-cache-node',
-    question:
-      'One of eight cache servers is lost: how much of the load reaches the database when keys are placed by modulo?',
+    title: 'Cache sharded by modulo',
+    question: 'How much load reaches the database when one of eight cache servers fails and keys are placed by modulo?',
     with: { placement: (members) => modulo({ members }) },
     expect: violates(DATABASE_READS),
   }),
-  // With keys on a ring the lost server's keys move, and no others.
+  // On a hash ring, only the failed server's keys move.
   design({
     name: 'lost-cache-node-ring',
-    question: 'One of eight cache servers is lost: does consistent hashing keep the others warm?',
+    title: 'Cache sharded by consistent hashing',
+    question: 'Does consistent hashing keep the other caches warm when one of eight cache servers fails?',
     with: { placement: (members) => hashRing({ members }) },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** Two shoppers add to one cart at the same time, or on two sides of a partition. */
+/** Two shoppers add to one cart concurrently, or on opposite sides of a partition. */
 import { choice, count, holds, ms, s, span, violates } from '../sim/index.ts';
 import { dottedVersionVectors, timestamps, vectorClocks, type Versioning } from '../models/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
@@ -7,10 +7,11 @@ import { dynamoGroup, dynamoGroupFaults, dynamoGroupLimits, type DynamoGroupOpti
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'Dynamo', 'version vectors', 'vector clocks', 'siblings', 'sloppy quorum', 'hinted handoff'],
   seed: 'lost-cart-item',
   params: {
-    shoppers: count(3, { min: 1, max: 20, doc: 'shoppers, about five adds a second each' }),
-    faultFor: span('3s', 'how long the network stays split'),
+    shoppers: count(3, { min: 1, max: 20, doc: 'number of shoppers; each adds about five items per second' }),
+    faultFor: span('3s', 'how long the partition lasts'),
   },
   duration: s(13),
   recovery: ms(1500),
@@ -29,30 +30,33 @@ const LOSING = {
 };
 
 export default [
-  // Carts have timestamps, and the later one wins. Both shoppers are told that their item is in the cart; the store keeps one of two carts.
+  // The cart with the later timestamp wins. Both shoppers get an acknowledgement, but the store keeps only one of the
+  // two carts.
   design({
     name: 'lost-cart-item',
-    question: 'Does a store where the last write wins lose items that two shoppers add to one cart?',
+    title: 'Shopping cart with last write wins',
+    question: 'Are items lost when two shoppers add to one cart concurrently and the last write wins?',
     params: {
       versions: choice<keyof typeof LOSING>(
         'timestamps',
         ['timestamps', 'vector-clocks'],
-        'how versions are told apart; plain vector clocks lose what two shoppers write by way of one coordinator',
+        'versioning scheme; plain vector clocks lose concurrent writes that go through the same coordinator',
       ),
     },
     with: ({ versions }) => ({ versioning: LOSING[versions]() }),
     expect: violates('no acknowledged add is lost'),
   }),
-  // Carts that did not know of each other are kept side by side, and the next shopper merges them. Stand-ins keep what owners on the other
-  // side should have, and hand it over.
+  // Concurrent carts are kept as siblings, and the next shopper merges them. Fallback nodes store writes for
+  // unreachable owners and hand them over later (hinted handoff).
   design({
     name: 'lost-cart-item-siblings',
+    title: 'Shopping cart with siblings',
     question:
-      'Does a store that keeps concurrent carts as siblings, takes writes on both sides of a partition and loses none?',
+      'Does a store that keeps concurrent carts as siblings accept writes on both sides of a partition and lose none?',
     params: {
-      writeQuorum: count(2, { min: 1, max: 3, doc: 'durable copies that a put needs, of 3' }),
-      readQuorum: count(2, { min: 1, max: 3, doc: 'answers that a get needs, of 3' }),
-      fsync: choice<'always' | 'group'>('always', ['always', 'group'], 'flush for each copy, or for several at once'),
+      writeQuorum: count(2, { min: 1, max: 3, doc: 'write quorum W: durable replicas that a put needs, out of 3' }),
+      readQuorum: count(2, { min: 1, max: 3, doc: 'read quorum R: responses that a get needs, out of 3' }),
+      fsync: choice<'always' | 'group'>('always', ['always', 'group'], 'fsync each write, or use group commit'),
     },
     with: ({ writeQuorum, readQuorum, fsync }) => ({
       versioning: dottedVersionVectors(),

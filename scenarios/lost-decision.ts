@@ -1,4 +1,4 @@
-/** The coordinator of two-phase commit loses power when it has told its decision to some of the participants. */
+/** A two-phase commit coordinator loses power after it has sent its decision to some of the participants. */
 import { holds, ms, number, s, violates } from '../sim/index.ts';
 import {
   commitGroup,
@@ -10,8 +10,9 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['transactions', 'two-phase commit', '2PC', 'distributed transaction', 'atomicity', 'WAL', 'fsync'],
   seed: 'lost-decision',
-  params: { rate: number(40, { min: 1, max: 200, doc: 'transfers a second' }) },
+  params: { rate: number(40, { min: 1, max: 200, doc: 'transfers per second' }) },
   duration: s(9),
   recovery: ms(1_500),
   build: ({ world, params, duration }, own: { protocol: 'lazy' | 'two-phase' }) =>
@@ -22,20 +23,25 @@ const design = sharing({
 });
 
 export default [
-  // The coordinator writes its decision but does not wait for the disk. Two of three participants hear it and commit. The third was down, and
-  // when it asks, a coordinator that has lost power in the meantime knows nothing of the transaction, and presumes that it was aborted: money
-  // has left one account and has arrived nowhere.
+  // The coordinator logs its decision without waiting for fsync. Two of three participants receive it and commit. The
+  // third was down, and when it asks, the restarted coordinator has no record of the transaction and presumes that it
+  // aborted. One account is debited and none is credited.
   design({
     name: 'lost-decision',
-    question: 'Is a transfer made everywhere or nowhere when the coordinator loses power after the decision?',
+    title: 'Two-phase commit with an unsynced decision',
+    question:
+      'Is a transfer atomic when the coordinator announces its decision before it is on disk and then loses power?',
     with: { protocol: 'lazy' },
-    expect: violates('all decide the same', { also: ['decisions and votes are final', 'no money is made or lost'] }),
+    expect: violates('all decide the same', {
+      also: ['decisions and votes are final', 'the total balance is conserved'],
+    }),
   }),
-  // The decision is on disk before anybody is told. Every transfer is made everywhere or nowhere. The price is to be seen too: while the
-  // coordinator is down, participants that have voted yes are blocked.
+  // The decision is on disk before any participant receives it, so every transfer is atomic. The run also shows the
+  // cost: participants that have voted yes are blocked while the coordinator is down.
   design({
     name: 'lost-decision-forced',
-    question: 'Does a forced decision keep two-phase commit atomic, and what becomes of the participants meanwhile?',
+    title: 'Two-phase commit with a forced log write',
+    question: 'Is two-phase commit atomic when the decision is forced to disk, and are participants blocked meanwhile?',
     with: { protocol: 'two-phase' },
     checks: (group) => [...lostDecisionChecks(group), isBlocked(group.participants)],
     expect: holds(),

@@ -1,11 +1,12 @@
-/** A near cache misses an invalidation, and goes on serving the old value. */
+/** A near cache misses an invalidation and keeps serving the old value. */
 import { count, holds, s, span, violates, type Micros } from '../sim/index.ts';
 import { lostInvalidations, nearCacheChecks, nearCacheNemesis, nearCaches } from './worlds/near-caches.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['caching', 'near cache', 'invalidation', 'cache coherence', 'staleness'],
   seed: 'lost-invalidation',
-  params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations a second' }) },
+  params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },
   duration: s(12),
   recovery: s(3),
   build: ({ world, params, duration }, own: { coherence: 'messages' | 'synced'; trust?: Micros }) =>
@@ -16,21 +17,23 @@ const design = sharing({
 });
 
 export default [
-  // Two tiers: near caches drop what the shared cache tells them to. A message that is lost is not sent again, and the near cache serves the
-  // old value to whoever asks, until somebody happens to write the key once more.
+  // The shared cache sends invalidations to the near caches. A lost message is not resent, so a near cache serves the
+  // old value until the key happens to be written again.
   design({
     name: 'lost-invalidation',
-    question: 'Invalidation messages to a near cache are lost for two seconds: for how long is what it serves stale?',
+    title: 'Lost cache invalidation',
+    question: 'How long does a near cache serve stale values after its invalidation messages are lost for 2 s?',
     with: { coherence: 'messages' },
     expect: violates('staleness within 1s'),
   }),
-  // Invalidations are numbered; near caches ask what they have missed, and trust what they hold for at most 900 ms after they have sent a
-  // question that was answered. Cut off, they stop serving instead of serving what is old.
+  // Invalidations have sequence numbers, and near caches poll for those that they missed. A near cache trusts its
+  // entries for at most 900 ms after it sent its last successful poll. When isolated, it stops serving rather than
+  // serve stale values.
   design({
     name: 'lost-invalidation-synced',
-    question:
-      'Invalidation messages are lost: does a near cache that asks what it has missed bound how stale its values are?',
-    params: { trust: span('900ms', 'for how long a near cache trusts what it holds') },
+    title: 'Near cache that polls for missed invalidations',
+    question: 'Is staleness bounded when invalidations are lost but the near cache polls for those that it missed?',
+    params: { trust: span('900ms', 'how long a near cache trusts its entries after a successful poll') },
     with: ({ trust }) => ({ coherence: 'synced', trust }),
     expect: holds(),
   }),

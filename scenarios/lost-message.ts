@@ -1,13 +1,14 @@
-/** The broker loses power with messages that its disk does not have yet. */
+/** A message broker loses power while it holds messages that are not yet on disk. */
 import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { queueGroup, queueGroupChecks, queueGroupFaults, queueGroupNemesis } from './worlds/queue-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['queues and logs', 'message broker', 'durability', 'fsync', 'publisher confirms'],
   seed: 'lost-message',
   params: {
-    producers: count(2, { min: 1, max: 20, doc: 'producers, 50 messages a second each' }),
-    consumers: count(2, { min: 1, max: 20, doc: 'consumers, up to 80 messages a second each' }),
+    producers: count(2, { min: 1, max: 20, doc: 'number of producers; each sends 50 messages per second' }),
+    consumers: count(2, { min: 1, max: 20, doc: 'number of consumers; each handles up to 80 messages per second' }),
   },
   duration: s(14),
   recovery: s(2),
@@ -19,24 +20,22 @@ const design = sharing({
 });
 
 export default [
-  // A broker that answers before its journal is on disk. It is fast, and it is right until the machine loses power with messages waiting:
-  // those it has acknowledged are gone, and no producer will ever publish them again.
+  // The broker acknowledges before its journal is on disk. That is fast, and works until it loses power with messages
+  // queued. Those messages are lost, and their producers will not publish them again.
   design({
     name: 'lost-message',
-    question: 'Does a message that the broker has acknowledged survive a power failure of the broker?',
+    title: 'Broker that acknowledges before fsync',
+    question: 'Does an acknowledged message survive a power failure when the broker does not sync its journal?',
     with: { fsync: 'never' },
     expect: violates('no acknowledged message is lost'),
   }),
-  // The broker answers when its journal is on disk.
+  // The broker acknowledges after its journal is on disk.
   design({
     name: 'lost-message-fsync',
-    question: 'Does a broker that syncs before it answers keep every acknowledged message through a power failure?',
+    title: 'Broker with a durable journal',
+    question: 'Does every acknowledged message survive a power failure when the broker syncs before it acknowledges?',
     params: {
-      fsync: choice<'always' | 'group'>(
-        'always',
-        ['always', 'group'],
-        'flush for each message, or for several at once',
-      ),
+      fsync: choice<'always' | 'group'>('always', ['always', 'group'], 'fsync each message, or use group commit'),
     },
     with: ({ fsync }) => ({ fsync }),
     expect: holds(),

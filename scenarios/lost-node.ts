@@ -1,4 +1,4 @@
-/** A node is lost for ever, with what it alone has acknowledged. */
+/** A node is permanently lost, together with the writes that only it had acknowledged. */
 import { count, holds, ms, s, sometimes, span, violates } from '../sim/index.ts';
 import { dottedVersionVectors } from '../models/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
@@ -7,8 +7,9 @@ import { dynamoGroup, nodeLost, replacement, replacementLimits } from './worlds/
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'Dynamo', 'quorum', 'durability', 'node replacement'],
   seed: 'lost-node',
-  params: { apart: span('800ms', 'how long the node has lost touch before it is gone') },
+  params: { apart: span('800ms', 'how long the node is isolated before it is lost') },
   duration: s(13),
   recovery: ms(1500),
   build: ({ world, duration }, own: { writeQuorum: number; readQuorum: number }) =>
@@ -19,22 +20,24 @@ const design = sharing({
 });
 
 export default [
-  // A put is done when one node has it, and a get when one has answered: always available, and quick. A node that has lost touch with all
-  // others goes on taking puts alone, and when it is gone, so are they.
+  // A put needs one replica and a get needs one response, so the store is fast and always available. An isolated node
+  // keeps accepting puts, and they are lost with it.
   design({
     name: 'lost-node',
-    question: 'Is an acknowledged put gone with the node that took it, when one copy is enough (W = 1)?',
+    title: 'Node lost with a write quorum of one',
+    question: 'Is an acknowledged put lost with the node that accepted it when one replica is enough (W = 1)?',
     with: { writeQuorum: 1, readQuorum: 1 },
     expect: violates('acknowledged writes are on W replicas', { also: ['no acknowledged add is lost'] }),
   }),
-  // A put needs two copies on disk, of three: one node may be lost for ever. The operator takes the lost node out of the ring and has a new
-  // one join, and its ranges are filled while shoppers go on.
+  // A put needs two of three replicas on disk, so one node may be permanently lost. The operator removes it from the
+  // ring and adds a new node, whose key ranges are filled while the store keeps serving.
   design({
     name: 'lost-node-replaced',
-    question: 'Does every acknowledged put survive a node that is lost for good and replaced, with W = 2 of N = 3?',
+    title: 'Node replaced with a write quorum of two',
+    question: 'Does every acknowledged put survive the permanent loss and replacement of a node, with W = 2 and N = 3?',
     params: {
-      writeQuorum: count(2, { min: 1, max: 3, doc: 'durable copies that a put needs, of 3' }),
-      readQuorum: count(2, { min: 1, max: 3, doc: 'answers that a get needs, of 3' }),
+      writeQuorum: count(2, { min: 1, max: 3, doc: 'write quorum W: durable replicas that a put needs, out of 3' }),
+      readQuorum: count(2, { min: 1, max: 3, doc: 'read quorum R: responses that a get needs, out of 3' }),
     },
     with: ({ writeQuorum, readQuorum }) => ({ writeQuorum, readQuorum }),
     checks: (group) => [

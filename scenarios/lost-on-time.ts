@@ -1,4 +1,6 @@
-/** A player's connection breaks when his time is nearly up, and his last move is in the hands of a slow server. */
+/**
+ * A chess player's connection drops with little time left, while a slow server is processing the player's last move.
+ */
 import { always, count, diskSlow, exponential, holds, loss, ms, s, sometimes, violates } from '../sim/index.ts';
 import type { Check, Fault, WorldBuilder } from '../sim/index.ts';
 import { chessClub, type ChessClub, type ChessClubOptions, type ChessState } from '../models/index.ts';
@@ -6,14 +8,14 @@ import { acknowledged } from './worlds/acknowledged.ts';
 import { ALL_THAT_HEALS, COMES_BACK } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const FAIR_CLOCK = 'nobody loses on time while the server has the move';
+const FAIR_CLOCK = 'no player loses on time while the server holds the move';
 
 interface World {
   readonly world: WorldBuilder;
   readonly params: { readonly games: number };
 }
 
-/** So quick that about half the games end by the clock. */
+/** Builds games so fast that about half of them end on time. */
 const club = ({ world, params }: World, own: ChessClubOptions): ChessClub =>
   chessClub(world, { games: params.games, time: s(5), moves: 40, thinks: exponential({ mean: ms(230) }), ...own });
 
@@ -36,8 +38,9 @@ const checks = ({ server }: ChessClub): readonly Check[] => [
 ];
 
 const design = sharing({
+  tags: ['applications', 'online chess', 'game clock', 'fairness', 'slow disk'],
   seed: 'lost-on-time',
-  params: { games: count(20, { min: 1, max: 1_000, doc: 'games at the same time' }) },
+  params: { games: count(20, { min: 1, max: 1_000, doc: 'number of concurrent games' }) },
   duration: s(15),
   recovery: false,
   build: club,
@@ -47,18 +50,20 @@ const design = sharing({
 });
 
 export default [
-  // His move is there, the flag falls before it is written down, and he comes back to a lost game.
+  // The move has arrived, but the player's time runs out before it is stored. The player reconnects to a lost game.
   design({
     name: 'lost-on-time',
+    title: 'Chess clock stopped after the write',
     question:
-      'Does a player lose on time whose move the server has, when the clock runs until the move is written down?',
+      'Can a player lose on time after the server has received the move, if the clock runs until the move is stored?',
     with: { clock: 'until-stored' },
     expect: violates(FAIR_CLOCK),
   }),
-  // The clock stops when the move arrives. Sent again, it is the same move.
+  // The clock stops when the move arrives. A retry is recognised as the same move.
   design({
     name: 'lost-on-time-stopped',
-    question: 'Is the clock fair to players when it stops with the arrival of a move?',
+    title: 'Chess clock stopped on arrival',
+    question: 'Is the game clock fair when it stops as soon as a move arrives?',
     with: {},
     expect: holds(),
   }),

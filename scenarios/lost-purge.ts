@@ -1,12 +1,13 @@
-/** An edge of a CDN does not hear of a purge, and goes on serving the old page. */
+/** A CDN edge misses a purge and keeps serving the old page. */
 import { count, holds, partitionOneWay, s, violates } from '../sim/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
 import { deliveredSite, freshnessChecks, ON_TIME, type DeliveredSiteOptions } from './worlds/delivered-site.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['CDN', 'purge', 'invalidation', 'TTL', 'staleness', 'cache busting'],
   seed: 'lost-purge',
-  params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads a second' }) },
+  params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(12),
   recovery: s(3),
   build: ({ world, params, duration }, own: Pick<DeliveredSiteOptions, 'control' | 'purges' | 'versioned'>) =>
@@ -24,24 +25,29 @@ const design = sharing({
 });
 
 export default [
-  // Pages are fresh for a minute, and every edge is told once what is not. Whoever does not hear it serves the old page for the rest of the minute.
+  // Pages have a TTL of one minute, and each purge is sent once. An edge that misses it serves the old page until the
+  // TTL expires.
   design({
     name: 'lost-purge',
-    question: 'Purges do not reach one of three edges for two seconds: for how long does it serve old pages?',
+    title: 'Lost CDN purge',
+    question: 'How long does an edge serve stale pages after purges fail to reach it for 2 s?',
     with: { control: 'max-age=60', purges: 'messages' },
     expect: violates('staleness within 2s'),
   }),
-  // Purges are numbered. Edges ask what they have missed, and while nobody tells them they ask the origin whether their pages have changed.
+  // Purges have sequence numbers, and edges poll for those that they missed. While the polls fail, edges revalidate
+  // their pages with the origin.
   design({
     name: 'lost-purge-synced',
-    question: 'Purges get lost: does an edge that asks what it has missed bound how old its pages are?',
+    title: 'CDN edges that poll for missed purges',
+    question: 'Is staleness bounded when purges are lost but edges poll for those that they missed?',
     with: { control: 'max-age=60', purges: 'synced' },
     expect: holds(),
   }),
-  // Nothing has to be purged: the name of a page is asked for anew each time, and points to a version that never changes.
+  // No purge is needed: every read resolves the page's name again, and the name points to an immutable version.
   design({
     name: 'lost-purge-versioned-names',
-    question: 'Can an old page be served when each version of it has a name of its own?',
+    title: 'Versioned URLs instead of purges',
+    question: 'Can a stale page be served when each version of it has its own URL?',
     with: { control: 'no-store', versioned: true },
     expect: holds(),
   }),

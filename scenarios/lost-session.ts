@@ -1,12 +1,13 @@
-/** A web server restarts, and the sessions that it held are gone. */
+/** A web server restarts and loses the sessions that it held in memory. */
 import { count, crash, holds, s, span, violates } from '../sim/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import { STAYS_LOGGED_IN, webTier, webTierChecks, webTierNemesis } from './worlds/web-tier.ts';
 
 const design = sharing({
+  tags: ['load balancing', 'load balancer', 'sticky sessions', 'session store', 'stateless'],
   seed: 'lost-session',
   params: {
-    visitors: count(12, { min: 1, max: 200, doc: 'visitors, each with a page about every 200 ms' }),
+    visitors: count(12, { min: 1, max: 200, doc: 'number of visitors; each requests a page about every 200 ms' }),
     faultFor: span('1s', 'how long the server is down'),
   },
   duration: s(12),
@@ -18,18 +19,20 @@ const design = sharing({
 });
 
 export default [
-  // Sticky sessions in memory: a third of the visitors is logged out by one crash, and so is who fails over to another server while his own
-  // cannot be reached.
+  // With sticky sessions held in memory, one crash logs out a third of the visitors. A visitor who fails over to
+  // another server during a partition is also logged out.
   design({
     name: 'lost-session',
-    question: 'A web server restarts: do its visitors stay logged in when each server keeps the sessions of its own?',
+    title: 'Sticky sessions lost on restart',
+    question: 'Do visitors stay logged in when a web server that holds their sessions in memory restarts?',
     with: { shared: false },
     expect: violates(STAYS_LOGGED_IN),
   }),
-  // No server remembers anything: the visitors go to the next one, which finds their sessions in the store.
+  // The servers are stateless. Visitors move to another server, which reads their sessions from the shared store.
   design({
     name: 'lost-session-stateless',
-    question: 'A web server restarts: do its visitors stay logged in when all servers share a store of sessions?',
+    title: 'Stateless servers with a session store',
+    question: 'Do visitors stay logged in when a web server restarts and all servers share a session store?',
     with: { shared: true },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** Two transactions read a number, and each writes it back with one more. */
+/** Two transactions read the same counter, and each writes back the value plus one. */
 import { holds, s, violates, type Check } from '../sim/index.ts';
 import { increments, postgres, type IncrementBy, type TransactionalStoreState } from '../models/index.ts';
 import { database, databaseNemesis, somethingCommitted, type Database } from './worlds/database.ts';
@@ -6,7 +6,7 @@ import { sharing } from './worlds/sharing.ts';
 
 const NAME = 'every acknowledged increment counts';
 
-/** The counter stands at least as high as increments were acknowledged. It is looked at when the run ends. */
+/** Checks at the end of the run that the counter is at least the number of acknowledged increments. */
 const everyIncrementCounts = ({ store }: Database): Check => ({
   name: NAME,
   kind: 'history',
@@ -27,6 +27,7 @@ const everyIncrementCounts = ({ store }: Database): Check => ({
 });
 
 const design = sharing({
+  tags: ['transactions', 'isolation level', 'read committed', 'SELECT FOR UPDATE', 'compare-and-set', 'MVCC'],
   seed: 'lost-update',
   duration: s(7),
   recovery: s(1),
@@ -37,24 +38,27 @@ const design = sharing({
 });
 
 export default [
-  // The second one writes over what the first has committed since it read.
+  // The second transaction overwrites what the first committed after the second had read.
   design({
     name: 'lost-update',
-    question: 'Does read committed keep an update that another transaction makes between a read and a write?',
+    title: 'Lost update under read committed',
+    question: 'Is an update lost under read committed when two transactions read, modify and write the same row?',
     with: { by: 'read then write' },
     expect: violates(NAME),
   }),
-  // SELECT … FOR UPDATE: who comes second reads when the first has committed.
+  // With SELECT … FOR UPDATE, the second transaction reads only after the first has committed.
   design({
     name: 'lost-update-locked',
-    question: 'Does a locking read keep every update under read committed?',
+    title: 'Lost update prevented by a locking read',
+    question: 'Does SELECT FOR UPDATE prevent lost updates under read committed?',
     with: { by: 'locking read' },
     expect: holds(),
   }),
-  // The write is done only if the value is still the one that was read.
+  // The write succeeds only if the value has not changed since it was read.
   design({
     name: 'lost-update-compared',
-    question: 'Does compare-and-set keep every update under read committed?',
+    title: 'Lost update prevented by compare-and-set',
+    question: 'Does compare-and-set prevent lost updates under read committed?',
     with: { by: 'compare and set' },
     expect: holds(),
   }),

@@ -1,13 +1,14 @@
-/** A write-behind cache loses power with writes that it has acknowledged and not flushed. */
+/** A write-behind cache loses power with writes that it has acknowledged but not flushed. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import { cacheCrash, writeBehindChecks, writeBehindNemesis, writeBehindOrders } from './worlds/write-behind-orders.ts';
 
 const design = sharing({
+  tags: ['caching', 'write-behind', 'write-back', 'durability', 'journal'],
   seed: 'lost-write-behind',
   params: {
-    rate: count(100, { min: 1, max: 1_000, doc: 'operations a second' }),
-    flush: span('500ms', 'time between two flushes'),
+    rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }),
+    flush: span('500ms', 'interval between flushes'),
   },
   duration: s(12),
   recovery: s(3),
@@ -19,18 +20,21 @@ const design = sharing({
 });
 
 export default [
-  // The cache acknowledges what it has in memory and flushes it half a second later at the latest. Orders are gone that clients were told are
-  // placed.
+  // The cache acknowledges writes from memory and flushes them within 500 ms. The crash loses orders that were
+  // confirmed to clients.
   design({
     name: 'lost-write-behind',
-    question: 'A write-behind cache loses power: are all orders there that were acknowledged?',
+    title: 'Write-behind cache loses power',
+    question: 'Do acknowledged orders survive when a write-behind cache loses power before it flushes them?',
     with: { journal: false },
     expect: violates('no acknowledged write is lost', { also: ['linearizable register'] }),
   }),
-  // Orders are acknowledged when they are in a journal on the cache's own disk; after the crash it reads there what it still has to flush.
+  // An order is acknowledged once it is in a journal on the cache's own disk. After the crash, the cache flushes the
+  // remaining orders from the journal.
   design({
     name: 'lost-write-behind-journal',
-    question: 'A write-behind cache loses power: does a journal keep the orders that were acknowledged?',
+    title: 'Write-behind cache with a journal',
+    question: 'Does a journal preserve acknowledged orders when a write-behind cache loses power?',
     with: { journal: true },
     expect: holds(),
   }),

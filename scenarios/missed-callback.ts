@@ -1,4 +1,4 @@
-/** Others are told by webhook what has happened, while their endpoint is away, or dies with a call in its hands. */
+/** Events are delivered by webhook while the receiving endpoint is down, or crashes during a call. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   calledBack,
@@ -11,36 +11,41 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['APIs and payments', 'webhook', 'retry', 'at-least-once', 'exactly-once'],
   seed: 'missed-callback',
-  params: { rate: count(60, { min: 1, max: 500, doc: 'events a second' }) },
+  params: { rate: count(60, { min: 1, max: 500, doc: 'events per second' }) },
   duration: s(16),
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<CalledBackOptions, 'attempts' | 'stores'>) =>
     calledBack({ world, duration, ...params, ...own }),
   faults: shopIsAway,
   checks: calledBackChecks,
-  // A shop that was paused all the time needs four seconds for the events and their repeats.
+  // A shop that was paused throughout needs four seconds to process the events and their retries.
   nemesis: { ...calledBackNemesis, limits: { ...calledBackNemesis.limits, quietAfter: s(7) } },
 });
 
 export default [
-  // Three attempts in less than a second. Whoever is away for longer never hears of it.
+  // The sender makes three attempts within a second. An endpoint that is down for longer never receives the event.
   design({
     name: 'missed-callback',
-    question: 'Does an endpoint that is away for three seconds hear of everything when each event is sent three times?',
+    title: 'Webhook with too few retries',
+    question: 'Does an endpoint that is down for 3 s receive every event when each is attempted three times?',
     with: { attempts: 3 },
     expect: violates(HEARD_ONCE),
   }),
-  // Quick answers are good manners, and a promise: what has been answered is not sent again.
+  // Responding early is fast, but the sender never resends an event that has been acknowledged.
   design({
     name: 'missed-callback-answered-first',
-    question: 'Does an endpoint keep every event when it answers before it has stored it?',
+    title: 'Webhook acknowledged before it is stored',
+    question: 'Does an endpoint lose events when it responds before it has stored them?',
     with: { attempts: 60, stores: 'after-answering' },
     expect: violates(HEARD_ONCE),
   }),
   design({
     name: 'missed-callback-stored-first',
-    question: 'Do attempts that outlast the outage, and answers that come after storing, bring each event once?',
+    title: 'Reliable webhook delivery',
+    question:
+      'Is each event applied exactly once when retries outlast the outage and the endpoint stores before it responds?',
     with: { attempts: 60 },
     expect: holds(),
   }),

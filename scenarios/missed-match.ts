@@ -1,4 +1,4 @@
-/** Two people like each other at the same moment. */
+/** Two users of a dating app like each other at the same moment. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import {
   BOTH_SEE,
@@ -12,8 +12,9 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['applications', 'dating app', 'race condition', 'check-then-act', 'event sourcing', 'CQRS'],
   seed: 'ann-and-bob',
-  params: { likes: number(0.8, { min: 0, max: 1, doc: 'share of profiles that are liked' }) },
+  params: { likes: number(0.8, { min: 0, max: 1, doc: 'fraction of profiles that a user likes' }) },
   duration: s(18),
   recovery: false,
   build: ({ world, params, duration }, own: Omit<MatchGroupOptions, 'world' | 'duration' | 'likes'>) =>
@@ -24,31 +25,36 @@ const design = sharing({
 });
 
 export default [
-  // Each looks for the other's like, finds none, and writes his own.
+  // Each swipe looks for the other user's like, finds none and stores its own.
   design({
     name: 'missed-match',
-    question: 'Do both see a match when each swipe looks for the other one before it is stored?',
+    title: 'Match missed by a check-then-act race',
+    question: "Do both users see a match when each swipe checks for the other's like before it is stored?",
     with: { decides: 'look-first' },
     expect: violates(BOTH_SEE),
   }),
-  // It has taken note of the match, and dies before it tells anybody.
+  // The notifier records the match as announced, and crashes before it notifies either user.
   design({
     name: 'missed-match-forgotten',
-    question: 'Do both see a match when it is noted as announced before it is?',
+    title: 'Match marked as announced too early',
+    question: 'Do both users see a match when it is marked as announced before the notifications are sent?',
     with: { remembers: 'first' },
     expect: violates(BOTH_SEE),
   }),
-  // The view has not heard of the last swipes.
+  // The read model does not yet include the latest swipes.
   design({
     name: 'missed-match-old-view',
-    question: 'Is anybody shown a profile twice when phones take new ones from any view?',
+    title: 'Profiles served from a stale read model',
+    question: 'Is a user shown a profile twice when phones fetch profiles from any read model, however stale?',
     with: { asks: 'any-view' },
     expect: violates(NOT_TWICE),
   }),
-  // What happens between two people has one order, and the second like is the match.
+  // All swipes between two users are in one ordered stream, so the second like creates the match.
   design({
     name: 'missed-match-one-order',
-    question: 'Do both see each match once, and each profile once, when what happens between two people has one order?',
+    title: 'Matching with one ordered stream per pair',
+    question:
+      'Do both users see each match once, and each profile once, when the swipes of a pair are totally ordered?',
     with: {},
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** Somebody turns the pages of a list while others add to it and take away from it. */
+/** A client pages through a list while other clients insert and delete rows. */
 import { holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
 import {
   pageReader,
@@ -14,10 +14,10 @@ import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const LIST = 'mail/';
-/** Rows that stay, each with a neighbour that comes and goes. */
+/** The permanent rows. Each has a neighbour that is repeatedly inserted and deleted. */
 const ROWS = Array.from({ length: 60 }, (_, i) => `${LIST}${String(i).padStart(2, '0')}`);
 
-/** Adds the neighbour of a row, or takes it away. */
+/** Inserts the neighbour of a random row, or deletes it if it exists. */
 const changes: NextTransaction = (random) => {
   const key = `${random.pick(ROWS)}-new`;
   return {
@@ -30,9 +30,10 @@ const changes: NextTransaction = (random) => {
   };
 };
 
-const NAME = 'a row that stays is shown once';
+const NAME = 'every permanent row is shown exactly once';
 
 const design = sharing({
+  tags: ['APIs and payments', 'pagination', 'cursor', 'keyset', 'snapshot', 'MVCC'],
   seed: 'missed-row',
   duration: s(8),
   recovery: s(1),
@@ -62,21 +63,25 @@ const design = sharing({
 export default [
   design({
     name: 'missed-row',
-    question: 'Does somebody who skips what he has seen (LIMIT and OFFSET) see every row while the list changes?',
+    title: 'Offset pagination',
+    question: 'Does a client that pages with LIMIT and OFFSET see every row once while the list changes?',
     with: { by: 'offset' },
     expect: violates(NAME),
   }),
-  // The next page begins behind the last key, wherever that stands by now.
+  // Each page starts after the last key of the previous page, wherever that key now is.
   design({
     name: 'missed-row-cursor',
-    question: 'Does somebody who asks for what comes behind the last row see every row that stays?',
+    title: 'Cursor pagination',
+    question: 'Does a client that pages from the last key seen get every permanent row once while the list changes?',
     with: { by: 'cursor' },
     expect: holds(),
   }),
-  // All pages are of one moment, and the database keeps that moment for as long as somebody reads.
+  // All pages come from one snapshot, which the database retains for as long as the client reads.
   design({
     name: 'missed-row-snapshot',
-    question: 'Does somebody who reads all pages in one transaction see every row that stays?',
+    title: 'Snapshot pagination',
+    question:
+      'Does a client that reads all pages in one transaction get every permanent row once while the list changes?',
     with: { by: 'snapshot' },
     expect: holds(),
   }),

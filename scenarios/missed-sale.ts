@@ -1,4 +1,7 @@
-/** A sales report follows the events of a shop, some of which are committed late, and it crashes now and then. */
+/**
+ * A sales report is a projection of a shop's events. Some events commit out of order, and the projection occasionally
+ * crashes.
+ */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   EVERY_SALE,
@@ -11,8 +14,9 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['event-driven systems', 'CQRS', 'projection', 'read model', 'event sourcing', 'checkpoint', 'exactly-once'],
   seed: 'missed-sale',
-  params: { rate: count(100, { min: 1, max: 1_000, doc: 'sales a second' }) },
+  params: { rate: count(100, { min: 1, max: 1_000, doc: 'sales per second' }) },
   duration: s(12),
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<EventShopOptions, 'gaps' | 'keeps'>) =>
@@ -23,23 +27,29 @@ const design = sharing({
 });
 
 export default [
-  // Two sales at once: the second commits first. The report has seen its number, and never asks for the smaller one.
+  // Of two concurrent sales, the second commits first. The projection sees its sequence number and never asks for the
+  // lower one.
   design({
     name: 'missed-sale',
-    question: 'Does a sales report count every sale when it asks for what comes after the last one that it has seen?',
+    title: 'Projection skips gaps in the event log',
+    question:
+      'Does a CQRS projection count every sale when it polls for events after the highest sequence number seen?',
     with: { gaps: 'skipped' },
     expect: violates(EVERY_SALE),
   }),
-  // The report is on disk, and how far it has read is written down later.
+  // The report is saved first, and its position in the log is saved later.
   design({
     name: 'missed-sale-position-apart',
-    question: 'Does a sales report count every sale once when it keeps its place in the log apart from the report?',
+    title: 'Projection with a separate checkpoint',
+    question: 'Does a projection count each sale once when it stores its log position separately from its data?',
     with: { keeps: 'apart' },
     expect: violates(EVERY_SALE),
   }),
   design({
     name: 'missed-sale-gaps-remembered',
-    question: 'Does a sales report count every sale once when it remembers gaps, and keeps its place in the report?',
+    title: 'Projection that tracks gaps',
+    question:
+      'Does a projection count each sale once when it tracks gaps and stores its position atomically with its data?',
     with: {},
     expect: holds(),
   }),

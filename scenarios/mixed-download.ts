@@ -1,4 +1,4 @@
-/** A page changes while somebody loads it piece by piece. */
+/** A page changes while a client downloads it with range requests. */
 import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check } from '../sim/index.ts';
 import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
 import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
@@ -6,22 +6,23 @@ import type { NodeRef } from '../sim/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const ONE_PAGE = 'what is loaded is one page as it was written';
+const ONE_PAGE = 'every download is a single version of the page';
 const PAGES = ['k1', 'k2', 'k3'];
 
 const onePage: Check = {
   name: ONE_PAGE,
   kind: 'history',
-  promise: 'every text that was loaded piece by piece has been written so',
+  promise: 'every page that was downloaded in ranges equals a version that was written',
   begin: (view) => ({
     finish() {
       const base = { check: ONE_PAGE, kind: 'history' } as const;
       const written = new Set(view.operations.filter(({ f }) => f === 'write').map(({ input }) => input));
       const loaded = view.operations.filter(({ f, outcome }) => f === 'download' && outcome === 'ok');
-      if (loaded.length === 0) return { ...base, status: 'undecided', unjudged: true, message: 'nothing was loaded' };
+      if (loaded.length === 0)
+        return { ...base, status: 'undecided', unjudged: true, message: 'nothing was downloaded' };
       const mixed = loaded.find(({ output }) => !written.has(output));
-      if (mixed === undefined) return { ...base, status: 'held', message: `${loaded.length} pages were loaded` };
-      const sentence = `${mixed.client} has loaded “${String(mixed.output)}”, which nobody has written`;
+      if (mixed === undefined) return { ...base, status: 'held', message: `${loaded.length} pages were downloaded` };
+      const sentence = `${mixed.client} downloaded “${String(mixed.output)}”, which was never written`;
       const witness = { sentence, at: mixed.completedAt, operations: [mixed.id] };
       return { ...base, status: 'violated', message: sentence, witness };
     },
@@ -29,8 +30,9 @@ const onePage: Check = {
 };
 
 const design = sharing({
+  tags: ['CDN', 'HTTP caching', 'range request', 'If-Range', 'ETag'],
   seed: 'mixed-download',
-  params: { rate: count(3, { min: 1, max: 100, doc: 'changes a second, of three pages' }) },
+  params: { rate: count(3, { min: 1, max: 100, doc: 'edits per second, across three pages' }) },
   duration: s(12),
   recovery: false,
   build({ world, params, duration }, own: { checks: boolean }) {
@@ -53,7 +55,7 @@ const design = sharing({
     world.node('editor', {
       actor: client({
         ...own_,
-        // A text whose pieces tell which text they are of.
+        // Every part of the value identifies the write that produced it.
         operation(ctx, n, draws, intended) {
           const request = own_.operation(ctx, n, draws, intended);
           const value = `${ctx.self.id}-${n} `.repeat(4);
@@ -73,7 +75,7 @@ const design = sharing({
   },
   checks: () => [
     onePage,
-    sometimes('a page is loaded in pieces', ({ metrics }) => metrics.counter('r1', 'pieces').value > 10, {
+    sometimes('a page is downloaded in ranges', ({ metrics }) => metrics.counter('r1', 'pieces').value > 10, {
       roles: ['reader'],
     }),
   ],
@@ -89,15 +91,15 @@ const design = sharing({
 export default [
   design({
     name: 'mixed-download',
-    question:
-      'A page changes while it is loaded piece by piece: does the reader get the beginning of one page and the end of another?',
+    title: 'Range requests mix two versions',
+    question: 'Can a download contain parts of two versions when the page changes between range requests?',
     with: { checks: false },
     expect: violates(ONE_PAGE),
   }),
   design({
     name: 'mixed-download-checked',
-    question:
-      'A page changes while it is loaded piece by piece: is it one page when each request says of which one the others were (If-Range)?',
+    title: 'Range requests with If-Range',
+    question: 'Is a download a single version when the page changes but each range request carries If-Range?',
     with: { checks: true },
     expect: holds(),
   }),

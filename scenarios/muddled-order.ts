@@ -1,4 +1,6 @@
-/** In a shop of services that react to events a refund fails, and events come twice, late, or are handled out of their order. */
+/**
+ * In a shop built as a choreographed saga, a refund fails, and events are duplicated, delayed or handled out of order.
+ */
 import { constant, crash, exponential, holds, linkDelay, loss, ms, s, violates } from '../sim/index.ts';
 import {
   choreographedShop,
@@ -15,11 +17,12 @@ import { sharing } from './worlds/sharing.ts';
 const { profiles, limits } = choreographedShopNemesis;
 
 const design = sharing({
+  tags: ['event-driven systems', 'saga', 'choreography', 'compensation', 'idempotency key', 'ordering'],
   seed: 'muddled-order',
   duration: s(14),
   recovery: ms(500),
   build({ world, duration }, { inOrder = true, ...own }: { readonly shortcut?: Shortcut; readonly inOrder?: boolean }) {
-    // Some payments take longer than a reservation holds.
+    // Some payments take longer than a reservation lasts.
     const shop = choreographedShop({
       world,
       duration,
@@ -31,20 +34,20 @@ const design = sharing({
       expiresAfter: ms(150),
       ...own,
     });
-    // The provider is far away: now and then a request does not get there.
+    // The payment provider is remote, so a few requests to it are lost.
     world.links({ pairs: shop.services.map((from) => ({ from, to: shop.cards, loss: 0.02 })) });
     return { ...shop, phones: orderTracking(world, shop.orders, inOrder) };
   },
   faults: ({ cards, carrier, phones }) => [
-    // Money comes after its reservation is over, and the provider is away when it is to be given back.
+    // A payment arrives after its reservation has expired, and the provider is down when the refund is due.
     crash({ node: 'billing', at: s(0.5), for: s(1.2) }),
     crash({ node: 'warehousing', at: s(1.5), for: s(1) }),
     crash({ node: 'billing', at: s(2.4), for: ms(400) }),
     crash({ node: cards, at: s(2.4), for: s(1) }),
-    // Shipping dies with parcels that the carrier has taken.
+    // The shipping service crashes after the carrier has accepted its parcels.
     linkDelay({ from: carrier, to: 'shipping', at: s(3.5), for: s(3.3), extra: constant(s(1)) }),
     crash({ node: 'shipping', at: s(6.7), for: ms(100) }),
-    // Tracking finds many events at once, and some of its messages have to be sent again.
+    // The tracking service restarts to a backlog of events, and has to resend some of its notifications.
     crash({ node: 'tracking', at: s(0.5), for: s(4) }),
     loss({ from: 'tracking', to: phones, at: s(4.5), for: s(2.3), probability: 0.5 }),
   ],
@@ -60,38 +63,44 @@ const design = sharing({
 });
 
 export default [
-  // The stream says that the order was paid back, and the provider has kept the money.
+  // The event stream records the order as refunded, but the provider still has the money.
   design({
     name: 'muddled-order',
-    question: 'Does each order end shipped or paid back when a refund is tried once?',
+    title: 'Saga compensation tried only once',
+    question: 'Is every order shipped or refunded when a failed refund is not retried?',
     with: { shortcut: 'refund-tried-once' },
     expect: violates(PAID_IS_SHIPPED),
   }),
-  // After a crash the last events come again.
+  // After a crash, the most recent events are redelivered.
   design({
     name: 'muddled-order-duplicate',
-    question: 'Is each order shipped once when shipping makes a new parcel whenever it hears of the order?',
+    title: 'Saga step that is not idempotent',
+    question: 'Is each order shipped once when the shipping service creates a parcel for every delivery of the event?',
     with: { shortcut: 'parcel-for-each-delivery' },
     expect: violates(PAID_IS_SHIPPED, { also: [LEFT_THE_STOCK] }),
   }),
-  // The piece is free again, and will be sold to somebody else.
+  // The item is available again and will be sold to another customer.
   design({
     name: 'muddled-order-late',
-    question: 'Is the stock right when an order is packed however late its payment comes?',
+    title: 'Saga that trusts an expired reservation',
+    question:
+      'Is the stock correct when an order is packed even though its payment arrived after the reservation expired?',
     with: { shortcut: 'reservation-trusted' },
     expect: violates(LEFT_THE_STOCK),
   }),
-  // The last word on an order that is shipped is that it has been received.
+  // The last notification for a shipped order says that it has only been received.
   design({
     name: 'muddled-order-overtaken',
-    question: 'Do customers see the latest state of an order when its events are handled side by side?',
+    title: 'Saga events handled out of order',
+    question: 'Do customers see the latest state of an order when its events are handled concurrently?',
     with: { inOrder: false },
     expect: violates(IN_ORDER),
   }),
   design({
     name: 'muddled-order-careful',
+    title: 'Correct choreographed saga',
     question:
-      'Does each order end well when services insist on refunds, name parcels after events, heed expiry, and keep the order of each stream?',
+      'Does every order end correctly with retried refunds, idempotent shipping, expiry checks and per-stream ordering?',
     with: {},
     expect: holds(),
   }),

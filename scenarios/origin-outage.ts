@@ -1,18 +1,19 @@
-/** The origin is down, and every page of it is somewhere in a cache. */
+/** The origin is down, but every page is in some cache. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
 import { deliveredSite, servesFromCache, type DeliveredSiteOptions } from './worlds/delivered-site.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['CDN', 'HTTP caching', 'stale-if-error', 'TTL', 'origin failover'],
   seed: 'origin-outage',
-  params: { rate: count(150, { min: 1, max: 1_000, doc: 'reads a second' }) },
+  params: { rate: count(150, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(10),
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<DeliveredSiteOptions, 'control' | 'origins'>) =>
     deliveredSite({ world, duration, rate: params.rate, editedFor: s(1), pages: 5, attempts: 3, ...own }),
   faults: () => [crash({ node: 'o1', at: s(3), for: s(3) })],
   checks: ({ edges }) => [noRequestLost({ needs: ['edge'], within: s(1) }), servesFromCache(edges)],
-  // The origins go, one at a time. An edge that has lost what it held has nothing to stand in for them.
+  // Only origins fail, one at a time. An edge that has lost its cache has nothing to serve in their place.
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
@@ -24,22 +25,26 @@ const design = sharing({
 });
 
 export default [
-  // Pages are fresh for a second. One that is over is worth nothing, although nobody has a better one.
+  // Pages have a TTL of one second. An expired page is not served, even though no fresher one is available.
   design({
     name: 'origin-outage',
-    question: 'The origin is down for three seconds: what are pages worth that have been in the caches for one?',
+    title: 'Origin outage with a short TTL',
+    question: 'Are requests lost when the origin is down for 3 s and cached pages expire after 1 s?',
     with: { control: 'max-age=1' },
     expect: violates(NO_REQUEST_LOST),
   }),
   design({
     name: 'origin-outage-stale',
-    question: 'The origin is down: are all readers served when an old page may stand in for an error?',
+    title: 'Origin outage with stale-if-error',
+    question:
+      'Is every request served during an origin outage when caches may return a stale page instead of an error?',
     with: { control: 'max-age=1, stale-if-error=60' },
     expect: holds(),
   }),
   design({
     name: 'origin-outage-second-origin',
-    question: 'The origin is down: are all readers served when the caches know a second one?',
+    title: 'Origin failover',
+    question: 'Is every request served during an origin outage when the caches can fail over to a second origin?',
     with: { control: 'max-age=1', origins: 2 },
     expect: holds(),
   }),

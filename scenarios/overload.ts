@@ -1,14 +1,15 @@
-/** After a spike the queue is full of requests whose callers have given up. */
+/** After a traffic spike, a server's queue is full of requests whose clients have timed out. */
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { adaptiveLifo, controlledDelay, type QueueDiscipline } from '../models/index.ts';
 import { floodedServer, floodedServerChecks, floodedServerNemesis } from './worlds/flooded-server.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['overload and resilience', 'metastable failure', 'load shedding', 'backpressure', 'CoDel', 'traffic spike'],
   seed: 'overload-fifo',
   params: {
-    rate: count(85, { min: 1, max: 97, doc: 'requests a second; the server can do 100' }),
-    spikeFor: span('3s', 'how long four times as many come'),
+    rate: count(85, { min: 1, max: 97, doc: 'requests per second; the server can handle 100' }),
+    spikeFor: span('3s', 'how long traffic is four times as high'),
   },
   duration: s(25),
   build: ({ world, params, duration }, own: { discipline?: QueueDiscipline }) =>
@@ -19,21 +20,23 @@ const design = sharing({
 });
 
 export default [
-  // A metastable overload without a single retry: the queue is seven seconds long, everybody is served in turn, and everybody has given up by
-  // then. The server is busy all the time, does what nobody waits for, and has little capacity left to catch up.
+  // This overload is metastable without any retries. The queue is seven seconds long and served in order, so every
+  // client has timed out before its turn. The server is fully busy with useless work and has little spare capacity to
+  // catch up.
   design({
     name: 'overload-fifo',
-    question:
-      'Requests spike for three seconds: does a server that serves in order of arrival recover from its own queue?',
+    title: 'Overload with a FIFO queue',
+    question: 'Does a server with a FIFO queue recover from a 3 s traffic spike?',
     with: {},
     expect: violates('goodput returns'),
   }),
-  // The queue of Facebook's: while it does not get empty nobody may wait in it for longer than 20 ms, and who came last is served first. The
-  // server refuses what it cannot do in time, and does only what somebody waits for.
+  // This is Facebook's queue discipline. While the queue does not drain, requests may wait at most 20 ms and the newest
+  // is served first. The server sheds requests that it cannot serve in time, and works only for clients that are still
+  // waiting.
   design({
     name: 'overload-adaptive-lifo',
-    question:
-      'Requests spike for three seconds: does a server recover whose queue is adaptive LIFO with controlled delay?',
+    title: 'Overload with adaptive LIFO and CoDel',
+    question: 'Does a server recover from a 3 s traffic spike when its queue uses adaptive LIFO and controlled delay?',
     with: { discipline: controlledDelay({ target: '20ms', interval: '200ms', order: adaptiveLifo() }) },
     expect: holds(),
   }),

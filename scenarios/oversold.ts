@@ -1,4 +1,4 @@
-/** A sale with more customers than goods, while payments take long. */
+/** A sale has more customers than items, and payments are slow. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   flashSale,
@@ -11,10 +11,11 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['applications', 'e-commerce', 'inventory', 'overselling', 'reservation', 'check-then-act', 'race condition'],
   seed: 'oversold',
   params: {
-    rate: count(100, { min: 1, max: 1_000, doc: 'orders a second' }),
-    pieces: count(200, { min: 1, max: 10_000, doc: 'what there is to sell' }),
+    rate: count(100, { min: 1, max: 1_000, doc: 'orders per second' }),
+    pieces: count(200, { min: 1, max: 10_000, doc: 'number of items in stock' }),
   },
   duration: s(18),
   recovery: false,
@@ -26,17 +27,19 @@ const design = sharing({
 });
 
 export default [
-  // Everybody who looks while the last piece is being paid for sees that there is one.
+  // Every customer who checks while the last item is being paid for still sees it in stock.
   design({
     name: 'oversold',
-    question: 'Does a shop that looks at its stock before it takes the money sell more than it has?',
+    title: 'Overselling by check-then-act',
+    question: 'Does a shop oversell when it checks its stock before it takes the payment?',
     with: { goods: 'look-first' },
     expect: violates(NO_OVERSELL),
   }),
-  // A piece is set aside for as long as a payment may take. Whose payment comes later gets his money back.
+  // An item is reserved for as long as a payment may take. A payment that arrives later is refunded.
   design({
     name: 'oversold-reserved',
-    question: 'Do reservations that expire keep goods and money together in a sale?',
+    title: 'Stock reservations that expire',
+    question: 'Do reservations that expire keep stock and payments consistent during a sale?',
     with: { goods: 'reserve' },
     expect: holds(),
   }),

@@ -1,10 +1,11 @@
-/** An acceptor of Paxos loses power, and with it what it has promised and voted for. */
+/** A Paxos acceptor loses power, and with it its promises and votes. */
 import { holds, s, violates } from '../sim/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { forgetfulAcceptorFaults, paxosGroup, paxosGroupChecks } from './worlds/paxos-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['consensus and coordination', 'Paxos', 'quorum', 'durability', 'fsync', 'linearizability'],
   seed: 'paxos-lost-promise',
   duration: s(9),
   build: ({ world, duration }, own: { paxos?: { sync: 'never' } }) =>
@@ -15,12 +16,13 @@ const design = sharing({
 });
 
 export default [
-  // Acceptors answer before they have flushed. While n3 is away, n1 and n2 choose everything; then n1 is cut off, and n2 loses power at that
-  // moment. What n2 had promised and voted for was in its page cache: when it is back, it and n3 are a quorum that knows nothing of what the
-  // other quorum has chosen, and choose something else in the same slots.
+  // Acceptors respond before fsync. While n3 is down, n1 and n2 choose every value. Then n1 is isolated and n2 loses
+  // power at the same moment, with its promises and votes still in the page cache. After the restart, n2 and n3 form a
+  // quorum that knows nothing of the chosen values, and chooses different ones for the same slots.
   design({
     name: 'paxos-lost-promise',
-    question: 'What becomes of Paxos when an acceptor answers before its promises and votes are on disk?',
+    title: 'Paxos without fsync',
+    question: 'Is Paxos safe when an acceptor responds before its promises and votes are on disk?',
     with: { paxos: { sync: 'never' } },
     recovery: false,
     expect: violates('promises never go back', {
@@ -35,11 +37,12 @@ export default [
       ],
     }),
   }),
-  // Acceptors flush before they answer: n2 comes back with its promises and votes, and a new leader finds in them what it has to propose again.
+  // Acceptors sync before they respond. n2 restarts with its promises and votes, from which a new leader learns the
+  // values that it must propose again.
   design({
     name: 'paxos-durable-promise',
-    question:
-      'Does Multi-Paxos stay linearizable, and go on, when its acceptors lose power one by one and the network splits?',
+    title: 'Multi-Paxos with durable acceptors',
+    question: 'Does Multi-Paxos stay linearizable and make progress through power failures and a network partition?',
     with: {},
     recovery: s(2),
     expect: holds(),

@@ -1,9 +1,12 @@
-/** A message that can never be dealt with comes back for ever, in a queue that keeps the order of each group. */
+/**
+ * A poison message always fails and is redelivered forever, in a queue that preserves order within each message group.
+ */
 import { holds, s, violates } from '../sim/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import { GROUPED, orderedGroupChecks, workGroup, workGroupFaults, workGroupNemesis } from './worlds/work-group.ts';
 
 const design = sharing({
+  tags: ['queues and logs', 'poison message', 'dead-letter queue', 'DLQ', 'head-of-line blocking', 'FIFO'],
   seed: 'poison-blocks',
   duration: s(16),
   build: ({ world, duration }, own: { maxAttempts: number }) =>
@@ -14,18 +17,20 @@ const design = sharing({
 });
 
 export default [
-  // Everything behind the message in its group waits.
+  // Every later message of the same group is blocked.
   design({
     name: 'poison-blocks',
-    question: 'Does a message that can never be dealt with hold up those behind it?',
+    title: 'Poison message blocks a queue',
+    question: 'Does a message that always fails block the messages behind it in a FIFO queue?',
     with: { maxAttempts: Infinity },
     recovery: false,
     expect: violates('the queue empties'),
   }),
-  // After three deliveries a message is set aside in the dead-letter queue, and its group goes on.
+  // After three deliveries the message moves to the dead-letter queue, and its group continues.
   design({
     name: 'poison-set-aside',
-    question: 'Does a dead-letter queue keep a group going when one of its messages can never be dealt with?',
+    title: 'Dead-letter queue',
+    question: 'Does a dead-letter queue keep a message group moving when one of its messages always fails?',
     with: { maxAttempts: 3 },
     recovery: s(2),
     expect: holds(),

@@ -1,23 +1,30 @@
 /**
- * A leader answers reads by a lease, and its clock runs slow. It answers at once while a quorum has answered it within a lease, by its own
- * clock; it is cut off, the others elect another and go on. A lease that allows for the drift is over by then. One that trusts the clock
- * (`driftBoundPpm` 0) is not, and the old leader answers with what has been overwritten; the others' clocks are right, and the network only
- * splits: one slow oscillator is enough.
+ * A Raft leader with a slow clock serves reads under a lease. It responds locally if, by its own clock, a quorum has
+ * responded within the lease period. It is then isolated, and the others elect a new leader. A lease that allows for
+ * the drift has expired by then. A lease that trusts the clock (`driftBoundPpm` 0) has not, and the old leader returns
+ * overwritten values. One slow clock and a partition are enough: all other clocks are correct.
  */
-import { defineScenario, holds, number, s, violates } from '../sim/index.ts';
+import { holds, number, s, violates } from '../sim/index.ts';
 import { raftGroupChecks } from './worlds/raft-group.ts';
 import { raftLease, raftLeaseFaults, raftLeaseNemesis } from './worlds/raft-lease.ts';
+import { bundledScenario } from './worlds/sharing.ts';
 
-export default defineScenario({
+export default bundledScenario({
   name: 'raft-lease-clock',
+  title: 'Raft lease reads with clock drift',
   question: "Are lease reads linearizable when the leader's clock runs slow?",
+  tags: ['consensus and coordination', 'Raft', 'leader lease', 'clock skew', 'clock drift', 'linearizability'],
   params: {
     driftPpm: number(-700_000, {
       min: -900_000,
       max: 0,
-      doc: "how much slower the leader's clock runs, parts per million",
+      doc: 'clock drift of the leader in parts per million; negative is slower',
     }),
-    driftBoundPpm: number(700_000, { min: 0, max: 999_999, doc: 'drift that the lease allows for, parts per million' }),
+    driftBoundPpm: number(700_000, {
+      min: 0,
+      max: 999_999,
+      doc: 'drift that the lease allows for, in parts per million',
+    }),
   },
   duration: s(13),
   recovery: s(2),

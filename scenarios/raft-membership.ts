@@ -1,17 +1,21 @@
 /**
- * Servers crash while a group is moved from three machines to three others. The new servers learn the log, both majorities decide while the
- * change lasts, and the old leader goes when it is done. Servers crash meanwhile, old and new; the change is taken up by whoever leads then.
- * At last the leadership is handed to a server of the operator's choice.
+ * Servers crash while a Raft group moves from three machines to three others. The new servers catch up on the log,
+ * decisions need both majorities during the change (joint consensus), and the old leader steps down afterwards. Old and
+ * new servers crash meanwhile, and each new leader continues the change. Finally, the operator transfers leadership to
+ * a chosen server.
  */
-import { count, crash, defineScenario, holds, s, sometimes, span, type Fault } from '../sim/index.ts';
+import { count, crash, holds, s, sometimes, span, type Fault } from '../sim/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { leads, raftGroup, raftGroupChecks } from './worlds/raft-group.ts';
+import { bundledScenario } from './worlds/sharing.ts';
 
-export default defineScenario({
+export default bundledScenario({
   name: 'raft-membership',
-  question: 'Can a Raft group be moved to other machines, under load and crashes, without losing anything?',
+  title: 'Raft membership change',
+  question: 'Can a Raft group move to other machines under load and crashes without losing data?',
+  tags: ['consensus and coordination', 'Raft', 'membership change', 'joint consensus', 'reconfiguration'],
   params: {
-    clients: count(4, { min: 1, max: 20, doc: 'clients' }),
+    clients: count(4, { min: 1, max: 20, doc: 'number of clients' }),
     downFor: span('600ms', 'how long a crashed server is down'),
   },
   duration: s(16),
@@ -37,12 +41,12 @@ export default defineScenario({
   checks: (group) => [
     ...raftGroupChecks(group),
     sometimes(
-      'the old servers have gone',
+      'the old servers have left the group',
       (view) => leads(view, group, ({ configurations }) => configurations.at(-1)?.voters.join(' ') === 'n4 n5 n6'),
       { roles: ['replica'] },
     ),
   ],
   expect: holds(),
-  // Of six servers three are voters at a time.
+  // Only one server is down at a time, because only three of the six are voters.
   nemesis: { profiles: ALL_THAT_HEALS, limits: { roles: { operator: [] }, maxConcurrentDown: 1 } },
 });

@@ -1,19 +1,22 @@
 /**
- * Servers crash one after the other; later the network splits, with two servers and two clients on one side. That is what Raft is made for: a
- * leader on the smaller side commits nothing and steps down, the larger side elects another, and what either has acknowledged is there when
- * the network is whole again.
+ * Raft servers crash in turn, and then a partition isolates two servers and two clients. Raft is designed for this: a
+ * leader in the minority commits nothing and steps down, the majority elects a new leader, and every acknowledged write
+ * is present after the partition heals.
  */
-import { count, crash, defineScenario, holds, ms, partition, s, span, type Fault } from '../sim/index.ts';
+import { count, crash, holds, ms, partition, s, span, type Fault } from '../sim/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
+import { bundledScenario } from './worlds/sharing.ts';
 
-export default defineScenario({
+export default bundledScenario({
   name: 'raft-partition',
-  question: 'Does a Raft group stay linearizable, and go on, through crashes and a split network?',
+  title: 'Raft leader election under crashes and partitions',
+  question: 'Does a Raft group stay linearizable and make progress through crashes and a network partition?',
+  tags: ['consensus and coordination', 'Raft', 'leader election', 'quorum', 'network partition', 'linearizability'],
   params: {
-    nodes: count(5, { min: 3, max: 9, doc: 'servers in the group' }),
-    clients: count(5, { min: 2, max: 20, doc: 'clients; the first two are on the smaller side' }),
-    faultFor: span('3s', 'how long the network stays split'),
+    nodes: count(5, { min: 3, max: 9, doc: 'number of servers in the group' }),
+    clients: count(5, { min: 2, max: 20, doc: 'number of clients; the first two are on the minority side' }),
+    faultFor: span('3s', 'how long the partition lasts'),
   },
   duration: s(16),
   recovery: s(2),
@@ -24,7 +27,7 @@ export default defineScenario({
   nemesis: { profiles: ALL_THAT_HEALS },
 });
 
-/** One after the other, so that whoever leads is hit. */
+/** Crashes every server in turn, so that the leader is among them. */
 const crashes = ({ nodes }: RaftGroup): Fault[] =>
   nodes.map((node, i) => crash({ node, at: s(1.5) + Math.floor((i * s(4)) / nodes.length), for: ms(400) }));
 

@@ -1,18 +1,22 @@
 /**
- * A server forgets in a crash whom it has voted for, and votes again. Three servers, 30 ms apart. An operator hands the leadership from n3 to
- * n1, which cannot reach n2; n3 votes for n1 and loses power. n1 has its majority and leads, but is cut off before anybody hears of that. n2
- * stands in the same term, and n3 votes again: two leaders of one term, which take each other's entries for their own.
+ * A Raft server loses its vote in a crash and votes again in the same term. Three servers are 30 ms apart. An operator
+ * transfers leadership from n3 to n1, which cannot reach n2. n3 votes for n1 and loses power. n1 wins the election but
+ * is isolated before it can announce that. n2 stands in the same term and n3 votes again, so the term has two leaders,
+ * which mistake each other's entries for their own.
  */
-import { choice, crash, defineScenario, holds, ms, partition, s, span, violates, type Fault } from '../sim/index.ts';
+import { choice, crash, holds, ms, partition, s, span, violates, type Fault } from '../sim/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
+import { bundledScenario } from './worlds/sharing.ts';
 
-export default defineScenario({
+export default bundledScenario({
   name: 'raft-volatile-vote',
-  question: 'What becomes of Raft when a server forgets its vote in a crash?',
+  title: 'Raft without a persisted vote',
+  question: 'Can a term have two leaders when a Raft server loses its vote in a crash?',
+  tags: ['consensus and coordination', 'Raft', 'leader election', 'split brain', 'durability'],
   params: {
-    persistence: choice<'no-vote' | 'full'>('no-vote', ['no-vote', 'full'], 'what a server writes down of its ballot'),
-    cutFor: span('2s', 'how long n1 is cut off'),
+    persistence: choice<'no-vote' | 'full'>('no-vote', ['no-vote', 'full'], 'whether a server persists its vote'),
+    cutFor: span('2s', 'how long n1 is isolated'),
   },
   duration: s(12),
   recovery: false,
@@ -23,13 +27,14 @@ export default defineScenario({
       nodes: 3,
       clients: 4,
       latency: ms(30),
-      // Later than the handover: with nothing under way it takes as long as its messages do.
+      // Clients start after the leadership transfer, so that its timing depends only on message latency.
       from: s(5),
-      // The paper's Raft: without pre-vote and loyalty, which only make it rarer.
+      // This is Raft as in the paper. Pre-vote and check-quorum would only make the failure rarer.
       raft: { persistence, preVote: false, checkQuorum: false, electionSpread: ms(150) },
       steps: [
         { at: s(2), transferTo: 'n3' },
-        // To find out who leads: a call that goes to the wrong server first comes too late.
+        // This step lets the operator find the leader. A request that went to the wrong server first would arrive too
+        // late.
         { at: s(3), transferTo: 'n3' },
         { at: s(4), transferTo: 'n1' },
       ],
@@ -52,7 +57,10 @@ export default defineScenario({
   nemesis: { profiles: ALL_THAT_HEALS, limits: { roles: { operator: [] } } },
 });
 
-/** The request for its vote reaches n3 at 4.09 s, its vote n1 at 4.12 s, n1's first append would reach n3 at 4.15 s. */
+/**
+ * Times the faults around the election: the vote request reaches n3 at 4.09 s, the vote reaches n1 at 4.12 s, and n1's
+ * first append would reach n3 at 4.15 s.
+ */
 function faults({ nodes: [n1, n2, n3], clients }: RaftGroup, cutFor: number): Fault[] {
   if (n1 === undefined || n2 === undefined || n3 === undefined) return [];
   const [near, far] = [clients.slice(0, 2), clients.slice(2)];

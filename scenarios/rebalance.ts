@@ -1,4 +1,4 @@
-/** A consumer is taken for dead, and its partitions go to another. */
+/** A consumer is presumed dead, and a rebalance assigns its partitions to another. */
 import { holds, s, violates } from '../sim/index.ts';
 import {
   rebalancedGroup,
@@ -9,6 +9,15 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'queues and logs',
+    'Kafka',
+    'consumer group',
+    'rebalance',
+    'offset commit',
+    'exactly-once',
+    'idempotent consumer',
+  ],
   seed: 'rebalance-lost',
   duration: s(18),
   recovery: s(3),
@@ -20,28 +29,34 @@ const design = sharing({
 });
 
 export default [
-  // Consumers commit what they have fetched before they have worked on it: at most once. One takes over the backlog of a member whose session
-  // is over, commits it, and crashes in the middle: the rest of it is done by nobody.
+  // Consumers commit offsets before processing, which gives at-most-once delivery. One takes over the backlog of a
+  // member whose session has expired, commits it and crashes halfway through, so the rest is never processed.
   design({
     name: 'rebalance-lost',
-    question: 'Are all messages dealt with by a group whose consumers commit before they work?',
+    title: 'At-most-once consumer group',
+    question: 'Is every message processed when consumers commit their offsets before processing?',
     with: { commit: 'before' },
     expect: violates('no acknowledged message is lost', {
       also: ['nothing is committed before it is processed (billing)', 'no effect happens twice'],
     }),
   }),
-  // Consumers commit after the work: at least once. One that stands still for longer than its session loses its partitions to another, who
-  // does its messages again; and it knows nothing of that when it goes on.
+  // Consumers commit offsets after processing, which gives at-least-once delivery. One pauses for longer than its
+  // session timeout and loses its partitions. The new owner processes the same messages, and the paused consumer
+  // resumes without knowing it.
   design({
     name: 'rebalance-duplicate',
-    question: 'Is each message dealt with once by a group whose consumers commit after they have worked?',
+    title: 'At-least-once consumer group',
+    question: 'Is each message processed only once when consumers commit their offsets after processing?',
     with: { commit: 'after' },
     expect: violates('no effect happens twice'),
   }),
-  // The store knows each message that has had its effect: what is done again has no effect again, whoever does it.
+  // The store records the ID of each processed message, so processing it again has no effect, whichever consumer does
+  // it.
   design({
     name: 'rebalance-idempotent',
-    question: 'Does each message have its effect once when commits follow the work and the store knows what it has?',
+    title: 'Idempotent consumer group',
+    question:
+      'Does each message take effect exactly once when offsets are committed after processing and the store deduplicates?',
     with: { commit: 'after', idempotent: true },
     expect: holds(),
   }),

@@ -1,13 +1,13 @@
-/** A gateway restarts, and all who were connected to it come back at once. */
+/** A gateway restarts, and all its clients reconnect at the same time. */
 import { count, crash, eventually, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceState, PushGatewayOptions, ReconnectOptions } from '../models/index.ts';
 import { COMES_BACK } from './worlds/claims.ts';
 import { liveChannel, somebodyHears, type LiveChannel } from './worlds/live-channel.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const CONNECTED = 'nine devices of ten are connected again';
+const CONNECTED = '90 % of devices reconnect';
 
-/** A handshake is asymmetric cryptography: a gateway can do 12 a second. */
+/** A handshake needs asymmetric cryptography, so a gateway can complete about 12 per second. */
 const HANDSHAKE = ms(80);
 
 const connected = ({ devices }: LiveChannel) =>
@@ -19,8 +19,15 @@ const connected = ({ devices }: LiveChannel) =>
   );
 
 const design = sharing({
+  tags: ['real-time messaging', 'WebSocket', 'thundering herd', 'backoff', 'jitter', 'admission control'],
   seed: 'reconnect-storm',
-  params: { devices: count(60, { min: 2, max: 1_000, doc: 'devices; a gateway can do 12 handshakes a second' }) },
+  params: {
+    devices: count(60, {
+      min: 2,
+      max: 1_000,
+      doc: 'number of devices; a gateway can complete 12 handshakes per second',
+    }),
+  },
   duration: s(16),
   recovery: false,
   build: ({ world, params, duration }, own: { reconnect: ReconnectOptions } & Pick<PushGatewayOptions, 'admits'>) =>
@@ -52,19 +59,21 @@ const design = sharing({
 });
 
 export default [
-  // All try again after the same tenth of a second. Those at the end of the queue have given up when it is their turn; the gateway greets them all the same,
-  // and they queue again.
+  // All devices retry after the same 100 ms. Those at the back of the queue time out before their turn, but the gateway
+  // still performs their handshakes, and they queue again.
   design({
     name: 'reconnect-storm',
-    question: 'Gateways restart and everybody comes back at once: does anybody get in?',
+    title: 'Reconnect storm',
+    question: 'Do devices get reconnected when gateways restart and all devices retry at the same time?',
     with: { reconnect: { first: ms(100), most: ms(100), spread: 0 } },
     expect: violates(CONNECTED),
   }),
-  // Who would wait too long is sent away at once, and everybody comes at a time of their own.
+  // Gateways immediately reject connections that would wait too long, and jitter spreads the retries.
   design({
     name: 'reconnect-storm-spread',
+    title: 'Reconnect with jitter and admission control',
     question:
-      'Gateways restart: is everybody back soon who waits for a random while, where gateways refuse what they cannot do in time?',
+      'Do devices reconnect soon after a gateway restart when they back off with jitter and gateways shed excess load?',
     with: { reconnect: { first: ms(400), most: s(2), spread: 0.5 }, admits: 4 },
     expect: holds(),
   }),

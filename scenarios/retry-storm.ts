@@ -1,4 +1,4 @@
-/** Retries keep a service down after its database is quick again. */
+/** Retries keep a service overloaded after its database has recovered. */
 import { count, fixedBackoff, fullJitter, holds, ms, s, slow, span, violates } from '../sim/index.ts';
 import {
   dependentService,
@@ -9,10 +9,18 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'overload and resilience',
+    'retry budget',
+    'metastable failure',
+    'exponential backoff',
+    'jitter',
+    'load shedding',
+  ],
   seed: 'retry-storm',
   params: {
-    rate: count(150, { min: 1, max: 225, doc: 'requests a second; the database can do 250' }),
-    attempts: count(5, { min: 1, max: 10, doc: 'attempts in all for each request' }),
+    rate: count(150, { min: 1, max: 225, doc: 'requests per second; the database can handle 250' }),
+    attempts: count(5, { min: 1, max: 10, doc: 'maximum attempts per request, including the first' }),
     faultFor: span('3s', 'how long the database is slow'),
   },
   duration: s(18),
@@ -24,22 +32,23 @@ const design = sharing({
 });
 
 export default [
-  // A metastable failure (Bronson et al., HotOS 2021). The database's queue fills with requests whose callers have given up and try again, up
-  // to five times. When it is quick again, retries alone ask for more than it can do, every answer comes too late, and every late answer is
-  // retried: the outage outlives its trigger for ever.
+  // This is a metastable failure (Bronson et al., HotOS 2021). The database's queue fills with requests whose callers
+  // have timed out and retried, for up to five attempts. After it recovers, retries alone exceed its capacity, every
+  // response is late, and every late response causes another retry. The outage outlasts its trigger indefinitely.
   design({
     name: 'retry-storm',
-    question:
-      'A dependency is slow for three seconds: does the service come back by itself when clients retry eagerly?',
+    title: 'Retry storm',
+    question: 'Does a service recover by itself from a 3 s slowdown of its database when clients retry aggressively?',
     with: ({ attempts }) => ({ retry: fixedBackoff({ attempts, base: ms(10), cap: ms(10) }), sheds: false }),
     expect: violates('goodput returns'),
   }),
-  // Retries are at most a tenth of the requests and spread by jitter, queues refuse what has waited for 50 ms, and nobody works for a caller
-  // who has given up. The service is back as soon as its database is.
+  // Retries are limited to 10 % of requests and spread by jitter, queues shed requests that have waited for 50 ms, and
+  // expired requests are not processed. The service recovers as soon as its database does.
   design({
     name: 'retry-storm-budgeted',
+    title: 'Retry storm with a retry budget',
     question:
-      'A dependency is slow for three seconds: does the service come back when retries have a budget and queues shed?',
+      'Does a service recover from a 3 s slowdown of its database with a retry budget, jitter and load shedding?',
     with: ({ attempts }) => ({
       retry: fullJitter({ attempts, base: ms(20), cap: ms(500) }),
       budget: { share: 0.1 },

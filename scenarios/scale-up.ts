@@ -9,8 +9,11 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['overload and resilience', 'autoscaling', 'autoscaler', 'SLO', 'headroom', 'capacity planning'],
   seed: 'scale-up-lag',
-  params: { rate: count(80, { min: 1, max: 300, doc: 'requests a second before the step; a replica can do 100' }) },
+  params: {
+    rate: count(80, { min: 1, max: 300, doc: 'requests per second before the step; one replica can handle 100' }),
+  },
   duration: s(26),
   recovery: false,
   build: ({ world, params, duration }, own: { min: number; target: number; every: Micros }) =>
@@ -20,19 +23,22 @@ const design = sharing({
 });
 
 export default [
-  // An autoscaler that keeps its replicas nearly full. The step finds no room: for up to five seconds nobody looks, for five more the new
-  // replicas start, and all the while the old ones are asked for twice what they can do.
+  // The autoscaler runs its replicas at nearly full utilisation, so there is no headroom for the step. It takes up to
+  // five seconds to notice and five more to start new replicas. Meanwhile the existing ones receive twice their
+  // capacity.
   design({
     name: 'scale-up-lag',
-    question: 'Load steps up to 2.5 times what it was: is the objective kept while an autoscaler adds replicas?',
+    title: 'Autoscaling lag',
+    question: 'Is the SLO met while an autoscaler adds replicas after load rises by a factor of 2.5?',
     with: { min: 1, target: 4, every: s(5) },
     expect: violates(KEPT_THROUGH_THE_STEP),
   }),
-  // A pool that looks every second, and keeps its replicas a quarter full: what the step needs is there when it comes, and so is what the loss
-  // of one replica needs. That costs replicas, all the time; scaling alone cannot buy it.
+  // The autoscaler evaluates every second and runs its replicas at 25 % utilisation, which leaves capacity for the step
+  // and for the loss of one replica. Headroom costs extra replicas at all times, and faster scaling cannot replace it.
   design({
     name: 'scale-up-headroom',
-    question: 'Load steps up to 2.5 times what it was: is the objective kept by a pool with headroom for the step?',
+    title: 'Autoscaling with headroom',
+    question: 'Is the SLO met when load rises by a factor of 2.5 and the pool keeps enough headroom?',
     with: { min: 4, target: 0.5, every: s(1) },
     expect: holds(),
   }),

@@ -1,10 +1,21 @@
-/** Servers are apart, and a session that moves between them sees the past. */
+/**
+ * Replicas are partitioned from each other, and a session that moves between them reads older data than it has already
+ * seen.
+ */
 import { holds, ms, s, span, violates } from '../sim/index.ts';
 import { SESSION_PROMISES, type SessionPromise } from '../models/index.ts';
 import { serversApart, sessionGroup, sessionGroupChecks, sessionNemesis } from './worlds/session-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'replication',
+    'session guarantees',
+    'read your writes',
+    'monotonic reads',
+    'causal consistency',
+    'replication lag',
+  ],
   seed: 'session-goes-back',
   params: { faultFor: span('2s', 'how long the servers cannot reach each other') },
   duration: s(8),
@@ -17,22 +28,24 @@ const design = sharing({
 });
 
 export default [
-  // Sessions ask any server and remember nothing. A client does not find what it has just written, and what it has read is gone at the next
-  // server.
+  // Sessions use any server and keep no state. A client misses its own recent write, and data that it has read
+  // disappears at the next server.
   design({
     name: 'session-goes-back',
-    question: 'Does a session that moves between servers see its own writes, and time go forward?',
+    title: 'Eventual consistency without session guarantees',
+    question: 'Does a session that moves between replicas get read-your-writes and monotonic reads?',
     with: { promises: [] },
     expect: violates(['read your writes', 'monotonic reads', 'causally consistent'], {
       also: ['monotonic writes', 'writes follow reads'],
     }),
   }),
-  // A session carries what it has read and written as version vectors, and a server that lacks some of it sends it on (Terry et al., 1994):
-  // all four guarantees, and with them causal consistency. Not claimed: that a session is served while the one server that has what it has
-  // seen cannot be reached.
+  // A session carries version vectors of its reads and writes, and a server that is behind them sends the session
+  // elsewhere (Terry et al., 1994). That gives all four session guarantees, and so causal consistency. Availability is
+  // not guaranteed while the only sufficiently recent server is unreachable.
   design({
     name: 'session-goes-back-tokens',
-    question: 'Do version vectors carried by the session keep its guarantees at any server?',
+    title: 'Session guarantees with version vectors',
+    question: 'Do version vectors carried by the session preserve its guarantees on every replica?',
     with: { promises: SESSION_PROMISES },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A cache does not know that a page is for one reader alone. */
+/** A shared cache does not know that a page is specific to one user. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import type { HttpHeaders } from '../models/index.ts';
 import { accountChecks, accountPages, OWN_ACCOUNT } from './worlds/account-pages.ts';
@@ -6,8 +6,9 @@ import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['CDN', 'HTTP caching', 'Vary', 'Cache-Control', 'cache key', 'data leak'],
   seed: 'shared-account',
-  params: { rate: count(60, { min: 1, max: 1_000, doc: 'requests a second' }) },
+  params: { rate: count(60, { min: 1, max: 1_000, doc: 'requests per second' }) },
   duration: s(10),
   recovery: s(4),
   build: ({ world, params, duration }, own: { headers: HttpHeaders }) =>
@@ -24,23 +25,25 @@ const design = sharing({
 });
 
 export default [
-  // The answer may be kept for a minute and does not say that it depends on the cookie: whoever comes next gets it.
+  // The response is cacheable for a minute and has no `Vary: cookie` header, so the next user receives it too.
   design({
     name: 'shared-account',
-    question:
-      'Accounts are at one address and may be cached: who sees whose, when nothing says that they differ by cookie?',
+    title: 'Private page in a shared cache',
+    question: "Can users see each other's accounts when the account page is cacheable and does not vary by cookie?",
     with: { headers: { 'cache-control': 'max-age=60' } },
     expect: violates(OWN_ACCOUNT),
   }),
   design({
     name: 'shared-account-vary',
-    question: 'Does everybody see their own account when answers say that they differ by cookie?',
+    title: 'Account page with Vary: Cookie',
+    question: 'Does each user see only their own account when responses vary by cookie?',
     with: { headers: { 'cache-control': 'max-age=60', vary: 'cookie' } },
     expect: holds(),
   }),
   design({
     name: 'shared-account-private',
-    question: 'Does everybody see their own account when it is private, and no cache in between may keep it?',
+    title: 'Account page with Cache-Control: private',
+    question: 'Does each user see only their own account when shared caches may not store the page?',
     with: { headers: { 'cache-control': 'private, max-age=60' } },
     expect: holds(),
   }),

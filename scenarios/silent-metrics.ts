@@ -1,4 +1,4 @@
-/** A shop dies, and with it what it would have said about its errors. */
+/** A service crashes, and so stops reporting its errors. */
 import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
 import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
@@ -8,7 +8,7 @@ interface Watched {
   readonly watch: NodeRef;
 }
 
-/** One failure in twenty. */
+/** Alerts when more than 5 % of requests fail. */
 const ERRORS = `
 groups:
   - name: shop
@@ -27,8 +27,9 @@ const AND_SILENCE = `${ERRORS}
 `;
 
 const design = sharing({
+  tags: ['observability', 'monitoring', 'alerting', 'Prometheus', 'absent metrics', 'error rate'],
   seed: 'silent-metrics',
-  params: { rate: count(50, { min: 1, max: 1_000, doc: 'questions a second' }) },
+  params: { rate: count(50, { min: 1, max: 1_000, doc: 'requests per second' }) },
   duration: s(14),
   recovery: s(2),
   build({ world, duration, params }, { rules }: { readonly rules: string }): Watched {
@@ -43,25 +44,27 @@ const design = sharing({
   faults: () => [crash({ node: 'shop', at: s(4), for: s(4) })],
   checks: ({ watch }) => [
     noticed(watch),
-    sometimes('customers get no answer', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
+    sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
       roles: ['client'],
     }),
   ],
-  // Who is cut off himself sees nothing of what others get: that is another question.
+  // Only crashes are injected. A monitor that is partitioned from the service is the subject of unseen-outage.ts.
   nemesis: { profiles: ['crashes'], limits: { families: ['crash'], spare: ['customers', 'watch'] } },
 });
 
 export default [
-  // A rate of nothing is nothing, and nothing is not above a threshold.
+  // Without samples the error ratio has no value, so it never exceeds the threshold.
   design({
     name: 'silent-metrics',
-    question: 'Does an alert on the share of errors fire when whoever counts the errors has died?',
+    title: 'Error-rate alert on a dead service',
+    question: 'Does an error-rate alert fire when the service that counts the errors has crashed?',
     with: { rules: ERRORS },
     expect: violates(NOTICED),
   }),
   design({
     name: 'silent-metrics-up',
-    question: 'Is somebody woken when silence is an alert too?',
+    title: 'Alert on missing metrics',
+    question: 'Does an outage trigger an alert when there is also a rule for failed scrapes and absent metrics?',
     with: { rules: AND_SILENCE },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** The provider of card payments has charged the customer, and his answer is lost. */
+/** A payment provider charges a customer, but its response is lost. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   answersAreLost,
@@ -12,8 +12,9 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['APIs and payments', 'payment provider', 'timeout', 'idempotency key', 'reconciliation', 'settlement'],
   seed: 'silent-provider',
-  params: { rate: count(40, { min: 1, max: 500, doc: 'orders a second' }) },
+  params: { rate: count(40, { min: 1, max: 500, doc: 'orders per second' }) },
   duration: s(14),
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<CardShopOptions, 'onSilence' | 'files'>) =>
@@ -25,31 +26,36 @@ const design = sharing({
 });
 
 export default [
-  // The order is turned away, and the customer has paid for it.
+  // The shop rejects an order that the customer has paid for.
   design({
     name: 'silent-provider',
-    question: 'Does a customer pay for nothing when the shop takes a payment without an answer for a refusal?',
+    title: 'Payment timeout treated as a decline',
+    question: 'Are customers charged for rejected orders when the shop treats a payment timeout as a decline?',
     with: { onSilence: 'no' },
     expect: violates(ONE_SALE, { also: [SETTLED] }),
   }),
-  // Another payment for the same order: the first one may have gone through.
+  // The shop starts a second payment for the order, although the first may have succeeded.
   design({
     name: 'silent-provider-new-payment',
-    question: 'Does a customer pay twice when the shop begins another payment after one without an answer?',
+    title: 'Payment timeout retried with a new key',
+    question: 'Do customers pay twice when the shop starts a new payment after a timeout?',
     with: { onSilence: 'new-payment' },
     expect: violates(ONE_SALE, { also: [SETTLED] }),
   }),
-  // All is well with the payments, but a file whose confirmation was lost comes again.
+  // The payments are correct, but a settlement file is resent when its confirmation is lost.
   design({
     name: 'silent-provider-files-twice',
-    question: 'Do the books stay right when settlement files are posted as they come?',
+    title: 'Settlement file posted twice',
+    question: 'Does the ledger stay correct when settlement files are posted without deduplication?',
     with: { files: 'as-they-come' },
     expect: violates(SETTLED),
   }),
-  // What is begun is written down, asked for under the same name until the provider has answered, and files are known by their numbers.
+  // The shop records each payment before it starts, retries with the same idempotency key until the provider responds,
+  // and deduplicates settlement files by number.
   design({
     name: 'silent-provider-same-payment',
-    question: 'Does asking again under the same name keep charges, sales and settlement together?',
+    title: 'Payment retried with the same idempotency key',
+    question: 'Do charges, sales and settlement agree when payments are retried with the same idempotency key?',
     with: {},
     expect: holds(),
   }),

@@ -1,12 +1,13 @@
-/** The last write wins, and the clock of one node is ahead. */
+/** The last write wins, and one node's clock is ahead. */
 import { holds, s, span, violates } from '../sim/index.ts';
 import { cassandraGroup, cassandraGroupChecks, firstAhead } from './worlds/cassandra-group.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'Cassandra', 'clock skew', 'last write wins', 'LWW', 'timestamps'],
   seed: 'skewed-clock-update',
-  params: { ahead: span('400ms', "how far n1's clock is ahead"), faultFor: span('3s', 'for how long') },
+  params: { ahead: span('400ms', "how far n1's clock is ahead"), faultFor: span('3s', 'how long the clock is ahead') },
   duration: s(10),
   recovery: s(2),
   build: ({ world, duration }, own: { timestamps: 'coordinator' | 'client' }) =>
@@ -17,19 +18,21 @@ const design = sharing({
 });
 
 export default [
-  // Coordinators give writes their timestamps. What is written by way of n1 wins over what is written by way of the others for as long as its
-  // clock is ahead, although that comes later and is acknowledged by a quorum.
+  // Coordinators assign the timestamps. While n1's clock is ahead, writes through n1 win over later writes through
+  // other nodes, even though a quorum has acknowledged those.
   design({
     name: 'skewed-clock-update',
-    question: 'Does a clock that is ahead lose later updates, where the last write wins?',
+    title: 'Last write wins with clock skew',
+    question: "Are later updates lost when the last write wins and one coordinator's clock is ahead?",
     with: { timestamps: 'coordinator' },
     expect: violates('linearizable register'),
   }),
-  // The one writer of a row gives its writes their timestamps, which rise whatever its clock does. (Two writers of one row would need clocks
-  // that agree.)
+  // Each row has one writer, which assigns increasing timestamps regardless of its clock. Two writers of one row would
+  // need synchronised clocks.
   design({
     name: 'skewed-clock-update-client',
-    question: 'Is no update lost when the only writer of a row gives its writes timestamps that rise?',
+    title: 'Last write wins with client timestamps',
+    question: 'Are all updates kept when the only writer of a row assigns increasing timestamps?',
     with: { timestamps: 'client' },
     expect: holds(),
   }),

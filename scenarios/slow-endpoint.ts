@@ -1,9 +1,12 @@
-/** An endpoint takes longer than the sender of a webhook waits, and is called again for what it is still doing. */
+/**
+ * A webhook endpoint is slower than the sender's timeout, and receives a retry of an event that it is still processing.
+ */
 import { holds, s, slow, violates } from '../sim/index.ts';
 import { calledBack, calledBackChecks, calledBackNemesis, HEARD_ONCE } from './worlds/called-back.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['APIs and payments', 'webhook', 'timeout', 'idempotency key', 'exactly-once', 'duplicate'],
   seed: 'slow-endpoint',
   duration: s(16),
   recovery: s(2),
@@ -15,16 +18,19 @@ const design = sharing({
 });
 
 export default [
-  // Nothing is lost and nobody crashes. A timeout says that no answer came, not that nothing was done.
+  // No message is lost and no node crashes. A timeout means only that no response arrived, not that the call had no
+  // effect.
   design({
     name: 'slow-endpoint',
-    question: 'Does a slow endpoint apply each event once when it applies each call?',
+    title: 'Slow webhook endpoint applies duplicates',
+    question: 'Is each event applied once when a slow endpoint applies every call, including retries?',
     with: { idempotent: false },
     expect: violates(HEARD_ONCE),
   }),
   design({
     name: 'slow-endpoint-idempotent',
-    question: 'Does a slow endpoint apply each event once when it stores the id with the effect?',
+    title: 'Idempotent webhook endpoint',
+    question: 'Is each event applied once when a slow endpoint stores the event ID together with its effect?',
     with: { idempotent: true },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A gray failure: one replica of five answers, but thirty times as slowly, and makes the tail. */
+/** A gray failure: one replica in five responds 30 times more slowly and dominates tail latency. */
 import { count, holds, ms, s, slow, span, violates } from '../sim/index.ts';
 import { hedge, type Policy } from '../models/index.ts';
 import {
@@ -10,9 +10,10 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['overload and resilience', 'tail latency', 'p99', 'hedged requests', 'gray failure'],
   seed: 'slow-replica',
   params: {
-    rate: count(120, { min: 1, max: 800, doc: 'requests a second' }),
+    rate: count(120, { min: 1, max: 800, doc: 'requests per second' }),
     faultFor: span('5s', 'how long the replica is slow'),
   },
   duration: s(15),
@@ -25,19 +26,22 @@ const design = sharing({
 });
 
 export default [
-  // A fifth of all requests waits in the slow one's queue.
+  // One request in five waits in the slow replica's queue.
   design({
     name: 'slow-replica',
-    question: 'One replica of five is slow for five seconds: are answers still quick when requests go to each in turn?',
+    title: 'Tail latency from a slow replica',
+    question: 'Does p99 latency stay low with round robin when one of five replicas is slow for 5 s?',
     with: { policies: [] },
     expect: violates(ANSWERS_ARE_QUICK),
   }),
-  // What has no answer after 25 ms, five times the mean, also goes to the next replica, and the first answer wins. For the loser a
-  // cancellation is sent, so that the slow one's queue does not fill with what is done already.
+  // A request with no response after 25 ms, five times the mean, is also sent to the next replica, and the first
+  // response wins. The other attempt is cancelled, so that the slow replica's queue does not fill with finished
+  // requests.
   design({
     name: 'slow-replica-hedged',
-    question: 'One replica of five is slow for five seconds: are answers still quick when late requests are hedged?',
-    // A fifth of the requests may need it, and the usual one in a hundred.
+    title: 'Hedged requests',
+    question: 'Does p99 latency stay low with hedged requests when one of five replicas is slow for 5 s?',
+    // The budget covers the 20 % of requests that go to the slow replica, plus the usual 1 %.
     with: { policies: [hedge({ after: ms(25), budget: { share: 0.3, initial: 50, most: 200 } })] },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** Somebody notices that a new version fails requests, and the old one has to be started again first. */
+/** A new version is found to fail requests, but the rollback must first restart the old version. */
 import { count, holds, instantText, ms, s, violates } from '../sim/index.ts';
 import type { Check, Micros, NodeRef, NodeView, WorldBuilder } from '../sim/index.ts';
 import {
@@ -32,20 +32,20 @@ interface Own {
 }
 
 const WITHIN = s(1);
-const BACK = 'a bad version is gone one second after somebody has noticed';
+const BACK = 'a bad version is rolled back within 1 s of detection';
 const ANALYSIS: CanaryAnalysisOptions = { interval: s(1), successRate: 0.9, requests: 20 };
 
 const AT_ONCE: readonly CanaryStep[] = [{ weight: 100 }, { pause: s(5) }];
 
-/** What the new version says. */
+/** The error that the new version returns. */
 const FAILED = 'error';
-/** With what a server says that starts. */
+/** Errors that count against the rollback: those of the new version and of a server that is starting. */
 const BAD = [FAILED, 'not-ready'];
 
 const wayBack = ({ release }: Released): Check => ({
   name: BACK,
   kind: 'slo',
-  promise: 'requests that are made later are served by the old one',
+  promise: 'later requests are served by the old version',
   watches: () => [release.id],
   begin(view) {
     let noticedAt: Micros | undefined;
@@ -56,16 +56,16 @@ const wayBack = ({ release }: Released): Check => ({
       finish() {
         const common = { check: BACK, kind: 'slo' } as const;
         if (noticedAt === undefined) {
-          // Servers that are away can keep a release from ever being open to customers.
+          // If servers are down, the new version may never receive traffic.
           if (view.operations.every(({ error }) => error !== FAILED))
-            return { ...common, status: 'held', message: 'no customer has met a bad version' };
-          return { ...common, status: 'undecided', message: 'nobody has noticed anything' };
+            return { ...common, status: 'held', message: 'no request reached a bad version' };
+          return { ...common, status: 'undecided', message: 'the bad version was never detected' };
         }
         const until = noticedAt + WITHIN;
         const late = view.operations.filter(({ error = '', invokedAt }) => BAD.includes(error) && invokedAt > until);
         const [first] = late;
-        if (first === undefined) return { ...common, status: 'held', message: `noticed at ${instantText(noticedAt)}` };
-        const message = `noticed at ${instantText(noticedAt)}, and ${late.length} requests failed later than a second after that`;
+        if (first === undefined) return { ...common, status: 'held', message: `detected at ${instantText(noticedAt)}` };
+        const message = `detected at ${instantText(noticedAt)}, and ${late.length} requests failed more than 1 s later`;
         return {
           ...common,
           status: 'violated',
@@ -77,7 +77,7 @@ const wayBack = ({ release }: Released): Check => ({
   },
 });
 
-/** Servers behind a balancer of their own. */
+/** Adds a group of servers with its own load balancer. */
 function side(world: WorldBuilder, name: string, spare: boolean) {
   const versions = { old: {}, new: { errorRate: 0.5 } };
   const servers = world.refs(name, 4) as readonly Server[];
@@ -96,8 +96,9 @@ function side(world: WorldBuilder, name: string, spare: boolean) {
 }
 
 const design = sharing({
+  tags: ['deployment', 'rollback', 'blue-green deployment', 'canary analysis'],
   seed: 'slow-way-back',
-  params: { rate: count(200, { min: 50, max: 2_000, doc: 'requests a second' }) },
+  params: { rate: count(200, { min: 50, max: 2_000, doc: 'requests per second' }) },
   duration: s(16),
   recovery: false,
   build({ world, duration, params: { rate } }, { strategy }: Own): Released {
@@ -121,14 +122,15 @@ const design = sharing({
 export default [
   design({
     name: 'slow-way-back',
-    question:
-      'How long do customers get a bad version after somebody has noticed, when the old one has to start again?',
+    title: 'Slow rollback',
+    question: 'How long do requests fail after a bad version is detected, if the old version has to start again?',
     with: { strategy: () => steppedCanary({ steps: AT_ONCE, unavailable: '100%', analysis: ANALYSIS }) },
     expect: violates(BACK),
   }),
   design({
     name: 'slow-way-back-warm',
-    question: 'Is a bad version gone at once when the old one has been kept warm?',
+    title: 'Blue-green rollback',
+    question: 'Is a bad version rolled back immediately when the old version is kept warm?',
     with: { strategy: (second) => blueGreen({ ...second, analysis: ANALYSIS, keepWarm: s(5) }) },
     expect: holds(),
   }),

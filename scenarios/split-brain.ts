@@ -1,4 +1,6 @@
-/** The network splits, and both sides have a primary: n1 with n2 and two clients on one side, the rest on the other. */
+/**
+ * A network partition leaves a primary on each side. n1, n2 and two clients are on one side, and the rest on the other.
+ */
 import { choice, holds, partition, s, span, violates } from '../sim/index.ts';
 import { groupParams } from './worlds/group-params.ts';
 import {
@@ -14,6 +16,16 @@ import { sharing } from './worlds/sharing.ts';
 const { replication, ...params } = groupParams;
 
 const design = sharing({
+  tags: [
+    'replication',
+    'split brain',
+    'network partition',
+    'failover',
+    'leader election',
+    'quorum',
+    'fencing token',
+    'linearizability',
+  ],
   seed: 'split-brain',
   params,
   duration: s(18),
@@ -28,27 +40,31 @@ const design = sharing({
 });
 
 export default [
-  // Failover by silence alone. n3 makes itself primary, both sides acknowledge writes, and after the heal n1 cuts off what it had promised.
-  // Synchronous replication does not help: a primary that may go on alone stops waiting for the replicas that it believes dead.
+  // Failover is triggered by a timeout alone. n3 promotes itself, both sides acknowledge writes, and after the
+  // partition heals n1 truncates writes that it had acknowledged. Synchronous replication does not help, because a
+  // primary that may continue alone stops waiting for replicas that it presumes dead.
   design({
     name: 'split-brain',
-    question: 'Does an acknowledged write survive when the network splits and the old primary comes back?',
+    title: 'Split brain',
+    question:
+      'Do acknowledged writes survive when a partition creates a second primary and the old primary later rejoins?',
     params: { replication },
     with: (own) => ({ failover: 'naive', replication: own.replication }),
     expect: violates(['no acknowledged write is lost', 'linearizable register']),
   }),
-  // A new primary needs a majority of votes, appends carry the term as a fencing token, and only a majority acknowledges: the cut-off side
-  // refuses its clients and loses nothing.
+  // A new primary needs a majority of votes, appends carry the term as a fencing token, and writes need a majority. The
+  // minority side rejects its clients and loses nothing.
   design({
     name: 'split-brain-fenced',
-    question: 'Does fenced failover by majority keep every acknowledged write when the network splits?',
+    title: 'Split brain prevented by quorum and fencing',
+    question: 'Does fenced failover with a majority quorum keep every acknowledged write during a network partition?',
     params: {
       spread: choice<Spread>(
         'zone',
         ['zone', 'zones', 'regions'],
-        'the nodes are in one zone, or each in a zone or a region of its own',
+        'placement of the nodes: all in one zone, one per zone, or one per region',
       ),
-      fsync: span('500us', 'mean time of a flush'),
+      fsync: span('500us', 'mean fsync latency'),
     },
     with: ({ spread, fsync }) => ({ failover: 'fenced', replication: 'sync', spread, fsync }),
     expect: holds(),

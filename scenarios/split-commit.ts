@@ -1,11 +1,12 @@
-/** The network splits while transactions are under way, and each side takes the other for dead. */
+/** The network partitions during distributed transactions, and each side presumes that the other is dead. */
 import { holds, ms, number, s, violates } from '../sim/index.ts';
 import { commitGroup, splitChecks, splitFaults, splitNemesis } from './worlds/commit-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['transactions', 'three-phase commit', '3PC', 'two-phase commit', '2PC', 'network partition', 'atomicity'],
   seed: 'split-commit',
-  params: { rate: number(40, { min: 1, max: 200, doc: 'transfers a second' }) },
+  params: { rate: number(40, { min: 1, max: 200, doc: 'transfers per second' }) },
   duration: s(9),
   recovery: ms(1_500),
   build: ({ world, params, duration }, own: { protocol: 'two-phase' | 'three-phase' }) =>
@@ -15,19 +16,21 @@ const design = sharing({
 });
 
 export default [
-  // Three-phase commit does not block, and pays for it: each side ends the transactions in its own way. Those that know that all have voted yes
-  // commit; those that do not abort.
+  // Three-phase commit does not block, so each side finishes the transactions independently. Participants that know
+  // that all voted yes commit, and the others abort.
   design({
     name: 'split-commit',
-    question: 'Is three-phase commit still atomic when the network splits?',
+    title: 'Three-phase commit in a partition',
+    question: 'Is three-phase commit atomic during a network partition?',
     with: { protocol: 'three-phase' },
     checks: (group) => splitChecks(group, false),
-    expect: violates('all decide the same', { also: ['no money is made or lost'] }),
+    expect: violates('all decide the same', { also: ['the total balance is conserved'] }),
   }),
-  // Two-phase commit waits until the network is whole, and stays atomic.
+  // Two-phase commit blocks until the partition heals, and stays atomic.
   design({
     name: 'split-commit-two-phase',
-    question: 'Does two-phase commit stay atomic when the network splits?',
+    title: 'Two-phase commit in a partition',
+    question: 'Is two-phase commit atomic during a network partition?',
     with: { protocol: 'two-phase' },
     checks: (group) => splitChecks(group, true),
     expect: holds(),

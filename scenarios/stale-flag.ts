@@ -1,4 +1,4 @@
-/** A feature that fails is switched off, and a server that cannot hear of it goes on with it. */
+/** A faulty feature is disabled by a flag, but a server that cannot reach the flag store keeps running it. */
 import {
   count,
   holds,
@@ -21,22 +21,23 @@ interface Flagged {
 
 const OFF_AT = s(5);
 const WITHIN = s(2);
-const OFF = 'what is switched off is off everywhere two seconds later';
+const OFF = 'a disabled feature is off everywhere within 2 s';
 
-/** Nothing but the feature fails requests. */
+/** The feature is the only source of this error. */
 const isHit = ({ error }: Operation): boolean => error === 'error';
 
 const offEverywhere: Check = {
   name: OFF,
   kind: 'slo',
-  promise: 'no request that is made later fails by it',
+  promise: 'the feature fails no later request',
   begin: ({ operations }) => ({
     finish() {
       const common = { check: OFF, kind: 'slo' } as const;
       const late = operations.filter((one) => isHit(one) && one.invokedAt > OFF_AT + WITHIN);
       const [first] = late;
-      if (first === undefined) return { ...common, status: 'held', message: 'no request failed by it afterwards' };
-      const message = `${late.length} requests failed by it afterwards, the first at ${instantText(first.invokedAt)}`;
+      if (first === undefined)
+        return { ...common, status: 'held', message: 'the feature failed no request after the deadline' };
+      const message = `the feature failed ${late.length} requests after the deadline, the first at ${instantText(first.invokedAt)}`;
       const witness = { sentence: message, at: first.invokedAt, operations: [first.id] };
       return { ...common, status: 'violated', message, witness };
     },
@@ -44,8 +45,9 @@ const offEverywhere: Check = {
 };
 
 const design = sharing({
+  tags: ['deployment', 'feature flag', 'kill switch', 'TTL', 'network partition'],
   seed: 'stale-flag',
-  params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests a second' }) },
+  params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests per second' }) },
   duration: s(14),
   recovery: false,
   build({ world, duration, params: { rate } }, own: Pick<FlagOptions, 'trust'>): Flagged {
@@ -66,13 +68,15 @@ const design = sharing({
 export default [
   design({
     name: 'stale-flag',
-    question: 'Does a server that cannot reach the flags go on with a feature that was switched off?',
+    title: 'Stale feature flag',
+    question: 'Does a server that cannot reach the flag store keep running a feature that was disabled?',
     with: {},
     expect: violates(OFF),
   }),
   design({
     name: 'stale-flag-expires',
-    question: 'Is a feature off everywhere in time when flags that were not heard of lately count as off?',
+    title: 'Feature flags with a TTL',
+    question: 'Is a feature disabled everywhere in time when flags that cannot be refreshed default to off?',
     with: { trust: ms(1_200) },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** One of three nodes has lost touch with the others, and answers reads with what it had. */
+/** One of three nodes is isolated from the others and serves stale reads. */
 import { choice, holds, s, span, violates } from '../sim/index.ts';
 import {
   cassandraGroup,
@@ -10,8 +10,9 @@ import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'Cassandra', 'consistency level', 'quorum', 'stale read', 'linearizability'],
   seed: 'stale-one',
-  params: { faultFor: span('3s', 'how long n3 is apart') },
+  params: { faultFor: span('3s', 'how long n3 is isolated') },
   duration: s(10),
   recovery: s(2),
   build: ({ world, duration }, own: Pick<CassandraGroupOptions, 'writeLevel' | 'readLevel'>) =>
@@ -22,24 +23,26 @@ const design = sharing({
 });
 
 export default [
-  // Written at ONE and read at ONE: always answered, by whichever node is asked. n3 takes writes that the others do not see.
+  // With reads and writes at ONE, any node can always respond. n3 accepts writes that the others do not see.
   design({
     name: 'stale-one',
-    question: 'Does a read at level ONE miss a write that was acknowledged at level ONE before it?',
-    params: { writeLevel: choice<'ONE' | 'QUORUM'>('ONE', ['ONE', 'QUORUM'], 'how many copies a write waits for') },
+    title: 'Consistency level ONE',
+    question: 'Can a read at consistency level ONE miss an earlier write that was acknowledged at ONE?',
+    params: { writeLevel: choice<'ONE' | 'QUORUM'>('ONE', ['ONE', 'QUORUM'], 'consistency level of writes') },
     with: ({ writeLevel }) => ({ writeLevel, readLevel: 'ONE' }),
     expect: violates('linearizable register'),
   }),
-  // Two copies of three meet any other two, and a read has brought two up to date before it is answered. n3 alone refuses. Each row has one
-  // writer, whose timestamps rise.
+  // Any two of three replicas overlap with any other two, and a read repairs two replicas before it returns. The
+  // isolated n3 rejects requests. Each row has one writer with increasing timestamps.
   design({
     name: 'stale-one-quorum',
-    question: 'Does every read at QUORUM see the last write at QUORUM?',
+    title: 'Consistency level QUORUM',
+    question: 'Does every read at QUORUM see the latest write at QUORUM?',
     params: {
       level: choice<'QUORUM' | 'LOCAL_QUORUM'>(
         'QUORUM',
         ['QUORUM', 'LOCAL_QUORUM'],
-        'level of reads and writes; the same where there is one data centre',
+        'consistency level of reads and writes; the two are equivalent with one data centre',
       ),
     },
     with: ({ level }) => ({ writeLevel: level, readLevel: level }),

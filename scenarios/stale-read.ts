@@ -1,10 +1,11 @@
-/** A read asks replicas which the last write has not reached yet. */
+/** A read goes to replicas that the latest write has not reached yet. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
 import { ALL_THAT_HEALS } from './worlds/claims.ts';
 import { quorumGroup, quorumGroupChecks, quorumGroupFaults, type QuorumGroupOptions } from './worlds/quorum-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'quorum', 'stale read', 'read repair', 'ABD', 'linearizability', 'replication lag'],
   seed: 'stale-read',
   params: { faultFor: span('4s', 'how long the links are slow and cut') },
   duration: s(12),
@@ -17,32 +18,36 @@ const design = sharing({
 });
 
 const quorumsOf = (size: number) => ({
-  readQuorum: count(size, { min: 1, max: 3, doc: 'answers that a read needs, of 3 replicas' }),
-  writeQuorum: count(size, { min: 1, max: 3, doc: 'acknowledgements that a write needs, of 3 replicas' }),
+  readQuorum: count(size, { min: 1, max: 3, doc: 'read quorum R: responses that a read needs, out of 3' }),
+  writeQuorum: count(size, { min: 1, max: 3, doc: 'write quorum W: acknowledgements that a write needs, out of 3' }),
 });
 
 export default [
-  // One answer is enough to read and one acknowledgement to write: quorums need not meet.
+  // With R = 1 and W = 1, read and write quorums need not intersect.
   design({
     name: 'stale-read',
-    question: 'Can a read miss a write that was complete before it, when R + W is not above N?',
+    title: 'Quorums that do not intersect',
+    question: 'Can a read miss a completed write when R + W ≤ N?',
     params: quorumsOf(1),
     with: ({ readQuorum, writeQuorum }) => ({ readRepair: 'none', readQuorum, writeQuorum }),
     expect: violates(['linearizable register', 'quorums intersect']),
   }),
-  // Every read sees every write that was complete before it, and still a write under way is seen by c2 and then not by c3: new-old inversion.
-  // Intersection alone gives a regular register.
+  // Every read sees every completed write, but a write in progress is seen by c2 and then missed by c3 (new-old
+  // inversion). Intersecting quorums alone give only a regular register.
   design({
     name: 'stale-read-no-write-back',
-    question: 'Is R + W above N enough for reads that never go back in time?',
+    title: 'Quorum reads without write-back',
+    question: 'Is R + W > N enough for linearizable reads?',
     params: quorumsOf(2),
     with: ({ readQuorum, writeQuorum }) => ({ readRepair: 'none', readQuorum, writeQuorum }),
     expect: violates('linearizable register'),
   }),
-  // Majorities meet, and a read makes sure that a majority holds what it returns, so that no later read can return less (ABD).
+  // Majorities intersect, and a read writes its result back to a majority before it returns, so no later read can
+  // return an older value (the ABD algorithm).
   design({
     name: 'stale-read-write-back',
-    question: 'Is a register on majorities linearizable when reads write back what they return?',
+    title: 'Quorum reads with write-back (ABD)',
+    question: 'Is a majority-quorum register linearizable when reads write back the value that they return?',
     params: quorumsOf(2),
     with: ({ readQuorum, writeQuorum }) => ({ readRepair: 'write-back', readQuorum, writeQuorum }),
     expect: holds(),

@@ -1,9 +1,10 @@
-/** A router that cannot reach the map service goes on sending writes to the old owner of a shard. */
+/** A router that cannot reach the shard map service keeps sending writes to a shard's previous owner. */
 import { holds, s, violates } from '../sim/index.ts';
 import { ONE_OWNER, shardGroup, shardGroupChecks, shardGroupFaults, shardGroupNemesis } from './worlds/shard-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['sharding and unique IDs', 'shard map', 'resharding', 'partitioning', 'epoch', 'fencing token'],
   seed: 'stale-shard-map',
   duration: s(8),
   recovery: false,
@@ -14,21 +15,23 @@ const design = sharing({
 });
 
 export default [
-  // Sharding that is left to the clients. Ranges are moved properly, with a write stop and half a second for routers to hear of it; but the old
-  // owner accepts what the router sends: nobody reads it there.
+  // Only the routers enforce shard ownership. Ranges are moved carefully, with a write freeze and 500 ms for routers to
+  // update. But the previous owner still accepts a stale router's writes, and they are never read.
   design({
     name: 'stale-shard-map',
-    question: 'Are writes lost when a router with an old shard map goes on writing to the old owner?',
+    title: 'Stale shard map',
+    question: 'Are writes lost when a router with a stale shard map keeps writing to the previous owner?',
     with: { fencing: false },
     expect: violates(['no acknowledged write is lost', ONE_OWNER], {
       also: ['linearizable grow-only set', 'one owner a shard and epoch'],
     }),
   }),
-  // Every request names the epoch in which the shard got its owner, and a server refuses what it does not own in that epoch. The router fetches
-  // the map and tries again, or refuses too.
+  // Every request carries the epoch of the shard's ownership, and a server rejects requests for shards that it does not
+  // own in that epoch. The router then refreshes its map and retries, or rejects the request.
   design({
     name: 'stale-shard-map-fenced',
-    question: 'Do epochs in every request keep all acknowledged writes while shards move and split?',
+    title: 'Shard ownership fenced by epochs',
+    question: 'Do epochs in every request preserve all acknowledged writes while shards move and split?',
     with: { fencing: true },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A new version starts and never gets ready, and the old one has been stopped to make room for it. */
+/** A new version starts but never becomes ready, after the old version has been stopped to make room for it. */
 import { ANSWERED_IN_TIME, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
 import { recreate, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
@@ -15,14 +15,16 @@ interface Own {
 const PACE = { progressDeadline: s(3), takesBack: true } as const;
 
 const design = sharing({
+  tags: ['deployment', 'rolling update', 'recreate', 'readiness check', 'Kubernetes'],
   seed: 'stalled-release',
-  params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests a second' }) },
+  params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests per second' }) },
   duration: s(16),
   recovery: false,
   build({ world, duration, params: { rate } }, { strategy }: Own): Released {
     const versions = { old: {}, new: { getsReady: false } };
     const server = { versions, startUp: ms(500) };
-    // Servers queue without bound: a crowd that they let in would keep them busy long after it has gone.
+    // Admission is limited because the servers' queues are unbounded: a traffic spike would keep them busy long after
+    // it ended.
     const servers = releasedService({ world, duration, servers: 8, spare: 2, server, rate, admits: 3_000 });
     world.node('release', { actor: rollout({ servers, replicas: 6, from: 'old', to: 'new', at: s(3), strategy }) });
     return { servers };
@@ -35,14 +37,16 @@ const design = sharing({
 export default [
   design({
     name: 'stalled-release',
-    question: 'Who serves customers while a new version starts that never gets ready?',
+    title: 'Recreate deployment that never becomes ready',
+    question: 'Are requests served when all old servers are stopped first and the new version never becomes ready?',
     with: { strategy: recreate(PACE) },
     expect: violates(ANSWERED_IN_TIME),
   }),
-  // Old servers stop when new ones are ready, which these never are.
+  // Old servers stop only when new ones are ready, which never happens.
   design({
     name: 'stalled-release-rolling',
-    question: 'Do enough old servers stay when the new version never gets ready?',
+    title: 'Rolling update that never becomes ready',
+    question: 'Does a rolling update keep enough old servers when the new version never becomes ready?',
     with: { strategy: rolling(PACE) },
     expect: holds(),
   }),

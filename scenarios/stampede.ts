@@ -1,4 +1,4 @@
-/** Hot keys expire while the database is slow, and everybody who wants them loads them. */
+/** Hot keys expire while the database is slow, and every reader tries to reload them. */
 import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { loadOnMiss, singleFlight, staleWhileRevalidate, xFetch, type RefreshPolicy } from '../models/index.ts';
 import { ONE_LOADER } from './worlds/cache-checks.ts';
@@ -6,8 +6,17 @@ import { hotKeyChecks, hotKeyNemesis, hotKeys, slowDatabase } from './worlds/hot
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'caching',
+    'cache stampede',
+    'thundering herd',
+    'TTL',
+    'hot key',
+    'request coalescing',
+    'stale-while-revalidate',
+  ],
   seed: 'stampede',
-  params: { rate: count(240, { min: 1, max: 2_000, doc: 'reads a second; the database can do 100' }) },
+  params: { rate: count(240, { min: 1, max: 2_000, doc: 'reads per second; the database can serve 100' }) },
   duration: s(12),
   build: ({ world, params, duration }, own: { refresh: RefreshPolicy }) =>
     hotKeys({ world, duration, rate: params.rate, ...own }),
@@ -24,17 +33,17 @@ const REFRESH = {
 } as const;
 
 export default [
-  // The database is asked for more than it can do, no load comes back while somebody waits for it, and so nothing is ever cached again: the
-  // outage outlives its cause. Loading early (XFetch) only helps against loads that are as slow as the last one.
+  // The database is overloaded and no load finishes before its reader times out, so nothing is cached again and the
+  // outage outlasts its cause. Early recomputation (XFetch) helps only if loads are no slower than the previous one.
   design({
     name: 'stampede',
-    question:
-      'Hot keys expire while the database is slow: does it have to load each of them once, or once for every reader?',
+    title: 'Cache stampede',
+    question: 'When hot keys expire while the database is slow, is each key loaded once, or once per reader?',
     params: {
       refresh: choice<keyof typeof REFRESH>(
         'none',
         ['none', 'single-flight', 'stale-while-revalidate', 'xfetch'],
-        'protection from stampedes',
+        'stampede protection',
       ),
     },
     with: ({ refresh }) => ({ refresh: REFRESH[refresh] }),
@@ -43,10 +52,11 @@ export default [
       return refresh === 'xfetch' ? violates(ONE_LOADER, { also: ['goodput returns'] }) : holds();
     },
   }),
-  // Whoever misses waits for the load that is under way: the database is asked once for each key.
+  // A reader that misses waits for the load already in flight, so the database gets one request per key.
   design({
     name: 'stampede-single-flight',
-    question: 'Hot keys expire while the database is slow: does single flight keep the readers from it?',
+    title: 'Cache stampede prevented by single flight',
+    question: 'Does single flight protect a slow database when hot keys expire?',
     with: { refresh: REFRESH['single-flight'] },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A time-series store gets more than was measured: samples that are sent again, and a series for each value of a label. */
+/** A time-series database receives surplus data: retried samples, and one series for each value of a label. */
 import { always, fullJitter, holds, loss, ms, s, sometimes, exactlyOnce, violates } from '../sim/index.ts';
 import type { Check, Micros, NodeRef, RunView } from '../sim/index.ts';
 import { client, openLoop, sampleRows, timeSeries, timeSeriesStore } from '../models/index.ts';
@@ -12,15 +12,21 @@ import type {
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
-/** A clock that is set back behind the start of the run still reads a time. */
+/**
+ * The timestamp of a sample when the clock reads 0. It keeps timestamps positive if a clock steps back to before the
+ * start of the run.
+ */
 const EPOCH = 3_600_000;
-/** Series that the store's memory has room for. */
+/** The number of series that fit in the store's memory. */
 const ROOM = 20;
 
 const ONCE = 'each measurement is stored once';
 const FITS = 'the series fit into memory';
 
-/** Each measurement has its number as its value. Every fourth one has a request's id in its label. */
+/**
+ * Configures a client whose samples have their sequence number as their value. Every fourth sample has a request ID in
+ * its label.
+ */
 const measuring = (target: NodeRef<TimeSeriesProtocol>, until: Micros): ClientOptions<TimeSeriesProtocol> => ({
   target,
   workload: openLoop({ gap: '40ms', until }),
@@ -55,6 +61,7 @@ function checks({ store }: { readonly store: NodeRef }): readonly Check[] {
 }
 
 const design = sharing({
+  tags: ['observability', 'time-series database', 'cardinality', 'deduplication', 'exactly-once'],
   seed: 'surplus-samples',
   duration: s(12),
   recovery: s(2),
@@ -72,24 +79,28 @@ const design = sharing({
 });
 
 export default [
-  // The answer is lost, the sample comes again, and has another time.
+  // The response is lost, and the retried sample gets a different timestamp.
   design({
     name: 'surplus-samples',
-    question: 'Is each measurement stored once when the store gives samples their times?',
+    title: 'Samples timestamped by the server',
+    question: 'Is each sample stored once when the database assigns the timestamps and clients retry?',
     with: { stampedBy: 'store' },
     expect: violates(ONCE),
   }),
-  // A series costs memory however few samples it has.
+  // Each series uses memory, however few samples it has.
   design({
     name: 'surplus-samples-label',
-    question: 'Does a time-series store without a limit on series bear a label that has a value for each request?',
+    title: 'Unbounded series cardinality',
+    question: 'Does a time-series database without a series limit run out of memory when a label holds request IDs?',
     with: { mostSeries: Infinity },
     expect: violates(FITS),
   }),
-  // A repeat is known by its series and time. New series are refused, and those that there are go on.
+  // A duplicate is detected by its series and timestamp. New series are rejected at the limit, and existing ones are
+  // unaffected.
   design({
     name: 'surplus-samples-refused',
-    question: 'Do times from the source and a limit on series keep out what is too much?',
+    title: 'Source timestamps and a series limit',
+    question: 'Do source timestamps and a series limit prevent duplicate samples and a cardinality explosion?',
     with: {},
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** A region is switched off on purpose. */
+/** A region is shut down for planned maintenance. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, sometimes, violates } from '../sim/index.ts';
 import { globalService, type GlobalServiceOptions } from './worlds/global-service.ts';
 import { sharing } from './worlds/sharing.ts';
@@ -6,19 +6,20 @@ import { sharing } from './worlds/sharing.ts';
 const DRAINED = { from: s(3), until: s(13) } as const;
 
 const design = sharing({
+  tags: ['disaster recovery', 'multi-region', 'maintenance', 'connection draining', 'DNS failover'],
   seed: 'switched-off-region',
-  params: { rate: count(60, { min: 1, max: 500, doc: 'requests a second' }) },
+  params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
   duration: s(18),
   recovery: false,
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'drained' | 'connectedFor'>) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(7), for: s(4) })],
-  // This was planned: not one request may be lost by it.
+  // The outage is planned, so no request may be lost.
   checks: () => [
     noRequestLost({ needs: ['site'], within: 0 }),
     sometimes('the region has users', ({ operations }) => operations.some(({ output }) => output === 'east')),
   ],
-  // It is switched off and on as those who work there like, once everybody has had the time to leave.
+  // The region may go down and come back at any time, once clients have had time to leave it.
   nemesis: {
     profiles: ['crashes'],
     limits: {
@@ -34,14 +35,15 @@ const design = sharing({
 export default [
   design({
     name: 'switched-off-region',
-    question: 'A region is switched off for maintenance: do health checks move users in time?',
+    title: 'Region shut down without draining',
+    question: 'Do health checks move users away in time when a region is shut down for maintenance?',
     with: { connectedFor: s(1) },
     expect: violates(NO_REQUEST_LOST),
   }),
   design({
     name: 'switched-off-region-drained',
-    question:
-      'A region is drained, and connections live for a second: is anything lost when it is switched off after four?',
+    title: 'Region drained before maintenance',
+    question: 'Is any request lost when a region is drained 4 s before shutdown and connections last for 1 s?',
     with: { drained: DRAINED, connectedFor: s(1) },
     expect: holds(),
   }),

@@ -1,18 +1,19 @@
-/** The machine loses power while a database writes its pages to their places. */
+/** The machine loses power while a database overwrites pages in place. */
 import { choice, count, crash, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
 import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/one-disk.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['storage engines', 'B-tree', 'torn write', 'WAL', 'full page writes', 'doublewrite buffer', 'checkpoint'],
   seed: 'page',
-  params: { rate: count(400, { min: 1, max: 2_000, doc: 'operations a second' }) },
+  params: { rate: count(400, { min: 1, max: 2_000, doc: 'operations per second' }) },
   duration: s(12),
   recovery: s(3),
   build: ({ world, params, duration }, own: Pick<OneDiskOptions, 'engine' | 'protection'>) =>
     oneDisk({ world, duration, keys: 400, ...params, ...own }),
   faults: ({ store }) => [
     diskSlow({ node: store, at: s(2), for: s(4), factor: 60 }),
-    // Not every failure comes while pages are written.
+    // There are several crashes, because not every one interrupts a page write.
     ...Array.from({ length: 9 }, (_, i) => crash({ node: store, at: ms(2_500 + 400 * i), for: ms(150) })),
   ],
   checks: oneDiskChecks,
@@ -20,23 +21,26 @@ const design = sharing({
 });
 
 export default [
-  // A checkpoint writes over pages that are in use. Power fails in the middle of it: one page is torn, or some are new and others old, and the log that is
-  // replayed on them was meant for others.
+  // A checkpoint overwrites live pages, and power fails partway through. One page is torn, or some pages are new and
+  // others old, so the WAL is replayed onto pages that it does not match.
   design({
     name: 'torn-page',
-    question: 'Does a B+ tree survive a power failure while its pages are written over?',
+    title: 'Torn page',
+    question: 'Does a B+ tree survive a power failure while its pages are being overwritten?',
     with: { engine: 'btree', protection: 'none' },
     expect: violates('goodput returns', { also: ['linearizable register'] }),
   }),
-  // The log, or a place of its own, has what the pages were or will be.
+  // The WAL or a doublewrite buffer holds a complete copy of each page.
   design({
     name: 'torn-page-protected',
-    question: 'Do page images or double writes keep a B+ tree whole when power fails while its pages are written over?',
+    title: 'Torn page protection',
+    question:
+      'Do page images or double writes keep a B+ tree intact when power fails while its pages are being overwritten?',
     params: {
       protection: choice<'page-images' | 'double-write'>(
         'page-images',
         ['page-images', 'double-write'],
-        'what makes torn pages good',
+        'protection against torn pages',
       ),
     },
     with: ({ protection }) => ({ engine: 'btree', protection }),

@@ -1,4 +1,4 @@
-/** Both sides of a split take the other for dead. */
+/** Each side of a network partition presumes that the other is dead. */
 import { choice, count, holds, ms, s, violates, type NodeRef } from '../sim/index.ts';
 import {
   autoDown,
@@ -21,8 +21,19 @@ import {
 } from './worlds/split-group.ts';
 
 const design = sharing({
+  tags: [
+    'consensus and coordination',
+    'split brain',
+    'split-brain resolver',
+    'network partition',
+    'quorum',
+    'cluster membership',
+    'Akka',
+  ],
   seed: 'two-sides-go-on',
-  params: { nodes: count(5, { min: 4, max: 9, doc: 'members of the group; the first two are cut off' }) },
+  params: {
+    nodes: count(5, { min: 4, max: 9, doc: 'number of members; the first two are partitioned from the rest' }),
+  },
   duration: s(10),
   recovery: false,
   build: ({ world, params, duration }, own: Pick<SplitGroupOptions, 'resolver' | 'reconcile' | 'decidesAfter'>) =>
@@ -53,30 +64,33 @@ function ruleOf(rule: Rule, nodes: readonly NodeRef[], arbiter: NodeRef<ArbiterP
 }
 
 export default [
-  // Each side goes on by itself and acknowledges what its clients ask. When they meet again one side yields, and what it had acknowledged is
-  // gone; with `latest` each set that was changed last wins; with `merge` they are united, which loses nothing of sets that only grow.
+  // Each side continues alone and acknowledges writes. When the partition heals, one side yields and its acknowledged
+  // writes are lost. With `latest`, the most recently changed version of each set wins. With `merge`, the sets are
+  // united, which loses nothing for grow-only sets.
   design({
     name: 'two-sides-go-on',
-    question: 'What becomes of acknowledged writes when both sides of a split take the other for dead?',
+    title: 'Split brain with auto-downing',
+    question: 'Are acknowledged writes lost when each side of a partition removes the other from the cluster?',
     params: {
       reconcile: choice<'discard' | 'latest' | 'merge'>(
         'discard',
         ['discard', 'latest', 'merge'],
-        'what becomes of the sets of the side that yields',
+        'how the data of the yielding side is reconciled',
       ),
     },
     with: ({ reconcile }) => ({ resolver: autoDown, reconcile }),
     expect: ({ reconcile }) =>
       reconcile === 'merge'
-        ? violates('one side is active')
-        : violates(['no acknowledged write is lost', 'one side is active']),
+        ? violates('at most one side is active')
+        : violates(['no acknowledged write is lost', 'at most one side is active']),
   }),
-  // A rule lets one side go on: by majority, by a fixed quorum, by who is oldest, by a referee, by a third place, by
-  // which data centre is preferred, or by a person, who takes a while.
+  // A resolver lets only one side continue. It chooses by majority, a static quorum, the oldest member, a referee, an
+  // external lease, a preferred data centre, or an operator, who takes some time to decide.
   design({
     name: 'two-sides-majority',
-    question: 'Does a rule for splits keep what was acknowledged, with one side going on at most?',
-    params: { rule: choice<Rule>('keep-majority', RULES, 'which side goes on') },
+    title: 'Split-brain resolver',
+    question: 'Does a split-brain resolver keep acknowledged writes by letting at most one side continue?',
+    params: { rule: choice<Rule>('keep-majority', RULES, 'strategy that chooses the surviving side') },
     with: ({ rule }) => ({
       resolver: (nodes, arbiter) => ruleOf(rule, nodes, arbiter),
       ...(rule === 'person' ? { decidesAfter: ms(500) } : {}),

@@ -1,4 +1,4 @@
-/** Somebody has the same page open twice, and both tabs come to one gateway. */
+/** A user has the same page open in two tabs, and both connect to one gateway. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { PushGatewayOptions } from '../models/index.ts';
 import { COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
@@ -6,8 +6,9 @@ import { HEARD_BY_ALL, heardByAll, liveChannel, somebodyHears } from './worlds/l
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['real-time messaging', 'WebSocket', 'fan-out', 'multiple devices', 'push gateway'],
   seed: 'two-tabs',
-  params: { rate: count(5, { min: 1, max: 500, doc: 'messages a second' }) },
+  params: { rate: count(5, { min: 1, max: 500, doc: 'messages per second' }) },
   duration: s(18),
   recovery: false,
   build: ({ world, params, duration }, gateway: Pick<PushGatewayOptions, 'sendsTo'>) =>
@@ -33,16 +34,19 @@ const design = sharing({
 });
 
 export default [
-  // All is well while each tab has a gateway of its own. Then the second takes the place of the first, which stays connected and hears nothing.
+  // This works while the tabs use different gateways. On the same gateway the second connection replaces the first,
+  // which stays open but receives nothing.
   design({
     name: 'two-tabs',
-    question: 'Do both tabs of a user hear everything when a gateway knows one connection for each user?',
+    title: 'One connection tracked per user',
+    question: "Do both of a user's tabs receive every message when a gateway tracks one connection per user?",
     with: { sendsTo: 'newest' },
     expect: violates(HEARD_BY_ALL),
   }),
   design({
     name: 'two-tabs-each-connection',
-    question: 'Do both tabs hear everything when each connection has a position of its own?',
+    title: 'One cursor per connection',
+    question: 'Do both tabs receive every message when each connection has its own cursor?',
     with: { sendsTo: 'all' },
     expect: holds(),
   }),

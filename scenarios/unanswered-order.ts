@@ -1,4 +1,4 @@
-/** A processor answers each order with a bill, and crashes between the bill and the note of how far it has read. */
+/** A stream processor writes a bill for each order, and crashes between writing the bill and committing its offset. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   answeredOrders,
@@ -11,8 +11,16 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'queues and logs',
+    'Kafka',
+    'exactly-once',
+    'transactional producer',
+    'offset commit',
+    'consume-transform-produce',
+  ],
   seed: 'unanswered-order',
-  params: { rate: count(40, { min: 1, max: 100, doc: 'orders a second' }) },
+  params: { rate: count(40, { min: 1, max: 100, doc: 'orders per second' }) },
   duration: s(20),
   recovery: s(3),
   build: ({ world, params, duration }, own: Pick<AnsweredOrdersOptions, 'commit'>) =>
@@ -23,25 +31,30 @@ const design = sharing({
 });
 
 export default [
-  // It notes first that it has read a batch. The next owner begins behind it, and nobody writes the bills that were missing.
+  // The processor commits the batch's offset first. The partition's next owner starts after that offset, so the missing
+  // bills are never written.
   design({
     name: 'unanswered-order',
-    question: 'Has each order a bill when the processor commits what it has read before it writes?',
+    title: 'Offset committed before the output',
+    question: 'Does every order get a bill when the processor commits its offset before it writes the bill?',
     with: { commit: 'before' },
     expect: violates(BILLED_ONCE),
   }),
-  // It writes first. Idempotent writes do not help: the next owner writes other messages, about the same orders.
+  // The processor writes first. An idempotent producer does not help, because the next owner writes new messages for
+  // the same orders.
   design({
     name: 'unanswered-order-twice',
-    question: 'Has each order one bill when the processor commits what it has read after it has written?',
+    title: 'Offset committed after the output',
+    question: 'Does each order get only one bill when the processor commits its offset after it writes the bill?',
     with: { commit: 'after' },
     expect: violates(BILLED_ONCE),
   }),
-  // Bills and offsets are one transaction. The next owner of a partition takes over its transactional id, which ends what the one before had
-  // begun; that one may wake up and go on, and is refused.
+  // Bills and offsets are committed in one transaction. The partition's next owner takes over the transactional ID,
+  // which aborts the previous owner's transaction and fences it if it resumes.
   design({
     name: 'unanswered-order-transactions',
-    question: 'Has each order one bill when bills and offsets are committed in one transaction?',
+    title: 'Exactly-once processing with transactions',
+    question: 'Does each order get exactly one bill when bills and offsets are committed in one transaction?',
     with: { commit: 'together' },
     expect: holds(),
   }),

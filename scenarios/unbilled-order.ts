@@ -1,4 +1,7 @@
-/** A shop writes an order to its database and tells the billing department of it. It dies in between. */
+/**
+ * The dual-write problem: a shop writes an order to its database and publishes an event for billing, and crashes
+ * between the two.
+ */
 import { choice, count, flag, holds, s, violates } from '../sim/index.ts';
 import {
   BILLED_ONCE,
@@ -11,8 +14,17 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'event-driven systems',
+    'transactional outbox',
+    'inbox',
+    'dual write',
+    'change data capture',
+    'CDC',
+    'exactly-once',
+  ],
   seed: 'unbilled-order',
-  params: { rate: count(100, { min: 1, max: 1_000, doc: 'orders a second' }) },
+  params: { rate: count(100, { min: 1, max: 1_000, doc: 'orders per second' }) },
   duration: s(12),
   recovery: s(2),
   build: ({ world, params, duration }, own: Omit<BilledOrdersOptions, 'world' | 'duration' | 'rate'>) =>
@@ -22,7 +34,7 @@ const design = sharing({
   nemesis: billedOrdersNemesis,
 });
 
-/** All of them, to be compared: what they lose, what they repeat, what they cost. */
+/** Every way to publish the event, so that their losses, duplicates and costs can be compared. */
 const WAYS = {
   outbox: { announce: 'outbox' },
   'change-feed': { announce: 'outbox', reads: 'log' },
@@ -34,37 +46,45 @@ const WAYS = {
 
 const ways = Object.keys(WAYS) as (keyof typeof WAYS)[];
 
-/** The window outlasts each repeat that these crashes cause; late-repeat.ts has one that does not. */
+/**
+ * The correct ways. `window` is longer than any redelivery that these crashes cause; late-repeat.ts shows a window that
+ * is too short.
+ */
 const SOUND: readonly (keyof typeof WAYS)[] = ['outbox', 'change-feed', 'window'];
 
 export default [
-  // Two writes to two places. The order is there when the shop dies, the event is not, and nobody will ever send it.
+  // The two writes are not atomic. The shop crashes after the commit and before the publish, so the event is never
+  // sent.
   design({
     name: 'unbilled-order',
-    question: 'Is each order billed when the shop sends the event after it has committed the order?',
+    title: 'Dual write: commit, then publish',
+    question: 'Is every order billed when the shop publishes the event after it commits the order?',
     with: { announce: 'after-commit' },
     expect: violates(BILLED_ONCE),
   }),
-  // The other way round: the event is on its way, and the order never comes to be.
+  // In the opposite order, the event is published but the order is never committed.
   design({
     name: 'unbilled-order-event-first',
-    question: 'Is every bill of an order that exists when the shop sends the event before it commits the order?',
+    title: 'Dual write: publish, then commit',
+    question: 'Does every bill have an order when the shop publishes the event before it commits the order?',
     with: { announce: 'before-commit' },
     expect: violates(BILLED_ONCE),
   }),
-  // The outbox keeps every event, and the relay may send it twice: so may a queue deliver it.
+  // The outbox loses no event, but the relay and the queue may each deliver one twice.
   design({
     name: 'unbilled-order-no-inbox',
-    question: 'Is each order billed once when events are never lost, but may come again?',
+    title: 'Outbox without an inbox',
+    question: 'Is each order billed only once when events are never lost but may be delivered twice?',
     with: { announce: 'outbox', inbox: false },
     expect: violates(BILLED_ONCE),
   }),
-  // Event and order are one transaction, bill and inbox another.
+  // One transaction writes the order and its event, and another writes the bill and its inbox entry.
   design({
     name: 'unbilled-order-outbox',
-    question: 'Do an outbox in the shop and an inbox in the billing department bill each order once?',
+    title: 'Transactional outbox and inbox',
+    question: 'Do an outbox in the shop and an inbox in the billing service bill each order exactly once?',
     params: {
-      tells: choice('outbox', ways, 'how billing hears of an order'),
+      tells: choice('outbox', ways, 'how the billing service is notified of an order'),
       timed: flag(false, 'measure the time from order to bill'),
     },
     with: ({ tells, timed }) => ({ ...WAYS[tells], timed, audited: true }),

@@ -1,4 +1,4 @@
-/** A customer asks what became of a request that failed, and the server that had it has crashed, with its log. */
+/** A failed request has to be investigated, but the server that handled it has crashed and lost its log. */
 import { count, crash, holds, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { logCollector, type LogCollectorState } from '../models/index.ts';
 import { releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
@@ -9,14 +9,14 @@ interface Logged {
   readonly logs: NodeRef;
 }
 
-const EXPLAINED = 'the logs say what became of a failed request';
-/** Lines are fetched every second. */
+const EXPLAINED = 'the logs record the outcome of every failed request';
+/** The time allowed for log lines to reach the collector, which fetches them every second. */
 const LATE = s(3);
 
 const areExplained = ({ logs }: Logged): Check => ({
   name: EXPLAINED,
   kind: 'history',
-  promise: 'whoever looks one up finds how it ended, if only that it was answered too late',
+  promise: 'the logs show how each failed request ended, even if only that its response was late',
   begin: (view) => ({
     finish() {
       const common = { check: EXPLAINED, kind: 'history' } as const;
@@ -31,8 +31,8 @@ const areExplained = ({ logs }: Logged): Check => ({
       const dark = failed.filter(({ input }) => !known.has(String(input)));
       const [first] = dark;
       if (first === undefined)
-        return { ...common, status: 'held', message: `${failed.length} failures, each with its lines` };
-      const message = `nobody knows what became of ${String(first.input)} (${dark.length} such requests)`;
+        return { ...common, status: 'held', message: `all ${failed.length} failed requests are in the logs` };
+      const message = `the logs do not record the outcome of ${String(first.input)} (${dark.length} such requests)`;
       const witness = { sentence: message, at: first.invokedAt, operations: [first.id], nodes: [logs.id] };
       return { ...common, status: 'violated', message, witness };
     },
@@ -40,8 +40,9 @@ const areExplained = ({ logs }: Logged): Check => ({
 });
 
 const design = sharing({
+  tags: ['observability', 'logging', 'distributed tracing', 'correlation ID', 'request ID'],
   seed: 'unexplained-failure',
-  params: { rate: count(100, { min: 10, max: 2_000, doc: 'requests a second' }) },
+  params: { rate: count(100, { min: 10, max: 2_000, doc: 'requests per second' }) },
   duration: s(14),
   recovery: false,
   build({ world, duration, params: { rate } }, { isWhole }: { readonly isWhole: boolean }): Logged {
@@ -67,14 +68,16 @@ const design = sharing({
 export default [
   design({
     name: 'unexplained-failure',
-    question: 'Do the logs of all servers say what became of a request when its server has crashed?',
+    title: 'Logs lost with a crashed server',
+    question: 'Do the server logs record the outcome of a request whose server has crashed?',
     with: { isWhole: false },
     expect: violates(EXPLAINED),
   }),
-  // A request has one name on its whole way, so the line of whoever waited for the server is found with it.
+  // A request keeps one ID across all hops, so searching for it also finds the load balancer's log line.
   design({
     name: 'unexplained-failure-each-hop',
-    question: 'Is there a line about each failed request when the balancer before the servers writes one too?',
+    title: 'Logging at every hop',
+    question: 'Is every failed request in the logs when the load balancer also logs it?',
     with: { isWhole: true },
     expect: holds(),
   }),

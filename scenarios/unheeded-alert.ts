@@ -1,4 +1,4 @@
-/** An alert says that customers get errors, and the release that brings them goes on. */
+/** An alert reports customer errors, but the rollout that causes them continues. */
 import {
   count,
   durationText,
@@ -21,7 +21,7 @@ interface Released {
   readonly watch: NodeRef;
 }
 
-/** One answer in twenty. */
+/** Alerts when more than 5 % of requests fail. */
 const RULES = `
 groups:
   - name: shop
@@ -32,20 +32,21 @@ groups:
 `;
 
 const LAST = s(3);
-const GONE = 'a version that sets off an alert is taken back';
+const GONE = 'a version that triggers an alert is rolled back';
 
 const isGone: Check = {
   name: GONE,
   kind: 'slo',
-  promise: 'nobody gets an error of it in the end',
+  promise: 'the version fails no request at the end of the run',
   begin: ({ operations }) => ({
     finish() {
       const common = { check: GONE, kind: 'slo' } as const;
       const end = Math.max(...operations.map(({ invokedAt }) => invokedAt));
       const late = operations.filter(({ error, invokedAt }) => error === 'error' && invokedAt > end - LAST);
       const [first] = late;
-      if (first === undefined) return { ...common, status: 'held', message: 'nobody got an error of it in the end' };
-      const message = `${late.length} requests of the last ${durationText(LAST)} failed by it`;
+      if (first === undefined)
+        return { ...common, status: 'held', message: 'the version failed no request at the end of the run' };
+      const message = `the version failed ${late.length} requests in the last ${durationText(LAST)}`;
       const witness = { sentence: message, at: first.invokedAt, operations: [first.id] };
       return { ...common, status: 'violated', message, witness };
     },
@@ -53,10 +54,11 @@ const isGone: Check = {
 };
 
 const design = sharing({
+  tags: ['deployment', 'automatic rollback', 'alerting', 'monitoring', 'bake time'],
   seed: 'unheeded-alert',
   params: {
-    rate: count(40, { min: 10, max: 2_000, doc: 'requests a second' }),
-    errors: number(0.3, { min: 0.1, max: 1, doc: 'share of the requests that the new version fails' }),
+    rate: count(40, { min: 10, max: 2_000, doc: 'requests per second' }),
+    errors: number(0.3, { min: 0.1, max: 1, doc: 'fraction of requests that the new version fails' }),
   },
   duration: s(40),
   recovery: s(15),
@@ -88,7 +90,8 @@ const design = sharing({
     profiles: ['crashes', 'partitions', 'network', 'clocks'],
     limits: {
       roles: { ...RELEASE_LIMITS.roles, rollout: COMES_BACK, monitor: COMES_BACK },
-      // Who can never be reached by the release, and still is by customers, keeps what he has. A link that stays too narrow for an answer in time is no way either.
+      // These faults must heal: a server that clients can reach but the rollout controller cannot keeps its version. A
+      // link too slow for a timely response has the same effect.
       mustHeal: ['partition', 'partition-partial', 'partition-one-way', 'isolate', 'flapping', 'bandwidth'],
       quietAfter: s(14),
     },
@@ -98,14 +101,16 @@ const design = sharing({
 export default [
   design({
     name: 'unheeded-alert',
-    question: 'Does an alert stop the release that sets it off when it is only people who are told?',
+    title: 'Alert without automatic rollback',
+    question: 'Does an alert stop the rollout that triggered it when only people are notified?',
     with: { isTold: false },
     expect: violates(GONE),
   }),
-  // The release bakes for longer than a monitor may be cut off from it.
+  // The bake time is longer than the monitor can be partitioned from the rollout controller.
   design({
     name: 'unheeded-alert-taken-back',
-    question: 'Is a version that fails requests taken back when the release is told of the alert?',
+    title: 'Automatic rollback on an alert',
+    question: 'Is a failing version rolled back when the rollout controller receives the alert?',
     with: { isTold: true },
     expect: holds(),
   }),

@@ -1,18 +1,19 @@
-/** A crowd is over the limit for a moment, and is told when to come back. */
+/** A traffic spike briefly exceeds a rate limit, and each rejection tells the client when to retry. */
 import { latencySlo, count, fullJitter, holds, ms, s, sometimes, trafficSpike, violates } from '../sim/index.ts';
 import type { RetryPolicy } from '../sim/index.ts';
 import { requestMix, client, fixedWindow, respectRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';
 import type { ComponentProtocol } from '../models/index.ts';
 import { sharing } from './worlds/sharing.ts';
 
-const SERVED = 'everybody is served in the end';
+const SERVED = 'every request eventually succeeds';
 const BACKOFF = fullJitter({ attempts: 8, base: ms(20), cap: ms(100) });
 
 const design = sharing({
+  tags: ['rate limiting', 'rate limiter', 'Retry-After', 'HTTP 429', 'backoff', 'backpressure'],
   seed: 'unheeded-limit',
   params: {
-    rate: count(20, { min: 1, max: 500, doc: 'requests a second, of all clients together' }),
-    limit: count(50, { min: 1, max: 1_000, doc: 'requests that pass in a second' }),
+    rate: count(20, { min: 1, max: 500, doc: 'total requests per second' }),
+    limit: count(50, { min: 1, max: 1_000, doc: 'requests per second that the rate limiter admits' }),
   },
   duration: s(16),
   recovery: false,
@@ -40,11 +41,11 @@ const design = sharing({
   faults: ({ crowd }) => [trafficSpike({ nodes: [...crowd], at: s(4), for: s(1), factor: 8 })],
   checks: ({ gate }) => [
     latencySlo({ within: s(5), share: 0.999, name: SERVED }),
-    sometimes('somebody is refused', ({ metrics }) => metrics.counter(gate.id, 'limited').value > 0, {
+    sometimes('a client is rate limited', ({ metrics }) => metrics.counter(gate.id, 'limited').value > 0, {
       roles: ['client'],
     }),
   ],
-  // For a second more comes than may pass: what is left has to fit into the next ones.
+  // The load exceeds the limit for one second at most, so that the excess fits into the following seconds.
   nemesis: {
     profiles: ['load'],
     limits: {
@@ -60,14 +61,17 @@ const design = sharing({
 export default [
   design({
     name: 'unheeded-limit',
-    question: 'A crowd is over the limit for a second: who is served of those that try again at once, and again?',
+    title: 'Clients that ignore Retry-After',
+    question:
+      'Does every request eventually succeed after a 1 s spike when rate-limited clients retry almost immediately?',
     with: { retry: BACKOFF },
     expect: violates(SERVED),
   }),
   design({
     name: 'unheeded-limit-retry-after',
+    title: 'Clients that respect Retry-After',
     question:
-      'A crowd is over the limit for a second: is everybody served who comes back when the refusal says (Retry-After)?',
+      'Does every request eventually succeed after a 1 s spike when rate-limited clients wait as long as Retry-After says?',
     with: { retry: respectRetryAfter(BACKOFF) },
     expect: holds(),
   }),

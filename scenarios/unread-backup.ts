@@ -4,15 +4,19 @@ import { backedUpStore, drilled, objectives } from './worlds/backed-up-store.ts'
 import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
 import { sharing } from './worlds/sharing.ts';
 
-/** Faults go on until shortly before the fire, and a connection takes seconds to come back. What has not reached the backup server by then no design can restore. */
+/**
+ * The faults allowed on the backup server exclude network faults. Faults continue until shortly before the store is
+ * lost, a connection takes seconds to recover, and no design can restore data that has not reached the backup server.
+ */
 const WITHIN_REACH = COMES_BACK.filter((family) => !['partition', 'clog', 'delay', 'loss', 'reorder'].includes(family));
 
 const design = sharing({
+  tags: ['disaster recovery', 'backup', 'restore drill', 'RPO', 'RTO', 'fsync'],
   seed: 'unread-backup',
-  params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations a second' }) },
+  params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },
   duration: s(18),
   recovery: s(4),
-  // Copies are left to the page cache, as `cp` leaves them. At 13 s the machine burns.
+  // Backups are left in the page cache, as `cp` leaves them. The store's machine is destroyed at 13 s.
   build: ({ world, params: { rate }, duration }, { drills }: { drills: Micros | 'off' }) =>
     backedUpStore({
       world,
@@ -35,19 +39,21 @@ const design = sharing({
 });
 
 export default [
-  // The backup server loses power with copies that were not on its disk yet. It goes on from what its catalogue says, and nobody reads the copies
-  // until they are needed.
+  // The backup server loses power before some backups reach its disk. It continues from its catalogue, and the backups
+  // are not read until they are needed.
   design({
     name: 'unread-backup',
-    question: 'Is a service back after the loss of its store, when nobody has ever tried to restore its backups?',
+    title: 'Untested backups',
+    question: 'Is the RPO met after the loss of a store when its backups have never been test-restored?',
     with: { drills: 'off' },
     expect: violates('loss is within the objective'),
   }),
-  // Every second all copies are restored to a table that nobody is served from. What cannot be is replaced by a full copy at once.
+  // Each drill restores all backups to a scratch table. If that fails, a new full backup is taken immediately.
   design({
     name: 'unread-backup-drilled',
-    question: 'Is a service back after the loss of its store, when drills restore its backups all the time?',
-    params: { drills: span('500ms', 'time between two drills') },
+    title: 'Backups verified by restore drills',
+    question: 'Are the RPO and RTO met after the loss of a store when drills continually restore its backups?',
+    params: { drills: span('500ms', 'interval between restore drills') },
     with: ({ drills }) => ({ drills }),
     checks: (built) => [...objectives(built, { loss: s(1), away: s(4) }), ...drilled(built)],
     expect: holds(),

@@ -1,4 +1,4 @@
-/** A zone goes down, or is cut off, with all that is in it: the shop, and perhaps whoever was to notice. */
+/** A zone fails or is isolated, together with the shop and possibly the monitor. */
 import {
   choice,
   constant,
@@ -23,8 +23,9 @@ interface Watched {
 const eastGoes = (mode: 'crash' | 'isolate'): Fault[] => [zoneOutage({ zone: 'east', mode, at: s(4), for: s(4) })];
 
 const design = sharing({
+  tags: ['observability', 'monitoring', 'alerting', 'zone outage', 'black-box monitoring', 'failure domain'],
   seed: 'unseen-outage',
-  params: { rate: count(50, { min: 1, max: 1_000, doc: 'questions a second' }) },
+  params: { rate: count(50, { min: 1, max: 1_000, doc: 'requests per second' }) },
   duration: s(14),
   recovery: s(2),
   build({ world, duration, params }, { zone }: { readonly zone: string }): Watched {
@@ -42,11 +43,12 @@ const design = sharing({
   faults: () => eastGoes('crash'),
   checks: (built) => [
     noticed(built.watch),
-    sometimes('customers get no answer', ({ operations }) => operations.some(({ outcome }) => outcome === 'info'), {
+    sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome === 'info'), {
       roles: ['client'],
     }),
   ],
-  // Whoever stands where customers are is as well as they are: nobody asks what they see when they are down themselves.
+  // Faults spare the customers and a monitor in their zone, because an outage that affects the observers is out of
+  // scope.
   nemesis: {
     profiles: ['crashes', 'zones'],
     limits: ({ watch }) => ({
@@ -57,25 +59,28 @@ const design = sharing({
 });
 
 export default [
-  // All is well, says the last line of a log that ends with the zone.
+  // The monitor fails with the zone, and its last report says that all is healthy.
   design({
     name: 'unseen-outage',
-    question: 'Is anybody woken when the monitoring stands beside what it watches?',
+    title: 'Monitor in the same failure domain',
+    question: 'Does a zone outage trigger an alert when the monitor runs in the same zone as the service?',
     with: { zone: 'east' },
     expect: violates(NOTICED),
   }),
-  // The monitor lives, and so does the shop: they tell each other that all is well.
+  // The monitor and the shop are both up and can reach each other, so the shop looks healthy.
   design({
     name: 'unseen-outage-partition',
-    question: 'Is anybody woken when a partition leaves the monitoring on the side of the shop?',
+    title: 'Monitor on the wrong side of a partition',
+    question: 'Does an alert fire when a partition cuts off customers but leaves the monitor with the service?',
     with: { zone: 'east' },
     faults: () => eastGoes('isolate'),
     expect: violates(NOTICED),
   }),
   design({
     name: 'unseen-outage-from-outside',
-    question: 'Is somebody woken when the monitoring stands where the customers are?',
-    params: { outage: choice('crash', ['crash', 'isolate'], 'whether the zone goes down or is cut off') },
+    title: 'External monitoring',
+    question: "Does a zone outage trigger an alert when the monitor probes from the customers' zone?",
+    params: { outage: choice('crash', ['crash', 'isolate'], 'whether the zone crashes or is isolated') },
     with: { zone: 'west' },
     faults: ({ params }) => eastGoes(params.outage),
     expect: holds(),

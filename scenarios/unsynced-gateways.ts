@@ -1,15 +1,16 @@
-/** Four gateways each give a tenant the whole limit, since none sees more than a quarter of its requests. */
+/** Four gateways each grant a tenant the full rate limit, because each sees only a quarter of its requests. */
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { limiter, slidingWindowLog } from '../models/index.ts';
 import { limitChecks, limitedService, limitNemesis, tenantOf } from './worlds/limited-service.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['rate limiting', 'rate limiter', 'per-tenant quota', 'local counters', 'sticky routing'],
   seed: 'unsynced-gateways',
   params: {
-    limit: count(50, { min: 1, max: 1_000, doc: 'requests that a tenant may make in a second' }),
-    rate: count(20, { min: 1, max: 500, doc: 'requests a second that each of four makes' }),
-    spikeFor: span('2s', 'how long they make ten times as many'),
+    limit: count(50, { min: 1, max: 1_000, doc: 'requests per second that a tenant is allowed' }),
+    rate: count(20, { min: 1, max: 500, doc: 'requests per second that each of four tenants sends' }),
+    spikeFor: span('2s', 'how long the tenants send 10 times as many'),
   },
   duration: s(15),
   recovery: s(2),
@@ -30,18 +31,20 @@ const design = sharing({
 });
 
 export default [
-  // Together they let four times the limit through.
+  // Together the gateways admit four times the limit.
   design({
     name: 'unsynced-gateways',
-    question: 'Does a limit for each tenant hold when every gateway counts what passes through itself?',
+    title: 'Rate limiter with local counters',
+    question: 'Does a per-tenant rate limit hold when each gateway counts only its own requests?',
     with: { sticky: false },
     expect: violates('the limit holds in any second'),
   }),
-  // Each tenant keeps to one gateway, which therefore sees all of its requests. Nothing is shared and nothing waits for a store. A tenant whose
-  // gateway is down is not served: were it sent to another, it would begin there anew.
+  // Each tenant uses one gateway, which sees all its requests, so no shared store is needed. A tenant is not served
+  // while its gateway is down, because another gateway would start counting from zero.
   design({
     name: 'unsynced-gateways-sticky',
-    question: 'Does a limit for each tenant hold when each of them keeps to one gateway, which counts for itself?',
+    title: 'Rate limiter with sticky routing',
+    question: 'Does a per-tenant rate limit hold with local counters when each tenant always uses the same gateway?',
     with: { sticky: true },
     expect: holds(),
   }),

@@ -1,12 +1,13 @@
-/** A database falls behind, and works for clients who have given up. */
+/** A database falls behind and processes requests whose clients have timed out. */
 import { count, holds, s, slow, span, violates } from '../sim/index.ts';
 import { orderChain, orderChainChecks, orderChainNemesis, WORK_IS_WANTED } from './worlds/order-chain.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['overload and resilience', 'deadline propagation', 'timeout', 'goodput', 'LIFO', 'load shedding'],
   seed: 'wasted-work',
   params: {
-    rate: count(100, { min: 1, max: 190, doc: 'orders a second; the database can do 200' }),
+    rate: count(100, { min: 1, max: 190, doc: 'orders per second; the database can handle 200' }),
     faultFor: span('5s', 'how long the database is slow'),
   },
   duration: s(14),
@@ -19,21 +20,22 @@ const design = sharing({
 });
 
 export default [
-  // Every hop has a timeout of its own, and the clients' is the shortest. The database does the orders in its queue in turn, and those behind
-  // the ones that nobody waits for are too late when it comes to them.
+  // Each hop has its own timeout, and the client's is the shortest. The database serves its queue in order, so live
+  // requests expire while they wait behind expired ones.
   design({
     name: 'wasted-work',
+    title: 'Wasted work without deadline propagation',
     question:
-      'A database is slow for five seconds: does it work for clients who still wait, if only they know for how long?',
+      'Does a database that is slow for 5 s waste its time on expired requests when only the clients know their deadlines?',
     with: { deadlines: false },
     expect: violates(WORK_IS_WANTED, { also: ['goodput returns'] }),
   }),
-  // The time that a client still has travels with its order through every hop. What has expired leaves the queue, and the newest is done first:
-  // in order of arrival each would be begun just before it expires.
+  // The client's remaining time is passed through every hop. Expired requests are dropped from the queue and the newest
+  // is served first, because in FIFO order each would start just before it expires.
   design({
     name: 'wasted-work-deadlines',
-    question:
-      'A database is slow for five seconds: does it work for clients who still wait, when deadlines travel along?',
+    title: 'Deadline propagation',
+    question: 'Does a database that is slow for 5 s work only on live requests when deadlines are propagated?',
     with: { deadlines: true },
     expect: holds(),
   }),

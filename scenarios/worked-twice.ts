@@ -1,4 +1,4 @@
-/** A consumer is not done when its message's visibility timeout is over, and another one gets the message too. */
+/** A message's visibility timeout expires before its consumer has finished, so a second consumer receives it too. */
 import { holds, ms, s, uniform, violates } from '../sim/index.ts';
 import { sharing } from './worlds/sharing.ts';
 import {
@@ -10,6 +10,7 @@ import {
 } from './worlds/work-group.ts';
 
 const design = sharing({
+  tags: ['queues and logs', 'SQS', 'visibility timeout', 'redelivery', 'idempotent consumer', 'exactly-once'],
   seed: 'worked-twice',
   duration: s(16),
   recovery: s(2),
@@ -26,18 +27,20 @@ const design = sharing({
 });
 
 export default [
-  // The timeout is shorter than some of the work, and both consumers do it.
+  // Some messages take longer than the visibility timeout, and both consumers process them.
   design({
     name: 'worked-twice',
-    question: 'Is each message dealt with once when some work takes longer than the visibility timeout?',
+    title: 'Visibility timeout too short',
+    question: 'Is each message processed once when some take longer than the visibility timeout?',
     with: {},
     expect: violates('no effect happens twice'),
   }),
-  // Consumers extend their time while they work, so that nobody else does it meanwhile; and for the one that cannot, because it stands still,
-  // the store knows each message that has had its effect.
+  // Consumers extend the visibility timeout while they work. A paused consumer cannot do that, so the store also
+  // records the ID of each processed message.
   design({
     name: 'worked-twice-extended',
-    question: 'Do extended visibility timeouts and a store that knows its messages keep work from being done twice?',
+    title: 'Visibility timeout with heartbeats',
+    question: 'Do extended visibility timeouts and an idempotent store prevent duplicate processing?',
     with: { queue: { maxAttempts: 50 }, consumer: { extendEvery: ms(30), idempotent: true } },
     expect: holds(),
   }),

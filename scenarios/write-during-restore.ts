@@ -1,4 +1,4 @@
-/** A store is replaced by its restored copy while clients go on writing to it. */
+/** A store is replaced by a restored backup while clients keep writing to it. */
 import { choice, count, crash, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import type { PlannedRestore, ProtectedStoreOptions } from '../models/index.ts';
 import { backedUpStore, objectives } from './worlds/backed-up-store.ts';
@@ -6,13 +6,14 @@ import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['disaster recovery', 'backup', 'restore', 'cutover', 'data migration', 'RPO'],
   seed: 'write-during-restore',
   params: {
-    rate: count(100, { min: 1, max: 1_000, doc: 'operations a second' }),
+    rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }),
     standby: choice<NonNullable<ProtectedStoreOptions['standby']>>(
       'warm',
       ['hot', 'warm', 'cold'],
-      'what the other store does until it is needed',
+      'standby mode of the replacement store',
     ),
   },
   duration: s(14),
@@ -32,19 +33,21 @@ const design = sharing({
 });
 
 export default [
-  // Users are to notice nothing, so the old store serves until the new one is ready. What it acknowledges after the copy was made is in nobody's
-  // store.
+  // To avoid downtime, the old store serves until the new one is ready. The writes that it acknowledges after the
+  // backup was taken are lost.
   design({
     name: 'write-during-restore',
-    question: 'Does a store lose anything that is replaced by its copy while clients write on?',
+    title: 'Writes lost during a restore',
+    question: 'Are writes lost when a store is replaced by its restored backup while clients keep writing?',
     with: { old: 'on' },
     expect: violates('loss is within the objective', { also: ['linearizable register'] }),
   }),
-  // Most is copied while the old store serves. Then it is drained: it takes no more requests, and the rest of its log is made good before the new
-  // one serves.
+  // Most data is copied while the old store serves. It is then drained: it stops accepting requests, and the rest of
+  // its log is replayed before the new store serves.
   design({
     name: 'write-during-restore-drained',
-    question: 'Can a store be replaced by its copy without losing anything, when it is drained first?',
+    title: 'Restore with a drained cutover',
+    question: 'Can a store be replaced by its restored backup without data loss if it is drained first?',
     with: { old: 'drained' },
     expect: holds(),
   }),

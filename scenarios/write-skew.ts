@@ -1,10 +1,19 @@
-/** Two transactions read what the other one changes, and each writes something else. */
+/** Write skew: two transactions each read a row that the other writes, and write different rows. */
 import { holds, s, serializable, violates } from '../sim/index.ts';
 import { listTransactions, mysql, postgres, type IsolationRules } from '../models/index.ts';
 import { database, databaseNemesis, somethingCommitted } from './worlds/database.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: [
+    'transactions',
+    'isolation level',
+    'snapshot isolation',
+    'MVCC',
+    'serializability',
+    'SSI',
+    'two-phase locking',
+  ],
   seed: 'write-skew',
   duration: s(7),
   recovery: s(1),
@@ -15,24 +24,28 @@ const design = sharing({
 });
 
 export default [
-  // Each reads from its snapshot, and only those that write the same row get into each other's way.
+  // Each transaction reads from its own snapshot, and only writes to the same row conflict.
   design({
     name: 'write-skew',
-    question: 'Are transactions under PostgreSQL’s repeatable read as if one came after another?',
+    title: 'Write skew under snapshot isolation',
+    question: "Are transactions serializable under PostgreSQL's repeatable read?",
     with: { level: postgres('repeatable read') },
     expect: violates('serializable'),
   }),
-  // The same snapshots, and whoever could close a cycle is aborted and tries again (Ports and Grittner, 2012).
+  // Transactions use the same snapshots, but one that could complete a dependency cycle is aborted and retried (Ports
+  // and Grittner, 2012).
   design({
     name: 'write-skew-serializable',
-    question: 'Does PostgreSQL’s serializable abort enough of them?',
+    title: 'Serializable snapshot isolation',
+    question: "Does PostgreSQL's serializable level prevent write skew?",
     with: { level: postgres('serializable') },
     expect: holds(),
   }),
-  // Readers lock too: one of two is aborted as a deadlock.
+  // Reads also take locks, so one of the two transactions is aborted as a deadlock victim.
   design({
     name: 'write-skew-locks',
-    question: 'Do locks of readers and writers make transactions serializable?',
+    title: 'Write skew prevented by two-phase locking',
+    question: "Do read and write locks, as in MySQL's serializable level, prevent write skew?",
     with: { level: mysql('serializable') },
     expect: holds(),
   }),

@@ -1,4 +1,4 @@
-/** Somebody adds up all accounts of a bank while money moves between them. */
+/** A report sums all accounts of a bank while transfers move money between them. */
 import { choice, count, eventually, flag, holds, s, violates, type RunView } from '../sim/index.ts';
 import {
   mysql,
@@ -29,14 +29,27 @@ const isCommittedAgain = ({ operations, healedAt = Infinity }: RunView): boolean
   (operations.findLast(({ outcome }) => outcome === 'ok')?.invokedAt ?? -1) >= healedAt;
 
 const design = sharing({
+  tags: [
+    'transactions',
+    'isolation level',
+    'read committed',
+    'MVCC',
+    'two-phase locking',
+    'optimistic concurrency',
+    'contention',
+  ],
   seed: 'wrong-total',
   params: {
-    accounts: count(4, { min: 2, max: 1_000, doc: 'rows that the money is spread over: fewer are in more demand' }),
-    clients: count(6, { min: 1, max: 200, doc: 'who move money or add it up, each one transaction at a time' }),
-    reports: flag(true, 'half of the transactions add up all accounts; otherwise all are transfers, of one length'),
+    accounts: count(4, { min: 2, max: 1_000, doc: 'number of accounts; fewer accounts mean more contention' }),
+    clients: count(6, { min: 1, max: 200, doc: 'number of clients; each runs one transaction at a time' }),
+    reports: flag(
+      true,
+      'if true, half of the transactions sum all accounts; if false, all are transfers of equal length',
+    ),
   },
   duration: s(7),
-  // Also without faults a deadlock stops the whole bank until it is looked for, a second later: no goodput is there to return to.
+  // Recovery is not required: even without faults, a deadlock stops all transactions until it is detected a second
+  // later, so there is no steady goodput to return to.
   recovery: false,
   build({ world, duration, params }, { level }: { level: IsolationRules }) {
     const rows = openedAccounts(params.accounts);
@@ -54,18 +67,21 @@ const design = sharing({
 });
 
 export default [
-  // Each account is read as it is at that moment: some before a transfer, some after it. A transfer that reads and then writes loses another one.
+  // The report reads some accounts before a transfer and others after it. A transfer that reads and then writes can
+  // also overwrite another transfer.
   design({
     name: 'wrong-total',
-    question: 'Is a report over all accounts right under read committed while money moves?',
+    title: 'Read skew under read committed',
+    question: 'Is the sum of all accounts correct under read committed while transfers are running?',
     with: { level: postgres('read committed') },
     expect: violates(SUM_STAYS),
   }),
   design({
     name: 'wrong-total-isolated',
+    title: 'Concurrency control mechanisms compared',
     question:
-      'Do snapshots, locks and validation keep the report right, and what do they cost where few rows are in demand?',
-    params: { mechanism: choice('snapshots', mechanisms, 'what keeps transactions apart') },
+      'Do MVCC snapshots, locks and optimistic validation keep the sum correct, and what do they cost under contention?',
+    params: { mechanism: choice('snapshots', mechanisms, 'concurrency control mechanism') },
     with: ({ mechanism }) => ({ level: MECHANISMS[mechanism] }),
     expect: holds(),
   }),

@@ -1,4 +1,7 @@
-/** Events are added up by the second, and the worker that adds them dies between an answer and its checkpoint. */
+/**
+ * A stream processor sums events in one-second windows, and a worker crashes between emitting a result and taking a
+ * checkpoint.
+ */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
   ADDED_UP,
@@ -11,8 +14,9 @@ import {
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['event-driven systems', 'stream processing', 'Flink', 'checkpoint', 'exactly-once', 'watermark', 'windowing'],
   seed: 'wrong-window',
-  params: { rate: count(60, { min: 1, max: 500, doc: 'events a second of each device' }) },
+  params: { rate: count(60, { min: 1, max: 500, doc: 'events per second from each device' }) },
   duration: s(16),
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<AddedUpOptions, 'answers' | 'positions' | 'goesOn'>) =>
@@ -23,32 +27,34 @@ const design = sharing({
 });
 
 export default [
-  // It goes back to its checkpoint, reads the events again, and says again what it has said since.
+  // The worker restores its checkpoint, replays the events and emits the same results again.
   design({
     name: 'wrong-window',
-    question: 'Does each event count once when a worker sends its answers before its checkpoint?',
+    title: 'Results emitted before the checkpoint',
+    question: 'Is each event counted once when a worker emits results before it takes a checkpoint?',
     with: { answers: 'at-once' },
     expect: violates(ADDED_UP),
   }),
-  // The other way round: it goes on behind events that the state at its checkpoint had not seen.
+  // The opposite error: the worker resumes after events that are not in its restored state.
   design({
     name: 'wrong-window-places-apart',
-    question:
-      'Does each event count when a worker writes down where it is in the stream, but not what it has added up so far?',
+    title: 'Offsets saved without the state',
+    question: 'Is every event counted when a worker saves its stream offsets separately from its partial sums?',
     with: { positions: 'apart' },
     expect: violates(ADDED_UP),
   }),
-  // Nothing is wrong, and nothing comes: the watermark is that of the slowest source.
+  // There is no error, but also no output, because the watermark follows the slowest source.
   design({
     name: 'wrong-window-idle-source',
-    question: 'Is each window answered when one of two sources has no more events?',
+    title: 'Idle source stalls the watermark',
+    question: 'Is every window emitted when one of two sources has no more events?',
     with: { goesOn: false },
     expect: violates(ADDED_UP),
   }),
   design({
     name: 'wrong-window-checkpoints',
-    question:
-      'Do answers that belong to a checkpoint, with the state and the places in the stream, count each event once?',
+    title: 'Exactly-once windows with checkpoints',
+    question: 'Is each event counted exactly once when results, state and offsets are committed in one checkpoint?',
     with: {},
     expect: holds(),
   }),

@@ -1,9 +1,10 @@
-/** A deleted row comes back from a replica that was down for longer than hints and tombstones are kept. */
+/** A deleted row reappears from a replica that was down for longer than hints and tombstones are retained. */
 import { holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { cassandraGroup, deletionChecks, rowsStayDeleted, thirdDown } from './worlds/cassandra-group.ts';
 import { sharing } from './worlds/sharing.ts';
 
 const design = sharing({
+  tags: ['replication', 'Cassandra', 'tombstone', 'gc_grace', 'anti-entropy repair', 'zombie data'],
   seed: 'zombie-row',
   params: {
     faultFor: span('4500ms', 'how long n3 is down'),
@@ -28,20 +29,22 @@ const design = sharing({
 });
 
 export default [
-  // Rows are deleted while n3 is down, and the others purge the tombstones. Then n3 is back with the rows, nobody knows that they were deleted,
-  // and read repair spreads them.
+  // Rows are deleted while n3 is down, and the other nodes purge the tombstones. n3 returns with the rows, no record of
+  // the deletions remains, and read repair spreads them.
   design({
     name: 'zombie-row',
-    question: 'Does a deleted row come back with a node that was away for longer than gc_grace?',
+    title: 'Deleted rows resurrected',
+    question: 'Does a deleted row reappear when a node was down for longer than gc_grace?',
     with: {},
     expect: violates('a deleted row stays deleted', { also: ['linearizable register'] }),
   }),
-  // Repairs go on all the time, and a tombstone that is old enough is purged only when one of them has seen it on the disks of all copies. So
-  // n3 learns what was deleted, however long it was away.
+  // Repairs run continually, and an expired tombstone is purged only after a repair has seen it on the disks of all
+  // replicas. n3 therefore learns of the deletions, however long it was down.
   design({
     name: 'zombie-row-repaired',
+    title: 'Tombstones purged only after repair',
     question: 'Do deleted rows stay deleted when only repaired tombstones are purged?',
-    params: { repairEvery: span('600ms', 'time between two repairs by a node') },
+    params: { repairEvery: span('600ms', 'interval between repairs on each node') },
     with: ({ repairEvery }) => ({ purge: 'repaired', repairEvery }),
     expect: holds(),
   }),

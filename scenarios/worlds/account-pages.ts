@@ -1,4 +1,7 @@
-/** Readers look at their account through an edge of a CDN: one address for all, and a page for each. What differs is what the origin says of it. */
+/**
+ * Users read their account page through a CDN edge. All users share one URL but get different pages. Variants differ in
+ * the origin's cache headers.
+ */
 import { KeyedDraws, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { cdnCache, client, kvStore, lru, openLoop, webOrigin } from '../../models/index.ts';
@@ -17,15 +20,15 @@ export interface AccountPages {
 interface AccountPagesOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second, of all readers together. */
+  /** The total number of requests per second. */
   readonly rate: number;
-  /** Of each answer. */
+  /** The headers that the origin adds to every response. */
   readonly headers: HttpHeaders;
 }
 
 const READERS = ['ann', 'bob', 'eve'];
 
-/** Places `database`, `origin`, `edge`, and the readers, who change their account now and then. */
+/** Adds `database`, `origin`, `edge` and the users, who occasionally update their accounts. */
 export function accountPages({ world, duration, rate, headers }: AccountPagesOptions): AccountPages {
   world.links({ transport: 'stream' });
   const database = world.node('database', { actor: kvStore({ role: 'database' }) });
@@ -58,21 +61,21 @@ export function accountPages({ world, duration, rate, headers }: AccountPagesOpt
   return { edge };
 }
 
-/** As the check is called. */
-export const OWN_ACCOUNT = 'nobody sees the account of another';
+/** The title of the check that users see only their own accounts. */
+export const OWN_ACCOUNT = "no user sees another user's account";
 
 const sawAnother: Check = {
   name: OWN_ACCOUNT,
   kind: 'history',
-  promise: 'every reader sees an account of their own, or none',
+  promise: "every account page that a user receives is that user's own",
   begin: (view) => ({
     finish() {
       const base = { check: OWN_ACCOUNT, kind: 'history' } as const;
       const pages = view.operations.filter(({ f, output }) => f === 'read' && typeof output === 'string');
       const wrong = pages.find(({ outcome, output, key }) => outcome === 'ok' && !String(output).startsWith(`${key},`));
-      if (pages.length === 0) return { ...base, status: 'undecided', message: 'nobody has seen an account' };
+      if (pages.length === 0) return { ...base, status: 'undecided', message: 'no account page was read' };
       if (wrong === undefined)
-        return { ...base, status: 'held', message: `${pages.length} pages, each for its reader` };
+        return { ...base, status: 'held', message: `all ${pages.length} pages went to the right user` };
       const sentence = `${wrong.client} was shown “${String(wrong.output)}”`;
       const witness = { sentence, at: wrong.completedAt, operations: [wrong.id] };
       return { ...base, status: 'violated', message: sentence, witness };
@@ -82,7 +85,11 @@ const sawAnother: Check = {
 
 export const accountChecks = (): readonly Check[] => [
   sawAnother,
-  sometimes('an account is seen', ({ operations }) => operations.some(({ output }) => typeof output === 'string'), {
-    roles: ['client'],
-  }),
+  sometimes(
+    'an account page is read',
+    ({ operations }) => operations.some(({ output }) => typeof output === 'string'),
+    {
+      roles: ['client'],
+    },
+  ),
 ];

@@ -1,5 +1,5 @@
 import type { RunView } from '../../sim/index.ts';
 
-/** Whether an operation of this kind has ended well: for checks that something was done at all. */
+/** Returns whether any operation of kind `f` succeeded. Used by `sometimes` checks to show that a run did real work. */
 export const acknowledged = (view: RunView, f: string): boolean =>
   view.operations.some((operation) => operation.f === f && operation.outcome === 'ok');

@@ -1,4 +1,7 @@
-/** Devices whose events are added up by the second, key by key, while those who add crash. One of the devices has nothing to say after a while. */
+/**
+ * Devices send events that workers sum per key in one-second windows, while the workers crash. One device goes idle
+ * partway through.
+ */
 import { crash, fullJitter, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -29,13 +32,16 @@ export interface AddedUp {
 export interface AddedUpOptions extends Pick<WindowWorkerOptions, 'answers' | 'positions'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Events a second of each device. */
+  /** Events per second from each device. */
   readonly rate: number;
-  /** The watermark of a source without events follows its clock. Default true. */
+  /**
+   * Whether the watermark of an idle source advances with its clock.
+   * @defaultValue `true`
+   */
   readonly goesOn?: boolean;
 }
 
-/** Events end so long before the run that each window can be answered. */
+/** Events stop this long before the end of the run, so that every window can be emitted. */
 const LAST_EVENT = s(6);
 const LATENESS = s(2);
 export const WINDOWING = tumblingWindows(s(1));
@@ -58,13 +64,13 @@ export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedU
   return { sources, workers, sink, lateness: LATENESS };
 }
 
-/** A worker dies every 370 ms for four seconds: some of it is sure to be between an answer and the checkpoint that it is part of. */
+/** Crashes a worker every 370 ms for four seconds, so that some crash falls between a result and its checkpoint. */
 export const workerDies = ({ workers: [worker] }: AddedUp): Fault[] =>
   worker === undefined
     ? []
     : Array.from({ length: 11 }, (_, i) => crash({ node: worker, at: s(3) + i * ms(370), for: ms(50) }));
 
-export const ADDED_UP = 'each window has what its events make';
+export const ADDED_UP = "each window's total matches its events";
 
 /** A source is silent if it has logged neither an event nor a watermark during this many checkpoints. */
 const SILENT_CHECKPOINTS = 4;
@@ -88,15 +94,18 @@ function windowsAreComplete({ sources, workers, sink, lateness }: AddedUp): Chec
 
 export const addedUpChecks = (built: AddedUp): readonly Check[] => [
   windowsAreComplete(built),
-  sometimes('a window is answered', (view) => (view.state<ResultSinkState>(built.sink)?.rows.size ?? 0) > 0, {
+  sometimes('a window is emitted', (view) => (view.state<ResultSinkState>(built.sink)?.rows.size ?? 0) > 0, {
     roles: ['sink'],
   }),
 ];
 
-/** The watermark of a source without events is as late as its clock, and one that is set back leaves the last windows open. */
+/**
+ * Sources have no clock faults: an idle source's watermark follows its clock, so a clock that steps back leaves the
+ * last windows open.
+ */
 const KEEPS_TIME = COMES_BACK.filter((family) => family !== 'clock');
 
-/** Each node stands alone, and what is on its disk is all that there is. */
+/** No node is replicated, so each must restart with its disk. */
 export const addedUpNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {

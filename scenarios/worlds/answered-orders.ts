@@ -1,4 +1,7 @@
-/** Orders in one topic, a bill for each in another: processors that read, work and write. How they commit what they have read differs between the scenarios. */
+/**
+ * Processors read orders from one topic and write a bill for each to another. Variants differ in how they commit their
+ * offsets.
+ */
 import {
   constant,
   crash,
@@ -34,15 +37,18 @@ export interface AnsweredOrders extends LogCluster {
 export interface AnsweredOrdersOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
-  /** When the processors commit how far they have read, beside the time when they write bills. */
+  /** Whether the processors commit their offsets before writing the bills, after it, or in the same transaction. */
   readonly commit: 'before' | 'after' | 'together';
 }
 
 const GROUP = 'billing';
 
-/** The sound log (log-cluster.ts) with processors billing1 and billing2, and, where they commit `together`, the node `transactions`. */
+/**
+ * Adds a correctly configured log (log-cluster.ts) and the processors billing1 and billing2. With `together`, also adds
+ * the `transactions` coordinator.
+ */
 export function answeredOrders({ world, duration, rate, commit }: AnsweredOrdersOptions): AnsweredOrders {
   const bills = partitionsOf('bills', 2);
   const cluster = logCluster({ world, duration, rate, groups: {}, otherPartitions: bills });
@@ -58,8 +64,8 @@ export function answeredOrders({ world, duration, rate, commit }: AnsweredOrders
 }
 
 /**
- * billing1 stands still until its partitions are billing2's, and does not know that when it goes on. billing2 crashes over what has piled up, and later each
- * of them once more.
+ * Pauses billing1 until its partitions have moved to billing2, without its knowledge. billing2 then crashes while
+ * working through the backlog, and later each crashes once more.
  */
 export function processorFaults({ processors }: AnsweredOrders): Fault[] {
   const [first, second] = processors;
@@ -87,13 +93,16 @@ export const answeredOrdersChecks = (orders: AnsweredOrders): readonly Check[] =
     roles: ['broker'],
   }),
   sometimes(
-    'a partition has another owner',
+    'a partition is reassigned',
     (view) => (view.state<GroupCoordinatorState>(orders.coordinator)?.groups[GROUP]?.generation ?? 0) > 1,
     { roles: ['coordinator'] },
   ),
 ];
 
-/** A broker that stays slow and in sync holds up each write, and a processor waits for one before the next. One that is gone may stay so. */
+/**
+ * Slowdowns must heal: a slow in-sync broker delays every write, and a processor waits for each write before the next.
+ * A broker may stay down permanently.
+ */
 const SLOWS_DOWN = [
   'slow',
   'stall',

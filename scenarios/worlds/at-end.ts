@@ -1,11 +1,14 @@
-/** A check that looks once, when the run is over. */
+/** A helper for checks that are evaluated once, at the end of the run. */
 import { withPending, type Check, type RunView } from '../../sim/index.ts';
 
-/** What is wrong, and which operations show it; or that there was nothing to look at; or that nothing is wrong but work is pending. */
+/**
+ * The result of such a check: a violation with the operations that show it, the amount of pending work, no data to
+ * evaluate, or `undefined` if it holds.
+ */
 export type Found =
   | { readonly sentence: string; readonly operations?: readonly number[] }
   | { readonly pending: number; readonly done: number }
-  | 'nothing to judge'
+  | 'nothing to check'
   | undefined;
 
 export const atEnd = (name: string, promise: string, look: (view: RunView) => Found): Check => ({
@@ -17,7 +20,7 @@ export const atEnd = (name: string, promise: string, look: (view: RunView) => Fo
       const base = { check: name, kind: 'history' } as const;
       const found = look(view);
       if (found === undefined) return { ...base, status: 'held', message: promise };
-      if (found === 'nothing to judge') return { ...base, status: 'undecided', unjudged: true, message: found };
+      if (found === 'nothing to check') return { ...base, status: 'undecided', unjudged: true, message: found };
       if ('pending' in found)
         return withPending({ ...base, status: 'held', message: promise }, { ...found, isKnown: true });
       const { sentence, operations = [] } = found;

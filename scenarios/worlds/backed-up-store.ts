@@ -1,4 +1,4 @@
-/** Clients of a store that is copied while they write, and that is replaced by another one while the run lasts. */
+/** Clients write to a store that is backed up continuously and replaced by a restored copy during the run. */
 import {
   lastWritesKept,
   linearizable,
@@ -43,7 +43,7 @@ export interface BackedUpStore {
 export interface BackedUpStoreOptions extends Pick<ProtectedStoreOptions, 'standby'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Operations a second, of all clients together. */
+  /** The total number of operations per second. */
   readonly rate: number;
   readonly keys: number;
   readonly backup: Omit<BackupServerOptions, 'source'>;
@@ -52,16 +52,16 @@ export interface BackedUpStoreOptions extends Pick<ProtectedStoreOptions, 'stand
 
 const CLIENTS = 4;
 
-/** Places `proxy`, `backup`, the stores s1 and s2, and clients c1…. The first store is in service until the planned restore. */
+/** Adds `proxy`, `backup`, the stores s1 and s2, and clients c1…. The first store serves until the planned restore. */
 export function backedUpStore(options: BackedUpStoreOptions): BackedUpStore {
   const { world, duration, rate, keys, standby = 'cold', restore } = options;
   world.links({ transport: 'stream' });
   const proxy = world.ref<RecoveryProxyProtocol>('proxy');
   const backup = world.ref<ArchiveProtocol>('backup');
   const stores = world.refs<ProtectedStoreProtocol>('s', 2);
-  // A crash of the store in service is no reason to replace it: its disk has everything.
+  // A crash of the active store does not trigger a restore, because its disk still has all the data.
   world.node(proxy, { actor: recoveryProxy({ stores, silence: 'never', planned: [restore] }) });
-  // A disk writes in the order that suits it.
+  // The disk may reorder writes, so any subset of unsynced writes survives a crash.
   world.node(backup, { actor: backupServer({ source: proxy, ...options.backup }), disk: { crashKeeps: 'subset' } });
   for (const store of stores) world.node(store, { actor: protectedStore({ backup, source: proxy, standby }) });
   const actor = client<KvProtocol>({
@@ -74,7 +74,7 @@ export function backedUpStore(options: BackedUpStoreOptions): BackedUpStore {
   return { proxy, backup, stores };
 }
 
-/** Somebody removes the first keys, one after the other, and gives up after a second. */
+/** Adds an operator who deletes the first keys one by one, for one second at most. */
 export function mistakenDeletion(options: {
   readonly world: WorldBuilder;
   readonly proxy: NodeRef<KvProtocol>;
@@ -100,7 +100,7 @@ export const objectives = (
 ): readonly Check[] => [
   meetsRpo({ proxy, objective: loss }),
   meetsRto({ proxy, objective: away, excuse: 'faults' }),
-  sometimes('a copy was taken', (view) => view.metrics.counter('backup', 'full copies').value > 0, {
+  sometimes('a backup is taken', (view) => view.metrics.counter('backup', 'full copies').value > 0, {
     roles: ['backup'],
   }),
 ];
@@ -110,7 +110,7 @@ export const drilled = ({ backup, proxy, stores }: BackedUpStore): readonly Chec
   drillsPass({ backup, proxy, stores, checks: [linearizable(register())] }),
 ];
 
-/** Whoever is in service has them. */
+/** Checks that the active store has the last acknowledged write of every key. */
 export const nothingGone = ({ proxy, stores }: BackedUpStore): Check =>
   lastWritesKept({
     values(view) {

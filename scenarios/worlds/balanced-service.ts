@@ -1,7 +1,7 @@
 /**
- * Clients who ask a service of five servers through balancers. One server could be missing: each can do 500 requests a second and
- * is asked for 30. What differs between the scenarios is what the balancers do about a server that is dead or slow, and what
- * clients can do about a balancer that is.
+ * Clients call a service of five servers through load balancers. There is capacity to lose a server: each can handle
+ * 500 requests per second and receives 30. Variants differ in how the load balancers handle a dead or slow server, and
+ * how clients handle a dead load balancer.
  */
 import { always, latencySlo, exponential, fixedBackoff, ms, noRequestLost, s, sometimes } from '../../sim/index.ts';
 import type { Actor, Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
@@ -20,12 +20,18 @@ export interface BalancedService {
 export interface BalancedServiceOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second, of all clients together. */
+  /** The total number of requests per second. */
   readonly rate: number;
   readonly balancer: Omit<Options, 'backends' | 'vrrp'>;
-  /** One balancer; two that share an address; or two that clients know. Default `one`. */
+  /**
+   * One load balancer, two that share a virtual address, or two that clients know.
+   * @defaultValue `'one'`
+   */
   readonly redundancy?: Redundancy;
-  /** Attempts of a client at one request. Default 1. */
+  /**
+   * The maximum number of client attempts per request.
+   * @defaultValue `1`
+   */
   readonly attempts?: number;
 }
 
@@ -34,10 +40,10 @@ export type Redundancy = (typeof REDUNDANCIES)[number];
 
 const CLIENTS = 4;
 const SERVERS = 5;
-/** A server alone takes 8 ms on average; one answer in 250,000 takes longer than this. */
+/** The latency objective. A server takes 8 ms on average, and exceeds this for one request in 250,000. */
 const IN_TIME = ms(100);
 
-/** Places s1…s5, lb1 (and lb2), perhaps `address`, and c1…c4. */
+/** Adds s1…s5, lb1, c1…c4 and, depending on the redundancy, lb2 and `address`. */
 export function balancedService(options: BalancedServiceOptions): BalancedService {
   const { world, duration, rate, redundancy = 'one', attempts = 1 } = options;
   const servers = world.refs<ServiceProtocol>('s', SERVERS);
@@ -49,7 +55,7 @@ export function balancedService(options: BalancedServiceOptions): BalancedServic
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   const asker = client<ServiceProtocol>({
     target,
-    // Two balancers need a while to agree on who has the address.
+    // Clients start late because two load balancers need time to agree on which one owns the address.
     workload: openLoop({ rate: rate / CLIENTS, from: ms(500), until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {} }),
     deadline: ms(400),
@@ -85,12 +91,12 @@ const total = (view: RunView, nodes: readonly NodeRef[], counter: string): numbe
   nodes.reduce((sum, { id }) => sum + view.metrics.counter(id, counter).value, 0);
 
 /**
- * A balancer never counts fewer than no requests in progress at a server, and ejects no more than half of the servers, whatever
- * they do.
+ * Checks that a load balancer never counts a negative number of in-flight requests for a server, and never ejects more
+ * than half of the servers.
  */
 const bookkeeping = (balancers: readonly NodeRef[]): Check =>
   always(
-    'a balancer keeps its books',
+    'load balancer counters stay consistent',
     (view) => {
       for (const { id } of balancers) {
         const state = view.state<LoadBalancerState<unknown>>(id);
@@ -106,23 +112,23 @@ const bookkeeping = (balancers: readonly NodeRef[]): Check =>
     { roles: ['balancer'] },
   );
 
-/** That nothing is lost beyond what finding out takes, and that there was something to find out. */
+/** Checks that requests are lost only until the failure is detected, and that a failure occurred. */
 export const availabilityChecks = ({ balancers, clients }: BalancedService, within: Micros): readonly Check[] => [
   noRequestLost({ needs: ['server'], within }),
   bookkeeping(balancers),
   sometimes(
-    'a request has to be tried again, or is lost',
+    'a request is retried or lost',
     (view) => total(view, balancers, 'retried') + total(view, clients, 'retries') + total(view, clients, 'info') > 0,
     { roles: ['client'] },
   ),
 ];
 
-/** That answers are quick although a server is not, and that one was not. */
+/** Checks that the latency SLO is met despite a slow server, and that some response was slow. */
 export const latencyChecks = ({ clients, balancers }: BalancedService): readonly Check[] => [
   latencySlo({ within: IN_TIME, share: 0.97 }),
   bookkeeping(balancers),
   sometimes(
-    'an answer is late',
+    'a response is late',
     ({ metrics }) => clients.some(({ id }) => metrics.histogram(id, 'latency').max > IN_TIME),
     { roles: ['client'] },
   ),
@@ -134,23 +140,26 @@ interface Nemesis {
 }
 
 /**
- * Servers go and come back, no more than two of five at a time. Nobody else is hit: a late link or a client that sleeps is not
- * for a balancer to make good, and a balancer that goes is the next question.
+ * Servers fail and recover, at most two of five at a time. Other nodes are spared: a load balancer cannot compensate
+ * for a slow link or a paused client, and `deadBalancerNemesis` covers its own failure.
  */
 export const deadServerNemesis: Nemesis = {
   profiles: ['crashes', 'zones', 'mixed'],
   limits: { families: ['crash', 'pause', 'zone'], roles: { client: [], balancer: [], address: [] } },
 };
 
-/** The same, and balancers go too, one of two at a time. The address is the switch of the segment: it is always there. */
+/**
+ * Like `deadServerNemesis`, but one of the two load balancers may also fail. The virtual address models the network
+ * switch and never fails.
+ */
 export const deadBalancerNemesis: Nemesis = {
   profiles: ['crashes', 'zones', 'mixed'],
   limits: { families: ['crash', 'pause', 'zone'], roles: { client: [], address: [] } },
 };
 
 /**
- * One of the five servers is slow, as often and for as long as may be. With two of them, one pair of candidates in ten would be
- * both, and a policy that looks at two has no good one to choose.
+ * Only one of the five servers is slowed, with any frequency and duration. With two slow servers, power of two choices
+ * would pick both of them one time in ten.
  */
 export const slowServerNemesis: Nemesis = {
   profiles: ['crashes', 'mixed'],

@@ -1,22 +1,22 @@
-/** The accounts of a bank in a database, and the check that their sum never changes. */
+/** Bank accounts in a database, and the check that their sum never changes. */
 import type { Check } from '../../sim/index.ts';
 import type { TransactionalStoreState } from '../../models/index.ts';
 import type { Database } from './database.ts';
 
-/** In each account at the beginning. */
+/** The opening balance of each account. */
 const BALANCE = 100;
 
-/** The rows of so many accounts. */
+/** Returns the initial rows for `length` accounts. */
 export const openedAccounts = (length: number): Readonly<Record<string, number>> =>
   Object.fromEntries(Array.from({ length }, (_, i) => [`account-${i + 1}`, BALANCE]));
 
 export const SUM_STAYS = 'the sum of all accounts never changes';
 
-/** Of each report that was read, and of the accounts themselves when the run ends. */
+/** Checks the total in every report that was read, and the sum of the stored accounts at the end of the run. */
 export const sumNeverChanges = ({ store }: Database, accounts: number): Check => ({
   name: SUM_STAYS,
   kind: 'history',
-  promise: 'every report of the whole bank shows what was paid in, and so do the accounts at the end',
+  promise: 'every report of all accounts shows the opening total, and so do the accounts at the end',
   begin: (view) => ({
     finish() {
       const sum = accounts * BALANCE;
@@ -25,7 +25,7 @@ export const sumNeverChanges = ({ store }: Database, accounts: number): Check =>
       const wrong = reports.filter(({ output }) => output !== sum);
       const [first] = wrong;
       if (first !== undefined) {
-        const message = `${first.client} read a total of ${first.output}, and ${sum} was paid in; ${wrong.length} of ${reports.length} reports are wrong`;
+        const message = `${first.client} read a total of ${first.output} instead of ${sum}; ${wrong.length} of ${reports.length} reports are wrong`;
         const witness = { sentence: message, at: first.completedAt ?? view.now, operations: [first.id] };
         return { ...common, status: 'violated', message, witness };
       }

@@ -1,10 +1,13 @@
-/** Measures the time from an order to its first bill. It follows the change feed of the bills, which costs their database no transaction. */
+/**
+ * Measures the time from an order to its first bill. It reads the change feed of the bills, so it adds no transactions
+ * to their database.
+ */
 import { CallError, defineActor, ms, s } from '../../sim/index.ts';
 import type { Actor, Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { NoMessages, TransactionalStoreProtocol } from '../../models/index.ts';
 
 interface Stopwatch {
-  /** When each row was seen first. */
+  /** The time at which each row was first seen. */
   readonly seen: Map<string, Micros>;
 }
 
@@ -23,7 +26,7 @@ function* follow(bills: NodeRef<TransactionalStoreProtocol>, ctx: Context<Stopwa
   }
 }
 
-/** Orders that are never billed are not in its figures. */
+/** Creates the measuring actor. Its metrics exclude orders that are never billed. */
 export const billStopwatch = (bills: NodeRef<TransactionalStoreProtocol>): Actor<Stopwatch, NoMessages> =>
   defineActor<Stopwatch, NoMessages>({
     role: 'stopwatch',

@@ -1,4 +1,4 @@
-/** A shop that takes orders, and a billing department that hears of them over a queue; each has a database of its own. */
+/** A shop takes orders and notifies a billing service through a queue. Each has its own database. */
 import { crash, defineActor, eachHasOne, fullJitter, linkDelay, ms, reject, s, sometimes } from '../../sim/index.ts';
 import type { Actor, Check, Context, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { queuedMessages } from '../../design/index.ts';
@@ -32,24 +32,30 @@ export interface BilledOrders {
 export interface BilledOrdersOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
   readonly announce: Announcing;
   readonly reads?: NonNullable<OutboxRelayOptions['reads']>;
-  /** The billing department knows events that it has had. */
+  /** Whether the billing service deduplicates events with an inbox. */
   readonly inbox?: boolean;
-  /** How long it knows them. Default: for ever. */
+  /**
+   * How long the inbox keeps event IDs.
+   * @defaultValue Forever.
+   */
   readonly keepFor?: Micros;
-  /** Somebody measures the time from order to bill: figures of `stopwatch`. */
+  /** Whether to add a `stopwatch` node, whose metrics give the time from order to bill. */
   readonly timed?: boolean;
-  /** Somebody compares the two books at the end: figures of `audit`. */
+  /** Whether to add an `audit` node, whose metrics compare orders and bills at the end. */
   readonly audited?: boolean;
 }
 
-/** Orders end so long before the run that each can be billed. */
+/** Orders stop this long before the end of the run, so that every order can be billed. */
 const LAST_ORDER = s(4);
 
-/** Of 1 ms each: for as many a customer would wait. What has to wait longer comes in when nobody wants it any more, or when the run ends. */
+/**
+ * The shop's limit on in-flight orders. At 1 ms each, this many fit into a customer's timeout. An order that waited
+ * longer would be committed after its customer had left, or at the end of the run.
+ */
 const MOST_ORDERS = 300;
 
 export function billedOrders({
@@ -67,12 +73,12 @@ export function billedOrders({
     actor: transactionalStore({ changeFeed: reads === 'log', idleTimeout: s(1) }),
   });
   const bills = world.node('bills', { actor: transactionalStore({ changeFeed: timed, idleTimeout: s(1) }) });
-  // An event that is given up is an order without a bill.
+  // Attempts are unlimited, because a dead-lettered event would leave an order without a bill.
   const queue = world.node('queue', { actor: workQueue({ maxAttempts: Infinity, visibilityTimeout: '500ms' }) });
   const own = announce === 'outbox' ? { announce } : { announce, queue };
   const shop = world.node('shop', { actor: outboxService({ store: orders, maxInFlight: MOST_ORDERS, ...own }) });
   if (announce === 'outbox') world.node('relay', { actor: outboxRelay({ store: orders, queue, reads }) });
-  // Ten times the usual orders for four seconds are to be billed before the run ends.
+  // Billing is sized to process a tenfold spike of four seconds before the run ends.
   const billing = world.node('billing', {
     cpu: { servers: 4 },
     actor: inboxWorker({ queue, store: bills, inbox, atOnce: 8, ...(keepFor === undefined ? {} : { keepFor }) }),
@@ -95,7 +101,10 @@ interface Audit {
   readonly surplus: number;
 }
 
-/** Reads both books at an instant, and says what is wrong with them: there are no figures while nobody has looked. */
+/**
+ * Creates an actor that reads both databases at time `at` and counts missing and surplus bills. It has no metrics until
+ * then.
+ */
 const auditor = (
   orders: NodeRef<TransactionalStoreProtocol>,
   bills: NodeRef<TransactionalStoreProtocol>,
@@ -128,16 +137,22 @@ const auditor = (
   });
 };
 
-/** A node to which answers take long dies with work in its hands, several times, and comes back at once. */
+/** Delays messages to a node, then crashes it several times with work in progress. It restarts quickly each time. */
 const diesAtWork = (node: NodeRef): Fault[] => [
   linkDelay({ from: '*', to: node, at: s(2), for: s(3), extra: { kind: 'constant', value: ms(20) } }),
   ...[s(2.5), s(3), s(3.5), s(4)].map((at) => crash({ node, at, for: ms(100) })),
 ];
 
-/** The shop with orders that are committed and not announced, or the other way round; billing with bills whose events it has not acknowledged. */
+/**
+ * Crashes the shop between committing and publishing (in either order), and billing between writing a bill and
+ * acknowledging its event.
+ */
 export const bothDie = ({ shop, billing }: BilledOrders): Fault[] => [...diesAtWork(shop), ...diesAtWork(billing)];
 
-/** Keys of the rows that begin so, without the beginning, as often as `times` says. */
+/**
+ * Returns the keys with the given prefix, without the prefix. Each is repeated as often as `times` returns for its
+ * value.
+ */
 function rowsOf(
   view: RunView,
   store: NodeRef,
@@ -153,7 +168,7 @@ function rowsOf(
   });
 }
 
-/** Each order as often as it was billed. */
+/** Returns each order once for every time that it was billed. */
 export const billsIn = (view: RunView, bills: NodeRef): string[] | undefined => rowsOf(view, bills, 'bill/', Number);
 
 export const BILLED_ONCE = 'each order is billed once';
@@ -182,7 +197,7 @@ export const billedOrdersChecks = ({ orders, bills, queue }: BilledOrders): read
   ),
 ];
 
-/** Each node stands alone, and what is on its disk is all that there is. */
+/** No node is replicated, so each must restart with its disk. */
 export const billedOrdersNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {

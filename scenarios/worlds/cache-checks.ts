@@ -1,19 +1,26 @@
-/** What every cache of the bundled worlds owes: its capacity and, where readers share loads, one load a key. */
+/**
+ * The checks for every cache in the bundled scenarios: it stays within its capacity and, if readers share loads, loads
+ * each key once at a time.
+ */
 import { cacheInvariants, type CacheView, type Check } from '../../sim/index.ts';
 import type { CacheTable } from '../../models/index.ts';
+import { isNamed } from './check-ids.ts';
 
 interface Caching {
   readonly table: CacheTable<unknown, unknown>;
-  /** Loads that are under way, by key. */
+  /** The loads in flight, by key. */
   readonly fills?: ReadonlyMap<string, { readonly loads?: number }>;
 }
 
 interface CacheCheckOptions {
-  /** Judges that no key is loaded twice at once. Default false. */
+  /**
+   * Whether to check that no key has two loads in flight.
+   * @defaultValue `false`
+   */
   readonly oneLoader?: boolean;
 }
 
-/** For the caches of a role. */
+/** Returns the checks for all caches with the given role. */
 export function cacheChecks(
   role: string,
   capacity: number,
@@ -26,9 +33,9 @@ export function cacheChecks(
       const loading = oneLoader ? [...(fills ?? [])].map(([key, { loads = 1 }]) => [key, loads] as const) : [];
       return { entries: [], size: table.entries.size, capacity, loading };
     },
-  }).filter(({ name }) => judged.includes(name));
+  }).filter((check) => judged.some((name) => isNamed(check, name)));
 }
 
 const KEEPS_CAPACITY = 'the cache keeps its capacity';
-/** As the check is called. */
+/** The ID of the check that no key has two loads in flight. */
 export const ONE_LOADER = 'one loader a key';

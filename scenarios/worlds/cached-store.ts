@@ -1,6 +1,6 @@
 /**
- * Two application servers with a cache and a database beside each other: a1 is the shop, whose clients read, a2 the office, whose
- * clients mostly write. Only what the cache demands of whoever fills it differs between the scenarios.
+ * Two application servers use cache-aside with one cache and one database. a1 is the shop, whose clients read, and a2
+ * is the back office, whose clients mostly write. Variants differ only in whether a cache fill needs a lease.
  */
 import {
   boundedStaleness,
@@ -41,9 +41,9 @@ export interface CachedStore {
 export interface CachedStoreOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Operations a second, of all clients together. */
+  /** The total number of operations per second. */
   readonly rate: number;
-  /** Fills need a lease, and applications rather fail than read what may be stale. */
+  /** Whether fills need a lease, and applications fail rather than read a possibly stale value. */
   readonly leases: boolean;
 }
 
@@ -52,9 +52,9 @@ const KEYS = 20;
 const CAPACITY = 100;
 const STALE_FOR = ms(100);
 
-/** Places `database`, `cache`, applications a1 and a2, clients c1 and c2 of the one, c3 and c4 of the other. */
+/** Adds `database`, `cache`, and the applications a1 (with clients c1 and c2) and a2 (with c3 and c4). */
 export function cachedStore({ world, duration, rate, leases }: CachedStoreOptions): CachedStore {
-  // Connections, as between real servers: a request does not arrive twice, or after one that was sent later.
+  // Links are streams, as between real servers, so requests are not duplicated or reordered.
   world.links({ transport: 'stream' });
   const database = world.node<never, KvProtocol>('database', { actor: kvStore({ role: 'database' }) as never });
   const cache = world.node<never, CacheServerProtocol>('cache', {
@@ -83,7 +83,9 @@ export function cachedStore({ world, duration, rate, leases }: CachedStoreOption
   return { clients, applications, cache, database };
 }
 
-/** Twice, what the database answers to a1 is held up for a while: reads come back when a2 has written and deleted. */
+/**
+ * Delays the database's responses to a1 twice, so that reads return after a2 has written and invalidated their keys.
+ */
 export function delayedReads({ database, applications: [a1] }: CachedStore): Fault[] {
   if (a1 === undefined) return [];
   return [s(2), s(4)].map((at) => clog({ from: database, to: a1, at, for: ms(900) }));
@@ -99,7 +101,7 @@ export function cachedStoreChecks({ cache }: CachedStore): readonly Check[] {
   ];
 }
 
-/** Each of them is the only one, and the values are on the database's disk: they come back, with it. */
+/** No node is replicated and the data is on the database's disk, so each node must restart with its disk. */
 const limits: NemesisLimits = {
   roles: { database: COMES_BACK, cache: COMES_BACK, application: COMES_BACK },
   families: OVER_CONNECTIONS,

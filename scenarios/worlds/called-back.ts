@@ -1,4 +1,6 @@
-/** A service that tells a shop of parcels by webhook. What differs is how long it tries, and when the shop answers. */
+/**
+ * A parcel service notifies a shop by webhook. Variants differ in how long it retries, and in when the shop responds.
+ */
 import { constant, crash, equalJitter, ms, s, sometimes, exactlyOnce } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -21,13 +23,13 @@ export interface CalledBack {
 export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Events a second. */
+  /** The number of events per second. */
   readonly rate: number;
-  /** Calls for an event at most. */
+  /** The maximum number of delivery attempts per event. */
   readonly attempts: number;
 }
 
-/** Events end so long before the run that each can be delivered. */
+/** Events stop this long before the end of the run, so that every event can be delivered. */
 const LAST_EVENT = s(6);
 
 export function calledBack({ world, duration, rate, attempts, ...own }: CalledBackOptions): CalledBack {
@@ -41,13 +43,13 @@ export function calledBack({ world, duration, rate, attempts, ...own }: CalledBa
   return { shop, sender };
 }
 
-/** The shop is away for longer than a few attempts take, and then dies with calls in its hands. */
+/** Takes the shop down for longer than a few attempts last, then crashes it with calls in progress. */
 export const shopIsAway = ({ shop }: CalledBack): Fault[] => [
   crash({ node: shop, at: s(2), for: s(3) }),
   ...[s(5.5), s(6), s(6.5)].map((at) => crash({ node: shop, at, for: ms(100) })),
 ];
 
-export const HEARD_ONCE = 'the shop hears of each accepted event once';
+export const HEARD_ONCE = 'the shop applies each accepted event exactly once';
 
 /** Returns the events that the sender will still deliver, and those that the shop has acknowledged and is still storing. */
 function pendingEvents(view: RunView, { shop, sender }: CalledBack): string[] | undefined {
@@ -67,7 +69,7 @@ export const calledBackChecks = (built: CalledBack): readonly Check[] => [
   }),
 ];
 
-/** Sender and shop stand alone, and what is on their disks is all that there is. */
+/** Neither the sender nor the shop is replicated, so each must restart with its disk. */
 export const calledBackNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: { roles: { sender: COMES_BACK, endpoint: COMES_BACK, client: STAYS_UP } },

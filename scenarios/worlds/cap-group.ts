@@ -1,6 +1,7 @@
 /**
- * One store in two modes, as the CAP theorem has it (Gilbert and Lynch, 2002): five nodes, a client beside each, two registers, and a
- * partition that leaves two nodes on one side. What differs is what a node does that cannot reach the others: refuse, or answer by itself.
+ * One store in the two modes of the CAP theorem (Gilbert and Lynch, 2002). There are five nodes with one client each,
+ * two registers, and a partition that isolates two nodes. A node that cannot reach the others either rejects requests
+ * or responds from its local state.
  */
 import {
   latencySlo,
@@ -39,12 +40,15 @@ import {
   type Stamp,
 } from '../../models/index.ts';
 
-const EVERY_REQUEST_ANSWERED = 'every request is answered';
+const EVERY_REQUEST_ANSWERED = 'every request succeeds';
 
-/** `consistent`: majorities, with write-back (CP). `available`: any node answers, alone, and the last write wins (AP). */
+/**
+ * `consistent` uses majority quorums with write-back (CP). With `available`, any node responds alone and the last write
+ * wins (AP).
+ */
 type CapMode = 'consistent' | 'available';
 
-export const capParams = { faultFor: span('3s', 'how long the network is split') };
+export const capParams = { faultFor: span('3s', 'how long the partition lasts') };
 
 export interface CapGroup {
   readonly mode: CapMode;
@@ -55,15 +59,15 @@ export interface CapGroup {
 export interface CapGroupOptions {
   readonly world: WorldBuilder;
   readonly mode: CapMode;
-  /** Length of the run; clients stop three seconds before it ends. */
+  /** The length of the run. Clients stop three seconds before it ends. */
   readonly duration: Micros;
 }
 
 const SIZE = 5;
-/** How many of the nodes are on the smaller side. */
+/** The number of nodes on the minority side. */
 const CUT_OFF = 2;
 
-/** Nodes n1 … n5 and beside each a client of it, c1 … c5. */
+/** Adds nodes n1…n5 and one client for each, c1…c5. */
 export function capGroup({ world, mode, duration }: CapGroupOptions): CapGroup {
   const [nodes, storeOf] = mode === 'consistent' ? majorities(world) : anyNode(world);
   const clients = world.refs<Record<never, never>>('c', SIZE);
@@ -92,7 +96,7 @@ function anyNode(world: WorldBuilder): [readonly NodeRef[], (place: number) => K
   return [nodes as readonly NodeRef[], storeOf];
 }
 
-/** Two nodes with their clients, and the others with theirs. */
+/** Partitions two nodes and their clients from the rest. */
 export const capSplit = (
   { nodes, clients }: CapGroup,
   window: { readonly at: Micros; readonly for: Micros },
@@ -121,7 +125,7 @@ export function capChecks(group: CapGroup): readonly Check[] {
       linearizable(register()),
       latencySlo({ name: EVERY_REQUEST_ANSWERED, within: ms(80), share: 1 }),
       converges({ within: s(2), states: (view) => cellsOf(view, group) }),
-      onSmallerSide('the smaller side is served', 'ok'),
+      onSmallerSide('the minority side is served', 'ok'),
     ];
   return [
     linearizable(register()),
@@ -130,7 +134,7 @@ export function capChecks(group: CapGroup): readonly Check[] {
       stamps: ({ synced }) => Object.entries(synced),
       compare: (a, b) => (isLater(a, b) ? 1 : isLater(b, a) ? -1 : 0),
     }),
-    onSmallerSide('the smaller side is refused, and told that nothing has happened', 'fail'),
+    onSmallerSide('the minority side gets a definite failure', 'fail'),
   ];
 }
 

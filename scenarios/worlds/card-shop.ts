@@ -1,4 +1,7 @@
-/** A shop that takes cards, the provider of the payments, and customers who order. What differs is what the shop makes of silence. */
+/**
+ * A shop that accepts cards, its payment provider, and customers who place orders. Variants differ in how the shop
+ * handles a timeout.
+ */
 import { always, crash, eachHasOne, loss, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -26,13 +29,16 @@ export interface CardShopOptions extends Pick<
 > {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
-  /** How long an authorisation holds. Default 7 days. */
+  /**
+   * How long an authorisation stays valid.
+   * @defaultValue 7 days.
+   */
   readonly holdFor?: Micros;
 }
 
-/** Orders end so long before the run that every payment can be settled. */
+/** Orders stop this long before the end of the run, so that every payment can be settled. */
 const LAST_ORDER = s(5);
 
 export function cardShop({ world, duration, rate, holdFor = s(7 * 86_400), ...own }: CardShopOptions): CardShop {
@@ -48,7 +54,10 @@ export function cardShop({ world, duration, rate, holdFor = s(7 * 86_400), ...ow
   return { merchant, provider };
 }
 
-/** Answers of the provider are lost, and so are confirmations of settlement files; then the shop restarts with payments under way. */
+/**
+ * Drops some of the provider's responses and some confirmations of settlement files, then restarts the shop with
+ * payments in progress.
+ */
 export const answersAreLost = ({ merchant, provider }: CardShop): Fault[] => [
   loss({ from: provider, to: merchant, at: s(2), for: s(3), probability: 0.2 }),
   loss({ from: merchant, to: provider, at: s(2), for: s(3), probability: 0.5 }),
@@ -56,7 +65,7 @@ export const answersAreLost = ({ merchant, provider }: CardShop): Fault[] => [
 ];
 
 export const SETTLED = 'settlement and ledger agree';
-export const ONE_SALE = 'the provider has charged exactly what the shop has sold';
+export const ONE_SALE = 'each sale has exactly one charge';
 
 const shopOf = (view: RunView, { merchant }: CardShop): CardMerchantState | undefined => view.state(merchant);
 const providerOf = (view: RunView, { provider }: CardShop): CardProviderState | undefined => view.state(provider);
@@ -70,7 +79,7 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
     },
   ),
   always(
-    'nothing is captured beyond what was authorised, nor refunded beyond what was captured',
+    'captures never exceed authorisations, and refunds never exceed captures',
     (view) => {
       for (const { authorised, captured, refunded } of providerOf(view, built)?.payments.values() ?? [])
         if (captured > authorised || refunded > captured) return false;
@@ -78,7 +87,7 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
     },
     { roles: ['provider'] },
   ),
-  // An order that is paid twice has two charges; one that the shop has turned away has none.
+  // An order that was paid twice has two charges. An order that the shop rejected must have none.
   eachHasOne({
     name: ONE_SALE,
     cause: 'order',
@@ -92,17 +101,17 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
   {
     name: SETTLED,
     kind: 'history',
-    promise: 'when everything is settled, nobody owes the shop anything, nor the shop anybody',
+    promise: "after settlement, the shop's receivable balance is zero",
     begin: (view) => ({
       finish() {
         const common = { check: SETTLED, kind: 'history' } as const;
         const [shop, provider] = [shopOf(view, built), providerOf(view, built)];
         if (shop === undefined || provider === undefined)
-          return { ...common, status: 'undecided', message: 'one of the two is down at the end' };
+          return { ...common, status: 'undecided', message: 'the shop or the provider is down at the end' };
         if (provider.lines.length + provider.files.length > 0)
           return { ...common, status: 'undecided', message: 'payments of the last orders are not settled yet' };
         const owed = shop.ledger.balances.get('receivable') ?? 0;
-        const message = `${provider.closed} settlement files have come, and ${owed} is still receivable`;
+        const message = `${provider.closed} settlement files were received, and ${owed} is still receivable`;
         if (owed === 0) return { ...common, status: 'held', message };
         return { ...common, status: 'violated', message, witness: { sentence: message, at: view.end, operations: [] } };
       },
@@ -113,7 +122,7 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
   }),
 ];
 
-/** Provider and shop stand alone, and what is on their disks is all that there is. */
+/** Neither the provider nor the shop is replicated, so each must restart with its disk. */
 export const cardShopNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: { roles: { provider: COMES_BACK, merchant: COMES_BACK, client: STAYS_UP }, families: OVER_CONNECTIONS },

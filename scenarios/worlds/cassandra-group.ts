@@ -1,7 +1,7 @@
 /**
- * Rows in a Cassandra-style store: three nodes on three racks of one data centre, three copies of each row. Each row has one
- * writer, so that timestamps from one rising source order its writes. Levels, timestamps and repair differ between the
- * scenarios.
+ * A Cassandra-style store with three nodes on three racks of one data centre and a replication factor of three. Each
+ * row has one writer, so timestamps from a single increasing source order its writes. Variants differ in consistency
+ * levels, timestamps and repair.
  */
 import {
   clockOffset,
@@ -48,15 +48,18 @@ export interface CassandraGroupOptions
   readonly world: WorldBuilder;
   readonly duration: Micros;
   readonly timestamps?: 'client' | 'coordinator';
-  /** Whether rows are deleted once that they have been written; there are more of them then. Default false. */
+  /**
+   * Whether clients delete rows after writing them. If so, more rows are used.
+   * @defaultValue `false`
+   */
   readonly deletes?: boolean;
 }
 
 const ROWS = 16;
-/** Far fewer than in earnest: a run is to have many flushes and merges, and crashes in the middle of them. */
+/** The memtable is unrealistically small, so that a run has many flushes and compactions for crashes to interrupt. */
 const MEMORY_RECORDS = 60;
 
-/** Places nodes n1 … n3 and clients c1 … c3. Clients stop a second before the end. */
+/** Adds nodes n1…n3 and clients c1…c3. Clients stop one second before the end. */
 export function cassandraGroup(options: CassandraGroupOptions): CassandraGroup {
   const { world, duration, readLevel, writeLevel, timestamps = 'client', deletes = false, ...store } = options;
   const nodes = world.refs<CassandraProtocol>('n', 3);
@@ -99,7 +102,7 @@ export function cassandraGroup(options: CassandraGroupOptions): CassandraGroup {
   return { nodes, clients };
 }
 
-/** The third node loses touch with the other two, and not with clients. */
+/** Partitions the third node from the other two, but not from the clients. */
 export function thirdApart({ nodes: [n1, n2, n3] }: CassandraGroup, window: { at: Micros; for: Micros }): Fault[] {
   if (n1 === undefined || n2 === undefined || n3 === undefined) return [];
   return [
@@ -113,20 +116,20 @@ export function thirdApart({ nodes: [n1, n2, n3] }: CassandraGroup, window: { at
   ];
 }
 
-/** The third node is down. */
+/** Crashes the third node. */
 export const thirdDown = ({ nodes }: CassandraGroup, window: { at: Micros; for: Micros }): Fault[] => [
   crash({ ...window, node: nodes[2] as NodeRef }),
 ];
 
-/** The first node's wall clock is ahead. */
+/** Sets the first node's wall clock ahead. */
 export const firstAhead = (
   { nodes }: CassandraGroup,
   { by, ...window }: { at: Micros; for: Micros; by: Micros },
 ): Fault[] => [clockOffset({ ...window, node: nodes[0] as NodeRef, by })];
 
 /**
- * What deletions withstand. Not messages that are on their way for longer than gc_grace, a second here and ten days in practice,
- * nor clocks that are further apart than that: either can bring a row back.
+ * The faults under which deleted rows stay deleted. Message delays and clock skew are excluded, because either can
+ * resurrect a row if it exceeds gc_grace, which is one second here and ten days in practice.
  */
 export const rowsStayDeleted: { readonly profiles: readonly string[]; readonly limits: NemesisLimits } = {
   profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'clocks'),
@@ -137,7 +140,7 @@ export const cassandraGroupChecks = ({ nodes }: CassandraGroup): readonly Check[
   linearizable(register()),
   restartFindsTheDisk(nodes, rowVersions() as Versioning),
   sometimes('a write is acknowledged', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
-  sometimes('a read is answered', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
+  sometimes('a read succeeds', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
 ];
 
 export const deletionChecks = (group: CassandraGroup): readonly Check[] => [
@@ -150,7 +153,7 @@ export const deletionChecks = (group: CassandraGroup): readonly Check[] => [
 
 const isDeletion = ({ f, input }: Operation): boolean => f === 'write' && input === null;
 
-/** Violated by a read of a value whose row was deleted, for good, and acknowledged as such before the read began. */
+/** Checks that no read returns a value for a row whose final deletion was acknowledged before the read began. */
 function deletedStaysDeleted(): Check {
   const name = 'a deleted row stays deleted';
   return {

@@ -1,4 +1,4 @@
-/** What those who chat can expect. */
+/** The guarantees of the chat application. */
 import { always, eachHasOne, s, sometimes } from '../../sim/index.ts';
 import type { Check, Operation, RunView } from '../../sim/index.ts';
 import {
@@ -19,20 +19,20 @@ import {
 import { atEnd, type Found } from './at-end.ts';
 import { unhandledEvents } from './backlog.ts';
 
-export const NOTHING_LOST = 'everybody gets what is said while he is in a chat, and nothing else';
-export const NOTHING_TWICE = 'nothing is shown twice';
-export const IN_ORDER = 'an answer never stands above its question';
-export const STAYS_READ = 'what was read stays read';
-export const TICKS_ARE_TRUE = 'everybody sees who has read his messages';
+export const NOTHING_LOST = 'each message reaches exactly the members at send time';
+export const NOTHING_TWICE = 'no message is shown twice';
+export const IN_ORDER = 'a reply never appears before its message';
+export const STAYS_READ = 'read messages stay read';
+export const TICKS_ARE_TRUE = 'read receipts are accurate';
 
 interface Message extends Said {
   readonly chat: string;
   readonly place: number;
-  /** Who was in the chat then, by who had come and gone. */
+  /** The members of the chat when the message was stored, according to the preceding join and leave events. */
   readonly members: ReadonlySet<string>;
 }
 
-/** By chat and place. */
+/** Returns all messages, keyed by chat and sequence number. */
 function messagesIn(events: readonly StoredEvent[]): Map<string, Message> {
   const members = new Map<string, Set<string>>();
   const messages = new Map<string, Message>();
@@ -50,7 +50,7 @@ function messagesIn(events: readonly StoredEvent[]): Map<string, Message> {
 interface Seen {
   readonly user: string;
   readonly device: string;
-  /** In the order in which they came. */
+  /** The keys of the received messages, in order of arrival. */
   readonly places: readonly string[];
 }
 
@@ -76,13 +76,13 @@ function hasBacklog(view: RunView, built: Chat): boolean {
   return undelivered || (eventsSeen(view, built)?.at(-1)?.at ?? -Infinity) > view.end - s(1);
 }
 
-/** Judges each device by all that was said. */
+/** Applies `judge` to each device, with all stored messages, and returns the first violation. */
 const onDevices =
   (built: Chat, judge: (seen: Seen, messages: ReadonlyMap<string, Message>, view: RunView) => string | undefined) =>
   (view: RunView): Found => {
     const messages = messagesIn(eventsSeen(view, built) ?? []);
     const everybody = seenBy(view, built);
-    if (messages.size === 0 || everybody.length === 0) return 'nothing to judge';
+    if (messages.size === 0 || everybody.length === 0) return 'nothing to check';
     for (const seen of everybody) {
       const sentence = judge(seen, messages, view);
       if (sentence !== undefined) return { sentence };
@@ -97,7 +97,7 @@ const nothingLost = (built: Chat): Check =>
       ({ f, outcome, input }) => f === 'say' && outcome === 'ok' && !stored.has(String(input)),
     );
     if (lost !== undefined)
-      return { sentence: `${String(lost.input)} was sent, and is nowhere`, operations: [lost.id] };
+      return { sentence: `${String(lost.input)} was acknowledged but is not stored`, operations: [lost.id] };
     const isBusy = hasBacklog(view, built);
     const work = { pending: 0, done: 0 };
     const found = onDevices(built, ({ user, device, places }, messages) => {
@@ -110,11 +110,11 @@ const nothingLost = (built: Chat): Check =>
         places.flatMap((place) => messages.get(place) ?? []).map(({ chat, place }) => [chat, place]),
       );
       const missed = missing.find(({ chat, place }) => !isBusy || place < (last.get(chat) ?? -1));
-      if (missed !== undefined) return `${device} has never got ${missed.text} in ${missed.chat}`;
+      if (missed !== undefined) return `${device} never received ${missed.text} in ${missed.chat}`;
       work.pending += missing.length;
       work.done += known.size;
       const strange = places.find((place) => messages.get(place)?.members.has(user) !== true);
-      return strange && `${device} has got ${messages.get(strange)?.text ?? strange}, and ${user} was not in the chat`;
+      return strange && `${device} received ${messages.get(strange)?.text ?? strange}, but ${user} was not in the chat`;
     })(view);
     return found ?? work;
   });
@@ -135,9 +135,9 @@ const nothingTwice = (built: Chat): Check =>
   );
 
 const inOrder = (built: Chat): Check =>
-  atEnd(IN_ORDER, 'what was said after the answer to a message stands below it, everywhere', (view) => {
+  atEnd(IN_ORDER, 'a message sent after another was acknowledged appears after it everywhere', (view) => {
     const history = view.state<ProjectionState<ChatHistory>>(built.history)?.view;
-    if (history === undefined) return 'nothing to judge';
+    if (history === undefined) return 'nothing to check';
     const said = new Map(view.operations.flatMap((op) => (op.f === 'say' ? [[String(op.input), op] as const] : [])));
     for (const [name, { messages }] of history.chats) {
       let latest: Operation | undefined;
@@ -145,7 +145,7 @@ const inOrder = (built: Chat): Check =>
         const operation = said.get(text);
         if (operation === undefined) continue;
         if (latest !== undefined && operation.outcome === 'ok' && operation.completedAt < latest.invokedAt) {
-          const sentence = `${name}: ${String(latest.input)} stands above ${text}, which had been answered before`;
+          const sentence = `${name}: ${String(latest.input)} appears before ${text}, which had been acknowledged earlier`;
           return { sentence, operations: [operation.id, latest.id] };
         }
         if (latest === undefined || operation.invokedAt > latest.invokedAt) latest = operation;
@@ -155,7 +155,7 @@ const inOrder = (built: Chat): Check =>
       const last = new Map<string, number>();
       for (const one of places) {
         const { chat: name, place } = placeOf(one);
-        if (place < (last.get(name) ?? -1)) return `${device} has got ${one} after ${name}/${last.get(name)}`;
+        if (place < (last.get(name) ?? -1)) return `${device} received ${one} after ${name}/${last.get(name)}`;
         last.set(name, place);
       }
       return undefined;
@@ -163,7 +163,7 @@ const inOrder = (built: Chat): Check =>
   });
 
 const staysRead = (built: Chat): Check =>
-  atEnd(STAYS_READ, 'no mark has ever gone back', (view) => {
+  atEnd(STAYS_READ, 'no read position ever moves backwards', (view) => {
     const marks = new Map<string, number>();
     for (const { type, stream, data } of eventsSeen(view, built) ?? []) {
       if (type !== 'marked') continue;
@@ -171,13 +171,13 @@ const staysRead = (built: Chat): Check =>
       if (upTo < before) return { sentence: `${stream} was at ${before}, and then at ${upTo}` };
       marks.set(stream, upTo);
     }
-    return marks.size === 0 ? 'nothing to judge' : undefined;
+    return marks.size === 0 ? 'nothing to check' : undefined;
   });
 
 const ticksAreTrue = (built: Chat): Check =>
-  atEnd(TICKS_ARE_TRUE, 'each tick says what the others have done', (view) => {
+  atEnd(TICKS_ARE_TRUE, 'each read receipt matches what the recipients have read', (view) => {
     const history = view.state<ProjectionState<ChatHistory>>(built.history)?.view;
-    if (history === undefined || history.marks.size === 0) return 'nothing to judge';
+    if (history === undefined || history.marks.size === 0) return 'nothing to check';
     const isBusy = hasBacklog(view, built);
     const work = { pending: 0, done: 0 };
     for (const [name, { messages }] of history.chats)
@@ -186,12 +186,12 @@ const ticksAreTrue = (built: Chat): Check =>
         const expected = message.to.every((who) => built.devices.get(who)?.length !== 0) ? 'read' : 'sent';
         if (tick === expected) work.done++;
         else if (isBusy && expected === 'read') work.pending++;
-        else return { sentence: `${message.text} in ${name} is ${tick}, and not ${expected}` };
+        else return { sentence: `${message.text} in ${name} is ${tick} instead of ${expected}` };
       }
     return work;
   });
 
-/** Of the last one on each device: all others were the last one before. */
+/** Checks only the latest message on each device, because every earlier one was checked when it was the latest. */
 const hasPicture = (built: Chat): Check =>
   always(
     'a message is never shown without its picture',
@@ -213,7 +213,7 @@ const hasPicture = (built: Chat): Check =>
 
 const toldByPush = (built: Chat): Check =>
   eachHasOne({
-    name: 'whoever is away is told of each message',
+    name: 'an offline user gets one push notification per message',
     cause: 'message',
     effect: 'push',
     causes(view) {
@@ -239,7 +239,7 @@ export const chatChecks = (built: Chat): readonly Check[] => [
   hasPicture(built),
   toldByPush(built),
   sometimes(
-    'something is said',
+    'a message is sent',
     ({ operations }) => operations.some(({ f, outcome }) => f === 'say' && outcome === 'ok'),
     { roles: ['client'] },
   ),

@@ -1,4 +1,7 @@
-/** A few people who chat: two of them alone, four as friends, of whom one comes and goes and one is away, and a club that everybody listens to. */
+/**
+ * Four users in three chats: a private chat, a group in which one member leaves and rejoins and one is offline, and a
+ * club that its members follow as a channel.
+ */
 import { clockStep, crash, exponential, fullJitter, linkDelay, ms, s } from '../../sim/index.ts';
 import type { Fault, Micros, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -18,18 +21,18 @@ const MEMBERS = {
   friends: ['ann', 'bob', 'cy', 'dan'],
   club: ['ann', 'bob', 'cy'],
 } as const;
-/** Dan has switched his phone off. */
+/** The number of devices of each user. Dan's phone is switched off. */
 const USERS = { ann: 2, bob: 2, cy: 1, dan: 0 };
 const DEVICES = ['ann1', 'ann2', 'bob1', 'bob2', 'cy1'];
 
 export interface ChatGroupOptions extends Omit<ChatOptions, 'users' | 'followed'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Messages a second. */
+  /** The number of messages per second. */
   readonly rate: number;
 }
 
-/** Messages end so long before the run that each can be read. */
+/** Messages stop this long before the end of the run, so that every message can be read. */
 const LAST_MESSAGE = s(8);
 const RETRY = fullJitter({ attempts: 8, base: ms(50), cap: ms(500) });
 
@@ -75,7 +78,10 @@ export function chatGroup({ world, duration, rate, ...own }: ChatGroupOptions): 
   return built;
 }
 
-/** Servers die with messages in their hands, deliveries wait while people come and go, a clock is set back, a gateway and a phone restart. */
+/**
+ * Crashes servers with messages in progress, delays delivery while membership changes, steps a clock back, and restarts
+ * a gateway and a phone.
+ */
 export const muchHappens = ({ chats, store, devices }: Chat): readonly Fault[] => [
   ...chats.map((to) => linkDelay({ from: store, to, at: s(2), for: s(5), extra: { kind: 'constant', value: ms(20) } })),
   ...chats.flatMap((node, i) =>
@@ -87,10 +93,10 @@ export const muchHappens = ({ chats, store, devices }: Chat): readonly Fault[] =
   ...(devices.get('bob') ?? []).slice(0, 1).map((node) => crash({ node, at: s(6), for: ms(500) })),
 ];
 
-/** The others look at no clock but to wait. */
+/** These roles use their clocks only for timers, so they get no clock faults. */
 const WAITS = COMES_BACK.filter((family) => family !== 'clock');
 
-/** Each service stands alone, and what is on its disk is all that there is. */
+/** No service is replicated, so each must restart with its disk. */
 export const chatGroupNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {

@@ -1,6 +1,7 @@
 /**
- * A shop whose services react to each other's events, and nobody directs them: goods are reserved, paid, packed and shipped, and the customer is told how it ended.
- * What becomes of an order stands in its stream, for whoever wants to know.
+ * A shop built as a choreographed saga: services react to each other's events without an orchestrator. An item is
+ * reserved, paid for, packed and shipped, and the customer is notified of the outcome. Each order has an event stream
+ * that records its history.
  */
 import { CallError, constant, crash, eachHasOne, fullJitter, ms, s, slow, sometimes } from '../../sim/index.ts';
 import type { Check, Distribution, Fault, Flow, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
@@ -41,38 +42,50 @@ export interface ChoreographedShop {
   readonly cards: NodeRef;
   readonly carrier: NodeRef;
   readonly post: NodeRef;
-  /** Those who react. */
+  /** The services that react to events. */
   readonly services: readonly NodeRef[];
   /** The event types that each service reacts to, by its name. */
   readonly subscriptions: ReadonlyMap<string, readonly string[]>;
 }
 
-/** A mistake of one service. */
+/** A bug in one of the services. */
 export type Shortcut = 'refund-tried-once' | 'parcel-for-each-delivery' | 'reservation-trusted';
 
 export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'remembers' | 'atOnce'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
-  /** Orders come at equal intervals. Default: at random. */
+  /**
+   * Whether orders arrive at fixed intervals rather than randomly.
+   * @defaultValue `false`
+   */
   readonly steady?: boolean;
-  /** What there is to sell. */
+  /** The number of items in stock. */
   readonly pieces: number;
-  /** How long a reservation holds. Default 2 s. */
+  /**
+   * How long a reservation lasts.
+   * @defaultValue 2 s.
+   */
   readonly expiresAfter?: Micros;
-  /** What a request takes at the card provider, and how many it works on at once. Default 2 ms, and one. */
+  /**
+   * The payment provider's service time and concurrency.
+   * @defaultValue 2 ms, one request at a time.
+   */
   readonly paying?: { readonly service: Distribution; readonly servers: number };
-  /** Default: none. */
+  /**
+   * The bug to include.
+   * @defaultValue None.
+   */
   readonly shortcut?: Shortcut;
 }
 
-/** Orders end so long before the run that each can come to its end. */
+/** Orders stop this long before the end of the run, so that every order can complete. */
 const LAST_ORDER = s(6);
 const PRICE = 100;
 const PATIENCE = ms(300);
 
-/** Whom the services ask. */
+/** The external systems that the services call. */
 interface Partners {
   readonly stock: NodeRef<WarehouseProtocol>;
   readonly cards: NodeRef<CardProtocol>;
@@ -87,7 +100,7 @@ const asked = <P, M extends keyof P & string>(
   payload: object,
 ): Flow<string | undefined> => retryUntilResponse(ctx, target, message, payload, PATIENCE);
 
-/** Goes on whether the request was done or not. */
+/** Requests a refund once, and continues whether or not it succeeded. */
 function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: AmountRequest): Flow {
   try {
     yield* ctx.call(cards, 'refund', refund, { deadline: PATIENCE });
@@ -97,7 +110,7 @@ function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: 
   }
 }
 
-/** What each service does about which event: the whole shop. */
+/** Returns the event handlers of every service, which together are the shop's whole business logic. */
 function reactions(
   { stock, cards, carrier, post }: Partners,
   shortcut?: Shortcut,
@@ -117,7 +130,7 @@ function reactions(
         return [];
       },
       *paid({ stream: order }, ctx) {
-        // The money may have come after the reservation was over.
+        // The payment may have arrived after the reservation expired.
         const refused = yield* asked(ctx, stock, 'confirm', { order });
         return [{ type: refused === undefined || shortcut === 'reservation-trusted' ? 'packed' : 'not-kept' }];
       },
@@ -193,15 +206,15 @@ export function choreographedShop({
   return { pieces, orders, ...partners, services, subscriptions };
 }
 
-/** Payments take long, and every service dies once with orders in its hands. */
+/** Slows the payment provider, and crashes every service once with orders in progress. */
 export const servicesDie = ({ cards, services }: ChoreographedShop): Fault[] => [
   slow({ node: cards, at: s(2), for: s(1.5), factor: 4 }),
   ...services.map((node, i) => crash({ node, at: s(2.2) + i * ms(400), for: ms(200) })),
 ];
 
-export const PAID_IS_SHIPPED = 'what is paid for is shipped, and nothing else';
-export const LEFT_THE_STOCK = 'what is shipped has left the stock';
-export const TOLD_ONCE = 'each customer is told once how the order ended';
+export const PAID_IS_SHIPPED = 'each paid order is shipped exactly once';
+export const LEFT_THE_STOCK = 'each shipped item is removed from stock';
+export const TOLD_ONCE = 'each customer gets one notice of the outcome';
 
 const eventsIn = (view: RunView, { orders }: ChoreographedShop): readonly StoredEvent[] | undefined =>
   eventsOf(view.state<EventStoreState>(orders));
@@ -209,7 +222,7 @@ const eventsIn = (view: RunView, { orders }: ChoreographedShop): readonly Stored
 const streamsWith = (events: readonly StoredEvent[] | undefined, type: string): string[] | undefined =>
   events?.flatMap((event) => (event.type === type ? [event.stream] : []));
 
-/** The orders that a courier has sent something of, as often as he has. */
+/** Returns the order of every item that a courier has sent, including repeats. */
 const sentBy = (view: RunView, node: NodeRef): string[] | undefined => {
   const sent = view.state<CourierState>(node)?.sent;
   return sent && [...sent.values()].map(({ of }) => of);
@@ -251,9 +264,9 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
   eachHasOne({
     name: LEFT_THE_STOCK,
     cause: 'parcel',
-    effect: 'sold piece',
+    effect: 'sold item',
     causes: (view) => sentBy(view, built.carrier),
-    // A piece is sold before its parcel is sent, so a pending order may have the one without the other.
+    // An item is sold before its parcel is sent, so a pending order may be sold but not yet shipped.
     effects(view) {
       const [sold, pending] = [view.state<WarehouseState>(built.stock)?.sold, pendingOrders(view, built)];
       const shipped = new Set(sentBy(view, built.carrier));
@@ -266,7 +279,7 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
   }),
 ];
 
-/** Each node stands alone, and what is on its disk is all that there is. */
+/** No node is replicated, so each must restart with its disk. */
 export const choreographedShopNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {

@@ -1,7 +1,10 @@
-/** What the bundled designs claim to withstand, in the nemesis's words. A naive design is asked for what its sound counterpart claims. */
+/**
+ * The fault profiles and families that the bundled designs claim to tolerate. A broken design is tested against the
+ * same claims as its correct counterpart.
+ */
 import { FAULT_FAMILIES, type FaultFamily } from '../../sim/index.ts';
 
-/** Every profile that heals and leaves most nodes of a role up. */
+/** Every profile whose faults heal and leave a majority of each role running. */
 export const ALL_THAT_HEALS = [
   'crashes',
   'partitions',
@@ -13,18 +16,25 @@ export const ALL_THAT_HEALS = [
   'mixed',
 ] as const;
 
-/** For a node that stands alone, or whose going proves nothing: it may crash, and comes back with the disk that it had. */
+/**
+ * The fault families for a node that is not replicated, or whose loss would prove nothing. It may crash, but always
+ * restarts with its disk intact.
+ */
 export const COMES_BACK: readonly FaultFamily[] = FAULT_FAMILIES.filter(
   (family) => family !== 'corruption' && family !== 'permanent',
 );
 
-/** For a client that is to have come to rest before the end: it stays up, and its clock tells it when to stop. */
+/**
+ * The fault families for a client that must finish before the end of the run. It never crashes, and its clock is
+ * correct so that it stops on time.
+ */
 export const STAYS_UP: readonly FaultFamily[] = COMES_BACK.filter(
   (family) => !['clock', 'crash', 'disk', 'zone'].includes(family),
 );
 
 /**
- * Where nodes talk over connections, which queue without bound, or all orders must have come to their end: all but narrow links. What clients
- * who wait for nobody have sent by the time such a link is wide again takes longer to arrive than the run lasts.
+ * Every fault family except bandwidth limits. Use it where nodes communicate over streams, which queue without bound,
+ * or where all orders must complete. The backlog that open-loop clients build on a narrow link takes longer to drain
+ * than the run lasts.
  */
 export const OVER_CONNECTIONS: readonly FaultFamily[] = FAULT_FAMILIES.filter((family) => family !== 'bandwidth');

@@ -1,4 +1,4 @@
-/** Transfers between accounts at three participants; how they are committed differs between the scenarios. */
+/** Transfers between accounts held by three participants. Variants differ in the commit protocol. */
 import {
   always,
   atomicCommitInvariants,
@@ -43,9 +43,9 @@ export interface CommitGroup {
 
 export interface CommitGroupOptions {
   readonly world: WorldBuilder;
-  /** `lazy`: two phases, and the decision is not forced to disk. */
+  /** The commit protocol. `lazy` is two-phase commit without forcing the decision to disk. */
   readonly protocol: 'two-phase' | 'lazy' | 'three-phase';
-  /** Transfers a second. */
+  /** The number of transfers per second. */
   readonly rate: number;
   readonly duration: Micros;
 }
@@ -56,7 +56,9 @@ const CLIENTS = 2;
 
 const accountAt = (participant: string, n: number): string => `${participant}/${n}`;
 
-/** Each has a role of its own: there is no quorum of them, so that the loss of any is the loss of all, and has to heal. */
+/**
+ * Each participant has its own role. They do not form a quorum, so the loss of any one stops the system and must heal.
+ */
 const ROLES = ['participant-1', 'participant-2', 'participant-3'] as const;
 
 function ownPart({ id }: NodeRef): { readonly balances: Readonly<Record<string, number>>; readonly role: string } {
@@ -64,12 +66,15 @@ function ownPart({ id }: NodeRef): { readonly balances: Readonly<Record<string, 
   return { balances, role: `participant-${id.slice(1)}` };
 }
 
-/** Places the coordinator `tm`, participants p1 to p3, 15 to 25 ms away from it, and two clients that stop a second before the end. */
+/**
+ * Adds the coordinator `tm`, participants p1…p3 with 15 to 25 ms of latency, and two clients that stop one second
+ * before the end.
+ */
 export function commitGroup({ world, protocol, rate, duration }: CommitGroupOptions): CommitGroup {
   world.links({ latency: uniform(ms(15), ms(25)) });
   const coordinator = world.ref<TransactionProtocol>('tm');
   const participants = world.refs<ParticipantProtocol & ThreePhaseProtocol>('p', ROLES.length);
-  // The machine loses power: of what was not synced, nothing is kept.
+  // A crash is a power failure: all unsynced data is lost.
   const disk = { crashKeeps: 'nothing' } as const;
   if (protocol === 'three-phase') {
     world.node(coordinator, { actor: threePhaseCoordinator({ participants }), disk });
@@ -92,7 +97,7 @@ export function commitGroup({ world, protocol, rate, duration }: CommitGroupOpti
   return { coordinator, participants, clients };
 }
 
-/** One account pays two others, each at another participant. */
+/** Generates a transfer in which one account pays two others, each on a different participant. */
 function transfer(participants: readonly NodeRef[], draws: RandomSource) {
   const below = (n: number): number => Math.floor(draws.next() * n);
   const payer = below(participants.length);
@@ -106,7 +111,7 @@ function transfer(participants: readonly NodeRef[], draws: RandomSource) {
 
 const roles = ['coordinator', ...ROLES];
 
-/** What every protocol for atomic commitment promises. */
+/** Returns the checks that apply to every atomic commit protocol. */
 function commitChecks({ participants }: CommitGroup, options: { readonly mayBlock: boolean }): readonly Check[] {
   return [
     ...atomicCommitInvariants<CommitCoordinatorState | CommitParticipantState>({
@@ -147,10 +152,13 @@ function locksHeld(participants: readonly NodeRef[]): Check {
   );
 }
 
-/** Judged whenever all participants are up and none of them is in the middle of a transfer. */
+/**
+ * Checks the total balance in the last 500 ms of the run, whenever all participants are up and no transfer is in
+ * progress.
+ */
 function noMoneyLost(participants: readonly NodeRef[]): Check {
   return always(
-    'no money is made or lost',
+    'the total balance is conserved',
     (view) => {
       if (view.now < view.end - ms(500)) return true;
       const states = participantsOf(view, participants);
@@ -158,14 +166,14 @@ function noMoneyLost(participants: readonly NodeRef[]): Check {
       const sum = states.flatMap(({ balances }) => Object.values(balances)).reduce((total, one) => total + one, 0);
       return (
         sum === ROLES.length * ACCOUNTS * BALANCE ||
-        `the accounts have ${sum}, not ${ROLES.length * ACCOUNTS * BALANCE}`
+        `the accounts total ${sum} instead of ${ROLES.length * ACCOUNTS * BALANCE}`
       );
     },
     { roles: ROLES },
   );
 }
 
-/** That the protocol's price was paid, or its strength needed: a participant waited and nobody in reach could tell it the outcome. */
+/** Checks that the run exercised blocking: a participant waited for an outcome that no reachable node could tell it. */
 export const isBlocked = (participants: readonly NodeRef[]): Check =>
   sometimes(
     'a participant is blocked',
@@ -175,7 +183,10 @@ export const isBlocked = (participants: readonly NodeRef[]): Check =>
 
 export const OUTCOME_KNOWN = 'the outcome is known within 1500ms';
 
-/** No participant that has been up all the while waits longer than that, and keeps its locks, whoever else is down. */
+/**
+ * Checks that a participant that has stayed up never holds its locks for more than 1.5 s while it waits for an outcome,
+ * whichever other nodes are down.
+ */
 const outcomeKnown = (participants: readonly NodeRef[]): Check =>
   always(
     OUTCOME_KNOWN,
@@ -183,7 +194,7 @@ const outcomeKnown = (participants: readonly NodeRef[]): Check =>
       for (const ref of participants) {
         for (const [id, { since, recovered }] of view.state<CommitParticipantState>(ref)?.pending ?? []) {
           if (recovered || view.now - since <= ms(1_500)) continue;
-          const sentence = `${ref.id} waits for the outcome of transaction ${id} since ${since / 1_000_000} s`;
+          const sentence = `${ref.id} has been waiting for the outcome of transaction ${id} since ${since / 1_000_000} s`;
           return { sentence, nodes: [ref.id], facts: { transaction: id, since } };
         }
       }
@@ -192,7 +203,10 @@ const outcomeKnown = (participants: readonly NodeRef[]): Check =>
     { roles: ROLES },
   );
 
-/** A participant goes down while the others hear of decisions, and comes back after the coordinator has lost power. Three times. */
+/**
+ * Crashes each participant in turn while the others receive decisions, and restarts it after the coordinator has lost
+ * power.
+ */
 export function lostDecisionFaults({ coordinator, participants }: CommitGroup): Fault[] {
   return participants.flatMap((node, i) => [
     crash({ node, at: ms(1_000 + 1_600 * i), for: ms(1_200) }),
@@ -202,7 +216,7 @@ export function lostDecisionFaults({ coordinator, participants }: CommitGroup): 
 
 export const lostDecisionChecks = (group: CommitGroup): readonly Check[] => commitChecks(group, { mayBlock: true });
 
-/** The coordinator is down for a while, three times. */
+/** Crashes the coordinator three times, for 1.7 s each. */
 export const blockedFaults = ({ coordinator }: CommitGroup): Fault[] =>
   [800, 2_800, 4_800].map((at) => crash({ node: coordinator, at: ms(at), for: ms(1_700) }));
 
@@ -211,7 +225,7 @@ export const blockedChecks = (group: CommitGroup, mayBlock: boolean): readonly C
   outcomeKnown(group.participants),
 ];
 
-/** Participant p3 is cut off from the rest, five times. */
+/** Isolates participant p3 five times. */
 export function splitFaults({ participants }: CommitGroup): Fault[] {
   const [, , p3] = participants;
   if (p3 === undefined) return [];
@@ -222,8 +236,9 @@ export const splitChecks = (group: CommitGroup, mayBlock: boolean): readonly Che
   commitChecks(group, { mayBlock });
 
 /**
- * The one coordinator comes back with its disk. One whose disk has failed to sync stays stopped until somebody restarts it. Proposals that
- * have queued for a narrow link lock accounts when they come, long after they were aborted, until their participants have asked.
+ * The only coordinator must restart with its disk. Disk faults are excluded, because a node stops after a failed fsync
+ * until it is restarted. Bandwidth limits are excluded, because queued proposals arrive long after they were aborted
+ * and lock accounts until the participants ask for the outcome.
  */
 const withoutDisks = COMES_BACK.filter((family) => family !== 'disk');
 const limits: NemesisLimits = {
@@ -232,13 +247,13 @@ const limits: NemesisLimits = {
   quietAfter: s(4),
 };
 
-/** What two-phase commit withstands. */
+/** The faults that two-phase commit tolerates. */
 export const commitNemesis = { profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks'), limits };
 
-/** The same design again, under what splits networks. */
+/** The same limits, with only the profiles that partition the network. */
 export const splitNemesis = { profiles: ['partitions', 'mixed'], limits };
 
-/** What three-phase commit withstands: crashes, and nothing that makes a process look dead that is not. */
+/** The faults that three-phase commit tolerates: crashes, but nothing that makes a live process look dead. */
 export const crashesOnly = {
   profiles: ['crashes'],
   limits: { ...limits, families: ['crash'] } satisfies NemesisLimits,

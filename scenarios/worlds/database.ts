@@ -1,4 +1,7 @@
-/** A database and its clients, each with one transaction at a time; the level and what the transactions do differ between the scenarios. */
+/**
+ * A database whose clients each run one transaction at a time. Variants differ in the isolation level and the
+ * transactions.
+ */
 import {
   constant,
   ms,
@@ -25,11 +28,17 @@ export interface Database {
 export interface DatabaseOptions {
   readonly level: IsolationRules;
   readonly work: NextTransaction;
-  /** How many there are. Default three. */
+  /**
+   * The number of clients.
+   * @defaultValue `3`
+   */
   readonly clients?: number;
 }
 
-/** The store `db`, with these rows, and clients ann, bob and cid, or c1 … They stop three seconds before the run ends. */
+/**
+ * Adds the store `db` with the given rows, and clients ann, bob and cid (c1… if `clients` is set). They stop three
+ * seconds before the end.
+ */
 export function database(
   world: WorldBuilder,
   duration: Micros,
@@ -37,7 +46,7 @@ export function database(
   { level, work, clients }: DatabaseOptions,
 ): Database {
   const store = world.ref<TransactionalStoreProtocol>('db');
-  // What a client that was cut off has locked is free before many others have given up on it.
+  // The short idle timeout frees a disconnected client's locks before many other clients time out on them.
   world.node(store, {
     actor: transactionalStore({ level, rows, idleTimeout: ms(250) }),
     disk: { fsync: constant(200) },
@@ -48,13 +57,16 @@ export function database(
   return { store };
 }
 
-/** The store stands alone: what it has on its disk is all there is. Clients need time before the faults and after them to show what came back. */
+/**
+ * The store is not replicated, so it must restart with its disk. Clients need fault-free time before and after the
+ * faults so that recovery can be measured.
+ */
 export const databaseNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: { roles: { store: COMES_BACK, client: STAYS_UP }, quietBefore: s(1), quietAfter: s(5) },
 } as const;
 
-/** A run in which nothing is committed proves nothing. */
+/** Checks that a transaction of kind `f` commits, because a run without commits proves nothing. */
 export const somethingCommitted = (f: string): Check =>
   sometimes(`${f} is committed`, ({ operations }) => operations.some((op) => op.f === f && op.outcome === 'ok'), {
     roles: ['client'],

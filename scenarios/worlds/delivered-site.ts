@@ -1,6 +1,6 @@
 /**
- * Readers all over the world at three edges of a CDN, an origin with its database, and editors who write at the origin. What differs between the scenarios is
- * what answers say of caching, and what the caches make of it.
+ * Readers use three CDN edges in front of an origin with a database, and editors write to the origin. Variants differ
+ * in the cache headers and in how the caches treat them.
  */
 import { boundedStaleness, exponential, fixedBackoff, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Distribution, Duration, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
@@ -25,49 +25,79 @@ export interface DeliveredSite {
 export interface DeliveredSiteOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Reads a second, of all readers together. */
+  /** The total number of reads per second. */
   readonly rate: number;
-  /** What the origin says of caching. */
+  /** The origin's `Cache-Control` header. */
   readonly control: string;
   readonly edge?: Partial<CdnCacheOptions<KeyOrder>>;
-  /** Edges ask a cache that asks the origin. Default false. */
+  /**
+   * Whether an origin shield sits between the edges and the origin.
+   * @defaultValue `false`
+   */
   readonly shield?: boolean;
-  /** Default 1. */
+  /**
+   * The number of origins.
+   * @defaultValue `1`
+   */
   readonly origins?: 1 | 2;
-  /** Edges are told of what was written: by messages alone, or they also ask what they have missed. Default: they are not. */
+  /**
+   * How edges learn of writes: by purge messages only, or also by polling for missed purges.
+   * @defaultValue No purges.
+   */
   readonly purges?: 'messages' | 'synced';
-  /** Each version of a page has an address of its own. Default false. */
+  /**
+   * Whether each version of a page has its own URL.
+   * @defaultValue `false`
+   */
   readonly versioned?: boolean;
-  /** Editors write so long; readers begin when they have begun. Default: to the end. */
+  /**
+   * How long editors keep writing. They start before the readers.
+   * @defaultValue Until one second before the end.
+   */
   readonly editedFor?: Duration;
-  /** Readers know the origin, and turn to it when their edge does not answer. Default false. */
+  /**
+   * Whether readers fall back to the origin when their edge does not respond.
+   * @defaultValue `false`
+   */
   readonly fallsBack?: boolean;
-  /** Attempts of a reader at one page. Default 1. */
+  /**
+   * The maximum number of attempts per read.
+   * @defaultValue `1`
+   */
   readonly attempts?: number;
-  /** When the last readers have come. Default: all come at once. */
+  /**
+   * The time by which the read rate has ramped up.
+   * @defaultValue No ramp.
+   */
   readonly grownBy?: Duration;
-  /** Default 20. */
+  /**
+   * The number of pages.
+   * @defaultValue `20`
+   */
   readonly pages?: number;
-  /** What the origin takes for a page, which it can do for four at once. Default nothing. */
+  /**
+   * The origin's service time per page. It serves four pages concurrently.
+   * @defaultValue `0`
+   */
   readonly service?: Distribution;
 }
 
 const EDGES = 3;
 const CAPACITY = 100;
 const PATIENCE = ms(500);
-/** Of an edge with an origin: there is time to turn to something else. */
+/** An edge's timeout for the origin. It is shorter than the readers' timeout, which leaves time for a fallback. */
 const OF_AN_EDGE = ms(200);
-/** For how long edges trust what they have heard of purges. */
+/** How long an edge trusts its pages after a successful poll for purges. */
 const TRUST = ms(600);
 const FIRST_READ = ms(500);
 
-/** Places `database`, origins o1…, perhaps `shield`, edges e1…, `editors`, and readers r1… who keep to one edge each. */
+/** Adds `database`, origins o1…, an optional `shield`, edges e1…, `editors`, and readers r1… that each use one edge. */
 export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
   const { world, duration, rate, control, pages = 20, attempts = 1, editedFor = duration - s(1) } = options;
   const { service = 0, versioned = false, purges } = options;
   const edges = world.refs<CdnCacheProtocol>('e', EDGES);
   const origins = world.refs<WebOriginProtocol>('o', options.origins ?? 1);
-  // Connections, except for what tells of purges: telling everybody is a matter of datagrams.
+  // Links are streams, except that purges are broadcast as datagrams.
   const pairs =
     purges === undefined
       ? []
@@ -117,7 +147,7 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
   return { edges, origins };
 }
 
-/** That nothing is read that was replaced longer ago, and that pages come out of the caches. */
+/** Checks that no read is staler than `within`, and that the caches serve some pages. */
 export const freshnessChecks = ({ edges }: DeliveredSite, within: Duration): readonly Check[] => [
   boundedStaleness({ within }),
   servesFromCache(edges),
@@ -125,15 +155,15 @@ export const freshnessChecks = ({ edges }: DeliveredSite, within: Duration): rea
 
 export const servesFromCache = (edges: DeliveredSite['edges']): Check =>
   sometimes(
-    'an edge serves what it holds',
+    'an edge serves a page from its cache',
     (view) => edges.some(({ id }) => view.metrics.counter(id, 'hits').value > 0),
     {
       roles: ['edge'],
     },
   );
 
-/** Nothing is claimed for a cache whose own clock runs slow: freshness is a matter of time. */
+/** Caches get no clock faults, because a TTL cannot hold on a slow clock. */
 export const ON_TIME = COMES_BACK.filter((family) => family !== 'clock');
 
-/** What the origin takes where it is to be the bottleneck: it can do 100 pages a second. */
+/** A service time that makes the origin the bottleneck, at 100 pages per second. */
 export const SLOW_PAGE = exponential({ mean: ms(40) });

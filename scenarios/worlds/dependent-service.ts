@@ -1,7 +1,7 @@
 /**
- * Clients in front of a service that needs a database, and a database that becomes slow for a while. Load is well below capacity:
- * the database can do 250 requests a second and is asked for 150. What differs between the scenarios is how clients retry and
- * whether anybody ever refuses anything.
+ * Clients call a service that depends on a database, and the database slows down temporarily. The load of 150 requests
+ * per second is well below the database's capacity of 250. Variants differ in how clients retry and in whether servers
+ * shed load.
  */
 import { always, exponential, goodputReturns, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RetryPolicy, RunView, WorldBuilder } from '../../sim/index.ts';
@@ -18,13 +18,13 @@ export interface DependentService {
 
 export interface DependentServiceOptions {
   readonly world: WorldBuilder;
-  /** Requests a second, of all clients together. */
+  /** The total number of requests per second. */
   readonly rate: number;
   readonly duration: Micros;
-  /** How clients retry. */
+  /** The clients' retry policy. */
   readonly retry: RetryPolicy;
   readonly budget?: RetryBudgetOptions;
-  /** True: nobody queues for longer than 50 ms or works for callers who have given up. */
+  /** Whether servers shed requests that have queued for 50 ms or whose callers have timed out. */
   readonly sheds: boolean;
 }
 
@@ -65,7 +65,7 @@ export function dependentService({
 const total = (view: RunView, clients: readonly NodeRef[], counter: string): number =>
   clients.reduce((sum, { id }) => sum + view.metrics.counter(id, counter).value, 0);
 
-/** No client retries more often than its budget allows: what it began with, and a share of its requests. */
+/** Checks that no client exceeds its retry budget, which is an initial allowance plus a fraction of its requests. */
 function retriesArePaid(clients: readonly NodeRef[], { share = 0.1, initial = 10 }: RetryBudgetOptions): Check {
   return always(
     'retries stay within their budget',
@@ -74,23 +74,23 @@ function retriesArePaid(clients: readonly NodeRef[], { share = 0.1, initial = 10
         const retries = metrics.counter(id, 'retries').value;
         const offered = metrics.counter(id, 'offered').value;
         if (retries > initial + share * offered)
-          return { sentence: `${id} has retried ${retries} times with ${offered} requests`, nodes: [id] };
+          return { sentence: `${id} has made ${retries} retries for ${offered} requests`, nodes: [id] };
       }
       return true;
     },
-    // Each request that matters comes by there: often enough to look.
+    // Every relevant request reaches the database, so checking on its events is frequent enough.
     { roles: ['database'] },
   );
 }
 
-/** That the service comes back, and that the fault bites, so that a run which nothing disturbed proves nothing. */
+/** Checks that the service recovers, and that the fault caused retries, because an undisturbed run proves nothing. */
 export const dependentServiceChecks = ({ clients, budget }: DependentService): readonly Check[] => [
   goodputReturns({ within: s(5) }),
   ...(budget === undefined ? [] : [retriesArePaid(clients, budget)]),
   sometimes('an operation is retried', (view) => total(view, clients, 'retries') > 0, { roles: ['client'] }),
 ];
 
-/** Without its one service or its one database there is nothing to come back. */
+/** The service and the database are not replicated, so both must restart. */
 const limits: NemesisLimits = { roles: { service: COMES_BACK, database: COMES_BACK } };
 
 export const dependentServiceNemesis = { profiles: ALL_THAT_HEALS, limits };

@@ -1,10 +1,10 @@
 /**
- * What a Dynamo-style store promises about carts: no acknowledged add is lost, copies converge, and a put is acknowledged
- * when it is on two disks.
+ * The guarantees of a Dynamo-style cart store: no acknowledged add is lost, replicas converge, and a put is
+ * acknowledged only when it is on two disks.
  *
- * A random schedule may keep some nodes paused, down, or apart from the others to the end. So copies are compared among
- * owners that can talk to each other, and what is on the disk of a node that is down counts as kept; but not what was on that
- * of a node which has been replaced.
+ * A random fault schedule may keep nodes paused, down or partitioned until the end. Replicas are therefore compared
+ * only among owners that can reach each other. Data on the disk of a node that is down counts as kept, unless that node
+ * has been replaced.
  */
 import {
   converges,
@@ -19,14 +19,18 @@ import {
 import { cartOf, dynamoEntries, type DynamoState, type ShopperState } from '../../models/index.ts';
 import { ownersOf, type DynamoGroup } from './dynamo-group.ts';
 import { durableCells, restartFindsTheDisk } from './kept-on-disk.ts';
+import { isNamed } from './check-ids.ts';
 
-/** Without a fault and without an add, everything has reached everybody by then. */
+/** The time in which all updates reach all replicas when there are no faults and no new adds. */
 const SETTLED = s(3);
 
-/** Disks that a put must be on when it is acknowledged: then one node may be lost for ever, whatever the store's own W is. */
+/**
+ * The number of disks that a put must be on when it is acknowledged, regardless of the store's W. Two allow one node to
+ * be lost permanently.
+ */
 const COPIES = 2;
 
-/** What a put that has just ended was: its shopper has begun no other one. */
+/** Returns the key and version of a put that has just completed. Its shopper has not started another one yet. */
 function written({ id, client }: Operation, view: RunView): { key: string; stamp: unknown } | undefined {
   const latest = view.state<ShopperState>(client)?.latest;
   return latest?.operation === id ? { key: latest.key, stamp: latest.version } : undefined;
@@ -45,8 +49,8 @@ function onEnoughDisks(group: DynamoGroup): readonly Check[] {
     w: COPIES,
     written,
   });
-  // What a node holds for others goes back when it has handed it over.
-  return all.filter(({ name }) => name === 'acknowledged writes are on W replicas');
+  // The other invariants do not apply, because a node discards hinted data after it has handed it off.
+  return all.filter((check) => isNamed(check, 'acknowledged writes are on W replicas'));
 }
 
 type Running = ReadonlyMap<string, DynamoState>;
@@ -59,23 +63,23 @@ const running = (view: RunView, { nodes }: DynamoGroup): Running =>
     }),
   );
 
-/** The ring that most nodes believe in. */
+/** Returns the ring membership that the largest number of nodes use. */
 function ringOfMost(nodes: Running): string {
   const votes = new Map<string, number>();
   for (const { ring } of nodes.values()) votes.set(ring, (votes.get(ring) ?? 0) + 1);
   return [...votes].reduce((most, vote) => (vote[1] > most[1] ? vote : most), ['', 0])[0];
 }
 
-/** Whether each of them has reached the other when it last tried. */
+/** Returns whether each of two nodes reached the other on its last attempt. */
 const inContact = (a: string, b: string, nodes: Running): boolean =>
   [nodes.get(a)?.suspected[b], nodes.get(b)?.suspected[a]].every((suspected) => suspected === undefined) &&
   nodes.has(a) &&
   nodes.has(b);
 
-/** Owners of a cart that can talk to each other, directly or by way of another one: the most that there are. */
+/** Returns the largest set of a cart's owners that can reach each other, directly or through another owner. */
 function ownersInContact(cart: string, nodes: Running, group: DynamoGroup): readonly string[] {
   const ring = ringOfMost(nodes);
-  // Who is kept apart to the end may not have heard of a change of the ring.
+  // A node that is partitioned until the end may have missed a ring change.
   const owners = ownersOf(cart, ring, group).filter((id) => nodes.get(id)?.ring === ring);
   let most: readonly string[] = [];
   for (const owner of owners) {
@@ -87,13 +91,13 @@ function ownersInContact(cart: string, nodes: Running, group: DynamoGroup): read
   return most;
 }
 
-/** What each node has on its disk, as of its last flush. */
+/** The data on each node's disk as of its last fsync. */
 type Disks = ReadonlyMap<
   string,
   { readonly boot: number; readonly synced: number; readonly cells: ReadonlyMap<string, unknown> }
 >;
 
-/** The cells that count as kept at the end. */
+/** Yields the cells that count as kept at the end of the run. */
 function* keptCells(view: RunView, disks: Disks, group: DynamoGroup): Iterable<unknown> {
   const nodes = running(view, group);
   const ring = ringOfMost(nodes);
@@ -103,7 +107,7 @@ function* keptCells(view: RunView, disks: Disks, group: DynamoGroup): Iterable<u
     const isStuck = (to: readonly string[]): boolean => to.some((owner) => !inContact(id, owner, nodes));
     for (const cart of group.carts) {
       const owners = ownersOf(cart, ring, group);
-      // What should have been handed over, and could have been, does not count.
+      // Data that could have been handed off to its owner, but was not, does not count.
       if (owners.includes(id) || isStuck(owners)) yield cells.get(cart)?.cell;
       for (const owner in hints) if (isStuck([owner])) yield hints[owner]?.[cart]?.cell;
     }
@@ -154,7 +158,7 @@ export function dynamoGroupChecks(group: DynamoGroup): readonly Check[] {
             const cell = (state && dynamoEntries(state).get(cart)?.cell) ?? versioning.empty;
             return { replica, state: cartOf(versioning.read(cell).values) };
           });
-          // When all owners are away to the end there is nothing to compare.
+          // If all owners are down until the end, there is nothing to compare.
           return copies.length > 0 ? copies : [{ replica: 'nobody', state: null }];
         },
       }),
@@ -167,7 +171,7 @@ export function dynamoGroupChecks(group: DynamoGroup): readonly Check[] {
   ];
 }
 
-/** Whether the node that joins has a cart. */
+/** Returns whether the joining node holds a cart. */
 export const takenOver = (view: RunView, { carts }: DynamoGroup): boolean => {
   const state = view.state<DynamoState>('n7');
   return state !== undefined && carts.some((cart) => dynamoEntries(state).has(cart));

@@ -1,6 +1,6 @@
 /**
- * Shopping carts in a Dynamo-style store: six nodes in three zones, three copies of a cart, shoppers who add items to the
- * same few carts. How versions are told apart, how many copies count, and what the disk does differ between the scenarios.
+ * Shopping carts in a Dynamo-style store with six nodes in three zones and three replicas per cart. Shoppers add items
+ * to the same few carts. Variants differ in versioning, quorum sizes and fsync policy.
  */
 import {
   crash,
@@ -31,7 +31,7 @@ import { STAYS_UP } from './claims.ts';
 const REPLICAS = 3;
 const RANGES = 16;
 const VIRTUAL_NODES = 32;
-/** Far fewer than in earnest: a run is to have many flushes and merges, and crashes in the middle of them. */
+/** The memtable is unrealistically small, so that a run has many flushes and compactions for crashes to interrupt. */
 const MEMORY_RECORDS = 3;
 const ZONES = ['east', 'west', 'north'] as const;
 
@@ -40,9 +40,9 @@ export interface DynamoGroup {
   readonly shoppers: readonly NodeRef[];
   readonly carts: readonly string[];
   readonly versioning: Versioning;
-  /** The first owner of the first cart, when the run begins. */
+  /** The first owner of the first cart at the start of the run. */
   readonly firstOwner: string;
-  /** Who is taken out of the ring: what it has on its disk is lost. */
+  /** The node that is removed from the ring. The data on its disk counts as lost. */
   readonly goneForGood: string | undefined;
 }
 
@@ -50,23 +50,35 @@ export interface DynamoGroupOptions extends Pick<DynamoOptions, 'readQuorum' | '
   readonly world: WorldBuilder;
   readonly duration: Micros;
   readonly versioning: Versioning;
-  /** Default 6. */
+  /**
+   * The number of nodes.
+   * @defaultValue `6`
+   */
   readonly nodes?: number;
-  /** Default 3. */
+  /**
+   * The number of shoppers.
+   * @defaultValue `3`
+   */
   readonly shoppers?: number;
-  /** Keys of the carts. Default `cart-1` … `cart-5`. */
+  /**
+   * The keys of the carts.
+   * @defaultValue `cart-1` to `cart-5`.
+   */
   readonly carts?: readonly string[];
-  /** Names of the members at first. Default: all nodes. */
+  /**
+   * The names of the initial ring members.
+   * @defaultValue All nodes.
+   */
   readonly members?: readonly string[];
-  /** Nodes that join and leave; told the first owner of the first cart. */
+  /** Returns the joins and departures, given the first owner of the first cart. */
   readonly steps?: (firstOwner: string) => readonly RingStep[];
 }
 
 const zoneOf = (at: number): string => ZONES[at % ZONES.length] as string;
 
 /**
- * Places nodes n1, n2, … in three zones, shoppers c1, c2, …, and an operator when nodes come or go. Shoppers stop four
- * seconds before the end.
+ * Adds nodes n1… in three zones, shoppers c1…, and an operator if nodes join or leave. Shoppers stop four seconds
+ * before the end.
  */
 export function dynamoGroup({
   world,
@@ -93,7 +105,7 @@ export function dynamoGroup({
   const group = { nodes, shoppers, carts, versioning: store.versioning };
   const ring = (store.members ?? Object.keys(zones)).toSorted().join(' ');
   for (const [at, node] of shoppers.entries()) {
-    // Each begins at the first owner of one of the carts.
+    // Each shopper starts at the first owner of one of the carts.
     const first = nodes.findIndex(({ id }) => id === ownersOf(carts[at % carts.length] as string, ring, group)[0]);
     const asked = [...nodes.slice(first), ...nodes.slice(0, first)];
     const client = shopper({ nodes: asked, carts, think: exponential({ mean: ms(200) }), until: duration - s(4) });
@@ -107,14 +119,14 @@ export function dynamoGroup({
   return { ...group, firstOwner, goneForGood: steps === undefined ? undefined : firstOwner };
 }
 
-/** Members that stay are told who comes and who goes. */
+/** Returns the members that stay in the ring, which are the ones that the operator notifies of changes. */
 const takesOrders = (
   nodes: readonly NodeRef<DynamoProtocol>[],
   leaving: string,
   members: readonly string[] | undefined,
 ): readonly NodeRef<DynamoProtocol>[] => nodes.filter(({ id }) => id !== leaving && members?.includes(id) !== false);
 
-/** Who keeps a cart, by a ring. */
+/** Returns the nodes that own a cart under the given ring membership. */
 export function ownersOf(cart: string, ring: string, { nodes }: Pick<DynamoGroup, 'nodes'>): readonly string[] {
   const placement = rangePlacements({
     ranges: RANGES,
@@ -124,7 +136,7 @@ export function ownersOf(cart: string, ring: string, { nodes }: Pick<DynamoGroup
   return placement(ring).lists[rangeOf(cart, RANGES)]?.slice(0, REPLICAS) ?? [];
 }
 
-/** The network splits, shoppers and nodes on both sides, and a node crashes meanwhile. */
+/** Partitions the network with shoppers and nodes on both sides, and crashes a node during the partition. */
 export function dynamoGroupFaults({ nodes, shoppers }: DynamoGroup, window: { at: Micros; for: Micros }): Fault[] {
   const [n1, , , n4] = nodes;
   const [c1] = shoppers;
@@ -135,10 +147,7 @@ export function dynamoGroupFaults({ nodes, shoppers }: DynamoGroup, window: { at
   ];
 }
 
-/**
- * The first owner of a cart loses touch with all other nodes, though not with shoppers, and a little later it is gone for
- * good.
- */
+/** Partitions the first owner of a cart from all other nodes but not from the shoppers, then crashes it permanently. */
 export function nodeLost({ nodes, firstOwner }: DynamoGroup, at: Micros, apart: Micros): Fault[] {
   const others = nodes.filter(({ id }) => id !== firstOwner);
   return [
@@ -147,11 +156,14 @@ export function nodeLost({ nodes, firstOwner }: DynamoGroup, at: Micros, apart: 
   ];
 }
 
-/** Of seven nodes six are members; the seventh joins in place of the first owner of a cart, who leaves for good. */
+/**
+ * Options for a node replacement: six of seven nodes are members, and the seventh joins when the first owner of a cart
+ * leaves permanently.
+ */
 export const replacement = {
   nodes: 7,
   members: ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'],
-  // The seventh node comes to own the first one.
+  // The seventh node becomes an owner of the first cart.
   carts: ['cart-3', 'cart-1'],
   steps: (firstOwner: string): readonly RingStep[] => [
     { at: s(5), node: firstOwner, status: 'out' },
@@ -160,10 +172,10 @@ export const replacement = {
 } as const;
 
 export const dynamoGroupLimits: NemesisLimits = {
-  // Items of a shopper whose clock stands still come to the end, when nothing has settled.
+  // A shopper with a frozen clock would keep adding items until the end, leaving no time to converge.
   roles: { client: STAYS_UP, operator: [] },
   quietAfter: s(6),
 };
 
-/** A cart has three owners, of seven nodes: two of them may be away at a time. */
+/** A cart has three owners among seven nodes, so at most two nodes may be down at a time. */
 export const replacementLimits: NemesisLimits = { ...dynamoGroupLimits, maxConcurrentDown: 2 };

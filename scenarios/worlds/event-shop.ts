@@ -1,4 +1,4 @@
-/** A shop that writes down each sale as an event, and a sales report that follows them. */
+/** A shop that records each sale as an event, and a sales report that is a projection of those events. */
 import { crash, fullJitter, ms, s, sometimes, viewIsFold } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -17,7 +17,7 @@ import {
 } from '../../models/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
 
-/** Pieces of each thing. */
+/** The number of items sold, by product. */
 type Sales = Map<string, number>;
 
 const SALES: Fold<Sales> = {
@@ -33,11 +33,11 @@ export interface EventShop {
 export interface EventShopOptions extends Pick<ProjectionOptions<Sales>, 'gaps' | 'keeps'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Sales a second. */
+  /** The number of sales per second. */
   readonly rate: number;
 }
 
-/** Sales end so long before the run that each can come to be in the report. */
+/** Sales stop this long before the end of the run, so that every sale can reach the report. */
 const LAST_SALE = s(4);
 
 export function eventShop({ world, duration, rate, ...own }: EventShopOptions): EventShop {
@@ -48,7 +48,7 @@ export function eventShop({ world, duration, rate, ...own }: EventShopOptions): 
     decide: () => [{ type: 'sold' }],
     commandOf: () => undefined,
   });
-  // Without a bound the queue of a rush is full of customers who have left, and sales come back late.
+  // The queue is bounded. Otherwise a spike fills it with expired requests and recovery is slow.
   const tills = ['till1', 'till2'].map((name) => world.node(name, { actor: sells, cpu: { queue: 100 } }));
   const look = (sales: Sales, thing: string): number => sales.get(thing) ?? 0;
   const report = world.node('report', { actor: projection({ ...SALES, store, look, ...own }) });
@@ -68,7 +68,7 @@ export const reportDies = ({ report }: EventShop): readonly Fault[] => [
   crash({ node: report, at: s(5), for: ms(500) }),
 ];
 
-export const EVERY_SALE = 'the sales report has every sale once';
+export const EVERY_SALE = 'the sales report counts every sale once';
 
 export const eventShopChecks = ({ store, report }: EventShop): readonly Check[] => [
   viewIsFold({
@@ -79,7 +79,7 @@ export const eventShopChecks = ({ store, report }: EventShop): readonly Check[] 
     viewed: (run: RunView) => run.state<ProjectionState<Sales>>(report)?.view,
     logged: (run: RunView) => eventsOf(run.state<EventStoreState>(store)),
   }),
-  sometimes('something is sold', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
+  sometimes('a sale succeeds', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
     roles: ['client'],
   }),
 ];

@@ -1,4 +1,7 @@
-/** More customers than goods, and a provider of payments that takes its time. What differs is when the goods are set aside. */
+/**
+ * A sale with more customers than items and a slow payment provider. Variants differ in whether items are reserved
+ * before payment.
+ */
 import { always, constant, crash, eachHasOne, ms, s, slow, sometimes } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -25,13 +28,15 @@ export interface FlashSale {
 export interface FlashSaleOptions extends Pick<CheckoutOptions, 'goods'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
-  /** What there is to sell. */
+  /** The number of items in stock. */
   readonly pieces: number;
 }
 
-/** Orders end so long before the run that each can come to its end, also when a restart takes up hundreds of them at once. */
+/**
+ * Orders stop this long before the end of the run, so that all can complete even if a restart resumes hundreds at once.
+ */
 const LAST_ORDER = s(11);
 
 export function flashSale({ world, duration, rate, pieces, goods = 'reserve' }: FlashSaleOptions): FlashSale {
@@ -43,13 +48,16 @@ export function flashSale({ world, duration, rate, pieces, goods = 'reserve' }: 
   return { stock, provider, shop, pieces };
 }
 
-/** With the last pieces on sale payments take long, and the shop dies with orders in its hands, for longer than reservations hold. */
+/**
+ * Slows payments while the last items are on sale, and crashes the shop with orders in progress for longer than
+ * reservations last.
+ */
 export const paymentsAreSlow = ({ provider, shop }: FlashSale): Fault[] => [
   slow({ node: provider, at: s(1.5), for: s(2), factor: 8 }),
   crash({ node: shop, at: s(1.8), for: s(1.2) }),
 ];
 
-export const NO_OVERSELL = 'no more is sold than there was';
+export const NO_OVERSELL = 'sales never exceed the initial stock';
 
 const stockOf = (view: RunView, { stock }: FlashSale): WarehouseState | undefined => view.state(stock);
 
@@ -57,8 +65,8 @@ export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
   always(NO_OVERSELL, (view) => (stockOf(view, built)?.sold.size ?? 0) <= built.pieces, { roles: ['warehouse'] }),
   stockAddsUp(built.stock, built.pieces),
   eachHasOne({
-    name: 'what is sold is paid, and what is paid is sold',
-    cause: 'sold article',
+    name: 'each sold item has exactly one payment',
+    cause: 'sold item',
     effect: 'payment',
     causes: (view) => stockOf(view, built)?.sold,
     effects(view) {
@@ -66,12 +74,12 @@ export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
       return payments && [...payments].flatMap(([order, { captured }]) => (captured > 0 ? [order] : []));
     },
   }),
-  sometimes('it is sold out', ({ operations }) => operations.some(({ error }) => error === 'sold-out'), {
+  sometimes('the stock sells out', ({ operations }) => operations.some(({ error }) => error === 'sold-out'), {
     roles: ['client'],
   }),
 ];
 
-/** Each of the three stands alone, and what is on its disk is all that there is. */
+/** None of the three services is replicated, so each must restart with its disk. */
 export const flashSaleNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {

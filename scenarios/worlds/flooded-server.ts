@@ -1,6 +1,6 @@
 /**
- * A server at 85 % of its capacity, clients who wait for half a second and never try again, and three seconds in which four times as many
- * requests come. What differs between the scenarios is whom the server serves first.
+ * A server runs at 85 % utilisation, its clients time out after 500 ms and never retry, and traffic quadruples for
+ * three seconds. Variants differ in the server's queue discipline.
  */
 import { exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
@@ -19,9 +19,12 @@ const SERVERS = 2;
 export interface FloodedServerOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second, of all clients together; the server can do 100. */
+  /** The total number of requests per second. The server can handle 100. */
   readonly rate: number;
-  /** Default: the server's own, first come first served. */
+  /**
+   * The server's queue discipline.
+   * @defaultValue First come, first served.
+   */
   readonly discipline?: QueueDiscipline;
 }
 
@@ -43,12 +46,14 @@ export function floodedServer({ world, duration, rate, discipline }: FloodedServ
 const tooLate = (view: RunView, clients: readonly NodeRef[]): boolean =>
   clients.some(({ id }) => view.metrics.counter(id, 'info').value + view.metrics.counter(id, 'fail').value > 0);
 
-/** That goodput returns is checked by default; here, that somebody went without an answer, so that there was something to return from. */
+/**
+ * Checks that some request failed, so that there was something to recover from. Recovery itself is checked by default.
+ */
 export const floodedServerChecks = ({ clients }: FloodedServer): readonly Check[] => [
-  sometimes('a client goes without an answer', (view) => tooLate(view, clients), { roles: ['client'] }),
+  sometimes('a request fails or times out', (view) => tooLate(view, clients), { roles: ['client'] }),
 ];
 
-/** Without its one server there is nothing to come back. */
+/** The server is not replicated, so it must restart. */
 const limits: NemesisLimits = { roles: { server: COMES_BACK } };
 
 export const floodedServerNemesis = { profiles: ALL_THAT_HEALS, limits };

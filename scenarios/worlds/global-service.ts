@@ -1,6 +1,6 @@
 /**
- * A service in two regions under one name. Each region has its users, who are sent to the nearest site that is healthy. What differs between the scenarios is for how
- * long they are sent to the wrong one, who says what is healthy, and what a site can bear.
+ * A service runs in two regions under one DNS name, and each region's users are routed to the nearest healthy site.
+ * Variants differ in how long stale routes last, how health is determined, and how much capacity a site has.
  */
 import { defineActor, erlang, fixedBackoff, ms, parseDuration, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Flow, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
@@ -34,36 +34,69 @@ export interface GlobalService {
 export interface GlobalServiceOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second, of all users together. A worker of a site can do 50. */
+  /** The total number of requests per second. One worker can handle 50. */
   readonly rate: number;
-  /** How long an answer may be kept. Default 500 ms. */
+  /**
+   * The TTL of DNS responses.
+   * @defaultValue 500 ms.
+   */
   readonly ttl?: Duration;
-  /** The resolver of the first region keeps what it knows for so long at least. Default 0. */
+  /**
+   * The minimum time for which the first region's resolver caches a response, regardless of its TTL.
+   * @defaultValue `0`
+   */
   readonly holds?: Duration;
-  /** Answers have the addresses of both sites. Default false: that of the nearest one. */
+  /**
+   * Whether DNS responses list both sites instead of only the nearest.
+   * @defaultValue `false`
+   */
   readonly several?: boolean;
-  /** Workers of each site. Default 4. */
+  /**
+   * The number of workers per site.
+   * @defaultValue `4`
+   */
   readonly workers?: number;
-  /** A site refuses what would wait behind so many requests. Default: it refuses nothing. */
+  /**
+   * The queue length beyond which a site rejects requests.
+   * @defaultValue No limit.
+   */
   readonly queue?: number;
-  /** Default 3. */
+  /**
+   * The number of health checkers.
+   * @defaultValue `3`
+   */
   readonly checkers?: number;
-  /** Checks that a site has to pass in a row before it is healthy again. Default 3. */
+  /**
+   * The number of consecutive health checks that a site must pass to count as healthy again.
+   * @defaultValue `3`
+   */
   readonly up?: number;
-  /** How a site comes back that was found unhealthy. Default: at once. */
+  /**
+   * How traffic returns to a site that was unhealthy.
+   * @defaultValue Immediately.
+   */
   readonly failBack?: FailBackOptions;
-  /** A machine connects anew after so long. Default: it stays where it is for as long as that answers. */
+  /**
+   * The time after which a client reconnects.
+   * @defaultValue A client keeps its connection for as long as it works.
+   */
   readonly connectedFor?: Duration;
-  /** When nobody is to be sent to the first site: for as long as that is worked on. Default: never. */
+  /**
+   * The maintenance window, during which no traffic is routed to the first site.
+   * @defaultValue None.
+   */
   readonly drained?: { readonly from: Duration; readonly until: Duration };
 }
 
 const REGIONS = ['east', 'west'];
 const USERS = 3;
-/** What users wait for an attempt. */
+/** The users' timeout per attempt. */
 const PATIENCE = ms(300);
 
-/** Places the sites `east` and `west`, `names`, checkers k1…, a resolver for each region, and users with what their machine knows of the service. */
+/**
+ * Adds the sites `east` and `west`, the name server `names`, checkers k1…, one resolver per region, and users, each
+ * with a machine that caches the service's address.
+ */
 export function globalService(options: GlobalServiceOptions): GlobalService {
   const { world, duration, rate, ttl = ms(500), holds = 0, workers: servers = 4, queue } = options;
   const sites = REGIONS.map((region) => world.ref<CheckedProtocol>(region));
@@ -99,7 +132,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
       const target = world.node(`${region}-machine-${user}`, { actor: known });
       const actor = client({
         ...requestMix({ does: true }),
-        // Which site has done it.
+        // The output records which site served the request.
         outcome: (reply) => ({ outcome: 'ok', output: (reply as ComponentResponse).by }),
         target,
         workload: openLoop({ rate: rate / REGIONS.length / USERS, until: duration - s(1) }),
@@ -112,7 +145,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
   return { sites, names, checkers };
 }
 
-/** Tells the name server that a site is to be left, and that it is there again. */
+/** Creates an operator that tells the name server to drain a site, and later to restore it. */
 const drainer = (
   names: NodeRef<NameServerProtocol>,
   target: string,
@@ -133,6 +166,6 @@ const drainer = (
   });
 
 export const somebodyMoves = ({ names }: GlobalService): Check =>
-  sometimes('a site is found unhealthy', ({ metrics }) => metrics.counter(names.id, 'changes').value > 0, {
+  sometimes('a site is marked unhealthy', ({ metrics }) => metrics.counter(names.id, 'changes').value > 0, {
     roles: ['name-server'],
   });

@@ -1,4 +1,7 @@
-/** Six members that gossip about heartbeats; what differs is how many must miss somebody before it is declared dead. */
+/**
+ * Six members gossip their heartbeats. Variants differ in how many members must suspect a node before it is declared
+ * dead.
+ */
 import {
   choice,
   crash,
@@ -34,11 +37,11 @@ import {
 import { ALL_THAT_HEALS } from './claims.ts';
 import { mostAgree } from './most-agree.ts';
 
-/** Of a design and of what it is compared with. */
+/** The parameters shared by all variants. */
 export const gossipGroupParams = {
-  direction: choice<Direction>('push-pull', ['push', 'pull', 'push-pull'], 'who tells whom in a round'),
-  detector: choice<'timeout' | 'phi'>('timeout', ['timeout', 'phi'], 'how silence is judged'),
-  faultFor: span('4s', 'how long n1 hears nothing'),
+  direction: choice<Direction>('push-pull', ['push', 'pull', 'push-pull'], 'direction of gossip in each round'),
+  detector: choice<'timeout' | 'phi'>('timeout', ['timeout', 'phi'], 'failure detector: fixed timeout or phi accrual'),
+  faultFor: span('4s', 'how long n1 receives no messages'),
 };
 
 export interface GossipGroup {
@@ -54,10 +57,10 @@ export interface GossipGroupOptions {
 
 const SIZE = 6;
 const PERIOD = ms(150);
-/** Ten rounds: with one message in twenty lost, gossip between six needs three or four. */
+/** The timeout is ten rounds. With 5 % message loss, gossip among six members needs three or four. */
 const TIMEOUT = 10 * PERIOD;
 
-/** Places n1 … n6. */
+/** Adds n1…n6. */
 export function gossipGroup({ world, witnesses, direction, detector }: GossipGroupOptions): GossipGroup {
   const members = world.refs<GossipProtocol>('n', SIZE);
   const place = <D>(judging: FailureDetector<D>): void => {
@@ -69,7 +72,7 @@ export function gossipGroup({ world, witnesses, direction, detector }: GossipGro
   return { members };
 }
 
-/** n1 hears nothing of anybody, but is heard; one message in twenty is lost; and n4 crashes. */
+/** Blocks all messages to n1 but not from it, drops 5 % of all messages, and crashes n4. */
 export function gossipGroupFaults({ members: [n1, , , n4] }: GossipGroup, faultFor: Micros): Fault[] {
   if (n1 === undefined || n4 === undefined) return [];
   return [
@@ -81,10 +84,13 @@ export function gossipGroupFaults({ members: [n1, , , n4] }: GossipGroup, faultF
 
 type State = GossipState<unknown>;
 
-/** Counts of one incarnation stay far below this. */
+/** An upper bound on the heartbeat count within one incarnation. */
 const BEATS = 1e9;
 
-/** A count takes the place of SWIM's incarnation: only its owner raises it, and the higher one stands. */
+/**
+ * Yields a member's opinions of the others. The heartbeat count serves as SWIM's incarnation number: only its owner
+ * increases it, and the higher value wins.
+ */
 function* opinions(members: State['members']): Generator<[string, MemberOpinion]> {
   for (const [id, { status, incarnation, heartbeat }] of members)
     yield [id, { status, incarnation: incarnation * BEATS + heartbeat }];
@@ -93,7 +99,7 @@ function* opinions(members: State['members']): Generator<[string, MemberOpinion]
 const viewOf = ({ round, incarnation, heartbeat, members, revision }: State): SwimView => ({
   incarnation: incarnation * BEATS + heartbeat,
   period: round,
-  // A round is a change too: of one's own count.
+  // Every round also counts as a revision, because it changes the member's own heartbeat.
   revision: revision * BEATS + heartbeat,
   members: opinions(members),
 });
@@ -103,14 +109,14 @@ export function gossipGroupChecks({ members }: GossipGroup): readonly Check[] {
   return [
     ...swimInvariants<State>({
       view: viewOf,
-      // The detector's ten, and as many again whenever gossip from elsewhere brings a higher last count.
+      // The detector needs ten periods, and ten more each time that gossip brings a higher final heartbeat.
       noticedWithin: { periods: 40 },
       accuracy: missedByTwo(s(4)),
       roles,
     }),
     mostAgree<State>(members, (state, id) => state.members.get(id)?.status === 'alive'),
     sometimes(
-      'somebody is missed',
+      'a member is suspected',
       (view) => members.some((member) => [...(view.state<State>(member)?.members.values() ?? [])].some(isMissed)),
       { roles },
     ),
@@ -119,18 +125,21 @@ export function gossipGroupChecks({ members }: GossipGroup): readonly Check[] {
 
 const isMissed = ({ status }: { readonly status: string }): boolean => status !== 'alive';
 
-/** Accuracy is owed, whatever the faults, to who has not been missed by two others lately: by what their own failure detectors say. */
+/**
+ * Claims that, under any faults, a node is declared dead only if the failure detectors of two other members have
+ * recently suspected it.
+ */
 const missedByTwo = (lately: Micros): AccuracyClaim => ({
-  name: 'no live node is declared dead that only one other misses',
-  promise: 'a single member in trouble, which misses the others, has nobody declared dead',
+  name: 'no live node is declared dead on the evidence of one member',
+  promise: 'a single faulty member that suspects the others cannot get any of them declared dead',
   begin: (view) => new Misses(view, lately),
 });
 
-/** Who has missed whom, and when last. */
+/** Tracks which members have suspected which, and when they last did. */
 class Misses implements AccuracyWatch {
   private readonly view: RunView;
   private readonly lately: Micros;
-  /** By who is missed, and by whom. */
+  /** The time of the last suspicion, by suspect and then by accuser. */
   private readonly missed = new Map<string, Map<string, Micros>>();
 
   constructor(view: RunView, lately: Micros) {
@@ -149,14 +158,14 @@ class Misses implements AccuracyWatch {
 
   mistake(_observer: string, member: string): string | undefined {
     const since = this.view.now - this.lately;
-    // Who stands still has not changed its mind.
+    // A paused member still holds its suspicion.
     const isStill = (id: string): boolean | undefined =>
       this.view.state<State>(id)?.members.get(member)?.accusers.includes(id);
     const missing = [...(this.missed.get(member) ?? [])].flatMap(([id, at]) =>
       at >= since || isStill(id) ? [id] : [],
     );
     if (missing.length >= 2) return undefined;
-    return `it is up, and ${missing.length === 0 ? 'nobody has missed it' : `only ${missing.join()} misses it`}`;
+    return `it is up, and ${missing.length === 0 ? 'no member has suspected it' : `only ${missing.join()} suspects it`}`;
   }
 }
 

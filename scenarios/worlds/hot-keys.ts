@@ -1,6 +1,6 @@
 /**
- * Many readers of a few keys, a cache whose values expire after a second, and a database that could never serve the readers by
- * itself: it can do 100 reads a second and 240 are asked for. What differs between the scenarios is what happens when a value expires.
+ * Many clients read a few keys through a cache with a TTL of one second. The database cannot serve them alone: it
+ * handles 100 reads per second and the load is 240. Variants differ in what happens when a value expires.
  */
 import {
   exponential,
@@ -42,7 +42,7 @@ export interface HotKeys {
 export interface HotKeysOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Reads a second, of all clients together. */
+  /** The total number of reads per second. */
   readonly rate: number;
   readonly refresh: RefreshPolicy;
 }
@@ -52,7 +52,7 @@ const KEYS = 3;
 const CAPACITY = 100;
 const PATIENCE = ms(500);
 
-/** Places `database`, `cache` and clients c1… */
+/** Adds `database`, `cache` and clients c1…. */
 export function hotKeys({ world, duration, rate, refresh }: HotKeysOptions): HotKeys {
   world.links({ transport: 'stream' });
   const database = world.node<KvStoreState, KvProtocol>('database', {
@@ -73,16 +73,19 @@ export function hotKeys({ world, duration, rate, refresh }: HotKeysOptions): Hot
   return { clients, cache: front, database };
 }
 
-/** The database is slow for two seconds: values expire meanwhile, and loads take ten times as long. */
+/** Makes the database ten times slower for two seconds, during which the cached values expire. */
 export const slowDatabase = ({ database }: HotKeys): Fault[] => [
   slow({ node: database, at: s(3), for: s(2), factor: 10 }),
 ];
 
-/** The database is asked for each key once at a time, and so for no more than there are keys. */
+/**
+ * Checks that each key has one load in flight at most, so that the database never has more requests than there are
+ * keys.
+ */
 export const hotKeyChecks = ({ cache: front }: HotKeys): readonly Check[] => [
   ...cacheChecks('cache', CAPACITY, { oneLoader: true }),
   goodputReturns({ within: s(3) }),
-  sometimes('a value is loaded again', (view) => view.metrics.counter(front.id, 'fills').value > KEYS, {
+  sometimes('a value is reloaded', (view) => view.metrics.counter(front.id, 'fills').value > KEYS, {
     roles: ['cache'],
   }),
 ];

@@ -1,4 +1,4 @@
-/** Generators of ids and clients that ask for them; who the generators are differs between the scenarios. */
+/** ID generators and the clients that call them. Variants differ in the kind of generator. */
 import {
   clockStep,
   crash,
@@ -45,7 +45,7 @@ export interface IdGroup {
 interface IdGroupOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Ids a second. */
+  /** The number of IDs requested per second. */
   readonly rate: number;
 }
 
@@ -66,7 +66,7 @@ function idClients({ world, duration, rate }: IdGroupOptions, generators: readon
   return clients;
 }
 
-/** Places Snowflake generators g1 to g3 with numbers 1 to 3. */
+/** Adds Snowflake generators g1…g3 with machine IDs 1 to 3. */
 export function clockedIds(options: IdGroupOptions & { readonly clockBack: 'wait' | 'refuse' | 'trust' }): IdGroup {
   const generators = GENERATORS.map((id, i) =>
     options.world.node<SnowflakeState, IdProtocol>(id, {
@@ -76,7 +76,10 @@ export function clockedIds(options: IdGroupOptions & { readonly clockBack: 'wait
   return { generators, clients: idClients(options, generators) };
 }
 
-/** Places a registry and Snowflake generators g1 to g3: g1 and g2 are both configured as number 1, or each leases its number. */
+/**
+ * Adds a registry and Snowflake generators g1…g3. Either g1 and g2 are both configured with machine ID 1, or each
+ * generator leases its ID.
+ */
 export function numberedIds(options: IdGroupOptions & { readonly numbers: 'configured' | 'leased' }): IdGroup {
   const { world, numbers } = options;
   const registry = world.node('registry', { actor: machineRegistry({ term: s(1) }) });
@@ -88,7 +91,7 @@ export function numberedIds(options: IdGroupOptions & { readonly numbers: 'confi
   return { generators, clients: idClients(options, generators) };
 }
 
-/** Places one ticket server, or two of which one gives out odd numbers and the other even ones. */
+/** Adds one ticket server, or two that issue odd and even numbers. */
 export function ticketIds(options: IdGroupOptions & { readonly servers: 1 | 2 }): IdGroup {
   const { world, servers } = options;
   const generators = TICKET_SERVERS.slice(0, servers).map((id, i) => {
@@ -117,21 +120,21 @@ const answers = (view: RunView): number =>
 export const UNIQUE = 'linearizable unique ids';
 export const IN_ORDER = 'ids are in order and well-formed';
 
-/** Unique; and those of one generator grow. */
+/** Checks that IDs are unique, and that those of one generator increase. */
 export const ticketChecks = (form: Pick<GeneratedIdsOptions, 'layout'> = {}): readonly Check[] => [
   linearizable(uniqueIds()),
   generatedIds({ compare, growsByNode: true, name: IN_ORDER, ...form }),
-  sometimes('five hundred ids are made', (view) => answers(view) >= 500, { roles: [] }),
+  sometimes('at least 500 IDs are issued', (view) => answers(view) >= 500, { roles: [] }),
 ];
 
-/** The same, with fields in range and a number of its own for each generator. */
+/** Like `ticketChecks`, and also checks that fields are in range and each generator has its own machine ID. */
 export const snowflakeChecks = (): readonly Check[] => ticketChecks({ layout });
 
-/** NTP finds that the clock of g1 is ahead, and sets it back at once. */
+/** Steps the clock of g1 back, as NTP does when it finds a clock ahead. */
 export const clockFaults = ({ generators: [g1] }: IdGroup, by: Micros): Fault[] =>
   g1 === undefined ? [] : [clockStep({ node: g1, at: s(2), for: s(3), by: -by })];
 
-/** g1 is started again; its clock has been set back meanwhile. */
+/** Restarts g1 and steps its clock back while it is down. */
 export const restartFaults = ({ generators: [g1] }: IdGroup): Fault[] =>
   g1 === undefined
     ? []
@@ -145,13 +148,15 @@ const limits: NemesisLimits = {
   roles: { generator: withoutDisks, registry: withoutDisks, 'ticket-server': withoutDisks },
 };
 
-/** A generator whose disk has failed to sync stays stopped until somebody restarts it. */
+/** Disk faults are excluded, because a generator stops after a failed fsync until it is restarted. */
 export const leasedNemesis = { profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks'), limits };
 
-/** Generators with numbers of their own ask nobody: what happens to the network, to zones and to load says nothing about them. */
+/** Generators with fixed machine IDs call no other node, so network, zone and load faults do not test them. */
 export const idNemesis = { profiles: ['crashes', 'clocks', 'mixed'], limits };
 
-/** Ids are there in time while one of two servers is down. Nothing is claimed for when neither can be reached in time. */
+/**
+ * IDs must be issued in time while one of two servers is down. Nothing is claimed if neither can be reached in time.
+ */
 export const ticketNemesis = {
   profiles: ['crashes', 'clocks'],
   limits: { ...limits, families: ['crash', 'clock'] } satisfies NemesisLimits,

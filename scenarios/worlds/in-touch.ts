@@ -1,19 +1,22 @@
-/** To whom SWIM owes accuracy while faults are there, told from its members' states: to who is in touch with the others. */
+/**
+ * The accuracy that SWIM must provide during faults, derived from its members' states: a member that can reach the
+ * others is not declared dead.
+ */
 import type { AccuracyClaim, AccuracyWatch, Micros, NodeView, RunView } from '../../sim/index.ts';
 import type { SwimState } from '../../models/index.ts';
 
-/** What one life of a member has seen of its probes. */
+/** The probe results of one incarnation of a member. */
 interface Prober {
   readonly life: number;
-  /** Probes of each target that were late, and those that had no answer. */
+  /** The probes that were answered late and those that were not answered, by target. */
   readonly late: Missed;
   readonly unanswered: Missed;
 }
 
-/** How many there were of each target, as last seen, and when the last one was. */
+/** The latest count of such probes for each target, and the time of the most recent one. */
 type Missed = Map<string, { readonly count: number; readonly at: Micros }>;
 
-/** Keeps the last time that each pair, and each node, was in trouble. */
+/** Tracks the last time that each node was down, and that a probe between each pair of nodes failed. */
 class Touch implements AccuracyWatch {
   private readonly view: RunView;
   private readonly members: readonly NodeView[];
@@ -50,13 +53,16 @@ class Touch implements AccuracyWatch {
   mistake(observer: string, member: string): string | undefined {
     if (this.wasAway(member) || this.wasAway(observer)) return undefined;
     if (!this.isInTouch(member, observer) || !this.isInTouch(observer, member)) return undefined;
-    return 'both have been up and in touch with the others: all of their probes were answered, most of them directly';
+    return 'both have been up and connected to the others: all their probes were answered, most of them directly';
   }
 
   private readonly wasAway = (id: string): boolean => this.isRecent(this.lastAway.get(id));
   private readonly isRecent = (at: Micros | undefined): boolean => at !== undefined && at > this.view.now - this.window;
 
-  /** With everybody but one: most of the others are up and have answered it directly, the rest of those up by way of others, and it takes none of them for dead. */
+  /**
+   * Returns whether `id` is connected to all members except `but`: a majority are up and have responded directly, all
+   * others that are up have responded indirectly, and it considers none of them dead.
+   */
   private isInTouch(id: string, but: string): boolean {
     const { late, unanswered } = this.probers.get(id) as Prober;
     const { members } = this.view.node(id).state as SwimState;
@@ -68,11 +74,11 @@ class Touch implements AccuracyWatch {
 }
 
 /**
- * Judged by what the two members have seen for `window`. That a member is declared dead which most cannot reach, or which stood still, or
- * by one of which that is true, is no false alarm.
+ * Creates the accuracy claim, based on what the two members have observed during `window`. A verdict is not a false
+ * alarm if the declared member or the observer was paused or unreachable for most members.
  */
 export const inTouch = (window: Micros): AccuracyClaim => ({
-  name: 'no live node in touch with the others is declared dead',
-  promise: 'who can talk to all but one of the others is not declared dead by a member that can, too',
+  name: 'no reachable live node is declared dead',
+  promise: 'a member that can reach all but one of the others is not declared dead by a member that also can',
   begin: (view) => new Touch(view, window),
 });

@@ -1,8 +1,8 @@
-/** What a node of a Dynamo-style or Cassandra-style store has on its disk, and that a restart finds it there. */
+/** Reads the durable data of a Dynamo-style or Cassandra-style node, and checks that a restart recovers it. */
 import { instantText, type Check, type NodeRef, type Verdict, type Witness } from '../../sim/index.ts';
 import { dynamoEntries, type DynamoState, type Versioning } from '../../models/index.ts';
 
-/** What would outlive a crash, by key, hints included. */
+/** Returns the cells that would survive a crash, by key, including hints. */
 export function durableCells(state: DynamoState, versioning: Versioning): ReadonlyMap<string, unknown> {
   const known = new Map<string, unknown>();
   const hints = Object.values(state.hints).map((table) => Object.entries(table));
@@ -12,7 +12,7 @@ export function durableCells(state: DynamoState, versioning: Versioning): Readon
   return known;
 }
 
-/** What a node had on its disk in one life, as of the last change. */
+/** The durable data of one incarnation of a node, as of its last change. */
 interface OnDisk {
   readonly life: number;
   readonly written: number;
@@ -21,15 +21,15 @@ interface OnDisk {
 }
 
 /**
- * Violated when a node comes back without a cell that was on its disk when it went down, or with an older one: whatever a crash has
- * interrupted, a flush, a merge or a cut of the log. Not promised on disks that rot or lie.
+ * Checks that a restarted node has every cell that was on its disk when it went down, or a newer one, even if the crash
+ * interrupted a flush, a compaction or a log truncation. This does not hold on disks that corrupt data or ignore fsync.
  */
 export function restartFindsTheDisk(nodes: readonly NodeRef[], versioning: Versioning): Check {
-  const name = 'a restart finds what was on the disk';
+  const name = 'a restart recovers all durable data';
   return {
     name,
     kind: 'always',
-    promise: 'a node that comes back has every cell that was on its disk, or a newer one',
+    promise: 'a restarted node has every cell that was on its disk, or a newer one',
     watches: () => nodes.map(({ id }) => id),
     begin(view) {
       const disks = new Map<string, OnDisk>();
@@ -48,7 +48,7 @@ export function restartFindsTheDisk(nodes: readonly NodeRef[], versioning: Versi
           restarts++;
           const key = lacking(known.cells, cells, versioning);
           if (key === undefined) return;
-          const sentence = `${id} came back at ${instantText(view.now)} without what had been on its disk of ${key}`;
+          const sentence = `${id} restarted at ${instantText(view.now)} without its durable value of ${key}`;
           witness = { sentence, at: view.now, operations: [], nodes: [id], facts: { key } };
         },
         finish(): Verdict {
@@ -61,7 +61,7 @@ export function restartFindsTheDisk(nodes: readonly NodeRef[], versioning: Versi
   };
 }
 
-/** The first key of which the one has what the other has not. */
+/** Returns the first key whose cell in `before` is missing or older in `after`. */
 function lacking(
   before: ReadonlyMap<string, unknown>,
   after: ReadonlyMap<string, unknown>,

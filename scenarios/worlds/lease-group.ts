@@ -1,4 +1,4 @@
-/** A lease service, two holders and the resource that they share; only fencing differs between the scenarios. */
+/** A lease service, two lease holders and the resource that they share. Variants differ only in fencing. */
 import {
   always,
   atMostOneActingHolder,
@@ -43,7 +43,7 @@ export interface LeaseGroupOptions {
   readonly duration: Micros;
 }
 
-/** Places `lease`, `document` and the holders h1 and h2. */
+/** Adds `lease`, `document` and the holders h1 and h2. */
 export function leaseGroup({ world, fencing, term, margin, duration }: LeaseGroupOptions): LeaseGroup {
   const service = world.node('lease', { actor: leaseService({ term }) });
   const resource = world.node('document', { actor: protectedResource({ fencing }) });
@@ -53,7 +53,7 @@ export function leaseGroup({ world, fencing, term, margin, duration }: LeaseGrou
   return { service, resource, holders };
 }
 
-/** h1's clock runs slow for a while; later what h2 sends to the resource is held up on the way. */
+/** Slows h1's clock for a while, and later delays h2's messages to the resource. */
 export function leaseGroupFaults({ holders: [h1, h2], resource }: LeaseGroup, driftPpm: number): Fault[] {
   if (h1 === undefined || h2 === undefined) return [];
   return [
@@ -78,11 +78,13 @@ export function leaseGroupChecks(group: LeaseGroup): readonly Check[] {
   ];
 }
 
-/** That fencing was needed. */
+/** Checks that the run exercised fencing. */
 export const staleTokenRefused = (group: LeaseGroup): Check =>
-  sometimes('a stale token is refused', (view) => (documentOf(view, group)?.refused ?? 0) > 0, { roles: ['resource'] });
+  sometimes('a stale fencing token is rejected', (view) => (documentOf(view, group)?.refused ?? 0) > 0, {
+    roles: ['resource'],
+  });
 
-/** There is one service and one document: whoever destroys either of them, or what it has on its disk, proves nothing. */
+/** The lease service and the document are not replicated, so destroying either or its disk would prove nothing. */
 const limits: NemesisLimits = { roles: { 'lease-service': COMES_BACK, resource: COMES_BACK, holder: COMES_BACK } };
 
 export const leaseGroupNemesis = { profiles: ALL_THAT_HEALS, limits };

@@ -1,7 +1,6 @@
 /**
- * Tenants who may each make so many requests a second, gateways that limit them, and the service behind. It could do far
- * more: what is at stake is the limit. Tenants normally ask for less than that; what differs between the scenarios is how
- * gateways count.
+ * Gateways enforce a per-second rate limit for each tenant. The service behind them has ample capacity, so only the
+ * limit is under test. Tenants normally stay below it. Variants differ in how the gateways count.
  */
 import { ms, rateLimitInvariants, s, sometimes } from '../../sim/index.ts';
 import type {
@@ -34,11 +33,12 @@ import type {
   SlidingWindowLogState,
 } from '../../models/index.ts';
 import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { isNamed } from './check-ids.ts';
 
 export interface LimitedService {
   readonly clients: readonly NodeRef[];
   readonly gateways: readonly NodeRef<ServiceProtocol>[];
-  /** Where the gateways count together, if they do. */
+  /** The store that holds the gateways' shared counters, if there is one. */
   readonly store: NodeRef<LimitStoreProtocol> | undefined;
   readonly service: NodeRef<ServiceProtocol>;
 }
@@ -46,33 +46,46 @@ export interface LimitedService {
 export interface LimitedServiceOptions<G, S> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second of each tenant. */
+  /** The number of requests per second from each tenant. */
   readonly rate: number;
-  /** Default 1. */
+  /**
+   * The number of tenants.
+   * @defaultValue `1`
+   */
   readonly tenants?: number;
-  /** Default 1. */
+  /**
+   * The number of gateways.
+   * @defaultValue `1`
+   */
   readonly gateways?: number;
-  /** Default: none. */
+  /**
+   * The actor of the shared counter store.
+   * @defaultValue No store.
+   */
   readonly store?: Actor<S, LimitStoreProtocol>;
-  /** What each gateway runs. */
+  /** Creates the actor that each gateway runs. */
   readonly gateway: (
     service: NodeRef<ServiceProtocol>,
     store: NodeRef<LimitStoreProtocol>,
   ) => Actor<G, ServiceProtocol>;
-  /** Each tenant keeps to one gateway, which is home to as few others as can be. Default: any gateway, each time anew. */
+  /**
+   * Whether each tenant always uses the same gateway, with tenants spread evenly. Otherwise each request goes to any
+   * gateway.
+   * @defaultValue `false`
+   */
   readonly sticky?: boolean;
 }
 
-/** Of whom a request is: what gateways count by. */
+/** Returns the tenant of a request, which is the key that gateways count by. */
 export const tenantOf = (_message: string, payload: unknown): string => (payload as { readonly key: string }).key;
 
-/** Places `service`, perhaps `store`, the gateways g1… and a client for each tenant. */
+/** Adds `service`, an optional `store`, gateways g1… and one client per tenant. */
 export function limitedService<G, S = never>(options: LimitedServiceOptions<G, S>): LimitedService {
   const { world, duration, rate, tenants = 1, sticky = false } = options;
   const service = world.node('service', serverNode({ servers: 8, service: ms(2) }));
   const store = options.store === undefined ? undefined : world.node('store', { actor: options.store });
   const gateways = world.refs<ServiceProtocol>('g', options.gateways ?? 1);
-  // Gateways of a world without a store do not look at it.
+  // If there is no store, the gateways do not use this argument.
   const actor = options.gateway(service, store as NodeRef<LimitStoreProtocol>);
   for (const ref of gateways) world.node(ref, { actor });
   const clients = world.refs<Record<never, never>>('c', tenants);
@@ -94,13 +107,16 @@ export interface CentralServiceOptions extends Pick<
   LimitedServiceOptions<unknown, unknown>,
   'world' | 'duration' | 'rate'
 > {
-  /** Requests of a tenant in any second. */
+  /** The number of requests that a tenant may make in any second. */
   readonly limit: number;
   readonly counting: (policy: LimiterPolicy<SlidingWindowLogState>) => Counting;
   readonly onStoreFailure?: 'open' | 'closed';
 }
 
-/** Four gateways that count in one store, whose counts are lost in a crash, and which waits then. */
+/**
+ * Adds four gateways that count in one store. The store loses its counters in a crash, and then waits before it admits
+ * requests again.
+ */
 export function centralService({ limit, counting, onStoreFailure, ...rest }: CentralServiceOptions): LimitedService {
   const policy = slidingWindowLog({ limit });
   const central = { counting: counting(policy), onStoreFailure: onStoreFailure ?? 'closed', keyOf: tenantOf };
@@ -112,19 +128,21 @@ export function centralService({ limit, counting, onStoreFailure, ...rest }: Cen
   });
 }
 
-/** That the limit holds, and that somebody met it, so that a run in which nobody asked for too much proves nothing. */
+/**
+ * Checks that the limit holds, and that some request hit it, because a run that stays below the limit proves nothing.
+ */
 export const limitChecks = (limit: number, { gateways }: LimitedService): readonly Check[] => [
   limitHolds(inAnyWindow(limit, s(1)), 'the limit holds in any second'),
-  sometimes('a request is refused', (view) => refused(view, gateways) > 0, { roles: ['client'] }),
+  sometimes('a request is rate limited', (view) => refused(view, gateways) > 0, { roles: ['client'] }),
 ];
 
-/** The same, as a gateway that stands alone sees it: when it admits, not when the tenant is answered. */
+/** Checks the limit at a single gateway, using the time of admission rather than the time of the response. */
 export const gateKeeps = (bound: RateLimitOptions<LimiterState<unknown>>['bound']): readonly Check[] =>
   rateLimitInvariants<LimiterState<unknown>>({
     counts: ({ admitted }) => ({ admitted }),
     bound,
     roles: ['limiter'],
-  }).filter(({ name }) => name === GATE_KEEPS);
+  }).filter((check) => isNamed(check, GATE_KEEPS));
 
 export const GATE_KEEPS = 'no more than the limit is admitted';
 
@@ -134,9 +152,9 @@ const refused = (view: RunView, gateways: readonly NodeRef[]): number =>
   gateways.reduce((sum, { id }) => sum + view.metrics.counter(id, 'limited').value, 0);
 
 /**
- * Whoever is the only one comes back. A limiter's second is a second of its own clock: nobody claims that it holds while that
- * clock runs fast (a store's, where it decides). The service is not slowed: several such faults together make one request
- * last until after the end, and goodput is then not the limiter's to bring back.
+ * Unreplicated nodes must restart. Limiters and the counter store get no clock faults, because they measure a second by
+ * their own clocks. The service is not slowed, because several slowdowns together can make one request outlast the run,
+ * and the limiter cannot restore goodput then.
  */
 const ON_TIME = COMES_BACK.filter((family) => family !== 'clock');
 const NOT_SLOWED = COMES_BACK.filter((family) => family !== 'slow');

@@ -1,4 +1,7 @@
-/** A channel on which things are posted, two gateways, and devices that want to hear of everything at once. What differs is how they listen, and how they come back. */
+/**
+ * A message channel, two gateways, and devices that must receive every message promptly. Variants differ in how devices
+ * listen and how they reconnect.
+ */
 import { fixedBackoff, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -27,20 +30,26 @@ export interface LiveChannel {
 export interface LiveChannelOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Messages a second. */
+  /** The number of messages per second. */
   readonly rate: number;
   readonly devices: number;
   readonly device: Omit<DeviceOptions, 'channel' | 'gateways'>;
   readonly gateway?: Omit<PushGatewayOptions, 'feed'>;
-  /** The last message is posted so long before the end. */
+  /** How long before the end of the run the last message is posted. */
   readonly quiet: Duration;
-  /** `directory` hears from the gateways who is connected where. Default: there is none. */
+  /**
+   * Options for `directory`, to which the gateways report their connections.
+   * @defaultValue No directory.
+   */
   readonly directory?: ConnectionDirectoryOptions;
-  /** Every other device hangs up so long after its boot. Default: nobody does. */
+  /**
+   * The time after startup at which every second device disconnects.
+   * @defaultValue Never.
+   */
   readonly leaveAfter?: Duration;
 }
 
-/** Places `feed`, the gateways g1 and g2, devices d1…, and `author`. */
+/** Adds `feed`, the gateways g1 and g2, devices d1… and `author`. */
 export function liveChannel({ world, duration, rate, quiet, ...options }: LiveChannelOptions): LiveChannel {
   world.links({ transport: 'stream' });
   const feed = world.node('feed', { actor: messageFeed() });
@@ -70,15 +79,15 @@ export function liveChannel({ world, duration, rate, quiet, ...options }: LiveCh
   return { devices, gateways };
 }
 
-/** As the check is called. */
-export const HEARD_BY_ALL = 'every device hears each message once, in one order';
+/** The title of the delivery check. */
+export const HEARD_BY_ALL = 'every device receives each message once, in order';
 
 export const heardByAll = ({ devices }: LiveChannel): Check => {
   const base = { check: HEARD_BY_ALL, kind: 'history' } as const;
   return {
     name: HEARD_BY_ALL,
     kind: 'history',
-    promise: 'what was posted is heard on every device, once, and in the same order',
+    promise: 'every device receives each posted message exactly once, and all in the same order',
     begin: (view) => ({
       finish() {
         const posted = view.operations.filter(({ f, outcome }) => f === 'do' && outcome === 'ok');
@@ -88,23 +97,23 @@ export const heardByAll = ({ devices }: LiveChannel): Check => {
         });
         const [first] = ears;
         if (first === undefined || posted.length === 0)
-          return { ...base, status: 'undecided', message: 'nothing was posted, or nobody is there to have heard it' };
+          return { ...base, status: 'undecided', message: 'no message was posted, or no device is up' };
         for (const { id, heard } of ears) {
           const known = new Set(heard);
           const missed = posted.find(({ input }) => !known.has(String(input)));
           const sentence =
             missed !== undefined
-              ? `${id} has never heard ${String(missed.input)}`
+              ? `${id} never received ${String(missed.input)}`
               : known.size < heard.length
-                ? `${id} has heard something twice`
+                ? `${id} received a message twice`
                 : heard.some((message, i) => message !== first.heard[i])
-                  ? `${id} has heard things in another order than ${first.id}`
+                  ? `${id} received messages in a different order than ${first.id}`
                   : undefined;
           if (sentence === undefined) continue;
           const operations = missed === undefined ? [] : [missed.id];
           return { ...base, status: 'violated', message: sentence, witness: { sentence, at: view.end, operations } };
         }
-        return { ...base, status: 'held', message: `${posted.length} messages, heard by ${ears.length} devices` };
+        return { ...base, status: 'held', message: `${ears.length} devices received all ${posted.length} messages` };
       },
     }),
   };
@@ -112,7 +121,7 @@ export const heardByAll = ({ devices }: LiveChannel): Check => {
 
 export const somebodyHears = ({ devices }: LiveChannel): Check =>
   sometimes(
-    'a message is heard',
+    'a message is received',
     ({ metrics }) => devices.some(({ id }) => metrics.counter(id, 'messages').value > 0),
     {
       roles: ['device'],

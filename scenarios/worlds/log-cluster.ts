@@ -1,4 +1,4 @@
-/** A partitioned, replicated log with two subscribing groups; what a message needs to be acknowledged differs between the scenarios. */
+/** A partitioned, replicated log with two consumer groups. Variants differ in when a message is acknowledged. */
 import {
   consumerGroupInvariants,
   crash,
@@ -50,24 +50,36 @@ export interface LogCluster {
   readonly coordinator: NodeRef<GroupCoordinatorProtocol>;
   readonly partitions: readonly string[];
   readonly producers: readonly NodeRef[];
-  /** Consumers by group. */
+  /** The consumers, by group. */
   readonly groups: Readonly<Record<string, readonly NodeRef[]>>;
 }
 
 export interface LogClusterOptions {
   readonly world: WorldBuilder;
-  /** Default `all`. */
+  /**
+   * The acknowledgements that producers wait for.
+   * @defaultValue `'all'`
+   */
   readonly acks?: Acks;
-  /** Default 2 of the three copies. */
+  /**
+   * The minimum number of in-sync replicas, out of three.
+   * @defaultValue `2`
+   */
   readonly minInSync?: number;
-  /** Default false. */
+  /**
+   * Whether a replica that is not in sync may be elected leader.
+   * @defaultValue `false`
+   */
   readonly uncleanElection?: boolean;
   readonly duration: Micros;
-  /** Messages a second, of both producers together. Default 40. */
+  /**
+   * The total number of messages per second from both producers.
+   * @defaultValue `40`
+   */
   readonly rate?: number;
-  /** Of further topics, that nobody writes to by himself. */
+  /** The partitions of additional topics, which the producers do not write to. */
   readonly otherPartitions?: readonly string[];
-  /** Consumers by group, and how they consume. */
+  /** The number of consumers and their options, by group. */
   readonly groups: Readonly<Record<string, { readonly consumers: number } & Partial<LogConsumerOptions>>>;
 }
 
@@ -75,8 +87,8 @@ const TOPIC = 'orders';
 const PARTITIONS = 2;
 
 /**
- * Places `controller`, brokers b1, b2, b3, `coordinator`, producers p1 and p2, and the consumers of each group, named after it: billing1, …
- * Producers stop five seconds before the end.
+ * Adds `controller`, brokers b1…b3, `coordinator`, producers p1 and p2, and consumers named after their group, such as
+ * billing1. Producers stop five seconds before the end.
  */
 export function logCluster({
   world,
@@ -106,7 +118,7 @@ export function logCluster({
     every: exponential({ mean: Math.round(s(2) / rate) }),
     until: duration - s(5),
     deadline: '1s',
-    // With the last try it is over a second before the end.
+    // Even the last attempt finishes one second before the end.
     deliveryTimeout: '3s',
   });
   const producers = world.refs<Nothing>('p', 2);
@@ -121,8 +133,8 @@ export function logCluster({
 }
 
 /**
- * First b1, with a producer, is cut off from everybody; then b2, by now the leader, from the other brokers only, and crashes before it
- * can give them what it has. One subscriber is away meanwhile.
+ * First isolates b1 together with a producer. Then partitions b2, the new leader, from the other brokers only, and
+ * crashes it before it can replicate its messages. One consumer is paused meanwhile.
  */
 export function leaderFaults({ brokers, producers, groups }: LogCluster): Fault[] {
   const [b1, b2, b3] = brokers;
@@ -137,7 +149,10 @@ export function leaderFaults({ brokers, producers, groups }: LogCluster): Fault[
   ];
 }
 
-/** What the log still holds for a group: the leader's records from the group's committed offsets on. */
+/**
+ * Returns the messages that the log still holds for a group: the leaders' records from the group's committed offsets
+ * onwards.
+ */
 function heldFor(view: RunView, cluster: LogCluster, group: string): QueueContents | undefined {
   const coordinator = view.state<GroupCoordinatorState>(cluster.coordinator);
   if (coordinator === undefined) return undefined;
@@ -153,9 +168,9 @@ function heldFor(view: RunView, cluster: LogCluster, group: string): QueueConten
 
 const [BILLING, AUDIT] = ['billing', 'audit'] as const;
 const LOST = 'no acknowledged message is lost';
-const EVERY = 'the other subscriber sees every message too';
+const EVERY = 'the audit group receives every message';
 
-/** What every such scenario promises, and what must have happened for the run to show anything. */
+/** Returns the guarantees of the log, and the `sometimes` checks that show that the run exercised them. */
 export function logClusterChecks(cluster: LogCluster): readonly Check[] {
   const { groups } = cluster;
   return [
@@ -166,7 +181,7 @@ export function logClusterChecks(cluster: LogCluster): readonly Check[] {
     messageOrder({
       subscriber: BILLING,
       lane: ({ client, key }) => `${client} ${key}`,
-      name: 'a partition keeps the order',
+      name: 'a partition preserves message order',
     }),
     ...cluster.partitions.flatMap((partition) => replicaChecks(cluster, partition)),
     ...Object.entries(groups).flatMap(([group, nodes]) =>
@@ -182,10 +197,10 @@ export function logClusterChecks(cluster: LogCluster): readonly Check[] {
   ];
 }
 
-/** For those that are about leaders. */
+/** Checks that a leader election took place. */
 export const anotherLeader = (cluster: LogCluster): Check =>
   sometimes(
-    'another leader',
+    'a new leader is elected',
     (view) =>
       cluster.partitions.some((one) => (leadingReplica(view, cluster.brokers, one)?.metadata?.leaderEpoch ?? 0) > 1),
     {
@@ -193,7 +208,7 @@ export const anotherLeader = (cluster: LogCluster): Check =>
     },
   );
 
-/** That no replica of a partition loses what was acknowledged. */
+/** Checks that no replica of a partition loses acknowledged messages. */
 export function replicaChecks({ brokers }: LogCluster, partition: string): readonly Check[] {
   return primaryBackupInvariants<LogBrokerState>({
     view: (state) => asReplica(state, partition),
@@ -202,7 +217,7 @@ export function replicaChecks({ brokers }: LogCluster, partition: string): reado
   });
 }
 
-/** A restarted broker has no part in the partition until the controller has told it of one. */
+/** Returns a broker's view of a partition. A restarted broker has none until the controller assigns it a role. */
 function asReplica({ replicas }: LogBrokerState, partition: string): PrimaryBackupView | undefined {
   const replica = replicas[partition];
   if (replica === undefined || replica.metadata === null) return undefined;
@@ -230,20 +245,22 @@ const limits: NemesisLimits = {
   roles: {
     controller: COMES_BACK,
     coordinator: COMES_BACK,
-    // A leader that answers one request in ten is alive as long as its heartbeats get through: a gray failure that the log does not see.
+    // Brokers get no load faults. A leader that serves one request in ten stays leader while its heartbeats arrive,
+    // which is a gray failure that the log cannot detect.
     broker: COMES_BACK.filter((family) => family !== 'load'),
     consumer: COMES_BACK,
     auditor: COMES_BACK,
-    // Producers stop by their own clocks. One whose clock stands still publishes to the end, when messages are always on their way.
+    // Producers stop by their own clocks. With a frozen clock, one would publish until the end and leave messages in
+    // flight.
     producer: COMES_BACK.filter((family) => family !== 'clock'),
   },
-  // Goodput is judged from three seconds later on, for the two that producers still have.
+  // Goodput is measured from three seconds after the last fault, during the producers' remaining two seconds.
   quietAfter: s(10),
 };
 
 /**
- * What has to heal before progress is demanded of clients: Kafka's talk to leaders, or read from a follower at its pace, and a leader that clients alone
- * cannot reach is not deposed.
+ * The faults that must heal before liveness is required. Kafka clients talk to leaders, or read from a follower at its
+ * pace, and a leader is not replaced if only clients cannot reach it.
  */
 export const CUTS_OFF_CLIENTS: NonNullable<NemesisLimits['mustHeal']> = [
   'clog',

@@ -1,4 +1,7 @@
-/** Ten people who look through each other's profiles. What differs is who decides that two have found each other, and whom phones believe. */
+/**
+ * Ten users of a dating app swipe through each other's profiles. Variants differ in how a match is detected, and in
+ * which read model phones trust.
+ */
 import { crash, eachHasOne, linkDelay, ms, partition, s, sometimes, uniform } from '../../sim/index.ts';
 import type { Check, Fault, Micros, Operation, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -22,11 +25,11 @@ const LIMIT = 2;
 export interface MatchGroupOptions extends Pick<MatchingOptions, 'decides' | 'remembers'>, Pick<SwiperOptions, 'asks'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Share of profiles that are liked. */
+  /** The fraction of profiles that a user likes. */
   readonly likes: number;
 }
 
-/** Swipes end so long before the run that both hear of each match. */
+/** Swipes stop this long before the end of the run, so that both users can be notified of every match. */
 const LAST_SWIPE = s(5);
 
 export function matchGroup({ world, duration, likes, asks = 'own-swipes', ...own }: MatchGroupOptions): Matching {
@@ -35,10 +38,10 @@ export function matchGroup({ world, duration, likes, asks = 'own-swipes', ...own
   return matching(world, { people: PEOPLE, phone, limit: LIMIT, ...own });
 }
 
-export const BOTH_SEE = 'both see a match once';
-export const NOT_TWICE = 'nobody is shown a profile twice';
+export const BOTH_SEE = 'both users see a match exactly once';
+export const NOT_TWICE = 'no user is shown a profile twice';
 
-/** Pairs who have liked each other at the same time, whoever has noticed. */
+/** Returns the pairs of users who liked each other at the same time, whether or not the system noticed. */
 function mutual(view: RunView, { pairs }: Matching): readonly string[] | undefined {
   const likes = new Map<string, Set<string>>();
   const found = new Set<string>();
@@ -53,7 +56,7 @@ function mutual(view: RunView, { pairs }: Matching): readonly string[] | undefin
   return view.state(pairs) === undefined ? undefined : [...found];
 }
 
-/** First messages of chats, on everybody's phone. */
+/** Returns the match announcements (the first message of each chat) on all phones. */
 function announced(view: RunView, { talks }: Matching): readonly string[] | undefined {
   const store = view.state<EventStoreState>(talks.store);
   return (
@@ -84,7 +87,7 @@ export const matchChecks = (built: Matching): readonly Check[] => [
     causes: (view) => mutual(view, built)?.flatMap((pair) => pair.split('+').map((user) => `${pair} for ${user}`)),
     effects: (view) => announced(view, built),
   }),
-  atEnd(NOT_TWICE, 'each profile was shown once to each', (view) => {
+  atEnd(NOT_TWICE, 'each user is shown each profile at most once', (view) => {
     for (const [user, swipes] of swipesOf(view)) {
       const seen = new Map<string, number>();
       for (const { id, key = '' } of swipes) {
@@ -93,22 +96,22 @@ export const matchChecks = (built: Matching): readonly Check[] => [
         seen.set(key, id);
       }
     }
-    return view.operations.length === 0 ? 'nothing to judge' : undefined;
+    return view.operations.length === 0 ? 'nothing to check' : undefined;
   }),
-  atEnd('nobody swipes more often than he may', `no more than ${LIMIT} swipes of anybody in a second`, (view) => {
+  atEnd('no user exceeds the swipe limit', `no user makes more than ${LIMIT} swipes in a second`, (view) => {
     for (const [user, swipes] of swipesOf(view)) {
       const done = swipes.filter(({ outcome }) => outcome === 'ok');
       const late = done.find((last, i) => last.completedAt - (done[i - LIMIT]?.invokedAt ?? -Infinity) < s(1));
-      if (late !== undefined) return { sentence: `${user} has swiped too often`, operations: [late.id] };
+      if (late !== undefined) return { sentence: `${user} exceeded the swipe limit`, operations: [late.id] };
     }
-    return view.operations.length === 0 ? 'nothing to judge' : undefined;
+    return view.operations.length === 0 ? 'nothing to check' : undefined;
   }),
-  sometimes('somebody likes somebody', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
+  sometimes('a swipe succeeds', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
     roles: ['phone'],
   }),
 ];
 
-/** It takes long to decide, and whoever announces matches dies while he is cut off from the chats. */
+/** Delays match decisions, and crashes the announcing service while it is partitioned from the chats. */
 export const decisionsTakeLong = ({ pairs }: Matching): readonly Fault[] => [
   ...['swipes1', 'swipes2'].map((from) =>
     linkDelay({ from, to: pairs, at: s(2), for: s(5), extra: { kind: 'constant', value: ms(180) } }),
@@ -124,7 +127,10 @@ const ALONE = [
   ...PEOPLE.map((name) => `${name}1`),
 ];
 
-/** Each service stands alone, and what is on its disk is all that there is. A limiter whose clock runs fast admits more. */
+/**
+ * No service is replicated, so each must restart with its disk. The limiter gets no clock faults, because a fast clock
+ * admits more.
+ */
 export const matchNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: {

@@ -1,4 +1,4 @@
-/** Two applications that send numbered messages to a third; what differs is the transport. */
+/** Two applications send numbered messages to a third. Variants differ in the transport. */
 import {
   crash,
   duplicate,
@@ -38,7 +38,7 @@ export interface MessagePipeOptions {
   readonly duration: Micros;
 }
 
-/** Places `r` and the senders s1 and s2. */
+/** Adds the receiver `r` and the senders s1 and s2. */
 export function messagePipe({ world, transport, duration }: MessagePipeOptions): MessagePipe {
   const stream = { initialTimeout: ms(300), minTimeout: ms(50), maxTimeout: s(1), retries: 6, window: 64 };
   const receiver: MessageRef = world.node('r', { actor: messageReceiver({ stream }) });
@@ -48,7 +48,7 @@ export function messagePipe({ world, transport, duration }: MessagePipeOptions):
   return { receiver, senders };
 }
 
-/** For a while messages are lost, doubled and turned around; later the receiver crashes and comes back. */
+/** Drops, duplicates and reorders messages for a while, and later restarts the receiver. */
 export function messagePipeFaults({ receiver, senders }: MessagePipe, faultFor: Micros): Fault[] {
   const at = { at: s(2), for: faultFor, from: '*', to: '*' } as const;
   return [
@@ -59,7 +59,7 @@ export function messagePipeFaults({ receiver, senders }: MessagePipe, faultFor: 
   ];
 }
 
-/** `s1/1234/7`: of one session messages keep their order. */
+/** Returns the session of a message, such as `s1/1234` for `s1/1234/7`. Order is guaranteed within a session. */
 const sessionOf = ({ input }: Operation): string => String(input).replace(/\/\d+$/, '');
 
 export function messagePipeChecks({ receiver }: MessagePipe): readonly Check[] {
@@ -67,10 +67,10 @@ export function messagePipeChecks({ receiver }: MessagePipe): readonly Check[] {
   const state = (view: RunView): MessageReceiverState | undefined => view.state<MessageReceiverState>(receiver);
   return [
     always(
-      'messages come in order, without gap or duplicate',
+      'messages arrive in order, without gaps or duplicates',
       (view) => {
         const { gaps = 0, stale = 0 } = state(view) ?? {};
-        return gaps + stale === 0 || `${gaps} gaps, ${stale} messages that are doubled or came late`;
+        return gaps + stale === 0 || `${gaps} gaps, ${stale} duplicate or late messages`;
       },
       { roles },
     ),
@@ -80,7 +80,7 @@ export function messagePipeChecks({ receiver }: MessagePipe): readonly Check[] {
   ];
 }
 
-/** A message has been processed after the faults. */
+/** Returns whether a message was processed after the faults healed. */
 const isFresh = (view: RunView): boolean => {
   const last = view.operations.findLast(({ f }) => f === 'process');
   return last !== undefined && last.invokedAt > (view.healedAt ?? 0);
@@ -92,5 +92,5 @@ const limits: NemesisLimits = {
   quietAfter: s(5),
 };
 
-/** A narrow link is left out: what has been queued for it arrives long after the end. */
+/** Bandwidth limits are excluded, because their backlog would arrive long after the end of the run. */
 export const messagePipeNemesis = { profiles: ALL_THAT_HEALS, limits };

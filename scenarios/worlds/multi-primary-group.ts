@@ -1,7 +1,7 @@
 /**
- * Shops with a node of a multi-primary store in each, as several scenarios ask about it; only the conflict policy differs. Clients add
- * to shopping baskets and take out again, and count visitors, each at the node beside it and at no other: a removal takes out what its
- * node has seen, and another node may not have seen yet what the client has read.
+ * Shops that each run one node of a multi-primary store. Variants differ only in the conflict resolution policy.
+ * Clients add items to baskets, remove them and count visitors. Each client uses only its local node, because a removal
+ * applies to what that node has seen, and another node may not yet have what the client has read.
  */
 import {
   always,
@@ -40,18 +40,18 @@ import {
 import { acknowledged } from './acknowledged.ts';
 import { ALL_THAT_HEALS, STAYS_UP } from './claims.ts';
 
-export const BASKET_EDITS_SURVIVE = 'every acknowledged edit of a basket is in it';
+export const BASKET_EDITS_SURVIVE = 'every acknowledged basket edit survives';
 export const VISITORS_COUNTED = 'every acknowledged visitor is counted';
 
 export const multiPrimaryParams = {
-  nodes: count(3, { min: 2, max: 7, doc: 'nodes, each with a client beside it' }),
+  nodes: count(3, { min: 2, max: 7, doc: 'number of nodes, each with one client' }),
   topology: choice<'mesh' | 'ring'>(
     'mesh',
     ['mesh', 'ring'],
-    'a node sends what it accepts to all, or to the next one',
+    'a node replicates its writes to all others (mesh) or to the next one (ring)',
   ),
-  faultFor: span('3s', 'how long the first node is cut off'),
-  behind: span('1s', 'by how much its clock is behind meanwhile'),
+  faultFor: span('3s', 'how long the first node is isolated'),
+  behind: span('1s', 'how far its clock is behind during that time'),
 };
 
 export interface MultiPrimaryGroup {
@@ -62,19 +62,19 @@ export interface MultiPrimaryGroup {
 
 export interface MultiPrimaryGroupOptions extends Pick<MultiPrimaryOptions, 'topology' | 'fsync'> {
   readonly world: WorldBuilder;
-  /** Brings together the edits of a basket. */
+  /** The conflict policy for baskets. */
   readonly baskets: ConflictPolicy;
-  /** And those of the number of visitors. */
+  /** The conflict policy for the visitor counter. */
   readonly visitors: ConflictPolicy;
   readonly nodes: number;
-  /** Length of the run; clients stop three seconds before it ends. */
+  /** The length of the run. Clients stop three seconds before it ends. */
   readonly duration: Micros;
 }
 
 const VISITORS = 'visitors';
 const BASKETS = ['basket-1', 'basket-2'];
 
-/** Nodes n1, n2, … and beside each a client of it, c1, c2, … */
+/** Adds nodes n1… and one client for each, c1…. */
 export function multiPrimaryGroup(options: MultiPrimaryGroupOptions): MultiPrimaryGroup {
   const { world, baskets, visitors, nodes: size, topology = 'mesh', fsync = 'always', duration } = options;
   const policyOf = (key: string): ConflictPolicy => (key === VISITORS ? visitors : baskets);
@@ -93,7 +93,9 @@ export function multiPrimaryGroup(options: MultiPrimaryGroupOptions): MultiPrima
   return { nodes, clients, policyOf };
 }
 
-/** One more visitor, or a new thing in the basket, or something out of the basket that was read last. */
+/**
+ * Generates the next edit: count a visitor, add a new item to a basket, or remove an item that was last read from it.
+ */
 function nextEdit(key: string, value: string, known: StoredValue | null, { random }: KvClientContext): Change {
   if (key === VISITORS) return { f: 'increment', key, by: 1 };
   const removes = random.chance(0.4);
@@ -101,13 +103,13 @@ function nextEdit(key: string, value: string, known: StoredValue | null, { rando
   return { f: 'remove', key, value: random.pick(known) };
 }
 
-/** Clients whose clocks stand still would go on to the very end, when nothing has come to rest. */
+/** Clients get no clock faults: with a frozen clock they would write until the end, leaving no time to converge. */
 export const multiPrimaryNemesis = {
   profiles: ALL_THAT_HEALS,
   limits: { roles: { client: STAYS_UP } },
 } as const;
 
-/** The first node and its client are cut off, and the node's clock is behind. */
+/** Isolates the first node and its client, and sets the node's clock back. */
 export const cutOffAndBehind = (
   { nodes, clients }: MultiPrimaryGroup,
   window: { readonly at: Micros; readonly for: Micros },
@@ -158,25 +160,27 @@ export function multiPrimaryGroupChecks(group: MultiPrimaryGroup): readonly Chec
       const [first] = states(view, group);
       return first === undefined ? undefined : Number(valueOf(first.state, VISITORS) ?? 0);
     }),
-    always('no change comes round to its origin', (view) => !group.nodes.some((node) => returned(view, node)), {
+    always('no change is replicated back to its origin', (view) => !group.nodes.some((node) => returned(view, node)), {
       roles: group.nodes.map(({ id }) => `shop ${id}`),
     }),
-    sometimes('something is put into a basket', (view) => acknowledged(view, 'add'), { roles: ['client'] }),
-    sometimes('something is taken out of a basket', (view) => acknowledged(view, 'remove'), { roles: ['client'] }),
+    sometimes('an item is added to a basket', (view) => acknowledged(view, 'add'), { roles: ['client'] }),
+    sometimes('an item is removed from a basket', (view) => acknowledged(view, 'remove'), { roles: ['client'] }),
     sometimes('a visitor is counted', (view) => acknowledged(view, 'increment'), { roles: ['client'] }),
   ];
 }
 
-/** The number at the end is what was acknowledged, and of what is indeterminate any part. */
+/**
+ * Checks that the final count includes all acknowledged increments, plus any number of those with an unknown outcome.
+ */
 const visitorsCounted = (total: (view: RunView) => number | undefined): Check => ({
   name: VISITORS_COUNTED,
   kind: 'history',
-  promise: 'the number of visitors is all that were acknowledged, and perhaps some of unknown outcome',
+  promise: 'the visitor count includes every acknowledged increment, and possibly some with an unknown outcome',
   begin: (view) => ({
     finish(): Verdict {
       const base = { check: VISITORS_COUNTED, kind: 'history' } as const;
       const found = total(view);
-      if (found === undefined) return { ...base, status: 'undecided', message: 'no node was left to say the number' };
+      if (found === undefined) return { ...base, status: 'undecided', message: 'no node is up to report the count' };
       const counts = view.operations.filter(({ f }) => f === 'increment');
       const number = (counted: (op: Operation) => boolean): number => counts.filter(counted).length;
       const sure = number(({ outcome }) => outcome === 'ok');

@@ -1,6 +1,6 @@
 /**
- * Clients at two near caches in front of one shared cache and its database. Only how the near caches learn what they must drop
- * differs between the scenarios.
+ * Clients use two near caches in front of one shared cache and its database. Variants differ only in how the near
+ * caches learn of invalidations.
  */
 import {
   boundedStaleness,
@@ -44,10 +44,10 @@ export interface NearCaches {
 export interface NearCachesOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Operations a second, of all clients together. */
+  /** The total number of operations per second. */
   readonly rate: number;
   readonly coherence: NonNullable<NearCacheOptions<unknown>['coherence']>;
-  /** With `synced`: for how long a near cache trusts what it holds. */
+  /** With `synced`, how long a near cache trusts its entries after a successful poll. */
   readonly trust?: Micros;
 }
 
@@ -55,11 +55,11 @@ const CLIENTS = 4;
 const KEYS = 20;
 const CAPACITY = 100;
 
-/** Places `database`, `shared`, near caches n1 and n2, and clients c1… that keep to one of them each. */
+/** Adds `database`, `shared`, near caches n1 and n2, and clients c1… that each use one near cache. */
 export function nearCaches({ world, duration, rate, coherence, trust }: NearCachesOptions): NearCaches {
   const near = world.refs<NearCacheProtocol>('n', 2);
   const shared = world.ref<CacheProtocol>('shared');
-  // Connections, except for what the shared cache sends: telling everybody is a matter of datagrams.
+  // Links are streams, except that the shared cache broadcasts to the near caches by datagram.
   const pairs = near.map((to) => ({ from: shared, to, transport: 'datagram' as const }));
   world.links({ transport: 'stream', pairs });
   const database = world.node<KvStoreState, KvProtocol>('database', { actor: kvStore({ role: 'database' }) });
@@ -80,7 +80,8 @@ export function nearCaches({ world, duration, rate, coherence, trust }: NearCach
     ...(trust === undefined ? {} : { trust }),
   });
   for (const ref of near) world.node<NearCacheState<KeyOrder>, NearCacheProtocol>(ref, { actor });
-  // Each two clients keep to one near cache; n1's only read, so that nothing but messages tells it what is old.
+  // Each near cache has two clients. Those of n1 only read, so only invalidation messages tell it that an entry is
+  // stale.
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   for (const [i, ref] of clients.entries()) {
     const reads = i < CLIENTS / 2;
@@ -96,7 +97,7 @@ export function nearCaches({ world, duration, rate, coherence, trust }: NearCach
   return { clients, near, shared, database };
 }
 
-/** What the shared cache sends to n1 is lost for two seconds. */
+/** Drops all messages from the shared cache to n1 for two seconds. */
 export function lostInvalidations({ near: [n1], shared }: NearCaches): Fault[] {
   return n1 === undefined ? [] : [partitionOneWay({ at: s(3), for: s(2), from: [shared], to: [n1] })];
 }
@@ -107,13 +108,13 @@ export const nearCacheChecks = ({ near }: NearCaches): readonly Check[] => [
   boundedStaleness({ within: STALE_FOR }),
   ...cacheChecks('near-cache', CAPACITY),
   sometimes(
-    'a near cache drops what it is told to',
+    'a near cache invalidates an entry',
     (view) => near.some(({ id }) => view.metrics.counter(id, 'invalidated').value > 0),
     { roles: ['near-cache'] },
   ),
 ];
 
-/** The bound is in time of the near cache's own clock: nothing is claimed for one that runs slow. */
+/** Near caches get no clock faults, because they measure the staleness bound by their own clocks. */
 const ON_TIME = COMES_BACK.filter((family) => family !== 'clock');
 const limits: NemesisLimits = {
   roles: { database: COMES_BACK, 'shared-cache': COMES_BACK, 'near-cache': ON_TIME },

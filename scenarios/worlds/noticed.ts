@@ -1,15 +1,15 @@
-/** Whether somebody is woken while customers get no answers. */
+/** A check that an alert fires while customers get no responses. */
 import { ms, s, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
 
-/** How long customers wait for an answer. */
+/** The customers' request timeout. */
 export const PATIENCE = ms(300);
-/** Nobody calls less than this an outage. */
+/** The shortest gap in responses that counts as an outage. */
 const OUTAGE = s(2);
 const WITHIN = s(2);
 
-export const NOTICED = 'somebody is woken within two seconds of an outage';
+export const NOTICED = 'an alert fires within 2 s of an outage';
 
-/** What monitors remember. */
+/** The alert history in a monitor's state. */
 interface Telling {
   readonly told: readonly { readonly at: number; readonly name: string; readonly isFiring: boolean }[];
 }
@@ -19,7 +19,7 @@ interface Stretch {
   readonly to: number;
 }
 
-/** When customers asked and nobody was answered. */
+/** Returns the periods in which customers sent requests and none succeeded. */
 function outagesOf({ operations, now }: Pick<RunView, 'operations' | 'now'>): Stretch[] {
   const answered = operations.flatMap(({ outcome, completedAt }) => (outcome === 'ok' ? [completedAt] : []));
   const asked = operations.map(({ invokedAt }) => invokedAt);
@@ -27,17 +27,17 @@ function outagesOf({ operations, now }: Pick<RunView, 'operations' | 'now'>): St
   return marks.flatMap((to, i) => {
     const from = marks[i - 1] ?? to;
     if (to - from < OUTAGE) return [];
-    // From the first question that was left without an answer.
+    // The outage starts with the first request that got no response.
     const first = asked.find((instant) => instant > from);
     return first === undefined || to - first < OUTAGE ? [] : [{ from: first, to }];
   });
 }
 
-/** `watch`: a monitor of any kind. */
+/** Creates the check. `watch` may be any kind of monitor. */
 export const noticed = (watch: NodeRef): Check => ({
   name: NOTICED,
   kind: 'history',
-  promise: 'an alert fires while customers get no answers',
+  promise: 'an alert fires while customers get no responses',
   begin: (view) => ({
     finish() {
       const common = { check: NOTICED, kind: 'history' } as const;
@@ -52,9 +52,9 @@ export const noticed = (watch: NodeRef): Check => ({
       };
       const missed = outages.find((outage) => !isNoticed(outage));
       if (missed === undefined)
-        return { ...common, status: 'held', message: `${outages.length} outages, each with its alert` };
+        return { ...common, status: 'held', message: `${outages.length} outages, each with an alert` };
       const length = ((missed.to - missed.from) / s(1)).toFixed(1);
-      const message = `customers got no answer for ${length} s from ${(missed.from / s(1)).toFixed(1)} s on, and nobody was woken`;
+      const message = `customers got no response for ${length} s from ${(missed.from / s(1)).toFixed(1)} s, and no alert fired`;
       return {
         ...common,
         status: 'violated',

@@ -1,4 +1,4 @@
-/** Clients who read and write through a store on one machine, whose storage engine is all there is between them and the disk. */
+/** Clients read and write a single-node store, so only its storage engine protects their data. */
 import {
   linearizable,
   register,
@@ -41,7 +41,7 @@ export interface OneDisk {
 export interface OneDiskOptions extends Pick<EngineStoreOptions<EngineState>, 'afterFailedSync' | 'fsync'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Operations a second, of all clients together. */
+  /** The total number of operations per second. */
   readonly rate: number;
   readonly engine: 'btree' | 'lsm';
   readonly keys: number;
@@ -50,13 +50,13 @@ export interface OneDiskOptions extends Pick<EngineStoreOptions<EngineState>, 'a
 
 const CLIENTS = 4;
 
-/** Small pages and tables, so that crashes fall into checkpoints, splits and merges. */
+/** Creates an engine with small pages and tables, so that crashes interrupt checkpoints, splits and compactions. */
 const engineFrom = ({ engine, protection = 'page-images' }: OneDiskOptions): StorageEngine<EngineState> =>
   (engine === 'btree'
     ? btree({ leafRows: 4, fanOut: 4, checkpointAfter: 5, protection })
     : lsm({ memoryRows: 20, gather: 2, ratio: 4 })) as unknown as StorageEngine<EngineState>;
 
-/** Places `store` and clients c1…. */
+/** Adds `store` and clients c1…. */
 export function oneDisk(options: OneDiskOptions): OneDisk {
   const { world, duration, rate, afterFailedSync = 'stop', fsync = 'group' } = options;
   return storeAndClients({
@@ -68,10 +68,10 @@ export function oneDisk(options: OneDiskOptions): OneDisk {
   });
 }
 
-/** What clients ask a store that also scans. */
+/** The client operations for a store that also supports scans. */
 export type ScannedOperations = Required<Pick<ClientOptions<KvProtocol & ScanProtocol>, 'operation' | 'outcome'>>;
 
-/** `kvOperations`, for a store that understands more. */
+/** Returns `kvOperations`, typed for a store that also supports scans. */
 export const keyedOperations = (options: KvOperationsOptions): ScannedOperations =>
   kvOperations(options) as unknown as ScannedOperations;
 
@@ -79,14 +79,14 @@ interface StoreAndClientsOptions extends Pick<OneDiskOptions, 'world' | 'duratio
   readonly store: EngineStoreOptions<EngineState>;
   readonly operations: ScannedOperations;
   readonly cpu?: CpuOptions;
-  /** One more client writes so many keys at first, each once, before the others come. */
+  /** The number of keys that an extra client preloads before the other clients start. */
   readonly loaded?: number;
 }
 
-/** The others come then. */
+/** The time at which the other clients start after a preload. */
 const LOADED = s(3);
 
-/** The same with any store and operations. */
+/** Like `oneDisk`, with any store and operations. */
 export function storeAndClients(options: StoreAndClientsOptions): OneDisk {
   const { world, duration, rate, operations, cpu, loaded } = options;
   world.links({ transport: 'stream' });
@@ -124,12 +124,12 @@ function loader(target: NodeRef<KvProtocol>, keys: number): Actor<ClientState, N
 
 export const oneDiskChecks = ({ store }: OneDisk): readonly Check[] => [
   linearizable(register()),
-  sometimes('a write has been answered', (view) => view.metrics.counter(store.id, 'syncs waited for').value > 0, {
+  sometimes('a write waits for fsync', (view) => view.metrics.counter(store.id, 'syncs waited for').value > 0, {
     roles: ['store'],
   }),
 ];
 
-/** There is one disk: its machine comes back with it. */
+/** The store has the only copy of the data, so it must restart with its disk. */
 const limits: NemesisLimits = { roles: { store: COMES_BACK }, families: OVER_CONNECTIONS, quietAfter: s(6) };
 
 export const oneDiskNemesis = { profiles: ALL_THAT_HEALS, limits };

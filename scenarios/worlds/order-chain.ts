@@ -1,6 +1,6 @@
 /**
- * Clients who wait for 300 ms, an interface, a service for orders, and a database that is asked for half of what it can do until it becomes four times as slow.
- * What differs between the scenarios is whether the servers know how long anybody waits.
+ * Clients with a 300 ms timeout call an API, which calls an order service, which calls a database. The database runs at
+ * 50 % utilisation until it becomes four times slower. Variants differ in whether deadlines are propagated.
  */
 import { exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
@@ -16,9 +16,9 @@ export interface OrderChain {
 export interface OrderChainOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
-  /** True: every request says how much time its caller has left, and the database does the newest first. */
+  /** Whether every request carries its caller's remaining time, and the database serves the newest request first. */
   readonly deadlines: boolean;
 }
 
@@ -46,9 +46,9 @@ export function orderChain({ world, duration, rate, deadlines }: OrderChainOptio
   return { clients, database: nodes.database[0] as NodeRef<ServiceProtocol> };
 }
 
-export const WORK_IS_WANTED = 'work is for those who still wait';
+export const WORK_IS_WANTED = 'little work is wasted on expired requests';
 
-/** Of what the database does, at most so much is for callers who have gone, as a share of all orders. */
+/** The largest fraction of all orders that the database may process after their clients have timed out. */
 const WASTED = 0.1;
 
 function workIsWanted({ clients, database }: OrderChain): Check {
@@ -58,7 +58,7 @@ function workIsWanted({ clients, database }: OrderChain): Check {
     const base = { check: WORK_IS_WANTED, kind: 'slo' } as const;
     const orders = total(view, 'offered');
     const wasted = view.metrics.counter(database.id, 'served').value - total(view, 'ok');
-    const message = `the database did ${wasted} of ${orders} orders for nobody`;
+    const message = `the database processed ${wasted} of ${orders} orders for clients that had timed out`;
     if (wasted <= WASTED * orders) return { ...base, status: 'held', message };
     const witness = { sentence: message, at: view.end, operations: [], facts: { wasted, orders } };
     return { ...base, status: 'violated', message, witness };
@@ -66,7 +66,7 @@ function workIsWanted({ clients, database }: OrderChain): Check {
   return {
     name: WORK_IS_WANTED,
     kind: 'slo',
-    promise: `at most ${100 * WASTED} % of the orders are worked on after their clients have given up`,
+    promise: `at most ${100 * WASTED} % of orders are processed after their clients have timed out`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
@@ -74,14 +74,15 @@ function workIsWanted({ clients, database }: OrderChain): Check {
 export const orderChainChecks = (built: OrderChain): readonly Check[] => [
   workIsWanted(built),
   sometimes(
-    'an order comes too late',
+    'an order times out',
     (view) => built.clients.some(({ id }) => view.metrics.counter(id, 'info').value > 0),
     { roles: ['client'] },
   ),
 ];
 
 /**
- * What the design claims: whatever makes the database slow, stops it, or asks more of it. An answer that is lost on its way was work too.
+ * The claim covers faults that slow, pause or overload the database. Network faults are excluded, because a lost
+ * response would count as wasted work.
  */
 const SLOWED = COMES_BACK.filter((family) => ['slow', 'pause', 'load'].includes(family));
 const limits: NemesisLimits = {

@@ -1,4 +1,7 @@
-/** Orders as sagas: charge the customer, redeem the voucher, reserve a piece, ship it. What differs is whether the orchestrator keeps a log. */
+/**
+ * Each order is a saga: charge the customer, redeem a voucher, reserve an item and ship it. Variants differ in whether
+ * the orchestrator keeps a log.
+ */
 import {
   crash,
   ms,
@@ -38,14 +41,14 @@ export interface OrderSaga {
 export interface OrderSagaOptions {
   readonly world: WorldBuilder;
   readonly log: 'durable' | 'none';
-  /** Orders a second. */
+  /** The number of orders per second. */
   readonly rate: number;
-  /** Pieces in stock: orders beyond it are refused, and what was done for them is undone. */
+  /** The number of items in stock. Further orders are rejected, and their completed steps are compensated. */
   readonly stock: number;
   readonly duration: Micros;
 }
 
-/** Step and service, in order. */
+/** The steps of the saga in order, each with its service. */
 const STEPS = [
   ['charge', 'payments'],
   ['redeem', 'vouchers'],
@@ -54,7 +57,9 @@ const STEPS = [
 ] as const;
 const CLIENTS = 2;
 
-/** Places `orders`, the four services 8 to 12 ms away, and two clients that stop three seconds before the end. */
+/**
+ * Adds `orders`, the four services with 8 to 12 ms of latency, and two clients that stop three seconds before the end.
+ */
 export function orderSaga({ world, log, rate, stock, duration }: OrderSagaOptions): OrderSaga {
   world.links({ latency: uniform(ms(8), ms(12)) });
   const steps = STEPS.map(([name, service]) => {
@@ -81,12 +86,15 @@ export function orderSaga({ world, log, rate, stock, duration }: OrderSagaOption
   return { orchestrator, services: steps.map(({ at }) => at), clients };
 }
 
-export const SAGAS_WHOLE = 'sagas are done or undone, whole and once';
+export const SAGAS_WHOLE = 'each saga completes or is fully compensated';
 
 const effectsOf = (view: RunView, services: readonly NodeRef[]): SagaEffect[] =>
   services.flatMap((ref) => view.state<SagaParticipantState>(ref)?.effects ?? []).toSorted((a, b) => a.at - b.at);
 
-/** Those that the orchestrator knows, and those that it has forgotten: if they are not done, nothing of them may be left. */
+/**
+ * Returns the sagas that the orchestrator knows and those that it has lost. A lost saga must be either complete or
+ * fully compensated.
+ */
 function sagasOf(view: RunView, { orchestrator, services }: OrderSaga): Saga[] {
   const steps = STEPS.map(([name]) => name);
   const known = view.state<SagaOrchestratorState>(orchestrator)?.sagas ?? new Map();
@@ -106,7 +114,7 @@ export const orderSagaChecks = (group: OrderSaga): readonly Check[] => [
     name: SAGAS_WHOLE,
   }),
   sometimes(
-    'an order is undone',
+    'an order is compensated',
     (view) =>
       (view.state<SagaParticipantState>(group.services[0] as NodeRef)?.effects ?? []).some(
         ({ kind }) => kind === 'undone',
@@ -118,7 +126,7 @@ export const orderSagaChecks = (group: OrderSaga): readonly Check[] => [
   }),
 ];
 
-/** The orchestrator loses power with orders under way, twice; and a service does in between. */
+/** Crashes the orchestrator twice with orders in progress, and the payment service in between. */
 export const orderSagaFaults = ({ orchestrator, services: [payments] }: OrderSaga): Fault[] =>
   payments === undefined
     ? []
@@ -129,8 +137,9 @@ export const orderSagaFaults = ({ orchestrator, services: [payments] }: OrderSag
       ];
 
 /**
- * Each comes back with its disk; one whose disk has failed to sync stays stopped until somebody restarts it. The check orders effects
- * by the clocks of the services, which are therefore left alone; and clients stop by theirs. Links queue without bound: what waits for a narrow one is late.
+ * Every node must restart with its disk. Disk faults are excluded, because a node stops after a failed fsync until it
+ * is restarted. Clock faults are excluded, because the check orders effects by the services' clocks and clients stop by
+ * theirs. Bandwidth limits are excluded, because links queue without bound.
  */
 const SPARED: readonly FaultFamily[] = ['disk', 'clock', 'bandwidth'];
 const hit = COMES_BACK.filter((family) => !SPARED.includes(family));

@@ -1,10 +1,10 @@
-/** One more service of a shop: it tells the customer's phone how far an order has come. */
+/** An additional shop service that notifies the customer's phone of an order's progress. */
 import { ms, type Check, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import { courier, eventsOf, reactor, retryUntilResponse } from '../../models/index.ts';
 import type { CourierState, EventStoreProtocol, EventStoreState, Reaction, StoredEvent } from '../../models/index.ts';
 import { atEnd } from './at-end.ts';
 
-/** Places `tracking` and `phones`, and returns the latter. */
+/** Adds `tracking` and `phones`, and returns `phones`. */
 export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProtocol>, inOrder: boolean): NodeRef {
   const phones = world.node('phones', { actor: courier({ role: 'phones' }) });
   const tell: Reaction = function* ({ id, stream: of }, ctx) {
@@ -16,19 +16,19 @@ export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProt
   return phones;
 }
 
-export const IN_ORDER = 'customers hear of the steps of an order in their order';
+export const IN_ORDER = 'order notifications arrive in order';
 
 export const toldInOrder = (store: NodeRef, phones: NodeRef): Check =>
   atEnd(IN_ORDER, 'no message about an order is older than the one before it', (view) => {
     const events = eventsOf(view.state<EventStoreState>(store));
     const sent = view.state<CourierState>(phones)?.sent;
-    if (events === undefined || sent === undefined) return 'nothing to judge';
+    if (events === undefined || sent === undefined) return 'nothing to check';
     const byId = new Map(events.map((event) => [event.id, event]));
     const last = new Map<string, StoredEvent>();
     for (const event of [...sent.keys()].flatMap((id) => byId.get(id) ?? [])) {
       const before = last.get(event.stream);
       if (before !== undefined && before.version > event.version)
-        return { sentence: `the customer of ${event.stream} heard "${event.type}" after "${before.type}"` };
+        return { sentence: `the customer of ${event.stream} received "${event.type}" after "${before.type}"` };
       last.set(event.stream, event);
     }
     return undefined;

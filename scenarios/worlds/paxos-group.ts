@@ -1,4 +1,4 @@
-/** A Multi-Paxos group with clients, as several scenarios ask about it; what differs is what its acceptors write down. */
+/** A Multi-Paxos group with clients. Variants differ in what the acceptors persist. */
 import {
   crash,
   exponential,
@@ -28,9 +28,9 @@ import {
 export interface PaxosGroup {
   readonly nodes: readonly NodeRef<MultiPaxosProtocol>[];
   readonly clients: readonly NodeRef[];
-  /** Acceptors that choose a value. */
+  /** The number of acceptors needed to choose a value. */
   readonly quorum: number;
-  /** Acceptors whose promises a proposer needs. */
+  /** The number of promises that a proposer needs. */
   readonly prepareQuorum: number;
 }
 
@@ -38,12 +38,12 @@ export interface PaxosGroupOptions {
   readonly world: WorldBuilder;
   readonly nodes: number;
   readonly clients: number;
-  /** Length of the run; clients begin at half a second, and stop half a second before it ends. */
+  /** The length of the run. Clients start at 500 ms and stop 500 ms before it ends. */
   readonly duration: Micros;
   readonly paxos?: Omit<MultiPaxosOptions, 'nodes'>;
 }
 
-/** Places servers n1, n2, …, and clients c1, c2, … that read, write, and compare and set three registers. */
+/** Adds servers n1… and clients c1… that read, write and compare-and-set three registers. */
 export function paxosGroup({ world, nodes: size, clients: count, duration, paxos }: PaxosGroupOptions): PaxosGroup {
   const nodes = world.refs<MultiPaxosProtocol>('n', size);
   const actor = multiPaxos({ nodes, snapshotEvery: 40, keepSlots: 10, ...paxos });
@@ -62,7 +62,7 @@ export function paxosGroup({ world, nodes: size, clients: count, duration, paxos
   return { nodes, clients, quorum: paxos?.acceptQuorum ?? majority, prepareQuorum: paxos?.prepareQuorum ?? majority };
 }
 
-/** What every such scenario promises, and what must have happened for the run to show anything. */
+/** Returns the guarantees of Paxos, and the `sometimes` checks that show that the run exercised them. */
 export function paxosGroupChecks({ nodes, quorum, prepareQuorum }: PaxosGroup): readonly Check[] {
   const roles = ['replica'];
   return [
@@ -74,7 +74,7 @@ export function paxosGroupChecks({ nodes, quorum, prepareQuorum }: PaxosGroup): 
       { roles: ['client'] },
     ),
     sometimes(
-      'a leader goes on where another has stopped',
+      "a new leader resumes its predecessor's log",
       (view) =>
         nodes.some((node) => {
           const state = view.state<MultiPaxosState>(node);
@@ -86,8 +86,8 @@ export function paxosGroupChecks({ nodes, quorum, prepareQuorum }: PaxosGroup): 
 }
 
 /**
- * The third server is away, so that the other two choose everything; then one of these is cut off, and at that moment the other one
- * loses power. When it is back, it alone stands between what was chosen and what the third would choose instead.
+ * Isolates the third server so that the other two choose every value. Then isolates one of those and crashes the other
+ * at the same moment. After its restart, only that server's disk can stop the third from choosing different values.
  */
 export function forgetfulAcceptorFaults({ nodes: [n1, n2, n3], clients }: PaxosGroup): Fault[] {
   if (n1 === undefined || n2 === undefined || n3 === undefined) return [];

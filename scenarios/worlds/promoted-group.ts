@@ -1,6 +1,6 @@
 /**
- * A primary with two replicas, of which the first in line is behind, and an operator who promotes one of them when the primary is
- * silent. When an update is acknowledged, and who is promoted, differ between the scenarios.
+ * A primary with two replicas, the first of which lags, and an operator that promotes a replica when the primary stops
+ * responding. Variants differ in when a write is acknowledged and which replica is promoted.
  */
 import {
   crash,
@@ -45,13 +45,13 @@ export interface PromotedGroup {
 export interface PromotedGroupOptions extends Pick<FailoverOperatorOptions, 'choose' | 'answers'> {
   readonly world: WorldBuilder;
   readonly replication: ReplicationMode;
-  /** What becomes of what the old primary alone has. */
+  /** What happens to the writes that only the old primary has. */
   readonly lostTail?: NonNullable<PrimaryReplicaOptions['lostTail']>;
-  /** Length of the run; clients stop two seconds before it ends. */
+  /** The length of the run. Clients stop two seconds before it ends. */
   readonly duration: Micros;
 }
 
-/** Nodes n1 … n3, clients c1 … c3, the operator o1. */
+/** Adds nodes n1…n3, clients c1…c3 and the operator o1. */
 export function promotedGroup(options: PromotedGroupOptions): PromotedGroup {
   const { world, replication, lostTail = 'cut', duration, ...choice } = options;
   const nodes = world.refs<ReplicaProtocol>('n', 3);
@@ -68,7 +68,7 @@ export function promotedGroup(options: PromotedGroupOptions): PromotedGroup {
   return { nodes, clients, operator: operator as NodeRef };
 }
 
-/** For a second n2 hears nothing from the primary, and then that one crashes. */
+/** Blocks messages from the primary to n2 for one second, then crashes the primary. */
 export function cutThenCrash(
   { nodes: [n1, n2] }: PromotedGroup,
   { at, for: length }: { readonly at: Micros; readonly for: Micros },
@@ -78,8 +78,9 @@ export function cutThenCrash(
 }
 
 /**
- * The operator stands alone: it comes to no harm of its own, but its links do. It sees whether somebody serves and not how well: a primary
- * behind links that stay narrow stays primary, and so does one that some client can never reach; that this client is served is not claimed.
+ * The operator is not replicated, so only its links get faults. It detects whether a primary responds, not how well. A
+ * primary keeps its role if its links are narrow or if one client cannot reach it, so service to that client is not
+ * claimed.
  */
 export const promotedNemesis = {
   profiles: ALL_THAT_HEALS,
@@ -89,7 +90,10 @@ export const promotedNemesis = {
   },
 } as const;
 
-/** The log of the latest term's primary; while there is none, the one that would be promoted. */
+/**
+ * Returns the writes in the log of the latest term's primary or, if there is no primary, of the node that would be
+ * promoted.
+ */
 function survivingWrites(view: RunView, { nodes }: PromotedGroup): readonly unknown[] | undefined {
   const states = nodes.flatMap((node) => view.state<ReplicaState>(node) ?? []);
   const primaries = states.filter(({ role }) => role === 'primary');
@@ -117,7 +121,7 @@ export function promotedGroupChecks(group: PromotedGroup): readonly Check[] {
   return [
     noAcknowledgedWriteLost({ survivors: (view) => survivingWrites(view, group) }),
     ...primaryBackupInvariants<ReplicaState>({ view: asPrimaryBackup, roles: ['replica'] }),
-    eventually('the operator hears a primary that serves', (view) => heard(view) !== '', { within: s(2) }),
+    eventually('the operator reaches a working primary', (view) => heard(view) !== '', { within: s(2) }),
     sometimes(
       'a write is acknowledged',
       (view) => view.operations.some(({ f, outcome }) => f === 'write' && outcome === 'ok'),

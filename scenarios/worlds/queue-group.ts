@@ -1,4 +1,6 @@
-/** A work queue with producers and consumers; only what the broker does before it answers differs between the scenarios. */
+/**
+ * A work queue with producers and consumers. Variants differ only in whether the broker syncs before it acknowledges.
+ */
 import {
   constant,
   crash,
@@ -39,7 +41,7 @@ export interface QueueGroupOptions {
   readonly duration: Micros;
 }
 
-/** Places `broker`, producers p1, p2, … and consumers w1, w2, …; producers stop four seconds before the end. */
+/** Adds `broker`, producers p1… and consumers w1…. Producers stop four seconds before the end. */
 export function queueGroup({
   world,
   fsync,
@@ -47,7 +49,7 @@ export function queueGroup({
   consumers: working,
   duration,
 }: QueueGroupOptions): QueueGroup {
-  // The machine loses power: of what was not synced, nothing is kept.
+  // A crash is a power failure: all unsynced data is lost.
   const broker = world.node('broker', { actor: workQueue({ fsync }), disk: { crashKeeps: 'nothing' } });
   const producer = queueProducer({ broker, until: duration - s(4) });
   const consumer = queueConsumer({ broker, idempotent: true, work: constant(ms(12)) });
@@ -58,7 +60,7 @@ export function queueGroup({
   return { broker, producers, consumers };
 }
 
-/** A consumer is lost, messages pile up, and then the broker crashes. */
+/** Crashes a consumer so that a backlog builds up, then crashes the broker. */
 export function queueGroupFaults({ broker, consumers }: QueueGroup): Fault[] {
   const [w1] = consumers;
   if (w1 === undefined) return [];
@@ -76,7 +78,7 @@ export const queueGroupChecks = ({ broker }: QueueGroup): readonly Check[] => [
       };
     },
   }),
-  sometimes('messages pile up', (view) => (view.state<QueueState>(broker)?.ready.length ?? 0) >= 10, {
+  sometimes('a backlog builds up', (view) => (view.state<QueueState>(broker)?.ready.length ?? 0) >= 10, {
     roles: ['broker'],
   }),
   sometimes(
@@ -88,14 +90,15 @@ export const queueGroupChecks = ({ broker }: QueueGroup): readonly Check[] => [
 
 const limits: NemesisLimits = {
   roles: {
-    // All messages are on the one disk of the one broker: nothing is claimed for one that lies, or is gone for good.
+    // All messages are on the broker's only disk, so the broker must restart and its disk must honour fsync.
     broker: COMES_BACK,
     consumer: COMES_BACK,
-    // Producers stop by their own clocks. One whose clock stands still publishes to the end, when messages are always on their way.
+    // Producers stop by their own clocks. With a frozen clock, one would publish until the end and leave messages in
+    // flight.
     producer: COMES_BACK.filter((family) => family !== 'clock'),
   },
-  // Consumers that were away from the first fault on need that long: they work off what piles up 40 % faster than it comes, and what
-  // was handed out over a broken link is only handed out again when its visibility timeout is over.
+  // Consumers that were down since the first fault need this long. They process only 40 % faster than messages arrive,
+  // and a message sent over a broken link is redelivered only after its visibility timeout.
   quietAfter: s(7),
 };
 

@@ -1,8 +1,7 @@
 /**
- * A register on quorums with one writer and two readers, as several scenarios ask about it; only N, R, W and read repair differ.
- *
- * The faults make new-old inversion certain to show, if the design allows it: what c1 writes reaches n1 at once and the others much
- * later, c2 reads by way of n1, c3 cannot.
+ * A quorum register with one writer and two readers. Variants differ only in N, R, W and read repair. The faults
+ * guarantee a new-old inversion if the design allows one: c1's writes reach n1 immediately and the other replicas much
+ * later, c2 reads through n1, and c3 cannot reach n1.
  */
 import {
   exponential,
@@ -37,7 +36,7 @@ import {
 
 export interface QuorumGroup {
   readonly replicas: readonly NodeRef<RegisterReplicaProtocol>[];
-  /** c1 writes, c2 and c3 read. */
+  /** The writer c1, and the readers c2 and c3. */
   readonly clients: readonly NodeRef[];
   readonly writeQuorum: number;
 }
@@ -47,7 +46,7 @@ export interface QuorumGroupOptions extends Pick<QuorumStoreOptions, 'readQuorum
   readonly duration: Micros;
 }
 
-/** Places replicas n1 … n3 and the clients. */
+/** Adds replicas n1…n3 and the clients. */
 export function quorumGroup({ world, duration, ...quorums }: QuorumGroupOptions): QuorumGroup {
   const replicas = world.refs<RegisterReplicaProtocol>('n', 3);
   const replica = registerReplica();
@@ -88,7 +87,7 @@ export function quorumGroupFaults(
   ];
 }
 
-/** The stamp of a write that has just ended: its client has begun no other one. */
+/** Returns the timestamp of a write that has just completed. Its client has not started another one yet. */
 function written({ f, key = '', client }: Operation, view: RunView): { key: string; stamp: Stamp } | undefined {
   const state = view.state<KvClientState>(client);
   return f !== 'write' || state === undefined
@@ -112,6 +111,6 @@ export function quorumGroupChecks({ clients, writeQuorum }: QuorumGroup): readon
       written,
     }),
     sometimes('a write is acknowledged', (view) => done(view, 'write'), { roles: ['client'] }),
-    sometimes('a read is answered', (view) => done(view, 'read'), { roles: ['client'] }),
+    sometimes('a read succeeds', (view) => done(view, 'read'), { roles: ['client'] }),
   ];
 }

@@ -1,4 +1,4 @@
-/** A Raft group with clients, as several scenarios ask about it; what differs is how it votes, reads, and who belongs to it. */
+/** A Raft group with clients. Scenarios differ in how it votes, how it serves reads, and its membership. */
 import {
   exponential,
   linearizable,
@@ -35,24 +35,36 @@ export interface RaftGroup {
 
 export interface RaftGroupOptions {
   readonly world: WorldBuilder;
-  /** Servers, members or not. */
+  /** The number of servers, including non-members. */
   readonly nodes: number;
   readonly clients: number;
-  /** When clients begin. Default 1 s. */
+  /**
+   * The time at which clients start.
+   * @defaultValue 1 s.
+   */
   readonly from?: Micros;
-  /** How many of the clients, the first ones, only read. Default 0. */
+  /**
+   * The number of clients, counted from the first, that only read.
+   * @defaultValue `0`
+   */
   readonly readers?: number;
-  /** Length of the run; clients stop a second before it ends. */
+  /** The length of the run. Clients stop one second before it ends. */
   readonly duration: Micros;
   readonly raft?: Omit<RaftOptions, 'nodes'>;
   readonly machine?: Omit<NodeOptions<RaftState, RaftProtocol>, 'actor'>;
-  /** One way between any two nodes. Default: within a data centre. */
+  /**
+   * The one-way latency between any two nodes.
+   * @defaultValue The latency within a data centre.
+   */
   readonly latency?: Micros;
-  /** What an operator does meanwhile. Default: there is none. */
+  /**
+   * The operator's actions during the run.
+   * @defaultValue No operator.
+   */
   readonly steps?: readonly OperatorStep[];
 }
 
-/** Places servers n1, n2, …, clients c1, c2, … that read, write, and compare and set three registers, and an operator. */
+/** Adds servers n1…, clients c1… that read, write and compare-and-set three registers, and an optional operator. */
 export function raftGroup({ world, nodes: size, clients: count, duration, ...rest }: RaftGroupOptions): RaftGroup {
   if (rest.latency !== undefined) world.links({ latency: logNormal({ median: rest.latency, sigma: 0.1 }) });
   const nodes = world.refs<RaftProtocol>('n', size);
@@ -69,7 +81,7 @@ export function raftGroup({ world, nodes: size, clients: count, duration, ...res
   return { nodes, clients };
 }
 
-/** What every such scenario promises, and what must have happened for the run to show anything. */
+/** Returns the guarantees of Raft, and the `sometimes` checks that show that the run exercised them. */
 export function raftGroupChecks(group: RaftGroup): readonly Check[] {
   const roles = ['replica'];
   return [
@@ -80,11 +92,11 @@ export function raftGroupChecks(group: RaftGroup): readonly Check[] {
       (view) => view.operations.some((op) => op.f === 'write' && op.outcome === 'ok'),
       { roles: ['client'] },
     ),
-    sometimes('a second leader', (view) => leads(view, group, (state) => state.term > 1), { roles }),
+    sometimes('a second leader is elected', (view) => leads(view, group, (state) => state.term > 1), { roles }),
   ];
 }
 
-/** Whether a server leads whose state is as asked for. */
+/** Returns whether there is a leader whose state satisfies `is`. */
 export const leads = (view: RunView, { nodes }: RaftGroup, is: (state: RaftState) => boolean): boolean =>
   nodes.some((node) => {
     const state = view.state<RaftState>(node);

@@ -1,4 +1,4 @@
-/** A Raft group that reads by lease, with n1 in the lead, and what goes wrong with it. */
+/** A Raft group led by n1 that serves lease reads, and the faults that test the lease. */
 import {
   clockDrift,
   FAULT_FAMILIES,
@@ -17,7 +17,7 @@ export interface RaftLeaseOptions {
   readonly duration: Micros;
 }
 
-/** Five servers and six clients, of which two only read; an operator hands the leadership to n1. */
+/** Adds five servers, six clients of which two only read, and an operator that transfers leadership to n1. */
 export const raftLease = ({ world, driftBoundPpm, duration }: RaftLeaseOptions): RaftGroup =>
   raftGroup({
     world,
@@ -29,7 +29,7 @@ export const raftLease = ({ world, driftBoundPpm, duration }: RaftLeaseOptions):
     steps: [{ at: s(2), transferTo: 'n1' }],
   });
 
-/** n1's clock runs slow; then n1 is cut off, with two of the clients. */
+/** Slows n1's clock, then isolates n1 together with two clients. */
 export function raftLeaseFaults({ nodes, clients }: RaftGroup, driftPpm: number): Fault[] {
   const [n1, ...others] = nodes;
   if (n1 === undefined) return [];
@@ -40,7 +40,7 @@ export function raftLeaseFaults({ nodes, clients }: RaftGroup, driftPpm: number)
   return [clockDrift({ node: n1, at: s(4), for: s(5), ppm: driftPpm }), partition({ at: s(5), for: s(2), groups })];
 }
 
-/** Nothing is claimed of clocks beyond the bound: neither frozen ones nor faster or slower ones. */
+/** Clock faults are excluded, because nothing is claimed for clocks that freeze or drift beyond the bound. */
 export const raftLeaseNemesis = {
   profiles: ALL_THAT_HEALS.filter((name) => name !== 'clocks'),
   limits: { families: FAULT_FAMILIES.filter((family) => family !== 'clock'), roles: { operator: [] } },

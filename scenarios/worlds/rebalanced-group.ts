@@ -1,4 +1,7 @@
-/** A consumer group that loses a member for longer than its session, and then the other; when it commits differs between the scenarios. */
+/**
+ * A consumer group loses one member for longer than its session timeout, and then the other. Variants differ in when
+ * offsets are committed.
+ */
 import {
   always,
   crash,
@@ -33,7 +36,7 @@ export interface RebalancedGroupOptions extends Pick<LogConsumerOptions, 'commit
   readonly duration: Micros;
 }
 
-/** The sound log (log-cluster.ts) with consumers billing1 and billing2, who write to `store`. */
+/** Adds a correctly configured log (log-cluster.ts) and the consumers billing1 and billing2, which write to `store`. */
 export function rebalancedGroup({ world, duration, ...consuming }: RebalancedGroupOptions): RebalancedGroup {
   const store: NodeRef<EffectStoreProtocol> = world.node('store', { actor: effectStore() });
   const work = exponential({ mean: ms(12) });
@@ -41,7 +44,9 @@ export function rebalancedGroup({ world, duration, ...consuming }: RebalancedGro
   return { ...cluster, store };
 }
 
-/** billing1 stands still over its messages until they are billing2's, which crashes over what has piled up. */
+/**
+ * Pauses billing1 until its messages have moved to billing2, then crashes billing2 while it works through the backlog.
+ */
 export function rebalancedGroupFaults({ groups }: RebalancedGroup): Fault[] {
   const [first, second] = groups['billing'] ?? [];
   if (first === undefined || second === undefined) return [];
@@ -54,7 +59,7 @@ export const rebalancedGroupChecks = (group: RebalancedGroup): readonly Check[] 
     'no effect happens twice',
     (view) => {
       const again = view.state<EffectStoreState>(group.store)?.again ?? [];
-      return again.length === 0 || `${again[0]} has had its effect a second time`;
+      return again.length === 0 || `${again[0]} took effect a second time`;
     },
     { roles: ['store'] },
   ),

@@ -1,4 +1,4 @@
-/** Customers who ask a service of several servers through a balancer, while the servers get another version. */
+/** Customers call several servers through a load balancer while a new version is rolled out. */
 import { ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -27,22 +27,37 @@ export interface ReleasedServiceOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   readonly servers: number;
-  /** Of them, those that run nothing at first. Default 0. */
+  /**
+   * The number of those servers that start idle.
+   * @defaultValue `0`
+   */
   readonly spare?: number;
   readonly server: Omit<VersionedServerOptions, 'version' | 'spare'>;
-  /** Requests a second. */
+  /** The number of requests per second. */
   readonly rate: number;
-  /** Between two looks of the balancer. Default 100 ms. */
+  /**
+   * The interval between the load balancer's health checks.
+   * @defaultValue 100 ms.
+   */
   readonly probes?: Duration;
-  /** Servers that the balancer tries for one request. Default: all. */
+  /**
+   * The maximum number of servers that the load balancer tries per request.
+   * @defaultValue All.
+   */
   readonly attempts?: number;
-  /** Requests a second that `gate` lets in. Default: there is no gate. */
+  /**
+   * The number of requests per second that the rate limiter `gate` admits.
+   * @defaultValue No rate limiter.
+   */
   readonly admits?: number;
-  /** What customers ask for. Default: things to do. */
+  /**
+   * The customers' request mix.
+   * @defaultValue Only `do` requests.
+   */
   readonly asks?: RequestMixOptions;
 }
 
-/** They begin with the version `old`. Places s1, s2, …, `balancer` and `customers`. */
+/** Adds servers s1… that start with the version `old`, `balancer` and `customers`. */
 export function releasedService(options: ReleasedServiceOptions): readonly Server[] {
   const { world, duration, server, spare = 0, rate, probes = ms(100) } = options;
   const servers = world.refs<ComponentProtocol & DeployProtocol>('s', options.servers);
@@ -71,7 +86,7 @@ export function releasedService(options: ReleasedServiceOptions): readonly Serve
   return servers;
 }
 
-/** A run in which nothing was released says nothing. */
+/** Checks that the version reached a server, because a run without a rollout proves nothing. */
 export const isReleased = (servers: readonly Server[], version = 'new'): Check =>
   sometimes(
     `a server has the version ${version}`,
@@ -79,7 +94,7 @@ export const isReleased = (servers: readonly Server[], version = 'new'): Check =
     { roles: ['server'] },
   );
 
-/** Who stands in the way of those that release keeps a bad version where it is. */
+/** Faults spare the rollout controller and the load balancer, because blocking them leaves a bad version in place. */
 export const RELEASE_LIMITS: NemesisLimits = {
   roles: { rollout: [], balancer: [], server: COMES_BACK, client: STAYS_UP },
 };

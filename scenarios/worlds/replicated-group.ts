@@ -1,4 +1,4 @@
-/** A primary-replica group with clients, as several scenarios ask about it; only the failover policy differs between them. */
+/** A primary-replica group with clients. Scenarios differ only in the failover policy. */
 import {
   linearizable,
   register,
@@ -42,17 +42,26 @@ export interface ReplicatedGroupOptions {
   readonly replication: 'sync' | 'async';
   readonly nodes: number;
   readonly clients: number;
-  /** Mean time between two operations of a client. Default 80 ms. */
+  /**
+   * The mean time between two operations of a client.
+   * @defaultValue 80 ms.
+   */
   readonly think?: Micros;
-  /** Where the nodes are: in one zone, each in a zone of its own, each in a region of its own. Default `zone`. */
+  /**
+   * The placement of the nodes: all in one zone, one per zone, or one per region.
+   * @defaultValue `'zone'`
+   */
   readonly spread?: Spread;
-  /** Mean time of a flush. Default 500 µs. */
+  /**
+   * The mean fsync latency.
+   * @defaultValue 500 µs.
+   */
   readonly fsync?: Micros;
-  /** Length of the run; clients stop two seconds before it ends. */
+  /** The length of the run. Clients stop two seconds before it ends. */
   readonly duration: Micros;
 }
 
-/** Places nodes n1, n2, … and clients c1, c2, … that read and write three registers. */
+/** Adds nodes n1… and clients c1… that read and write three registers. */
 export function replicatedGroup({
   world,
   failover,
@@ -76,11 +85,11 @@ export function replicatedGroup({
   return { nodes, clients, failover };
 }
 
-/** Clients stand beside the nodes. */
+/** Returns the location of the i-th node. Clients are placed with the nodes. */
 const placeOf = (i: number, spread: Spread): { zone?: string; region?: string } =>
   spread === 'zones' ? { zone: `zone-${i + 1}` } : spread === 'regions' ? { region: `region-${i + 1}` } : {};
 
-/** The log of the latest term's primary: what the group holds. */
+/** Returns the writes that the group has kept: those in the log of the latest term's primary. */
 function survivingWrites(view: RunView, { nodes }: ReplicatedGroup): readonly unknown[] | undefined {
   let last: ReplicaState | undefined;
   for (const node of nodes) {
@@ -90,7 +99,9 @@ function survivingWrites(view: RunView, { nodes }: ReplicatedGroup): readonly un
   return last?.log.flatMap(({ command }) => (command?.f === 'write' ? [command.value] : []));
 }
 
-/** The updates in the order of the longest committed log, as operations of the history: the order that the group itself knows. */
+/**
+ * Returns the IDs of the writes in the order of the longest committed log, which is the order that the group agreed on.
+ */
 function committedUpdates(view: RunView, { nodes }: ReplicatedGroup): readonly number[] {
   const states = nodes.flatMap((node) => view.state<ReplicaState>(node) ?? []);
   const last = states.reduce<ReplicaState | undefined>(
@@ -106,7 +117,7 @@ function committedUpdates(view: RunView, { nodes }: ReplicatedGroup): readonly n
   return [...new Set(committed)];
 }
 
-/** What every such scenario promises, and what must have happened for the run to show anything. */
+/** Returns the guarantees of the group, and the `sometimes` checks that show that the run exercised them. */
 export function replicatedGroupChecks(group: ReplicatedGroup): readonly Check[] {
   const roles = ['replica'];
   return [
@@ -125,7 +136,9 @@ export function replicatedGroupChecks(group: ReplicatedGroup): readonly Check[] 
 const oneLeader = (roles: readonly string[]): Check =>
   oneLeaderPerTerm<ReplicaState>({ leader: ({ role, term }) => (role === 'primary' ? term : undefined), roles });
 
-/** Fenced failover is Raft, and is held to all that Raft promises; the other policies break some of it by design. */
+/**
+ * Fenced failover is Raft, so all of Raft's invariants are checked. The other policies violate some of them by design.
+ */
 function raft({ nodes }: ReplicatedGroup, roles: readonly string[]): readonly Check[] {
   const voters = [nodes.map(({ id }) => id)];
   return raftInvariants<ReplicaState>({ view: asRaftServer, voters: () => voters, roles });
@@ -160,7 +173,7 @@ const primaryTerm = (view: RunView, { nodes }: ReplicatedGroup): number =>
     ...nodes.map((node) => view.state<ReplicaState>(node)).map((state) => (state?.role === 'primary' ? state.term : 0)),
   );
 
-/** n1 and n2 with the first two clients, and all the others. */
+/** Returns the two sides of the partition: n1 and n2 with the first two clients, and all others. */
 export const acrossTheSplit = (
   nodes: readonly NodeRef<ReplicaProtocol>[],
   clients: readonly NodeRef[],
@@ -169,13 +182,17 @@ export const acrossTheSplit = (
   [...nodes.slice(2), ...clients.slice(2)],
 ];
 
-/** Fenced failover asks nothing of clocks and messages. It loses writes when a majority of the disks is lost or lies: not claimed. */
+/**
+ * Fenced failover makes no assumptions about clocks or message delay. It loses writes if a majority of disks is lost or
+ * ignores fsync, which is not claimed.
+ */
 export const fencedNemesis = { profiles: ALL_THAT_HEALS };
 
 /**
- * Failover by leases asks that clocks run alike and that no message is older than the margin between lease and election timeout,
- * 60 ms (primary-replica.ts). Cut off with a clock that stands still, the old primary believes in its lease for as long as that lasts and
- * answers reads; an append that comes late cuts off what a later primary has acknowledged. So no clocks, and nothing that holds messages up.
+ * Lease-based failover assumes that clocks run at the same rate, and that no message is delayed by more than the 60 ms
+ * margin between lease and election timeout (primary-replica.ts). An isolated primary with a frozen clock keeps serving
+ * reads under its lease, and a late append truncates writes that a later primary has acknowledged. Clock faults and
+ * message delays are therefore excluded.
  */
 export const leasedNemesis = {
   profiles: ['crashes', 'partitions', 'network', 'disks', 'zones', 'load', 'mixed'],

@@ -1,6 +1,6 @@
 /**
- * Five replicas that can each do what any other can, and a proxy that asks them in turn. One of them becomes slow: not dead, so that no health
- * check minds. What differs between the scenarios is what the proxy does when an answer takes long.
+ * A proxy calls five interchangeable replicas in round-robin order. One replica becomes slow but stays alive, so health
+ * checks do not notice. Variants differ in what the proxy does when a response is late.
  */
 import { latencySlo, exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
@@ -15,9 +15,9 @@ export interface ReplicatedService {
 export interface ReplicatedServiceOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second. */
+  /** The number of requests per second. */
   readonly rate: number;
-  /** Around each request. */
+  /** The resilience policies that the proxy applies to each request. */
   readonly policies: readonly Policy[];
 }
 
@@ -41,17 +41,20 @@ export function replicatedService({ world, duration, rate, policies }: Replicate
   return { proxy, replicas };
 }
 
-export const ANSWERS_ARE_QUICK = '99 % of the answers are quick';
+export const ANSWERS_ARE_QUICK = 'p99 latency is at most 100 ms';
 
 const works = (view: RunView, replicas: readonly NodeRef[]): boolean =>
   replicas.every(({ id }) => view.metrics.counter(id, 'served').value > 0);
 
 export const replicatedServiceChecks = ({ replicas }: ReplicatedService): readonly Check[] => [
   latencySlo({ name: ANSWERS_ARE_QUICK, share: 0.99, within: ms(100) }),
-  sometimes('every replica has answered', (view) => works(view, replicas), { roles: ['replica'] }),
+  sometimes('every replica serves a request', (view) => works(view, replicas), { roles: ['replica'] }),
 ];
 
-/** What the design claims: one replica at a time may be slow, stopped, or gone for a while; all else is as essential as it ever was. */
+/**
+ * The claim covers one replica at a time that is slow, paused or temporarily down. The proxy and the clients are
+ * spared.
+ */
 const limits: NemesisLimits = {
   roles: { client: [], proxy: [] },
   maxFaults: 1,

@@ -1,6 +1,6 @@
 /**
- * A service whose load steps up to two and a half times what it was at ten seconds, and down again at twenty, on a pool that scales with it.
- * What differs between the scenarios is how soon the pool looks, and how full it keeps its replicas until then.
+ * The load on an autoscaled pool rises by a factor of 2.5 at 10 s and drops back at 20 s. Variants differ in how often
+ * the autoscaler evaluates, and in its target utilisation.
  */
 import { latencySlo, exponential, immediateRetry, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
@@ -18,7 +18,7 @@ export interface ScaledServiceOptions extends Pick<
 > {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Requests a second before the step; a replica can do 100. */
+  /** The number of requests per second before the step. One replica can handle 100. */
   readonly rate: number;
   readonly min: number;
 }
@@ -49,16 +49,16 @@ export function scaledService({ world, duration, rate, min, ...scaling }: Scaled
   return { pool, min };
 }
 
-export const KEPT_THROUGH_THE_STEP = 'the objective is kept through the step';
+export const KEPT_THROUGH_THE_STEP = 'the SLO is met during the load step';
 
 export const scaledServiceChecks = ({ pool, min }: ScaledService): readonly Check[] => [
   latencySlo({ name: KEPT_THROUGH_THE_STEP, share: 0.95, within: ms(500) }),
-  sometimes('the pool has grown', (view) => (view.state<AutoscaledPoolState>(pool)?.wanted ?? 0) > min, {
+  sometimes('the pool scales up', (view) => (view.state<AutoscaledPoolState>(pool)?.wanted ?? 0) > min, {
     roles: ['pool'],
   }),
 ];
 
-/** What the design claims: the step, and one replica at a time that crashes, stops, or is slow. */
+/** The claim covers the load step, and one replica at a time that crashes, pauses or is slow. */
 const limits: NemesisLimits = {
   roles: { client: [], pool: [] },
   families: ['crash', 'pause', 'slow'],

@@ -1,6 +1,6 @@
 /**
- * Servers that answer alone and learn of each other's writes later, and clients that ask another one each time; only what a session is
- * promised differs between the scenarios.
+ * Servers respond locally and replicate asynchronously, and clients use a different server for each request. Variants
+ * differ only in the session guarantees.
  */
 import {
   causal,
@@ -38,11 +38,11 @@ export interface SessionGroup {
 export interface SessionGroupOptions {
   readonly world: WorldBuilder;
   readonly promises: readonly SessionPromise[];
-  /** Length of the run; clients stop three seconds before it ends. */
+  /** The length of the run. Clients stop three seconds before it ends. */
   readonly duration: Micros;
 }
 
-/** Servers n1 … n3, clients c1 … c3. */
+/** Adds servers n1…n3 and clients c1…c3. */
 export function sessionGroup({ world, promises, duration }: SessionGroupOptions): SessionGroup {
   const servers = world.refs<SessionServerProtocol>('n', 3);
   for (const server of servers) world.node(server, { actor: sessionServer({ servers, role: `server ${server.id}` }) });
@@ -57,15 +57,15 @@ export function sessionGroup({ world, promises, duration }: SessionGroupOptions)
   return { servers };
 }
 
-/** The servers cannot reach each other; the clients reach all of them. */
+/** Partitions the first server from the others. Clients can still reach all of them. */
 export const serversApart = (
   { servers }: SessionGroup,
   window: { readonly at: Micros; readonly for: Micros },
 ): readonly Fault[] => [partition({ ...window, groups: [servers.slice(0, 1), servers.slice(1)] })];
 
 /**
- * A session waits for the one server that has what it has seen, so every server must come back: each has a role of its own. Clients whose clocks
- * stand still would go on to the very end.
+ * A session may have to wait for the only server that has its data, so every server has its own role and must restart.
+ * Clients get no clock faults, because with a frozen clock they would run until the end.
  */
 export const sessionNemesis = {
   profiles: ALL_THAT_HEALS,
@@ -86,7 +86,7 @@ export function sessionGroupChecks({ servers }: SessionGroup): readonly Check[] 
     causal(),
     converges({ within: s(1), states: working }),
     sometimes('a write is acknowledged', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
-    sometimes('a read is answered', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
+    sometimes('a read succeeds', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
   ];
 }
 

@@ -1,6 +1,6 @@
 /**
- * A sharded store while it is resharded: two servers, a map service that moves and splits ranges of keys as the clients write, and two
- * routers of which one cannot hear of it. Whether servers look at epochs differs between the scenarios.
+ * A sharded store during resharding. It has two servers, a map service that moves and splits key ranges while clients
+ * write, and two routers, one of which misses the updates. Variants differ in whether servers check epochs.
  */
 import {
   always,
@@ -50,15 +50,15 @@ export interface ShardGroup {
 
 export interface ShardGroupOptions {
   readonly world: WorldBuilder;
-  /** Servers serve only what they own in the epoch that the request names. */
+  /** Whether servers reject requests for shards that they do not own in the request's epoch. */
   readonly fencing: boolean;
-  /** Length of the run; clients stop two seconds before it ends. */
+  /** The length of the run. Clients stop two seconds before it ends. */
   readonly duration: Micros;
 }
 
 const KEYS = ['ant', 'bee', 'cat', 'hen', 'owl', 'yak'];
 
-/** Servers s1 and s2, routers r1 and r2 with two clients each, the map service m1. */
+/** Adds servers s1 and s2, routers r1 and r2 with two clients each, and the map service m1. */
 export function shardGroup({ world, fencing, duration }: ShardGroupOptions): ShardGroup {
   const shards = world.refs<ShardProtocol>('s', 2);
   const [m1] = world.refs<MapProtocol>('m', 1) as [NodeRef<MapProtocol>];
@@ -97,7 +97,7 @@ export function shardGroup({ world, fencing, duration }: ShardGroupOptions): Sha
   return { shards, routers, map: m1 };
 }
 
-/** The first router does not hear of the map, while ranges move; and the server that splits one restarts. */
+/** Partitions the first router from the map service while ranges move, and restarts the server that splits a range. */
 export const shardGroupFaults = ({ shards: [s1], routers: [r1], map }: ShardGroup): readonly Fault[] => [
   ...(r1 === undefined ? [] : [partition({ at: ms(1_500), for: s(3), groups: [[r1], [map]] })]),
   ...(s1 === undefined ? [] : [crash({ at: ms(3_300), for: ms(200), node: s1 })]),
@@ -107,7 +107,7 @@ const limits: NemesisLimits = {
   roles: { shard: COMES_BACK, map: COMES_BACK, router: COMES_BACK },
 };
 
-/** Each range is on one server and its disk: what the disk forgets, or a server that never comes back has, is not claimed. */
+/** Each range is on a single disk, so every server must restart and keep its data. */
 export const shardGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
 
 const serversOf = (view: RunView, { shards }: ShardGroup) =>
@@ -116,7 +116,7 @@ const serversOf = (view: RunView, { shards }: ShardGroup) =>
     return state === undefined ? [] : [{ id: ref.id, state }];
   });
 
-/** What is where the latest map says. */
+/** Returns the values that are stored where the latest shard map places them. */
 function survivors(view: RunView, group: ShardGroup): readonly unknown[] | undefined {
   const known = view.state<MapServiceState>(group.map)?.known;
   const servers = new Map(serversOf(view, group).map(({ id, state }) => [id, state]));
@@ -142,7 +142,10 @@ function twoOwners(view: RunView, group: ShardGroup): true | string {
   return true;
 }
 
-/** A server or a map service whose disk has failed to sync waits for a restart that nobody owes. */
+/**
+ * Returns whether every shard's owner serves it. Liveness is not required of a node that has stopped after a failed
+ * fsync, because it may never be restarted.
+ */
 function isServed(view: RunView, group: ShardGroup): boolean {
   const service = view.state<MapServiceState>(group.map);
   const servers = serversOf(view, group);

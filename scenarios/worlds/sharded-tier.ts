@@ -1,6 +1,6 @@
 /**
- * Application servers with a tier of eight cache servers, among which keys are divided, and a database that can do half of the
- * reads that are asked for. The tier is warm before the load begins. Only who places the keys differs between the scenarios.
+ * Application servers use eight sharded cache servers in front of a database that can handle half of the read load. The
+ * caches are warm before the load starts. Variants differ only in how keys are placed.
  */
 import {
   crash,
@@ -44,7 +44,7 @@ export interface ShardedTier {
 export interface ShardedTierOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Reads a second, of all clients together. */
+  /** The total number of reads per second. */
   readonly rate: number;
   readonly placement: (members: readonly string[]) => Placement;
 }
@@ -53,10 +53,13 @@ const CACHES = 8;
 const APPLICATIONS = 4;
 const KEYS = 500;
 const WARM_UP = s(4);
-/** Losing one server of eight costs an eighth of 400 reads a second, and as much when it comes back. By modulo it costs seven times that. */
+/**
+ * The limit on database reads per second. Losing one of eight servers sends an eighth of the 400 reads per second to
+ * the database, and so does its return. With modulo placement, seven times as many go there.
+ */
 const READS = 160;
 
-/** Places `database`, caches k1…, applications a1…, the clients c1…, and a `warmer` that reads every key once. */
+/** Adds `database`, caches k1…, applications a1…, clients c1…, and a `warmer` that reads every key once. */
 export function shardedTier({ world, duration, rate, placement }: ShardedTierOptions): ShardedTier {
   world.links({ transport: 'stream' });
   const database = world.node<KvStoreState, KvProtocol>('database', {
@@ -86,7 +89,7 @@ export function shardedTier({ world, duration, rate, placement }: ShardedTierOpt
   return { caches, applications, database };
 }
 
-/** One of the cache servers is gone for a second and a half, and comes back empty. */
+/** Crashes one cache server for 1.5 s. It restarts empty. */
 export function lostCache({ caches: [k1] }: ShardedTier): Fault[] {
   return k1 === undefined ? [] : [crash({ node: k1, at: s(5), for: ms(1_500) })];
 }
@@ -107,10 +110,13 @@ export const shardedTierChecks = ({ caches }: ShardedTier): readonly Check[] => 
   ),
 ];
 
-/** What the applications may ask of the database; as the check is called. */
+/** The ID of the check that limits the applications' database reads. */
 export const DATABASE_READS = 'no more than the limit is admitted (reads of the database)';
 
-/** Claimed is the loss of one cache server at a time, once the tier is warm: whoever loses several loses as many shares. */
+/**
+ * The claim covers the loss of one cache server at a time, after warm-up. Losing several would multiply the database
+ * load.
+ */
 const limits: NemesisLimits = {
   roles: { cache: ['crash', 'pause'], application: [], database: [], client: [] },
   maxConcurrentDown: 1,

@@ -1,4 +1,7 @@
-/** Designs that answer one question, in one file: what they share is written once, and each says what sets it apart. */
+/**
+ * Defines the variants of one design problem in a single file: the common setup is written once, and each variant lists
+ * only its differences.
+ */
 import {
   defineScenario,
   type Check,
@@ -12,25 +15,41 @@ import {
   type ScenarioSpec,
   type WorldBuilder,
 } from '../../sim/index.ts';
+import { withStableIds } from './check-ids.ts';
+import type { Tags } from './topics.ts';
+
+/** A bundled scenario always has a title, and its first tag is one of the topics. */
+interface BundledSpec<D extends ParamSpecs, T> extends ScenarioSpec<D, T> {
+  readonly title: string;
+  readonly tags: Tags;
+}
+
+/** Defines a bundled scenario, and gives its checks their stable IDs. */
+export function bundledScenario<D extends ParamSpecs, T>(spec: BundledSpec<D, T>): Scenario {
+  const scenario = defineScenario(spec);
+  return { ...scenario, checks: (built) => withStableIds(scenario.checks(built)) };
+}
 
 type Built<T, D> = T & { readonly params: ParamsOf<D>; readonly duration: Micros };
 
 interface Shared<D extends ParamSpecs, O extends object, T> {
-  /** One for all: they have the same luck. */
+  /** The seed of all variants, so that they see the same random events. */
   readonly seed: string;
+  readonly tags: Tags;
   readonly params?: D;
   readonly duration: Duration;
   readonly recovery?: Duration | false;
-  /** `own` is what a design is built `with`. */
+  /** Builds the world. `own` is the variant's `with` value. */
   build(context: { readonly world: WorldBuilder; readonly params: ParamsOf<D>; readonly duration: Micros }, own: O): T;
   faults?(built: Built<T, D>): readonly Fault[];
   checks?(built: Built<T, D>): readonly Check[];
   readonly nemesis: NonNullable<ScenarioSpec<D, T>['nemesis']>;
 }
 
-/** Parameters come on top of the shared ones; `recovery`, `faults` and `checks` stand in their place. */
+/** One variant. Its parameters are added to the shared ones, while `recovery`, `faults` and `checks` replace theirs. */
 interface Design<D extends ParamSpecs, P extends ParamSpecs, O extends object, T> {
   readonly name: string;
+  readonly title: string;
   readonly question: string;
   readonly params?: P;
   readonly with: O | ((params: ParamsOf<D & P>) => O);
@@ -42,13 +61,13 @@ interface Design<D extends ParamSpecs, P extends ParamSpecs, O extends object, T
 
 type None = Record<never, never>;
 
-/** What makes a scenario of each design, given what they share. */
+/** Takes the shared setup, and returns a function that creates a scenario from each variant. */
 export const sharing =
   <O extends object, T, D extends ParamSpecs = None>(shared: Shared<D, O, T>) =>
   <P extends ParamSpecs = None>({ with: own, ...design }: Design<D, P, O, T>): Scenario =>
-    defineScenario({
+    bundledScenario({
       ...shared,
       ...design,
       params: { ...shared.params, ...design.params },
       build: (context) => shared.build(context, typeof own === 'function' ? own(context.params) : own),
-    } as ScenarioSpec<D & P, T>);
+    } as BundledSpec<D & P, T>);

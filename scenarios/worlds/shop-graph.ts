@@ -1,7 +1,7 @@
 /**
- * A shop: every page needs the catalogue, half of them also show reviews, and reviews come from two services further back. Every server
- * has a thread for each request in progress, and holds it while it waits. What differs between the scenarios is what the shop does
- * while reviews do not come.
+ * A shop in which every page needs the catalogue and half also show reviews, which depend on a chain of two services.
+ * Every server holds one thread per request, even while it waits. Variants differ in what the shop does when reviews
+ * are slow.
  */
 import { latencySlo, exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, WorldBuilder } from '../../sim/index.ts';
@@ -11,16 +11,16 @@ import type { ServerState, ServiceCall, ServiceProtocol } from '../../models/ind
 export interface Shop {
   readonly clients: readonly NodeRef[];
   readonly shop: NodeRef<ServiceProtocol>;
-  /** At the far end of what is not essential. */
+  /** The last service in the non-essential call chain. */
   readonly ratings: NodeRef<ServiceProtocol>;
 }
 
 export interface ShopOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Pages a second. */
+  /** The number of page requests per second. */
   readonly rate: number;
-  /** How the shop asks for reviews. */
+  /** The options of the shop's call to the reviews service. */
   readonly reviews: Omit<ServiceCall, 'to' | 'share'>;
 }
 
@@ -52,17 +52,17 @@ export function shopGraph({ world, duration, rate, reviews }: ShopOptions): Shop
   return { clients, shop, ratings };
 }
 
-export const PAGES_COME = 'pages come in time';
+export const PAGES_COME = 'pages meet the latency SLO';
 
-/** Pages come, with reviews or without; and reviews were asked for, so that the run says something. */
+/** Checks that pages are served, with or without reviews, and that the ratings service was saturated. */
 export const shopChecks = ({ ratings }: Shop): readonly Check[] => [
   latencySlo({ name: PAGES_COME, share: 0.95, within: PATIENCE }),
-  sometimes('every thread of ratings is taken', (view) => (view.state<ServerState>(ratings)?.busy ?? 0) >= 8, {
+  sometimes('the ratings service runs out of threads', (view) => (view.state<ServerState>(ratings)?.busy ?? 0) >= 8, {
     roles: ['ratings'],
   }),
 ];
 
-/** What the design claims: whatever happens to reviews and ratings. All else is as essential as it ever was. */
+/** The claim covers any fault of the reviews and ratings services. The essential services are spared. */
 const limits: NemesisLimits = { roles: { client: [], shop: [], catalogue: [] } };
 
 export const shopNemesis = {

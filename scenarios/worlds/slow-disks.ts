@@ -1,4 +1,7 @@
-/** Stores with a client each, on disks so slow that few operations keep them busy: faults fall into syncs, merges and splits. */
+/**
+ * Stores with one client each, on disks so slow that a low request rate keeps them busy. Faults therefore interrupt
+ * syncs, compactions and splits.
+ */
 import { always, constant, crashLoop, ms, s } from '../../sim/index.ts';
 import type { Check, DiskOptions, Fault, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import {
@@ -13,7 +16,7 @@ import {
 } from '../../models/index.ts';
 import { oneDiskChecks, type OneDisk } from './one-disk.ts';
 
-/** `store` is the first of the stores. */
+/** The nodes of the world. `store` is the first of `stores`. */
 export interface SlowDisks extends OneDisk {
   readonly stores: readonly NodeRef[];
 }
@@ -22,16 +25,22 @@ interface SlowDisksOptions<S extends EngineState> extends Pick<DiskOptions, 'cra
   readonly world: WorldBuilder;
   readonly duration: Micros;
   readonly store: EngineStoreOptions<S>;
-  /** How many stores there are. Default 1. */
+  /**
+   * The number of stores.
+   * @defaultValue `1`
+   */
   readonly shards?: number;
-  /** Keys of each store, and its operations a second. */
+  /** The number of keys in each store. `rate` is its number of operations per second. */
   readonly keys: number;
   readonly rate: number;
-  /** Share of the writes that remove their key. Default 0. */
+  /**
+   * The fraction of writes that delete their key.
+   * @defaultValue `0`
+   */
   readonly removals?: number;
 }
 
-/** Places stores s1… and their clients c1…. */
+/** Adds stores s1… and their clients c1…. */
 export function slowDisks<S extends EngineState>(options: SlowDisksOptions<S>): SlowDisks {
   const { world, duration, store, shards = 1, keys, rate, removals = 0, ...disk } = options;
   world.links({ transport: 'stream' });
@@ -49,7 +58,7 @@ export function slowDisks<S extends EngineState>(options: SlowDisksOptions<S>): 
       outcome,
       operation(ctx, n, draws, intended) {
         const request = operation(ctx, n, draws, intended);
-        // Each shard has its own rows, whatever they are called.
+        // Shards hold separate rows even if their keys are equal, so the history prefixes each key with its shard.
         const key = `${target.id}.${request.key}`;
         if (request.message !== 'put' || draws.next() >= removals) return { ...request, key };
         return { message: 'remove', payload: { key: request.payload.key }, f: 'write', key, input: null };
@@ -60,11 +69,11 @@ export function slowDisks<S extends EngineState>(options: SlowDisksOptions<S>): 
   return { clients, stores, store: stores[0] as NodeRef<KvProtocol> };
 }
 
-/** Power fails again and again: not every failure comes at a bad moment. */
+/** Crashes a node repeatedly, because not every power failure comes at a critical moment. */
 export const powerFlickers = (node: NodeRef, at: Micros, length: Micros): Fault =>
   crashLoop({ node, at, for: length, every: ms(290), down: ms(1) });
 
-export const OPENS = 'a store can use what a crash has left on its disk';
+export const OPENS = 'a store can restart after a crash';
 
 export const slowDisksChecks = (built: SlowDisks): readonly Check[] => [
   always(

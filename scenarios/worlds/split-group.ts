@@ -1,4 +1,7 @@
-/** A group that keeps sets and is split, with clients on both sides; only the rule differs by which a side goes on. */
+/**
+ * A cluster that stores sets is partitioned, with clients on both sides. Variants differ only in the split-brain
+ * resolver.
+ */
 import {
   always,
   exponential,
@@ -31,7 +34,7 @@ import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
 export interface SplitGroup {
   readonly nodes: readonly NodeRef<MemberProtocol>[];
   readonly clients: readonly NodeRef[];
-  /** Where a third place decides. */
+  /** The external arbiter that some resolvers consult. */
   readonly arbiter: NodeRef<ArbiterProtocol>;
 }
 
@@ -40,13 +43,16 @@ export interface SplitGroupOptions {
   readonly nodes: number;
   readonly resolver: (nodes: readonly NodeRef[], arbiter: NodeRef<ArbiterProtocol>) => SplitBrainResolver;
   readonly reconcile?: MemberOptions['reconcile'];
-  /** How long a person takes, who decides in the third place. Default: nobody is asked. */
+  /**
+   * How long a human operator takes to decide at the arbiter.
+   * @defaultValue The arbiter decides automatically.
+   */
   readonly decidesAfter?: Micros;
-  /** Length of the run; clients stop two seconds before it ends. */
+  /** The length of the run. Clients stop two seconds before it ends. */
   readonly duration: Micros;
 }
 
-/** Places members n1, n2, …, an arbiter, and a client beside each member. */
+/** Adds members n1…, an arbiter, and one client per member. */
 export function splitGroup(options: SplitGroupOptions): SplitGroup {
   const { world, nodes: size, resolver, reconcile, decidesAfter, duration } = options;
   const nodes = world.refs<MemberProtocol>('n', size);
@@ -60,7 +66,7 @@ export function splitGroup(options: SplitGroupOptions): SplitGroup {
   for (const node of nodes) world.node(node, { actor: member });
   const clients = world.refs<Record<never, never>>('c', size);
   clients.forEach((ref, i) => {
-    // Each asks the member beside it first.
+    // Each client tries its local member first.
     const store = primaryStore({ nodes: [...nodes.slice(i), ...nodes.slice(0, i)], attempt: ms(250), patience: s(1) });
     const client = kvClient({
       store,
@@ -75,7 +81,7 @@ export function splitGroup(options: SplitGroupOptions): SplitGroup {
   return { nodes, clients, arbiter };
 }
 
-/** The first two members with their clients on one side, the others and the arbiter on the other. */
+/** Partitions the first two members and their clients from the other members and the arbiter. */
 export const splitGroupFaults = ({ nodes, clients, arbiter }: SplitGroup): readonly Fault[] => [
   partition({
     at: s(2),
@@ -87,17 +93,20 @@ export const splitGroupFaults = ({ nodes, clients, arbiter }: SplitGroup): reado
   }),
 ];
 
-/** Undefined before it has booted. */
+/** Returns a member's state, which is undefined before it has booted. */
 const stateOf = ({ state }: NodeView) => state as ClusterMemberState;
 
-/** Whether it is up and in its view, and has agreed to no other. */
+/** Returns whether a member is up, belongs to its view and has not agreed to another view. */
 function isActive({ role, state, status }: NodeView): boolean {
   if (role !== 'member' || state === undefined || status !== 'up') return false;
   const member = state as ClusterMemberState;
   return member.role === 'member' && member.attempts.length === 0;
 }
 
-/** Whether any two active members differ in their view: mostly not, and this is asked after each event. */
+/**
+ * Returns whether any two active members have different views. This is a fast path: it runs after every event and is
+ * usually false.
+ */
 function viewsDiffer(view: RunView): boolean {
   let first: ClusterMemberState['view'] | undefined;
   for (const node of view.nodes) {
@@ -110,7 +119,7 @@ function viewsDiffer(view: RunView): boolean {
   return false;
 }
 
-/** Views whose members are all in them and active: only there an element can be acknowledged. */
+/** Returns the views in which every member is active and has that view. Only such a view can acknowledge a write. */
 function activeViews(view: RunView): readonly string[] {
   const members = view.nodes.filter(({ role, state }) => role === 'member' && state !== undefined);
   const keyOf = (node: NodeView): string => `${stateOf(node).view.epoch}: ${stateOf(node).view.members.join(' ')}`;
@@ -122,7 +131,7 @@ function activeViews(view: RunView): readonly string[] {
   return [...new Set(whole.map(([, key]) => key))];
 }
 
-/** What the members of the latest view hold, whether they go on or not. */
+/** Returns the elements held by the members of the latest view, whether or not they are still active. */
 function surviving(view: RunView): readonly string[] | undefined {
   const members = view.nodes.filter(
     (node) => node.role === 'member' && ['member', 'left', 'stopped'].includes(stateOf(node)?.role),
@@ -133,11 +142,11 @@ function surviving(view: RunView): readonly string[] | undefined {
   return found.flatMap((node) => Object.values(stateOf(node).sets).flatMap((set) => Object.keys(set)));
 }
 
-/** What each rule promises, and what must have happened for the run to show anything. */
+/** Returns the guarantees of every resolver, and the `sometimes` checks that show that the run exercised them. */
 export function splitGroupChecks(): readonly Check[] {
   return [
     always(
-      'one side is active',
+      'at most one side is active',
       (view) => {
         if (!viewsDiffer(view)) return true;
         const active = activeViews(view);
@@ -147,12 +156,12 @@ export function splitGroupChecks(): readonly Check[] {
     ),
     noAcknowledgedWriteLost({ f: 'add', survivors: surviving }),
     sometimes(
-      'a view without some members',
+      'a view excludes some members',
       (view) => view.nodes.some((node) => node.role === 'member' && (stateOf(node)?.view.epoch ?? 0) > 1),
       { roles: ['member'] },
     ),
     sometimes(
-      'an element is acknowledged in it',
+      'a write is acknowledged during the partition',
       (view) =>
         view.now > s(3) &&
         view.operations.some(
@@ -164,8 +173,8 @@ export function splitGroupChecks(): readonly Check[] {
 }
 
 /**
- * Safety alone is claimed: a rule for splits says who stops, and a group that has shrunk stops when it loses most of what is left before the
- * others have joined again. Not claimed: records that rot and disks lost for ever, for a member that has lost everything joins again,
- * but not all at once.
+ * Only safety is claimed. A resolver decides which side stops, and a shrunken cluster also stops if it loses a majority
+ * before the others have rejoined. Corruption and permanent disk loss are excluded: a member that has lost its data can
+ * rejoin, but not all members at once.
  */
 export const splitGroupNemesis = { profiles: ALL_THAT_HEALS, limits: { families: COMES_BACK } };

@@ -1,4 +1,7 @@
-/** Six members of a SWIM group; what differs is whether others are asked before somebody is taken for dead, and whether he may refute it. */
+/**
+ * A SWIM group of six members. Variants differ in whether indirect pings are used before a member is declared dead, and
+ * whether it can refute the suspicion.
+ */
 import {
   crash,
   loss,
@@ -28,7 +31,7 @@ export interface SwimGroup {
   readonly members: readonly SwimRef[];
 }
 
-/** Places n1 … n6. */
+/** Adds n1…n6. */
 export function swimGroup(world: WorldBuilder, options: Omit<SwimOptions, 'nodes' | 'period'>): SwimGroup {
   const members = world.refs<SwimProtocol>('n', SIZE);
   const actor = swim({ nodes: members, period: PERIOD, syncEvery: 5, ...options });
@@ -37,8 +40,8 @@ export function swimGroup(world: WorldBuilder, options: Omit<SwimOptions, 'nodes
 }
 
 /**
- * Nothing that n2 sends reaches n1, but everybody else hears both. One message in twenty is lost everywhere. n3 stands still for a
- * while, shorter than anybody has to wait before he gives it up; and n4 crashes, which everybody is to notice.
+ * Blocks messages from n2 to n1 only, and drops 5 % of all messages. Pauses n3 for less than the suspicion timeout, and
+ * crashes n4, which every member must detect.
  */
 export function swimGroupFaults({ members: [n1, n2, n3, n4] }: SwimGroup, faultFor: Micros): Fault[] {
   if (n1 === undefined || n2 === undefined || n3 === undefined || n4 === undefined) return [];
@@ -50,7 +53,10 @@ export function swimGroupFaults({ members: [n1, n2, n3, n4] }: SwimGroup, faultF
   ];
 }
 
-/** Who has left counts as dead: nobody may take it for alive again. */
+/**
+ * Yields a member's opinions of the others. A member that has left counts as dead, so it must never be considered alive
+ * again.
+ */
 function* opinions(members: SwimState['members']): Generator<[string, MemberOpinion]> {
   for (const [id, { status, incarnation }] of members)
     yield [id, { status: status === 'left' ? 'dead' : status, incarnation }];
@@ -68,15 +74,15 @@ export function swimGroupChecks({ members }: SwimGroup): readonly Check[] {
   return [
     ...swimInvariants<SwimState>({
       view: viewOf,
-      // 2n − 1 until the turn of the crashed comes, one for the answer that does not.
+      // It takes up to 2n − 1 periods until the crashed member is probed, and one more for the probe to time out.
       noticedWithin: { periods: 2 * members.length },
-      // The periods that a suspect has to refute, and some for the news to travel.
+      // The window covers the periods in which a suspect can refute, plus a few for the news to spread.
       accuracy: inTouch(11 * PERIOD),
       roles,
     }),
     mostAgree<SwimState>(members, (state, id) => state.members.get(id)?.status === 'alive'),
     sometimes(
-      'a probe has no answer',
+      'a probe gets no response',
       (view) => members.some((member) => (view.state<SwimState>(member)?.unanswered.size ?? 0) > 0),
       { roles },
     ),

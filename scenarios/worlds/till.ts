@@ -1,6 +1,6 @@
 /**
- * Customers who pay, and try again when no answer comes. What differs between the scenarios is whether the server can tell a second attempt
- * from a second payment.
+ * Customers make payments and retry when they get no response. Variants differ in whether the server can tell a retry
+ * from a new payment.
  */
 import { fullJitter, ms, s, sometimes, exactlyOnce } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
@@ -16,7 +16,7 @@ export interface Till {
 export interface TillOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Payments a second. */
+  /** The number of payments per second. */
   readonly rate: number;
   readonly keys: NonNullable<PaymentsOptions['keys']>;
 }
@@ -55,10 +55,13 @@ export const tillChecks = (built: Till): readonly Check[] => [
       return charged && [...charged].flatMap(([order, times]) => Array<string>(times).fill(order));
     },
   }),
-  sometimes('a payment is tried again', (view) => total(view, built.customers, 'retries') > 0, { roles: ['client'] }),
+  sometimes('a payment is retried', (view) => total(view, built.customers, 'retries') > 0, { roles: ['client'] }),
 ];
 
-/** The one server comes back with its disk. One whose disk has failed to sync stays stopped until somebody restarts it. */
+/**
+ * The only server must restart with its disk. Disk faults are excluded, because it stops after a failed fsync until it
+ * is restarted.
+ */
 const limits: NemesisLimits = { roles: { payments: COMES_BACK.filter((family) => family !== 'disk') } };
 
 export const tillNemesis = { profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks'), limits };

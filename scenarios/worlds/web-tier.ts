@@ -1,4 +1,4 @@
-/** Visitors of a web site with three servers. What differs between the scenarios is where the servers keep their sessions. */
+/** Visitors use a website with three servers. Variants differ in where the servers keep sessions. */
 import { s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
 import { kvStore, visitor, webServer } from '../../models/index.ts';
@@ -13,7 +13,7 @@ export interface WebTierOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   readonly visitors: number;
-  /** True: sessions are in a store that all servers share. */
+  /** Whether sessions are in a store that all servers share. */
   readonly shared: boolean;
 }
 
@@ -26,7 +26,7 @@ export function webTier({ world, duration, visitors, shared }: WebTierOptions): 
   return { servers };
 }
 
-export const STAYS_LOGGED_IN = 'who has logged in stays logged in';
+export const STAYS_LOGGED_IN = 'a logged-in visitor stays logged in';
 
 function staysLoggedIn(): Check {
   const verdict = (view: RunView): Verdict => {
@@ -37,7 +37,7 @@ function staysLoggedIn(): Check {
     const login = view.operations.findLast(
       ({ id, f, key }) => f === 'login' && key === stranger.key && id < stranger.id,
     );
-    const sentence = `${stranger.key} was logged in, and is not known any more`;
+    const sentence = `${stranger.key} was logged in, but the session was lost`;
     const operations = login === undefined ? [stranger.id] : [login.id, stranger.id];
     const witness = { sentence, at: stranger.completedAt, operations };
     return { ...base, status: 'violated', message: sentence, witness };
@@ -45,19 +45,22 @@ function staysLoggedIn(): Check {
   return {
     name: STAYS_LOGGED_IN,
     kind: 'history',
-    promise: 'no page is refused for want of a session',
+    promise: 'no page request is rejected because of a missing session',
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
 export const webTierChecks = (): readonly Check[] => [
   staysLoggedIn(),
-  sometimes('a page is seen', (view) => view.operations.some(({ f, outcome }) => f === 'page' && outcome === 'ok'), {
+  sometimes('a page is served', (view) => view.operations.some(({ f, outcome }) => f === 'page' && outcome === 'ok'), {
     roles: ['client'],
   }),
 ];
 
-/** The one store comes back with its disk. One whose disk has failed to sync stays stopped until somebody restarts it. */
+/**
+ * The only store must restart with its disk. Disk faults are excluded, because it stops after a failed fsync until it
+ * is restarted.
+ */
 const limits: NemesisLimits = {
   roles: { store: COMES_BACK.filter((family) => family !== 'disk'), web: COMES_BACK },
 };

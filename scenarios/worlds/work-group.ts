@@ -1,4 +1,4 @@
-/** A work queue whose consumers write to a store: what becomes of work that takes long, and of work that can never be done. */
+/** A work queue whose consumers write to a store. It is used to test slow messages and poison messages. */
 import {
   always,
   crash,
@@ -50,7 +50,7 @@ export interface WorkGroupOptions {
   readonly consumer: Partial<ConsumerOptions>;
 }
 
-/** Places `broker`, `store`, producers p1 and p2, consumers w1, w2, w3; producers stop four seconds before the end. */
+/** Adds `broker`, `store`, producers p1 and p2, and consumers w1…w3. Producers stop four seconds before the end. */
 export function workGroup({ world, duration, queue, producer = {}, consumer }: WorkGroupOptions): WorkGroup {
   const broker: NodeRef<QueueProtocol> = world.node('broker', { actor: workQueue(queue) });
   const store: NodeRef<EffectStoreProtocol> = world.node('store', { actor: effectStore() });
@@ -67,14 +67,14 @@ export function workGroup({ world, duration, queue, producer = {}, consumer }: W
   return { broker, store, consumers };
 }
 
-/** Messages of eight groups, of which some can never be dealt with. */
+/** Options for eight message groups, with some poison messages that always fail. */
 export const GROUPED = {
   queue: { visibilityTimeout: ms(300) },
   producer: { groups: ['g1', 'g2', 'g3', 'g4', 'g5', 'g6', 'g7', 'g8'] },
   consumer: { work: uniform(ms(5), ms(25)), poison: 0.03, idempotent: true },
 } as const;
 
-/** A consumer stands still over its messages, and another one crashes over them. */
+/** Pauses one consumer and crashes another while they hold messages. */
 export function workGroupFaults({ consumers }: WorkGroup): Fault[] {
   const [w1, w2] = consumers;
   if (w1 === undefined || w2 === undefined) return [];
@@ -104,7 +104,7 @@ const effectChecks = ({ store }: WorkGroup): readonly Check[] => [
     'no effect happens twice',
     (view) => {
       const again = view.state<EffectStoreState>(store)?.again ?? [];
-      return again.length === 0 || `${again[0]} has had its effect a second time`;
+      return again.length === 0 || `${again[0]} took effect a second time`;
     },
     { roles: ['store'] },
   ),
@@ -117,18 +117,18 @@ const effectChecks = ({ store }: WorkGroup): readonly Check[] => [
   ),
 ];
 
-/** Of groups of messages: each group goes on, and in order. */
+/** Checks that each message group makes progress and is processed in order. */
 export const orderedGroupChecks = (group: WorkGroup): readonly Check[] => [
   delivered(group, 'allowed'),
   ...effectChecks(group),
   messageOrder({
     lane: ({ client, key }) => `${client} ${key}`,
     setAside: (view) => view.state<QueueState>(group.broker)?.dead.map(({ id }) => id) ?? [],
-    name: 'a group keeps the order',
+    name: 'a message group preserves order',
   }),
   eventually(
     'the queue empties',
-    // What is in flight does not count: a consumer that crashes again and again always has something.
+    // In-flight messages do not count, because a consumer in a crash loop always holds some.
     (view) => view.state<QueueState>(group.broker)?.ready.length === 0,
     { within: s(7), roles: ['broker'] },
   ),

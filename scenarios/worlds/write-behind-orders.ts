@@ -1,6 +1,6 @@
 /**
- * Clients who place orders, each with a key of its own, and look at them again, through a write-behind cache in front of a database.
- * Only where the cache keeps what it has not flushed yet differs between the scenarios.
+ * Clients place orders, each under its own key, and read them back through a write-behind cache in front of a database.
+ * Variants differ only in where the cache keeps unflushed writes.
  */
 import {
   crash,
@@ -46,19 +46,19 @@ export interface WriteBehindOrders {
 export interface WriteBehindOrdersOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
-  /** Operations a second, of all clients together. */
+  /** The total number of operations per second. */
   readonly rate: number;
-  /** Between two flushes. */
+  /** The interval between flushes. */
   readonly flush: Micros;
-  /** What is not flushed is also on the cache's own disk. */
+  /** Whether the cache also writes unflushed entries to its own disk. */
   readonly journal: boolean;
 }
 
 const CLIENTS = 4;
-/** Clean orders; older ones are read from the database again. */
+/** The number of clean entries in the cache. Older orders are read from the database again. */
 const CAPACITY = 100;
 
-/** Places `database`, `cache` and clients c1…; the machines lose power when they crash. */
+/** Adds `database`, `cache` and clients c1…. A crash of either server is a power failure. */
 export function writeBehindOrders(options: WriteBehindOrdersOptions): WriteBehindOrders {
   const { world, duration, rate, flush, journal } = options;
   world.links({ transport: 'stream' });
@@ -82,7 +82,10 @@ export function writeBehindOrders(options: WriteBehindOrdersOptions): WriteBehin
   return { clients, cache, database };
 }
 
-/** Each order is written once; one operation in three looks at one of the client's last. */
+/**
+ * Generates the next operation. Each order is written once, and one operation in three reads one of the client's recent
+ * orders.
+ */
 function order(ctx: Context<ClientState>, n: number, draws: RandomSource): RequestOf<KvProtocol> {
   const looks = draws.next() < 1 / 3;
   const key = `order-${ctx.self.id}-${looks ? Math.max(0, n - 1 - Math.floor(draws.next() * 8)) : n}`;
@@ -90,10 +93,10 @@ function order(ctx: Context<ClientState>, n: number, draws: RandomSource): Reque
   return { message: 'put', payload: { key, value: key }, f: 'write', key, input: key };
 }
 
-/** The cache loses power. */
+/** Crashes the cache. */
 export const cacheCrash = ({ cache }: WriteBehindOrders): Fault[] => [crash({ node: cache, at: s(4), for: ms(500) })];
 
-/** Orders that are in the database or still on their way there. */
+/** Returns the orders that are in the database or waiting to be flushed to it. */
 function orders(view: RunView, { cache, database }: WriteBehindOrders): readonly unknown[] | undefined {
   const stored = view.state<KvStoreState>(database);
   const held = view.state<WriteBehindState<KeyOrder>>(cache);
@@ -111,11 +114,11 @@ export const writeBehindChecks = (group: WriteBehindOrders): readonly Check[] =>
 const orderCount = (view: RunView, { cache }: WriteBehindOrders): number | undefined =>
   view.state<WriteBehindState<KeyOrder>>(cache)?.dirty.size;
 
-/** There is one cache and one database, and each has the only copy of something: they come back, with their disks. */
+/** The cache and the database each hold the only copy of some data, so both must restart with their disks. */
 const limits: NemesisLimits = {
   roles: { database: COMES_BACK, cache: COMES_BACK },
   families: OVER_CONNECTIONS,
-  // Goodput is judged from three seconds after that, and clients stop two seconds before the end.
+  // Goodput is measured from three seconds after the last fault, and clients stop two seconds before the end.
   quietAfter: s(6),
 };
 

@@ -1,4 +1,4 @@
-/** A scenario: a named question about a design, with the world that it is asked of, the faults, the checks, the expected answer. */
+/** Defines a scenario: a system to simulate, the faults to inject, the checks to evaluate and the expected outcome. */
 import { atOnce } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
 import { refuseUnknownFields } from '../base/known-fields.ts';
@@ -11,18 +11,21 @@ import type { Limits } from '../kernel/limits.ts';
 import type { ParamSpecs, ParamsOf } from './params.ts';
 import type { World } from '../world/world.ts';
 
-/** What `build` may use of the world. */
+/** The part of the world that a scenario's `build` function can use. */
 export type WorldBuilder = Pick<World, 'refs' | 'ref' | 'node' | 'links' | 'random' | 'seed'>;
 
-/** The answer that a scenario expects: a run that gives another one fails. */
+/** The outcome that a scenario expects. A run with any other outcome fails. */
 export type Expectation =
   | { readonly kind: 'holds' }
   | { readonly kind: 'violates'; readonly checks: readonly string[]; readonly also: readonly string[] };
 
-/** Every check holds. */
+/** Creates the expectation that every check holds. */
 export const holds = (): Expectation => ({ kind: 'holds' });
 
-/** This check (or each of these) is violated: the demonstration of a broken design. `also` may be violated too. Every other check holds. */
+/**
+ * Creates the expectation that the given checks are violated, which demonstrates a broken design. The checks in `also`
+ * may be violated too, and all others must hold. A check is named by its title or its ID.
+ */
 export function violates(
   checks: string | readonly string[],
   options: { readonly also?: readonly string[] } = {},
@@ -31,48 +34,94 @@ export function violates(
   return { kind: 'violates', checks: typeof checks === 'string' ? [checks] : checks, also: options.also ?? [] };
 }
 
-/** Throws ConfigError naming `field`, unless it is an expectation. */
+/** @throws ConfigError if `value` is not an expectation. */
 function expectationFrom(value: Expectation, field: string): Expectation {
   const { kind } = (atOnce(value, field) ?? {}) as Partial<Expectation>;
   if (kind === 'holds' || (kind === 'violates' && Array.isArray((value as { checks?: unknown }).checks))) return value;
   throw new ConfigError(field, value, 'holds() or violates(check)');
 }
 
+/** The definition of a scenario, as passed to `defineScenario`. */
 export interface ScenarioSpec<D extends ParamSpecs, T> {
-  /** Short, kebab-case, by what goes wrong. */
+  /** A kebab-case identifier of at most 60 characters, such as `split-brain`. Commands and repros use it. */
   readonly name: string;
-  /** What it answers, in one line. */
+  /**
+   * A short heading for `orrery list` and the HTML index, such as `Retry storm`. It does not affect runs or repros.
+   * @defaultValue The name is shown instead.
+   */
+  readonly title?: string;
+  /** The question that the scenario answers, in one line. */
   readonly question: string;
+  /**
+   * Search keywords for `orrery list` and the HTML index. The first tag is the topic that the scenario is listed under.
+   * Tags do not affect runs or repros.
+   * @defaultValue No tags.
+   */
+  readonly tags?: readonly string[];
+  /**
+   * The parameters that a run can override, for example with `--param`.
+   * @defaultValue No parameters.
+   */
   readonly params?: D;
-  /** Seed of a run that names none. Default: the scenario's name. */
+  /**
+   * The seed of a run that does not specify one.
+   * @defaultValue The scenario's name.
+   */
   readonly seed?: string;
-  /** Virtual time of a run. Default 30 s. */
+  /**
+   * The length of a run in virtual time.
+   * @defaultValue `'30s'`
+   */
   readonly duration?: Duration | ((params: ParamsOf<D>) => Duration);
-  /** Places the nodes; what it returns is handed to `faults` and `checks`. */
+  /** Adds the nodes to the world. Its result is passed to `faults` and `checks`. */
   build(context: { readonly world: WorldBuilder; readonly params: ParamsOf<D>; readonly duration: Micros }): T;
+  /**
+   * Returns the faults to inject.
+   * @defaultValue No faults.
+   */
   faults?(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Fault[];
+  /** Returns the checks to evaluate. */
   checks(built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }): readonly Check[];
+  /** The expected outcome: `holds()`, `violates(check)`, or a function of the parameters that returns one. */
   readonly expect: Expectation | ((params: ParamsOf<D>) => Expectation);
   /**
-   * How soon after the last fault has healed goodput must be back to half of what it was; checked by default in every
-   * scenario whose clients record operations. `false` when the scenario is not about that. Default 5 s.
+   * The maximum time from the healing of the last fault until goodput is back to half of its earlier level. This is
+   * checked in every scenario whose clients record operations. `false` disables the check.
+   * @defaultValue `'5s'`
    */
   readonly recovery?: Duration | false;
+  /**
+   * Overrides the simulator's limits on a run, such as the maximum number of events.
+   * @defaultValue The standard limits.
+   */
   readonly limits?: Partial<Limits>;
-  /** What random fault schedules may do to it. Default: every bundled profile that heals, within the default limits. */
+  /**
+   * The faults that a search may generate for this scenario.
+   * @defaultValue Every bundled profile whose faults heal, with the default limits.
+   */
   readonly nemesis?: {
-    /** Names of the profiles that the scenario's claims cover. Default: all that heal. */
+    /**
+     * The names of the fault profiles that the design claims to tolerate.
+     * @defaultValue Every profile whose faults heal.
+     */
     readonly profiles?: readonly string[];
+    /**
+     * Restricts the generated faults, for example by role or fault family.
+     * @defaultValue The default limits.
+     */
     readonly limits?:
       | NemesisLimits
       | ((built: T & { readonly params: ParamsOf<D>; readonly duration: Micros }) => NemesisLimits);
   };
 }
 
-/** A scenario whose parameters and world are its own business. */
+/** A validated scenario, as returned by `defineScenario`. The types of its parameters and nodes are erased. */
 export interface Scenario {
   readonly name: string;
+  readonly title?: string;
   readonly question: string;
+  /** Search keywords, of which the first is the topic. */
+  readonly tags?: readonly string[];
   readonly params: ParamSpecs;
   readonly seed: string;
   readonly recovery: Micros | false;
@@ -82,9 +131,9 @@ export interface Scenario {
   faults(built: unknown): readonly Fault[];
   checks(built: unknown): readonly Check[];
   expect(params: Readonly<Record<string, unknown>>): Expectation;
-  /** What random fault schedules may do to it. */
+  /** The faults that a search may generate for this scenario. */
   readonly nemesis: {
-    /** Names of the profiles that its claims cover. */
+    /** The names of the fault profiles that the design claims to tolerate. */
     readonly profiles: readonly string[];
     limits(built: unknown): NemesisLimits;
   };
@@ -100,14 +149,33 @@ function nemesisFrom<D extends ParamSpecs>(
   for (const [i, name] of profiles.entries()) profileNamed(name, `${where}: nemesis.profiles[${i}]`);
   const { limits = {} } = nemesis;
   if (typeof limits !== 'function' && (typeof limits !== 'object' || limits === null))
-    throw new ConfigError(`${where}: nemesis.limits`, limits, 'an object, or a function that makes it');
+    throw new ConfigError(`${where}: nemesis.limits`, limits, 'an object, or a function that returns one');
   return { profiles, limits: (built) => (typeof limits === 'function' ? limits(built as never) : limits) };
+}
+
+const isOneLine = (value: unknown): value is string =>
+  typeof value === 'string' && value.trim() !== '' && !/[\n\r]/.test(value);
+
+/** Validates the title and the tags, and returns those that are set. */
+function labelsFrom(
+  { title, tags }: Pick<Scenario, 'title' | 'tags'>,
+  where: string,
+): Pick<Scenario, 'title' | 'tags'> {
+  if (title !== undefined && !isOneLine(title))
+    throw new ConfigError(`${where}: title`, title, "one line of text, such as 'Retry storm'");
+  if (tags !== undefined && !Array.isArray(tags))
+    throw new ConfigError(`${where}: tags`, tags, "a list of strings, such as ['caching', 'TTL']");
+  for (const [i, tag] of tags?.entries() ?? [])
+    if (!isOneLine(tag)) throw new ConfigError(`${where}: tags[${i}]`, tag, "a word or phrase, such as 'caching'");
+  return { ...(title === undefined ? {} : { title }), ...(tags === undefined ? {} : { tags: [...tags] }) };
 }
 
 const LONGEST_NAME = 60;
 const SCENARIO_FIELDS = [
   'name',
+  'title',
   'question',
+  'tags',
   'params',
   'seed',
   'duration',
@@ -120,7 +188,10 @@ const SCENARIO_FIELDS = [
   'nemesis',
 ];
 
-/** Checks a scenario's form and returns it. Throws ConfigError naming the field. */
+/**
+ * Defines a scenario: a simulated system with its faults, its checks and the expected outcome.
+ * @throws ConfigError if a field is missing, unknown or invalid.
+ */
 export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>): Scenario {
   if (typeof spec !== 'object' || spec === null)
     throw new ConfigError('scenario', spec, 'an object with name, question, build, checks, expect');
@@ -132,9 +203,13 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
   const where = `scenario ${name}`;
   refuseUnknownFields(spec, SCENARIO_FIELDS, where);
   if (typeof question !== 'string' || question.trim() === '')
-    throw new ConfigError(`${where}: question`, question, 'one line that says what the scenario answers');
+    throw new ConfigError(
+      `${where}: question`,
+      question,
+      'one line that states the question that the scenario answers',
+    );
   if (typeof spec.build !== 'function')
-    throw new ConfigError(`${where}: build`, spec.build, 'a function that places the nodes');
+    throw new ConfigError(`${where}: build`, spec.build, 'a function that adds the nodes to the world');
   if (typeof spec.checks !== 'function')
     throw new ConfigError(`${where}: checks`, spec.checks, 'a function that returns the checks');
   if (typeof expect !== 'function' && (typeof expect !== 'object' || expect === null)) {
@@ -148,6 +223,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
   return {
     name,
     question,
+    ...labelsFrom(spec, where),
     params: spec.params ?? {},
     seed: spec.seed ?? name,
     recovery: spec.recovery === false ? false : parseDuration(spec.recovery ?? s(5), `${where}: recovery`),

@@ -8,6 +8,7 @@ import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { readParams, reproOf, run } from '../../sim/index.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
 import { questions } from '../../scenarios/index.ts';
+import { CHECK_IDS } from '../../scenarios/worlds/check-ids.ts';
 import { SMALLEST } from '../search/smallest-schedules.ts';
 import { designOf } from '../support/design.ts';
 import { digestsIn, orrery } from './run-files.ts';
@@ -27,7 +28,9 @@ test('the table of smallest schedules has every failure of a naive design', () =
     const { kind, checks } = expected(readParams(params)) as { kind: string; checks: readonly string[] };
     return kind === 'violates' ? checks.map((property) => [name, property]) : [];
   });
-  expect(failures.filter(([name = '', property = '']) => SMALLEST[name]?.[property] === undefined)).toEqual([]);
+  const isListed = ([name = '', title = '']: readonly string[]): boolean =>
+    [title, CHECK_IDS.get(title) ?? title].some((key) => SMALLEST[name]?.[key] !== undefined);
+  expect(failures.filter((failure) => !isListed(failure))).toEqual([]);
 });
 
 test('a scenario has the same digest by its path as by its name', () => {
