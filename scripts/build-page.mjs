@@ -1,9 +1,11 @@
 /**
- * Bundles what report pages carry: page.js, page.css, tables.css for pages without script, and the loaders load.js and load-seed.js from reports/page/, and engine.js, the
- * part of the simulator that every scenario needs. engine.json says which modules of sim/ that part offers to the rest, in their order,
- * with their exports; what else a scenario needs is bundled when its page is written (cli/html/engine.ts), with the packages that
- * models import, yaml.js and valibot.js, since an installed package comes without them. workbench.js, its style and its engine, which reads
- * designs as well, are the page that `orrery open` writes.
+ * Bundles the assets that HTML reports embed:
+ * - page.js, page.css and the loader load.js for the report of a run, and tables.css for reports without a script.
+ * - engine.js, the part of the simulator that every scenario needs. engine.json lists the modules of sim/ that it
+ *   provides, in order, with their exports. The rest of a scenario's code is bundled when its report is written.
+ * - yaml.js and valibot.js, which models import, because an installed package does not include them.
+ * - workbench.js, workbench.css and workbench-engine.js for `orrery open`. This engine also parses YAML designs.
+ *
  * Usage: node scripts/build-page.mjs folder
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -17,7 +19,7 @@ const shared = {
   absWorkingDir: ROOT,
   bundle: true,
   minify: true,
-  // Neutral: whatever reaches for a Node API fails to build.
+  // With the neutral platform, any import of a Node API fails the build.
   platform: 'neutral',
   mainFields: ['module', 'main'],
   format: 'iife',
@@ -26,7 +28,7 @@ const shared = {
   logLevel: 'warning',
 };
 
-/** The engine's side of a page with these modules offered. @param {readonly string[]} modules */
+/** Bundles the report's worker so that it exposes these modules. @param {readonly string[]} modules */
 async function engineWith(modules) {
   const imports = modules.map((path, i) => `import * as m${i} from './${path}';`);
   const offered = `self.orrery = { serve, modules: [${modules.map((_, i) => `m${i}`).join()}] };`;
@@ -39,7 +41,7 @@ async function engineWith(modules) {
     },
     write: false,
     metafile: true,
-    // immer asks which build it is; nothing else reads anything of Node.
+    // immer reads NODE_ENV. Nothing else uses a Node global.
     define: { 'process.env.NODE_ENV': '"production"' },
     plugins: [native],
   });
@@ -51,7 +53,7 @@ async function engineWith(modules) {
   return { script: outputFiles[0]?.text.trim() ?? '', used };
 }
 
-/** Offering a module whole can bring further ones in, so until none comes. */
+/** Exposing a whole module can pull in more modules, so this repeats until the set is stable. */
 async function buildEngineScript(folder) {
   let modules = [];
   let { script, used } = await engineWith(modules);
@@ -78,7 +80,6 @@ export async function buildPage(folder) {
         { in: 'reports/page/page.css', out: 'page' },
         { in: 'reports/page/tables.css', out: 'tables' },
         { in: 'reports/page/load.ts', out: 'load' },
-        { in: 'reports/page/load-seed.ts', out: 'load-seed' },
       ],
       outdir: folder,
     }),
@@ -93,7 +94,7 @@ export async function buildPage(folder) {
       define: { 'process.env.NODE_ENV': '"production"' },
       plugins: [native],
     }),
-    // The packages that models import by themselves.
+    // The packages that models import directly.
     build({ ...shared, format: 'esm', entryPoints: ['yaml', 'valibot'], outdir: folder }),
   ]);
 }

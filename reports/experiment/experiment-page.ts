@@ -38,8 +38,8 @@ function page(head: ExperimentHead, sentence: string, main: Markup, { style }: S
       <p class="sentence">${sentence}</p>
       <p class="quiet">${isolated(head.question)}</p>
       <p class="quiet">
-        seed <span class="mono">${isolated(head.seed)}</span>, ${counted(head.replications, 'replication')} per configuration,
-        all with the same seeds; means with 95 % confidence intervals
+        seed <span class="mono">${isolated(head.seed)}</span>, ${counted(head.replications, 'replication')} per
+        configuration, all with the same seeds; means with 95 % confidence intervals
       </p>
       ${narrow === undefined ? '' : html`<p class="quiet">${isolated(narrow)}</p>`}
       <p class="replay"><code>${isolated(head.command)}</code></p>

@@ -57,8 +57,8 @@ export interface HtmlOptions {
    */
   readonly compress?: (bytes: Uint8Array) => Uint8Array;
   /**
-   * An additional minifier for the embedded scripts. Only `seedReport` calls it.
-   * @defaultValue The scripts are embedded unchanged.
+   * A minifier that `seedReport` applies to the embedded scripts.
+   * @deprecated Minify `assets.script` and `engine` before passing them.
    */
   readonly tighten?: (script: string) => string;
   /**
@@ -115,7 +115,7 @@ export function quickReport(result: RunResult, options: HtmlOptions): string {
 }
 
 /**
- * Returns the same report as `quickReport`, with `options.tighten` applied to its scripts. Pass a recorded run to get
+ * Returns an HTML report that embeds the seed instead of the trace, as `quickReport` does. Pass a recorded run to get
  * fully detailed steps in the static HTML.
  *
  * @throws RangeError if `engine` or `repro` is missing.

@@ -58,7 +58,9 @@ export function traceSections(result: RunResult, steps: number, drawn: boolean):
           <button type="button" id="zoom-failure">${first} <kbd>f</kbd></button
           ><button type="button" id="zoom-all">Whole run <kbd>0</kbd></button
           ><button type="button" id="show-past" aria-pressed="false">Causal past <kbd>c</kbd></button
-          ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">Shortcuts <kbd>?</kbd></button>
+          ><button type="button" id="show-keys" aria-expanded="false" aria-controls="keys">
+            Shortcuts <kbd>?</kbd>
+          </button>
         </div>
       </div>
       ${keys()}
@@ -103,7 +105,9 @@ export function stateSection(able: boolean): Markup {
   if (!able) {
     return html`<section id="state" aria-labelledby="state-title">
       <h2 id="state-title">State at the selected event</h2>
-      <p class="quiet">Not available: states are computed by a replay, and this report does not include the simulator.</p>
+      <p class="quiet">
+        Not available: states are computed by a replay, and this report does not include the simulator.
+      </p>
     </section>`;
   }
   return html`<section id="state" aria-labelledby="state-title">

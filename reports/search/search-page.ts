@@ -1,4 +1,7 @@
-/** The page of a search: distinct failures, coverage with the empty cells named. Plain HTML, no script. */
+/**
+ * The HTML report of a fault search: its distinct failures, and its coverage with the gaps listed. It contains no
+ * scripts.
+ */
 import type { SearchSummary } from '../../sim/search/summary.ts';
 import { documentOf } from '../html/document.ts';
 import type { PageAssets } from '../html/report.ts';
@@ -36,7 +39,7 @@ export function searchPage(entry: SearchEntry, { style }: Pick<PageAssets, 'styl
         seed <span class="mono">${isolated(seed)}</span>, profiles
         ${isolated(profile)}${changed.length > 0 && html`, parameters ${isolated(changed.join(', '))}`}
       </p>
-      ${unexamined > 0 && html`<p class="warning">${counted(unexamined, 'more failure')} not looked into: the search ended first</p>`}
+      ${unexamined > 0 && html`<p class="warning">${counted(unexamined, 'more failure')} not analysed, because the search ended first</p>`}
       ${determinismNote(entry)}
     </header>
     <main>
@@ -50,12 +53,12 @@ function determinismNote({ summary: { notReproduced }, determinism }: SearchEntr
   const lost =
     notReproduced.length > 0 &&
     html`<p class="warning">
-      Not deterministic: what failed in schedules ${notReproduced.join(', ')} did not fail again.
+      Not deterministic: the failures in schedules ${notReproduced.join(', ')} did not reproduce.
     </p>`;
   const diverged = (determinism?.diverged ?? []).map(
     ({ index, divergence }) =>
       html`<p class="warning">
-        Schedule ${index} runs otherwise in a fresh worker: ${isolated(divergenceText(divergence).join(' · '))}
+        Schedule ${index} diverges in a fresh worker: ${isolated(divergenceText(divergence).join(' · '))}
       </p>`,
   );
   return html`${lost}${diverged}`;
@@ -113,11 +116,11 @@ function coverageSection(summary: SearchSummary): Markup {
   ]);
   const gaps = gapTexts(summary);
   return html`<section aria-labelledby="coverage">
-    <h2 id="coverage">Coverage: faults that were felt, by role and phase</h2>
+    <h2 id="coverage">Coverage: faults that had an effect, by role and phase</h2>
     ${table(['fault', ...columns.map(({ role, phase }) => (phase === '' ? role : `${role} (${phase})`))], rows)}
     ${
       gaps.length === 0
-        ? html`<p>Every family of faults within reach was felt by every role in every phase that was seen.</p>`
+        ? html`<p>Every applicable fault family affected every role in every observed phase.</p>`
         : html`<h3>Never exercised</h3>
             <ul>
               ${gaps.map((gap) => html`<li>${isolated(gap)}</li>`)}
@@ -128,21 +131,21 @@ function coverageSection(summary: SearchSummary): Markup {
 
 function countsSection({ coverage: { faults, mixes, sometimes, unjudged } }: SearchSummary): Markup {
   return html`<section aria-labelledby="counts">
-    <h2 id="counts">What was done</h2>
+    <h2 id="counts">Statistics</h2>
     ${table(
-      ['fault', 'planned', 'without effect'],
+      ['fault', 'scheduled', 'had no effect'],
       Object.entries(faults).map(([kind, { planned, ineffective }]) => [kind, grouped(planned), grouped(ineffective)]),
     )}
     ${table(
-      ['mix of faults', 'runs', 'operations begun', 'completed'],
+      ['fault mix', 'runs', 'operations started', 'completed'],
       Object.entries(mixes).map(([mix, { runs, begun, ok }]) => [mix, grouped(runs), grouped(begun), grouped(ok)]),
     )}
     ${table(
-      ['sometimes', 'runs', 'in which it held'],
+      ['sometimes check', 'runs', 'runs that reached it'],
       Object.entries(sometimes).map(([check, { runs, held }]) => [isolated(check), grouped(runs), grouped(held)]),
     )}
     ${table(
-      ['check', 'runs in which it had nothing to judge'],
+      ['check', 'runs with nothing to evaluate'],
       Object.entries(unjudged).map(([check, runs]) => [isolated(check), grouped(runs)]),
     )}
   </section>`;

@@ -1,4 +1,7 @@
-/** A search for the terminal: each distinct failure with its faults and how to run it again, then what was covered. */
+/**
+ * Formats a fault search for the terminal: each distinct failure with its faults and replay command, followed by the
+ * coverage.
+ */
 import { printable } from '../base/markup.ts';
 import { counted, length } from '../base/quantity.ts';
 import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
@@ -26,12 +29,12 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   const { notReproduced } = summary;
   const lines = findings.flatMap((finding) => findingLines(finding, paint));
   if (unexamined > 0)
-    lines.push(paint.warn(`! ${counted(unexamined, 'more failure')} not looked into: the search ended first`));
+    lines.push(paint.warn(`! ${counted(unexamined, 'more failure')} not analysed, because the search ended first`));
   if (notReproduced.length > 0) {
     const which = few(notReproduced.map(String));
     lines.push(
       paint.bad(
-        `! not deterministic: what failed in schedule ${which} did not fail again; --check-determinism shows where`,
+        `! not deterministic: the failure in schedule ${which} did not reproduce; use --check-determinism to find the divergence`,
       ),
     );
   }
@@ -41,9 +44,9 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
     lines.push(row(i === 0 ? 'scenario limits' : '', printable(text), paint, 15));
   const rows: [string, readonly string[]][] = [
     ['never exercised', gapTexts(summary)],
-    ['never seen', summary.gaps.sometimes],
-    ['not judged', unjudgedTexts(summary)],
-    ['without effect', idleFaultTexts(summary)],
+    ['never reached', summary.gaps.sometimes],
+    ['not evaluated', unjudgedTexts(summary)],
+    ['had no effect', idleFaultTexts(summary)],
   ];
   for (const [label, texts] of rows) if (texts.length > 0) lines.push(row(label, printable(few(texts)), paint, 15));
   return lines.join('\n');
@@ -63,11 +66,11 @@ function findingLines({ finding, replayCommand, pagePath }: FindingEntry, paint:
     lines.push(row(i === 0 ? 'faults' : '', `${lead}   ${name}  ${when}  ${withoutText(fault)}`, paint));
   }
   if (necessity.length === 0) {
-    const words = finding.schedule.length === 0 ? 'it fails without any fault' : 'none was left out to see';
+    const words = finding.schedule.length === 0 ? 'fails without any fault' : 'necessity was not tested';
     lines.push(row('faults', `${shrink}   ${words}`, paint));
   }
   if (inevitability !== undefined) {
-    lines.push(row('future', `${barsOf(inevitability)}  ${noReturnText(inevitability)}`, paint));
+    lines.push(row('resample', `${barsOf(inevitability)}  ${noReturnText(inevitability)}`, paint));
     lines.push(row('', paint.dim(spanText(inevitability)), paint));
   }
   const note = endedText(finding);
@@ -82,31 +85,34 @@ function determinismLines({ determinism }: SearchEntry, paint: Paint): string[] 
   const { checked, diverged } = determinism;
   if (diverged.length === 0)
     return [
-      `${paint.good('✓')} deterministic: ${counted(checked, 'schedule')} ran again in a fresh worker to the same events`,
+      `${paint.good('✓')} deterministic: ${counted(checked, 'schedule')} produced the same events in a fresh worker`,
     ];
   const [first, ...rest] = diverged as [(typeof diverged)[number], ...(typeof diverged)[number][]];
   const [what = '', ...sides] = divergenceText(first.divergence);
   const more = rest.length === 0 ? '' : `; so do ${rest.length} more of ${checked}`;
   return [
-    `${paint.bad('✗')} ${paint.strong('not deterministic')}  schedule ${first.index} runs otherwise in a fresh worker${more}`,
+    `${paint.bad('✗')} ${paint.strong('not deterministic')}  schedule ${first.index} diverges in a fresh worker${more}`,
     row('where', printable(what), paint),
     ...sides.map((side) => row('', printable(side), paint)),
   ];
 }
 
 export interface ProgressOfSearch {
-  /** Schedules, or orders. */
+  /** The number of schedules or orders that have run. */
   readonly schedules: number;
-  /** What is counted. Default schedule. */
+  /**
+   * The noun for what `schedules` counts.
+   * @defaultValue `'schedule'`
+   */
   readonly unit?: 'schedule' | 'order';
-  /** Virtual time of all schedules, µs. */
+  /** The total virtual time of all runs, in µs. */
   readonly virtualTime: number;
   readonly findings: number;
-  /** Host time, ms. */
+  /** The elapsed wall-clock time, in milliseconds. */
   readonly elapsedMs: number;
 }
 
-/** `  1,214 schedules  33/s  4.0 h virtual  1 finding  0:37`. */
+/** Formats the progress line of a search: `  1,214 schedules  33/s  4.0 h virtual  1 finding  0:37`. */
 export function searchProgress({
   schedules,
   unit = 'schedule',

@@ -1,7 +1,7 @@
-/** Rows of a search's text. */
+/** Helpers for the labelled rows in the terminal output of a search. */
 import type { Paint } from '../formats/text.ts';
 
-/** Names of a list that are shown before the rest is counted. */
+/** The maximum number of list items that are shown. The rest are counted. */
 const SHOWN = 6;
 
 export const few = (texts: readonly string[]): string => {

@@ -20,9 +20,11 @@ export interface LatencySummary {
 export interface OutcomeCounts {
   readonly total: number;
   readonly ok: number;
-  /** Failed, or ended with an unknown outcome such as a timeout. */
+  /** The number that failed or ended with an unknown outcome, such as a timeout. */
   readonly errors: number;
-  /** Still in progress when the run ended, or still waiting in the client for a free connection. */
+  /**
+   * The number that were still in progress when the run ended, or still waiting in the client for a free connection.
+   */
   readonly open: number;
   /** The errors by error code, most frequent first. */
   readonly errorsByCause: readonly { readonly cause: string; readonly count: number }[];
@@ -47,19 +49,19 @@ export interface ClientSummary {
   readonly offeredPerSecond: number;
   /** Successful requests per second during `load`. */
   readonly throughputPerSecond: number;
-  /** `requests.errors / requests.total`. */
+  /** The error rate, which is `requests.errors / requests.total`. */
   readonly errorRate: number;
   /** The latency of successful requests from their intended start. Absent if none succeeded. */
   readonly latency?: LatencySummary;
-  /** Retry amplification. Absent if the client does not count its attempts. */
+  /** The mean number of attempts per call (retry amplification). Absent if the client does not count its attempts. */
   readonly attemptsPerCall?: number;
-  /** Absent in a run without faults. */
+  /** The recovery after the faults. Absent in a run without faults. */
   readonly recovery?: RecoverySummary;
 }
 
 /** The use of a limited resource during the loaded interval. */
 export interface ResourceUsage {
-  /** `cpu`, `threads`, `concurrency` (of a worker), or the name of a pool. */
+  /** The name of the resource: `cpu`, `threads`, `concurrency` (of a worker), or the name of a pool. */
   readonly resource: string;
   /** The number of cores, threads or permits of one instance. */
   readonly capacity: number;

@@ -25,7 +25,7 @@ const MAX_CAUSES = 4;
 /** The busiest instance is named if its utilisation is this much above the mean. */
 const IMBALANCE = 0.05;
 
-/** Three significant digits, or all the digits of a larger number. */
+/** Formats a number with three significant digits, or all the digits of a larger number. */
 const number = (value: number): string =>
   value >= 100 ? grouped(Math.round(value)) : String(Number(value.toFixed(value >= 10 ? 1 : 2)));
 
@@ -118,7 +118,7 @@ function outcomeText({ total, ok, errors, open, errorsByCause }: OutcomeCounts):
 const isMeasured = ({ role, throughputPerSecond, utilisation, queue, jobs }: ComponentSummary): boolean =>
   (!isControlRole(role) && throughputPerSecond !== undefined) || (utilisation ?? queue ?? jobs) !== undefined;
 
-/** Lists the components that have a measurement. Of too many, it keeps the busiest. */
+/** Lists the components that have a measurement. If there are too many, it keeps the busiest. */
 export function componentTable({ components }: RunSummary): SummaryTable {
   const measured = components.filter(isMeasured);
   const busiest = new Set(

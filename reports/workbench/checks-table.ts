@@ -1,15 +1,16 @@
-/** What was promised, what was measured, and whether it held: for each variant. */
+/** Renders the checks of each variant with their measured values and verdicts. */
 import type { Design } from '../../design/index.ts';
 import type { MapData } from '../map/map-data.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import type { Kept, Outcome } from './messages.ts';
+import { counted } from '../base/quantity.ts';
 import { areasOf } from './timeline.ts';
 import { clock, listed } from './format.ts';
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
-const WORDS = { held: 'held', violated: 'broken', undecided: 'undecided' } as const;
+const WORDS = { held: 'held', violated: 'violated', undecided: 'undecided' } as const;
 
-/** As its author wrote it: `latency: 99% within 250ms`. */
+/** Returns a check as it is written in the YAML, such as `latency: p99 <= 250ms`. */
 function writtenOf(check: string, design: Design, text: string): string {
   const place = design.places[`promises.${check.replace(/ \(.*\)$/, '')}`];
   const line = place === undefined ? undefined : text.split('\n')[place.line - 1];
@@ -22,26 +23,21 @@ export function promisesMarkup(outcomes: readonly Outcome[], chosen: number, des
   const shown = outcomes[chosen];
   if (shown === undefined || shown.promises.length === 0)
     return html`<p class="quiet">
-      Nothing is promised. Write <code>promises:</code> and, for example, <code>latency: 99% within 250ms</code>.
+      This design has no checks. Add a <code>checks:</code> section with, for example,
+      <code>latency: p99 &lt;= 250ms</code>.
     </p>`;
   return html`<ul>
     ${shown.promises.map((kept) => promiseMarkup(kept, { map: shown.map, expects: chosen === 0 }, writtenOf(kept.check, design, text)))}
   </ul>`;
 }
 
-/** `expects`: what the document expects is said of its first values. */
+/** `expects` is true for the first variant, because the design's `expect` section applies only to that one. */
 function promiseMarkup(
   { status, measured, isExpected, from }: Kept,
   { map, expects }: { readonly map: MapData; readonly expects: boolean },
   written: string,
 ): Markup {
-  const expected = !expects
-    ? ''
-    : isExpected
-      ? status === 'violated'
-        ? ', as expected'
-        : ''
-      : ', which is not as expected';
+  const expected = !expects ? '' : isExpected ? (status === 'violated' ? ', as expected' : '') : ', not as expected';
   const jump =
     from === undefined
       ? ''
@@ -55,23 +51,23 @@ function promiseMarkup(
   </li>`;
 }
 
-/** `1 of 3 promises broken, as expected`. */
+/** Summarises the verdicts: `1 of 3 checks violated, as expected`. */
 export function verdictText({ promises, isExpected }: Outcome, expects: boolean): string {
   const of = (status: Kept['status']): number => promises.filter((one) => one.status === status).length;
   const undecided = of('undecided') > 0 ? `, ${of('undecided')} undecided` : '';
   const told =
     of('violated') === 0
       ? undecided === ''
-        ? 'Every promise held'
-        : 'No promise broken'
-      : `${of('violated')} of ${promises.length} promises broken`;
+        ? 'All checks held'
+        : 'No checks violated'
+      : `${of('violated')} of ${counted(promises.length, 'check')} violated`;
   const expected = expects ? `, ${isExpected ? 'as expected' : 'not as expected'}` : '';
-  return promises.length === 0 ? 'Nothing is promised' : `${told}${undecided}${expected}`;
+  return promises.length === 0 ? 'No checks' : `${told}${undecided}${expected}`;
 }
 
 const SMALL = { width: 220, height: 34 } as const;
 
-/** Variants beside each other: how their users fared, and what broke. */
+/** Renders a card for each variant, with its throughput and its violated checks. */
 export function variantsMarkup(outcomes: readonly Outcome[], chosen: number, expected: number): Markup {
   if (expected < 2) return html``;
   const cards = outcomes.map((outcome, i) => {
@@ -82,7 +78,7 @@ export function variantsMarkup(outcomes: readonly Outcome[], chosen: number, exp
     });
     const isUndecided = broken.length === 0 && outcome.promises.some(({ status }) => status === 'undecided');
     const verdict =
-      broken.length > 0 ? `✗ broken: ${listed(broken)}` : isUndecided ? '? undecided' : '✓ every promise held';
+      broken.length > 0 ? `✗ violated: ${listed(broken)}` : isUndecided ? '? undecided' : '✓ all checks held';
     return html`<button type="button" class="variant" data-variant="${i}" aria-pressed="${String(i === chosen)}">
       <strong>${isolated(outcome.title)}</strong>
       <span class="${broken.length > 0 ? 'bad' : isUndecided ? 'quiet' : 'good'}">${verdict}</span>
@@ -91,7 +87,7 @@ export function variantsMarkup(outcomes: readonly Outcome[], chosen: number, exp
   });
   const waiting = Array.from(
     { length: expected - outcomes.length },
-    () => html`<span class="variant waiting">runs …</span>`,
+    () => html`<span class="variant waiting">Running …</span>`,
   );
   return html`${cards}${waiting}`;
 }

@@ -1,17 +1,17 @@
-/** Which part of the document a box of the map is. */
+/** Returns the component of the YAML design that a box on the map represents. */
 import type { Design, ComponentDesign } from '../../design/index.ts';
 import type { MapData, MapPart } from '../map/map-data.ts';
 
 export const partOf = ({ parts }: Design, { nodes }: MapPart): ComponentDesign | undefined =>
   parts.find((part) => nodes.some(({ id }) => id === part.name || id.startsWith(`${part.name}.`)));
 
-/** Workers ask, too, but nobody waits for them. */
+/** Returns true for a group of clients. Workers also run operations, but no user waits for those. */
 export const isUser = (design: Design, part: MapPart): boolean => partOf(design, part)?.is === 'clients';
 
-/** What the document calls it. */
+/** Returns the component's name in the YAML design. */
 export const nameOf = (design: Design, part: MapPart): string => partOf(design, part)?.name ?? part.name;
 
-/** Names of nodes as a reader says them: a part, when all its copies are meant. */
+/** Returns display names for nodes. If all instances of a component are included, its name replaces theirs. */
 export function namesOf(map: MapData, nodes: readonly string[]): readonly string[] {
   const left = new Set(nodes);
   const whole = map.parts.filter(

@@ -1,4 +1,7 @@
-/** The text: a plain text field, and behind it the same letters in colours. Every change goes through the field, so that undo takes it back. */
+/**
+ * The YAML editor: a plain textarea over a syntax-highlighted copy of its text. All edits go through the textarea, so
+ * that undo works.
+ */
 import type { Problem } from '../../design/index.ts';
 import { html, isolated } from '../base/markup.ts';
 import { fill, the } from './elements.ts';
@@ -14,7 +17,7 @@ export class Editor {
   readonly #said = the('said');
   #marks = NOTHING;
 
-  /** `changed`: the reader has typed, or undone. */
+  /** `changed` is called when the user types or undoes an edit. */
   constructor(changed: () => void) {
     this.#field.addEventListener('input', () => {
       this.mark(NOTHING);
@@ -35,7 +38,7 @@ export class Editor {
     return this.#field.value;
   }
 
-  /** Another document: there is nothing to undo. */
+  /** Loads another design and resets the undo history. */
   open(text: string): void {
     this.#field.value = text;
     this.mark(NOTHING);
@@ -44,7 +47,7 @@ export class Editor {
   edit({ from, until, text }: Edit): void {
     this.#field.focus({ preventScroll: true });
     this.#field.setSelectionRange(from, until);
-    // The only way to change a field that its own undo knows of.
+    // execCommand is the only way to edit a textarea that preserves its undo history.
     if (!document.execCommand('insertText', false, text)) {
       this.#field.setRangeText(text, from, until, 'end');
       this.#field.dispatchEvent(new Event('input'));
@@ -57,7 +60,7 @@ export class Editor {
     this.#field.setAttribute('aria-invalid', String(marks.problems.length > 0));
   }
 
-  /** Shows the first marked line of a part. */
+  /** Scrolls to the first line of the selected component. */
   reveal(): void {
     const line = this.#shown.querySelector<HTMLElement>('.of-part');
     if (line === null) return;

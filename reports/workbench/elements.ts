@@ -1,11 +1,14 @@
-/** The elements that the page was written with. Throws when one is missing: then page and script are not of one build. */
+/**
+ * Returns an element of the workbench. Throws if it is missing, which means that the HTML and the script are from
+ * different builds.
+ */
 export function the<T extends HTMLElement = HTMLElement>(id: string): T {
   const found = document.getElementById(id);
-  if (found === null) throw new Error(`the page has no #${id}`);
+  if (found === null) throw new Error(`the workbench has no element #${id}`);
   return found as T;
 }
 
-/** Writes only what has changed: what stays keeps its focus and is not read out again. */
+/** Sets an element's HTML only if it has changed, so that focus is kept and screen readers do not repeat it. */
 export function fill(element: HTMLElement, markup: string): void {
   if (written.get(element) === markup) return;
   written.set(element, markup);

@@ -1,8 +1,8 @@
-/** The text of a document as lines of markup: keys, remarks, what is wrong, and which lines are meant. */
+/** Highlights a YAML design: keys, comments, errors, and the lines of the selected component and the active faults. */
 import type { Problem } from '../../design/index.ts';
 import { Markup } from '../base/markup.ts';
 
-/** First and last line, from 1. */
+/** A range of lines, inclusive and starting at 1. */
 export interface Lines {
   readonly line: number;
   readonly until: number;
@@ -10,13 +10,13 @@ export interface Lines {
 
 export interface Marks {
   readonly problems: readonly Problem[];
-  /** Of the part that is selected. */
+  /** The lines of the selected component. */
   readonly part?: Lines | undefined;
-  /** Of the faults that are in force. */
+  /** The lines of the active faults. */
   readonly faults: readonly Lines[];
 }
 
-/** Only what could end the text or begin markup; letters keep their places below those of the text field. */
+/** Escapes only the markup characters, so that the text stays aligned with the textarea. */
 const escaped = (text: string): string => text.replace(/[&<>]/g, (letter) => `&#${letter.charCodeAt(0)};`);
 
 const REMARK = /^(.*?)((?:^|\s)#.*)?$/s;

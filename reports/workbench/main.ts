@@ -1,4 +1,7 @@
-/** The workbench: the text is the only truth; everything else shows what became of it. */
+/**
+ * The entry point of the workbench. The YAML text is the single source of truth, and all other panes show the result of
+ * running it.
+ */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { embedded } from '../page/embedded.ts';
@@ -18,7 +21,7 @@ import { TimePane } from './time-pane.ts';
 import { clock } from './format.ts';
 import { withFault, withFaults, type Edit } from './write-fault.ts';
 
-/** Time without a key before the text runs, ms; and what a run may take. */
+/** The debounce delay after a keystroke, and the timeout for a run, in milliseconds. */
 const PAUSE = 350;
 const LONGEST = 30_000;
 
@@ -84,7 +87,7 @@ class Workbench {
     return { ...this.#file, text: this.#editor.text };
   }
 
-  /** What is shown is what the text says. */
+  /** True if the displayed result matches the current text. */
   get #isFresh(): boolean {
     return this.#shown?.text === this.#editor.text;
   }
@@ -106,7 +109,7 @@ class Workbench {
     this.#waiting = setTimeout(() => this.#run(true), PAUSE);
   }
 
-  /** Changes the text, runs it at once, and goes to the instant that shows what has changed. */
+  /** Applies an edit, runs the design immediately, and moves to a time at which the change is visible. */
   #write(edit: Edit, at: Micros): void {
     if (!this.#isFresh) return;
     this.#time.stop();
@@ -121,11 +124,11 @@ class Workbench {
     const document = this.#document;
     let next: Omit<Shown, 'outcomes'> | undefined;
     let outcomes: readonly Outcome[] = [];
-    this.#editor.say('Runs …');
+    this.#editor.say('Running …');
     clearTimeout(this.#limit);
     this.#limit = setTimeout(() => {
       this.#simulator.stop();
-      this.#fail(`The run took more than ${LONGEST / 1_000} s and was ended. Make it shorter, or ask for less.`);
+      this.#fail(`The run was stopped after ${LONGEST / 1_000} s. Reduce the duration or the request rate.`);
     }, LONGEST);
     const hear = (told: Told): void => {
       if (told.kind === 'read') {
@@ -144,7 +147,7 @@ class Workbench {
         this.#shown = { ...next, outcomes };
         const took = ((performance.now() - began) / 1_000).toFixed(1);
         const [{ seed, digest, map }] = outcomes as [Outcome];
-        this.#editor.say(`${clock(map.end, map.end)} simulated in ${took} s. Seed ${seed}, run ${digest}`);
+        this.#editor.say(`${clock(map.end, map.end)} simulated in ${took} s. Seed ${seed}, digest ${digest}`);
         this.#draw();
       }
       if (told.kind !== 'done') return;
@@ -160,9 +163,9 @@ class Workbench {
     this.#sayNothingRuns();
   }
 
-  /** Before anything has run there is nothing older to show. */
+  /** Shows a hint if there is no earlier result to keep on screen. */
   #sayNothingRuns(): void {
-    if (this.#shown === undefined) say(the('fare'), 'This design does not run yet: below its text stands why.');
+    if (this.#shown === undefined) say(the('fare'), 'This design cannot run yet. See the errors below the editor.');
   }
 
   #moveTo(at: Micros): void {
@@ -213,7 +216,7 @@ class Workbench {
       () => true,
       () => false,
     );
-    say(the('share'), copied === true ? 'Copied' : 'It is in the address');
+    say(the('share'), copied === true ? 'Copied' : 'Copy it from the address bar');
     setTimeout(() => say(the('share'), 'Copy link'), 2_500);
   }
 
@@ -227,7 +230,7 @@ class Workbench {
   }
 }
 
-/** The lines of the faults that are in force. */
+/** Returns the lines of the faults that are active at `at`. */
 function faultLines({ faults, places }: Design, at: Micros): readonly Lines[] {
   return faults.flatMap(({ values }, i) => {
     const { at: begins, for: lasts = Infinity } = values as { readonly at: Micros; readonly for?: Micros };

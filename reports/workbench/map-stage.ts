@@ -1,4 +1,6 @@
-/** The map with a button over each box, and what a reader can do to the part that is selected. */
+/**
+ * The interactive map. Each box is a button that selects a component, and a toolbar injects faults into the selection.
+ */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { nodeAt, partAt } from '../map/snapshot.ts';
@@ -14,7 +16,7 @@ import { nameOf, partOf } from './component-names.ts';
 import { clock } from './format.ts';
 
 const LARGEST = 1.3;
-/** Narrower boxes cut their words short: then there is no room to enlarge. */
+/** Narrower boxes truncate their labels, so the map is enlarged only while its boxes stay this wide. */
 const ROOMY = 200;
 
 interface Drawn {
@@ -24,16 +26,16 @@ interface Drawn {
 }
 
 export interface Chosen {
-  /** Index of the part in the map. */
+  /** The index of the component in the map. */
   readonly part: number;
-  /** One of its nodes; undefined: all. */
+  /** The selected instance, or undefined for all instances. */
   readonly node?: string | undefined;
 }
 
 const WAYS = [
   { kind: 'crash', text: 'Crash' },
   { kind: 'slow', text: 'Slow down', by: '10x' },
-  { kind: 'isolate', text: 'Cut off' },
+  { kind: 'isolate', text: 'Isolate' },
 ] as const;
 
 export class MapStage {
@@ -47,7 +49,7 @@ export class MapStage {
   constructor(on: {
     readonly select: (chosen: Chosen | undefined) => void;
     readonly strike: (fault: Pick<FoundFault, 'kind' | 'on' | 'by'>) => void;
-    /** It has to be drawn again. */
+    /** Called when the table is opened or closed, which requires a redraw. */
     readonly open: () => void;
   }) {
     this.#details.addEventListener('toggle', () => on.open());
@@ -70,7 +72,7 @@ export class MapStage {
   draw(map: MapData, design: Design, at: Micros, chosen: Chosen | undefined): void {
     const { frame } = this.#frameFor(map, design);
     fill(this.#figure, mapFigure(map, withRoom(map, frame, at), at).text);
-    // While it is closed nobody reads it.
+    // Skip the table while it is collapsed.
     if (this.#details.open) fill(the('map-table'), mapTable(map, at).text);
     for (const button of this.#boxes.querySelectorAll<HTMLElement>('[data-part]')) {
       const index = Number(button.dataset['part']);
@@ -81,7 +83,7 @@ export class MapStage {
     this.#offer(map, design, at, chosen);
   }
 
-  /** As large as there is room for, and laid out anew only when something about that has changed. */
+  /** Scales the map to the available space. The layout is cached until the map or the space changes. */
   #frameFor(map: MapData, design: Design): Drawn {
     const { clientWidth: width, clientHeight: height } = this.#stage;
     const room = `${width} ${height}`;
@@ -119,7 +121,7 @@ export class MapStage {
     const part = chosen === undefined ? undefined : map.parts[chosen.part];
     const written = part === undefined ? undefined : partOf(design, part);
     if (part === undefined || written === undefined || chosen === undefined) {
-      const hint = 'An arrow is as wide as its traffic, and as red as its share of failures. Click a part to break it.';
+      const hint = 'Arrow width shows traffic, and red shows the error rate. Click a component to inject a fault.';
       fill(this.#tools, html`<p class="quiet">${hint}</p>`.text);
       return;
     }
@@ -128,21 +130,21 @@ export class MapStage {
     const nodes =
       copies.length < 2
         ? html`<strong>${isolated(written.name)}</strong>`
-        : html`<select data-part="${chosen.part}" aria-label="Which copy">
-            <option value="">${written.name}, all copies</option>
+        : html`<select data-part="${chosen.part}" aria-label="Instance">
+            <option value="">${written.name}, all instances</option>
             ${copies.map(({ id }) => html`<option value="${id}" ${id === chosen.node ? html` selected` : ''}>${id}</option>`)}
           </select>`;
     const buttons = WAYS.map(
       ({ kind, text }) => html`<button type="button" data-kind="${kind}" data-on="${on}">${text}</button> `,
     );
     const when = html`<span class="quiet"
-      >from ${clock(at, map.end)} on, for ${length(lastingIn(map.end))}. This writes a line into the text</span
+      >at ${clock(at, map.end)} for ${length(lastingIn(map.end))}. This adds a fault to the YAML.</span
     >`;
     fill(this.#tools, html`${nodes} ${buttons} ${when}`.text);
   }
 }
 
-/** A node in trouble says so in words, which need the room of its bar. */
+/** Removes the utilisation bar from faulty or degraded nodes, to make space for their status text. */
 const withRoom = (map: MapData, frame: Frame, at: Micros): Frame => ({
   ...frame,
   boxes: frame.boxes.map((box) => ({
@@ -159,5 +161,5 @@ const withRoom = (map: MapData, frame: Frame, at: Micros): Frame => ({
 
 const LENGTHS = [1, 2, 3, 5, 10, 15, 30, 60, 120, 300, 600];
 
-/** How long a fault lasts that a reader begins: about an eighth of the run. */
+/** Returns the duration of a fault that the user injects: about an eighth of the run. */
 export const lastingIn = (end: Micros): Micros => (LENGTHS.findLast((seconds) => seconds * 8e6 <= end) ?? 1) * 1e6;

@@ -1,56 +1,59 @@
-/** What the page asks of its worker, and what the worker tells. Plain data: it crosses from thread to thread. */
+/**
+ * The requests and responses between the workbench and its worker. They are plain data, so that they can be posted
+ * between threads.
+ */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design, Problem } from '../../design/index.ts';
 import type { MapData } from '../map/map-data.ts';
 
 export interface Document {
-  /** `shop.yaml`. */
+  /** The file name, such as `shop.yaml`. */
   readonly file: string;
   readonly text: string;
 }
 
-/** One that came with the page: `name` is what the command line calls its scenario, and its seed unless it names another. */
+/** A design with its scenario name, as the command line uses it. The name is also the default seed. */
 export interface NamedDocument extends Document {
   readonly name: string;
 }
 
 export type Ask =
   | { readonly kind: 'run'; readonly document: NamedDocument }
-  /** Draws faults in the place of the document's own until a promise breaks, and makes them few and short. */
+  /** Replaces the design's faults with random ones until a check is violated, and then shrinks them. */
   | { readonly kind: 'hunt'; readonly document: NamedDocument; readonly runs: number };
 
-/** A promise in one run. */
+/** The result of one check in a run. */
 export interface Kept {
   readonly check: string;
   readonly status: 'held' | 'violated' | 'undecided';
-  /** With its figures, in a sentence of its own. */
+  /** A sentence with the measured values. */
   readonly measured: string;
   readonly isExpected: boolean;
-  /** The first instant that shows it broken. */
+  /** The time of the first violation. */
   readonly from?: Micros;
 }
 
-/** How long answers took, by bin of the map, µs; null where there were none. */
+/** The p50 and p99 latency in each bin of the map, in µs. A bin without successful requests is null. */
 export interface Latency {
-  readonly half: readonly (number | null)[];
-  readonly most: readonly (number | null)[];
+  readonly p50: readonly (number | null)[];
+  readonly p99: readonly (number | null)[];
 }
 
-/** What became of one variant. */
+/** The result of running one variant. */
 export interface Outcome {
-  /** `api copies: 2`; empty where there are no variants. */
+  /** The title, such as `api instances: 2`. Empty if the design has no variants. */
   readonly title: string;
   readonly seed: string;
   readonly digest: string;
   readonly map: MapData;
-  /** Indices of the parts whose requests count as answered or not. */
+  /** The indices of the components whose requests count towards throughput and latency. */
   readonly users: readonly number[];
   readonly latency: Latency;
   readonly promises: readonly Kept[];
   readonly isExpected: boolean;
 }
 
-/** A fault as a document writes it. */
+/** A fault in the form that a YAML design uses. */
 export interface FoundFault {
   readonly kind: string;
   readonly on: string;
@@ -62,15 +65,15 @@ export interface FoundFault {
 export type Told =
   | { readonly kind: 'read'; readonly design: Design; readonly problems: readonly Problem[]; readonly variants: number }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }
-  /** The run came to no end, or the design makes no sense to the simulator. */
+  /** The run threw an error, or the simulator rejected the design. */
   | { readonly kind: 'failed'; readonly message: string }
   | { readonly kind: 'hunting'; readonly runs: number; readonly of: number; readonly breaks?: string }
   | {
       readonly kind: 'hunted';
       readonly runs: number;
-      /** Promises that break without any fault. */
+      /** The checks that are violated even without faults. */
       readonly brokenAnyway: readonly string[];
       readonly found?: { readonly faults: readonly FoundFault[]; readonly promise: string; readonly measured: string };
     }
-  /** Nothing more comes for this question. */
+  /** The last message for this request. */
   | { readonly kind: 'done' };

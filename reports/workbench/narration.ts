@@ -1,4 +1,7 @@
-/** What goes on at one instant, for somebody who has never seen the system: what is broken, how its users fare, and why. */
+/**
+ * Explains the state of the system at one point in time: the active faults, their impact on users, and the cause of
+ * that impact.
+ */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { faultsAt, linkAt, nodeAt, STILL } from '../map/snapshot.ts';
@@ -11,55 +14,58 @@ import { isUser, nameOf, namesOf, partOf } from './component-names.ts';
 import { amount, clock, listed } from './format.ts';
 
 export interface Story {
-  /** What is struck, or has been. */
+  /** Describes the active faults, or the most recent ones. */
   readonly struck: string;
-  /** How users fare. */
+  /** Describes the impact on users. */
   readonly fare: string;
   readonly isBad: boolean;
-  /** What leads from the one to the other; '' when there is nothing to explain. */
+  /** Explains how the faults cause the impact. Empty if there is nothing to explain. */
   readonly why: string;
 }
 
 export function storyAt({ map, latency, promises }: Outcome, design: Design, at: Micros): Story {
   const askers = map.parts.filter((part) => part.asked !== undefined);
   const fares = askers.map((part) => fareOf(map, part, { isUser: isUser(design, part), latency, at }));
-  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'Nobody asks for anything.', rank: 0 };
+  const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
   const isBad = worst.rank > 0;
   const broken = promises.filter(({ from, check }) => from !== undefined && from <= at && wordOf(check) !== undefined);
   const [first] = broken;
   const why = [...broken.map(({ measured }) => `${measured}.`), ...(isBad ? causes(map, design, at) : asides(map, at))];
   const isCrowded = askers.some((part) => crowdOf(map, part, at) >= CROWD);
   const isOver = !isCrowded && faultsAt(map, at).length === 0 && map.faults.some(({ until }) => until <= at);
-  const fare = isBad && isOver ? `Still ${worst.text.charAt(0).toLowerCase()}${worst.text.slice(1)}` : worst.text;
+  const fare =
+    isBad && isOver ? `Not recovered: ${worst.text.charAt(0).toLowerCase()}${worst.text.slice(1)}` : worst.text;
   return {
     struck: struckText(map, at),
-    // That all is answered is no comfort to whom it harms.
+    // A violated check takes priority over the news that all requests succeed.
     fare: first === undefined || isBad ? fare : `${wordOf(first.check)} since ${clock(first.from as Micros, map.end)}.`,
     isBad: isBad || broken.length > 0,
     why: why.join(' '),
   };
 }
 
-/** What a broken promise means to those that it was given to; latency and recovery are seen in how users fare. */
+/** Describes what each violated check means for users. Latency and recovery are covered by the impact sentence. */
 const HARM: Readonly<Record<string, string>> = {
-  writes: 'Writes that were acknowledged have been lost',
-  reads: 'Readers have seen old values',
-  messages: 'Messages that were acknowledged have been lost',
-  payments: 'Some have been charged more than once',
-  effects: 'Something was done twice, or never',
-  locks: 'Two have worked under one lock',
+  writes: 'Acknowledged writes have been lost',
+  reads: 'Clients have read stale values',
+  messages: 'Acknowledged messages have been lost',
+  payments: 'Customers have been charged more than once',
+  effects: 'Exactly-once processing has been violated',
+  locks: 'Mutual exclusion has been violated',
 };
 
-/** Where several parts keep a promise, theirs are called `writes (orders)`. */
+/** Looks up a check's description. A check on one of several components has a suffix, as in `writes (orders)`. */
 const wordOf = (check: string): string | undefined => HARM[check.replace(/ \(.*\)$/, '')];
 
-// --- what is struck ---
+// --- Faults ---
 
 const STATES: Readonly<Record<string, string>> = {
   crashed: 'has crashed',
   restarted: 'has restarted',
-  destroyed: 'is lost for good',
+  destroyed: 'is permanently lost',
   wiped: 'has lost its disk',
+  'network delay': 'has a network delay',
+  'packet loss': 'is losing packets',
 };
 const sayOf = (map: MapData, faults: readonly MapFault[], verb: (word: string) => string): string => {
   const words = [...new Set(faults.map(({ word }) => word))];
@@ -76,24 +82,24 @@ function struckText(map: MapData, at: Micros): string {
   const now = faultsAt(map, at);
   if (now.length > 0) return sayOf(map, now, (word) => STATES[word] ?? `is ${word}`);
   const last = Math.max(...map.faults.filter(({ until }) => until <= at).map(({ until }) => until));
-  if (last === -Infinity) return map.faults.length === 0 ? 'No fault strikes anything.' : 'Nothing has failed yet.';
+  if (last === -Infinity) return map.faults.length === 0 ? 'No faults are injected.' : 'No fault has started yet.';
   const past = map.faults.filter(({ until }) => until === last).flatMap(({ nodes }) => nodes);
   const ago = Math.round((at - last) / 1e6) * 1e6;
   return `The fault on ${listed(namesOf(map, [...new Set(past)]))} ended ${ago === 0 ? 'just now' : `${length(ago)} ago`}.`;
 }
 
-// --- how users fare ---
+// --- Impact on users ---
 
 interface Fare {
   readonly text: string;
-  /** 0: all is well. */
+  /** The severity, where 0 is healthy. */
   readonly rank: number;
 }
 
-/** Shares of requests that are answered: fewer are an outage, fewer are too few. */
+/** Success rates below which the service is down, and below which it is degraded. */
 const NEXT_TO_NONE = 0.04;
 const ENOUGH = 0.85;
-/** So much slower than usual is slow, and from here on anybody notices. */
+/** The service is slow if its p50 latency is this many times the usual value and exceeds NOTICED µs. */
 const SLOWER = 4;
 const NOTICED = 200_000;
 
@@ -106,29 +112,29 @@ interface Asked {
 function fareOf({ bins, parts }: MapData, part: MapPart, { isUser: asks, latency, at }: Asked): Fare {
   const perSecond = (counts: readonly number[] = []): number => (around(bins, counts, at) * 1e6) / bins.width;
   const [due, done] = [perSecond(part.asked), perSecond(part.good)];
-  const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` of ${part.name}` : '';
-  const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} a second${who}`;
-  const end = asks ? 'answered' : 'done';
-  if (due < STILL) return { text: `Nobody asks for anything.`, rank: 0 };
-  if (done < due * NEXT_TO_NONE) return { text: `None of ${what} is ${end}.`, rank: 3 };
-  if (done < due * ENOUGH) return { text: `Only ${amount(done)} of ${what} are ${end}.`, rank: 2 };
-  const now = latency.half[Math.floor(at / bins.width)] ?? 0;
-  const known = latency.half.filter((value) => value !== null).toSorted((a, b) => a - b);
+  const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
+  const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} per second${who}`;
+
+  if (due < STILL) return { text: 'There are no requests.', rank: 0 };
+  if (done < due * NEXT_TO_NONE) return { text: `None of ${what} succeed.`, rank: 3 };
+  if (done < due * ENOUGH) return { text: `Only ${amount(done)} of ${what} succeed.`, rank: 2 };
+  const now = latency.p50[Math.floor(at / bins.width)] ?? 0;
+  const known = latency.p50.filter((value) => value !== null).toSorted((a, b) => a - b);
   const usual = known[Math.floor(known.length / 4)] ?? 0;
   if (asks && now > usual * SLOWER && now > NOTICED)
-    return { text: `All ${what} are answered, but slowly: half of them after ${length(now)} or more.`, rank: 1 };
-  return { text: `All ${what} are ${end}.`, rank: 0 };
+    return { text: `All ${what} succeed, but slowly: p50 is ${length(now)}.`, rank: 1 };
+  return { text: `All ${what} succeed.`, rank: 0 };
 }
 
-// --- why ---
+// --- Causes ---
 
-/** So many times as many requests as users have. */
+/** The retry amplification that is reported as a retry storm. */
 const STORM = 1.4;
-/** So many times as many as usual are a crowd. */
+/** The multiple of the usual request rate that counts as a traffic spike. */
 const CROWD = 2.5;
-/** Fewer in a bin are as many as chance has it. */
+/** With fewer requests in a bin, the rate is too noisy to detect a spike. */
 const FEW = 5;
-/** Such a share of failures is worth a word. */
+/** The minimum error rate that is reported. */
 const FAILING = 0.15;
 
 function causes(map: MapData, design: Design, at: Micros): readonly string[] {
@@ -138,9 +144,9 @@ function causes(map: MapData, design: Design, at: Micros): readonly string[] {
   if (link !== undefined) {
     const { share } = linkAt(map, link, at);
     const percent = Math.round(share * 100);
-    const way = passed.length > 1 ? `, and so does what needs ${name(link.from)}` : '';
+    const way = passed.length > 1 ? `, which also fails the callers of ${name(link.from)}` : '';
     const target = map.parts[link.to] as MapPart;
-    if (partOf(design, target)?.is === 'limiter') said.push(`${name(link.to)} turns ${percent} % of the calls away.`);
+    if (partOf(design, target)?.is === 'limiter') said.push(`${name(link.to)} rejects ${percent} % of the calls.`);
     else said.push(`${percent} % of the calls from ${name(link.from)} to ${name(link.to)} fail${way}.`);
     const state = stateOf(map, map.parts[link.to] as MapPart, at);
     if (state !== '') said.push(state);
@@ -152,21 +158,22 @@ function causes(map: MapData, design: Design, at: Micros): readonly string[] {
       .filter(({ from }) => from === index)
       .reduce((sum, one) => sum + linkAt(map, one, at).rate, 0);
     const crowd = crowdOf(map, part, at);
-    if (crowd >= CROWD) said.unshift(`${name(index)} ask ${amount(Math.round(crowd))} times as much as usual.`);
+    if (crowd >= CROWD)
+      said.unshift(`Traffic from ${name(index)} is ${amount(Math.round(crowd))} times the usual rate.`);
     if (due > STILL && sent > due * STORM)
-      said.push(`Requests that fail are tried again: ${amount(due)} a second have become ${amount(sent)}.`);
+      said.push(`Retries amplify ${amount(due)} requests per second to ${amount(sent)}.`);
   }
   return said;
 }
 
-/** How many times as many requests as in quiet times; 1 where there are too few to tell. */
+/** Returns the request rate as a multiple of the usual rate, or 1 if there are too few requests to tell. */
 function crowdOf({ bins }: MapData, { asked = [] }: MapPart, at: Micros): number {
   const counts = asked.filter((count) => count > 0).toSorted((a, b) => a - b);
   const usual = counts[Math.floor(counts.length / 4)] ?? 0;
   return usual < FEW ? 1 : around(bins, asked, at) / usual;
 }
 
-/** From the users along the arrows on which most fails, to the last of them. */
+/** Follows the links with the most failures from the clients to the last failing link. */
 function worstWay(map: MapData, at: Micros): { readonly link?: MapLink; readonly passed: readonly MapLink[] } {
   const passed: MapLink[] = [];
   let ends = new Set(map.parts.flatMap((part, i) => (part.asked === undefined ? [] : [i])));
@@ -184,7 +191,7 @@ function worstWay(map: MapData, at: Micros): { readonly link?: MapLink; readonly
   return link === undefined ? { passed } : { link, passed };
 }
 
-/** What the part itself is busy with, when it is not struck: that is said already. */
+/** Describes a saturated component. Faults are not mentioned, because they are reported separately. */
 function stateOf(map: MapData, part: MapPart, at: Micros): string {
   const busy = part.nodes.filter((node) => around(map.bins, node.busy ?? [], at) > 0.95);
   const waiting = part.nodes.reduce((sum, node) => sum + around(map.bins, node.queue ?? [], at), 0);
@@ -194,11 +201,11 @@ function stateOf(map: MapData, part: MapPart, at: Micros): string {
         map,
         busy.map(({ id }) => id),
       ),
-    )} can do no more: ${amount(waiting)} requests wait there.`;
+    )} ${busy.length > 1 && busy.length < part.count ? 'are' : 'is'} saturated, with ${amount(waiting)} requests queued.`;
   return '';
 }
 
-/** What is worth knowing while users notice nothing. */
+/** Describes notable events that do not affect users. */
 function asides(map: MapData, at: Micros): readonly string[] {
   const nodes = map.parts.flatMap((part) => part.nodes);
   const leads = nodes.filter((node) => {
@@ -211,7 +218,7 @@ function asides(map: MapData, at: Micros): readonly string[] {
   const ejected = nodes.filter((node) => node.ejected?.some(([from, until]) => from <= at && at < until) === true);
   return [
     ...leads.map(({ id }) => `${id} has taken over.`),
-    ...waiting.map(({ id, count }) => `${amount(count)} wait in ${id}.`),
-    ...(ejected.length === 0 ? [] : [`The load balancer sends nothing to ${listed(ejected.map(({ id }) => id))}.`]),
+    ...waiting.map(({ id, count }) => `${id} has a backlog of ${amount(count)}.`),
+    ...(ejected.length === 0 ? [] : [`The load balancer has ejected ${listed(ejected.map(({ id }) => id))}.`]),
   ];
 }

@@ -1,4 +1,7 @@
-/** "Find what breaks it": a search in a worker of its own, which the reader can stop, and what it found, ready for the text. */
+/**
+ * The "Find what breaks it" pane. It runs a cancellable fault search in its own worker, and offers to add the faults
+ * that it finds to the design.
+ */
 import { html, isolated } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
 import { fill, say, the } from './elements.ts';
@@ -7,14 +10,14 @@ import { Simulator } from './simulator.ts';
 import { listed } from './format.ts';
 import { timeText } from './write-fault.ts';
 
-/** Runs at most. */
+/** The maximum number of runs. */
 const RUNS = 150;
 
 const VERBS: Readonly<Record<string, string>> = {
   crash: 'is down',
-  pause: 'stands still',
+  pause: 'is paused',
   slow: 'is slow',
-  isolate: 'is cut off',
+  isolate: 'is isolated',
 };
 
 const told = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
@@ -28,14 +31,14 @@ export class HuntPane {
   #faults: readonly FoundFault[] = [];
 
   constructor(on: {
-    /** The design as it is; undefined: it has problems. */
+    /** Returns the current design, or undefined if it has errors. */
     readonly document: () => NamedDocument | undefined;
     readonly use: (faults: readonly FoundFault[]) => void;
   }) {
     this.#button.addEventListener('click', () => {
       const document = on.document();
       if (this.#isBusy) this.clear('Stopped.');
-      else if (document === undefined) this.clear('The text has problems: they come first.');
+      else if (document === undefined) this.clear('Fix the errors in the design first.');
       else this.#search(document);
     });
     this.#found.addEventListener('click', ({ target }) => {
@@ -43,7 +46,7 @@ export class HuntPane {
     });
   }
 
-  /** Ends the search; what it has found no longer holds. */
+  /** Stops the search and clears its result, which no longer applies. */
   clear(text = ''): void {
     this.#simulator.stop();
     this.#setBusy(false);
@@ -57,7 +60,7 @@ export class HuntPane {
 
   #search(document: NamedDocument): void {
     this.#setBusy(true);
-    fill(this.#found, html`<p>Tries random faults in the place of yours …</p>`.text);
+    fill(this.#found, html`<p>Replacing your faults with random ones …</p>`.text);
     void this.#simulator.ask({ kind: 'hunt', document, runs: RUNS }, (answer) => this.#hear(answer));
   }
 
@@ -66,8 +69,7 @@ export class HuntPane {
     if (answer.kind === 'failed') fill(this.#found, html`<p class="bad">${isolated(answer.message)}</p>`.text);
     if (answer.kind === 'hunting') {
       const { runs, of, breaks } = answer;
-      const doing =
-        breaks === undefined ? 'Tries random faults' : `${breaks} breaks. Looks for fewer and shorter faults`;
+      const doing = breaks === undefined ? 'Trying random faults' : `${breaks} is violated. Shrinking the faults`;
       const bar = html`<progress max="${of}" value="${Math.min(of, runs)}" aria-label="Runs"></progress>`;
       fill(
         this.#found,
@@ -79,9 +81,9 @@ export class HuntPane {
   }
 
   #conclude({ runs, brokenAnyway, found }: Extract<Told, { readonly kind: 'hunted' }>): void {
-    const anyway = brokenAnyway.length === 0 ? '' : html`<p>Broken without any fault: ${listed(brokenAnyway)}.</p>`;
+    const anyway = brokenAnyway.length === 0 ? '' : html`<p>Violated even without faults: ${listed(brokenAnyway)}.</p>`;
     if (found === undefined) {
-      const nothing = `Nothing else was broken by ${counted(runs, 'run')} with random faults. That is no proof.`;
+      const nothing = `${counted(runs, 'run')} with random faults found no new violation. This does not prove that there is none.`;
       fill(
         this.#found,
         html`${anyway}
@@ -93,12 +95,14 @@ export class HuntPane {
     fill(
       this.#found,
       html`${anyway}
-        <p><strong>This breaks ${found.promise}</strong> (smallest found in ${counted(runs, 'run')}):</p>
+        <p>
+          <strong>These faults violate ${found.promise}</strong> (smallest schedule found in ${counted(runs, 'run')}):
+        </p>
         <ul>
           ${found.faults.map((fault) => html`<li>${told(fault)}</li>`)}
         </ul>
         <p>${isolated(found.measured)}</p>
-        <button type="button" data-use>Put it into the text</button>`.text,
+        <button type="button" data-use>Use these faults</button>`.text,
     );
     this.#found.scrollIntoView({ block: 'nearest' });
   }

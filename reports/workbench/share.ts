@@ -1,4 +1,4 @@
-/** A document as part of an address: compressed, in letters that need no escaping. */
+/** Encodes a design in a URL fragment, compressed and in base64url. */
 import type { NamedDocument } from './messages.ts';
 
 const KEY = '#design=';

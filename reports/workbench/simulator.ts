@@ -1,4 +1,4 @@
-/** One worker for one line of questions: a newer question ends what is under way. */
+/** A client for one simulator worker. A new request cancels the one in progress. */
 import { textOf } from '../page/unpack.ts';
 import type { Ask, Told } from './messages.ts';
 
@@ -6,7 +6,8 @@ let source: Promise<string> | undefined;
 
 function sourceInPage(): Promise<string> {
   const carried = document.getElementById('engine');
-  return (source ??= carried === null ? Promise.reject(new Error('this page has no simulator')) : textOf(carried));
+  return (source ??=
+    carried === null ? Promise.reject(new Error('this workbench does not include the simulator')) : textOf(carried));
 }
 
 export class Simulator {
@@ -14,7 +15,7 @@ export class Simulator {
   #isBusy = false;
   #asked = 0;
 
-  /** Tells everything about this question, and nothing more about earlier ones. */
+  /** Sends a request and calls `tell` with each response. Responses to earlier requests are discarded. */
   async ask(ask: Ask, tell: (told: Told) => void): Promise<void> {
     const asked = ++this.#asked;
     const script = await sourceInPage();

@@ -1,4 +1,4 @@
-/** Time: the chart, the instant in it, and the player. */
+/** The timeline pane: the chart, the time cursor and the playback controls. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { fill, say, the } from './elements.ts';
@@ -6,7 +6,7 @@ import type { Outcome } from './messages.ts';
 import { HEIGHT, instantAt, LEFT, RIGHT, timelineOf, valuesAt } from './timeline.ts';
 import { clock } from './format.ts';
 
-/** The whole run plays in this time, ms. */
+/** The playback duration of the whole run, in milliseconds. */
 const PLAYED_IN = 25_000;
 
 export class TimePane {
@@ -42,7 +42,7 @@ export class TimePane {
     });
   }
 
-  /** `spoken`: what goes on at this instant, for who hears the slider. */
+  /** `spoken` describes the current state for screen readers. */
   draw(outcome: Outcome, design: Design, { at, spoken }: { readonly at: Micros; readonly spoken: string }): void {
     const width = this.#chart.clientWidth;
     const { end } = outcome.map;
@@ -55,7 +55,7 @@ export class TimePane {
     const x = LEFT + ((width - LEFT - RIGHT) * at) / end;
     this.#hand.style.transform = `translateX(${x.toFixed(1)}px)`;
     this.#hand.style.height = `${HEIGHT - 26}px`;
-    // Beside the hand, on the side that has room.
+    // Show the values on the side of the cursor that has space.
     this.#hand.classList.toggle('flipped', x > width - 150);
     for (const [i, value] of valuesAt(outcome, at).entries()) say(this.#values[i] as HTMLElement, value);
     this.#slider.max = String(end);

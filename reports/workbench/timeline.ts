@@ -1,4 +1,7 @@
-/** Answers and latency over time, with the faults as bands. Drawn once for a run and a width: what stands at an instant is the page's to move. */
+/**
+ * Draws throughput and latency over time, with the faults as bands. It is drawn once for each run and width, and the
+ * time pane moves the cursor.
+ */
 import { isScoped } from '../../design/core/scoped-target.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
@@ -10,14 +13,14 @@ import type { Outcome } from './messages.ts';
 import { namesOf } from './component-names.ts';
 import { amount, listed } from './format.ts';
 
-export const LEFT = 62;
+export const LEFT = 80;
 export const RIGHT = 10;
 export const HEIGHT = 246;
 const TOP = 24;
 const ANSWERS = { top: TOP + 8, bottom: 118 } as const;
 const LATENCY = { top: 140, bottom: 220 } as const;
 const POINTS = 240;
-/** About so wide is a letter of a label. */
+/** The average width of a label character. */
 const LETTER = 6.4;
 
 interface Scale {
@@ -25,7 +28,7 @@ interface Scale {
   readonly width: number;
 }
 
-/** The instant at a place of the drawing. */
+/** Converts an x coordinate to a time. */
 export const instantAt = (x: number, width: number, end: Micros): Micros =>
   Math.round(Math.max(0, Math.min(1, (x - LEFT) / (width - LEFT - RIGHT))) * end);
 
@@ -37,13 +40,13 @@ export function timelineOf(outcome: Outcome, design: Design, width: number): Mar
     width="${width}"
     height="${HEIGHT}"
     role="img"
-    aria-label="Requests that were answered, and how long that took, over time. The sentences and the tables of this page say the same."
+    aria-label="Throughput and latency over time. The description and the tables have the same information."
   >
     ${bandsOf(map, scale)} ${answersOf(outcome, scale)} ${latencyOf(outcome, design, scale)} ${axisOf(map.end, scale)}
   </svg>`;
 }
 
-/** Faults of one cause and time are one band. */
+/** Draws one band for all faults with the same kind and time window. */
 function bandsOf(map: MapData, { x, width }: Scale): Markup {
   const bands = new Map<string, MapFault[]>();
   for (const fault of map.faults) {
@@ -78,7 +81,7 @@ const middles = (end: Micros): readonly Micros[] => Array.from({ length: POINTS 
 const pathOf = (points: readonly (readonly [number, number])[]): string =>
   points.map(([x, y], i) => `${i === 0 ? 'M' : 'L'}${x.toFixed(1)} ${y.toFixed(1)}`).join('');
 
-/** Requests that were due, and those that succeeded, a second. */
+/** Returns the offered and the successful requests per second at `at`. */
 function faresOver(
   { map: { bins, parts }, users }: Outcome,
   at: Micros,
@@ -88,7 +91,7 @@ function faresOver(
   return { due: total(users.map((i) => parts[i]?.asked ?? [])), done: total(users.map((i) => parts[i]?.good ?? [])) };
 }
 
-/** The areas of what was asked and what was answered: what is red between them is missing. */
+/** Draws the throughput as an area. The gap up to the offered load is red. */
 export function areasOf(
   outcome: Outcome,
   x: (at: Micros) => number,
@@ -108,32 +111,34 @@ export function areasOf(
     /><path d="${pathOf(done)}" class="line" />`;
 }
 
-/** What stands at the instant: of the answers, and of how long they took. */
+/** Returns the throughput and latency labels for the cursor. */
 export function valuesAt(outcome: Outcome, at: Micros): readonly [answers: string, latency: string] {
   const { due, done } = faresOver(outcome, at);
-  const took = outcome.latency.most[Math.floor(at / outcome.map.bins.width)] ?? undefined;
+  const took = outcome.latency.p99[Math.floor(at / outcome.map.bins.width)] ?? undefined;
   return [
     `${amount(Math.min(due, done))} of ${amount(due)}/s`,
-    took === undefined ? 'no answers' : `99 of 100 in ${length(roundish(took))}`,
+    took === undefined ? 'no responses' : `p99 ${length(roundish(took))}`,
   ];
 }
 
-/** Two digits are enough beside a line. */
+/** Rounds to two significant digits, which is enough for a chart label. */
 const roundish = (us: number): number => Number(us.toPrecision(2));
 
 function answersOf(outcome: Outcome, { x, width }: Scale): Markup {
   const markup = areasOf(outcome, x, ANSWERS);
   return html`${markup}
     <path d="M${LEFT} ${ANSWERS.bottom}H${width - RIGHT}" class="axis" />
-    <text x="0" y="${ANSWERS.top + 4}" class="title">Answered</text>
-    <text x="0" y="${ANSWERS.top + 18}">a second</text>
+    <text x="0" y="${ANSWERS.top + 4}" class="title">Throughput</text>
+    <text x="0" y="${ANSWERS.top + 18}">requests/s</text>
     <text x="${LEFT - 6}" y="${ANSWERS.bottom}" class="end">0</text>`;
 }
 
-/** A logarithmic scale: usual answers and those of an outage are thousands of times apart. */
+/**
+ * Draws p50 and p99 on a logarithmic scale, because latency during an outage can be thousands of times the usual value.
+ */
 function latencyOf({ map, latency }: Outcome, design: Design, { x, width }: Scale): Markup {
   const { top, bottom } = LATENCY;
-  const known = [...latency.half, ...latency.most].filter((value) => value !== null && value > 0) as number[];
+  const known = [...latency.p50, ...latency.p99].filter((value) => value !== null && value > 0) as number[];
   const promised = design.promises.find(({ name }) => name === 'latency')?.value;
   // With a limit for each client group, the chart shows the strictest.
   const targets = (isScoped(promised) ? Object.values(promised.scopes) : [promised ?? []].flat()) as {
@@ -142,7 +147,7 @@ function latencyOf({ map, latency }: Outcome, design: Design, { x, width }: Scal
   const within = targets.length === 0 ? undefined : Math.min(...targets.map((target) => target.within));
   if (known.length === 0)
     return html`<text x="0" y="${top + 10}" class="title">Latency</text
-      ><text x="${LEFT}" y="${top + 10}">Nobody has got an answer.</text>`;
+      ><text x="${LEFT}" y="${top + 10}">No request succeeded.</text>`;
   const [low, high] = [Math.min(...known), Math.max(...known, within ?? 0) * 1.1];
   const y = (value: number): number =>
     bottom - ((bottom - top) * Math.log(Math.max(low, value) / low)) / Math.log(high / low || 2);
@@ -167,16 +172,16 @@ function latencyOf({ map, latency }: Outcome, design: Design, { x, width }: Scal
             x="${width - RIGHT}"
             y="${(y(within) - 4).toFixed(1)}"
             class="end"
-            >promised: ${length(within)}</text
+            >SLO: ${length(within)}</text
           >`;
-  return html`<path d="${lineOf(latency.half)}" class="line thin" /><path
-      d="${lineOf(latency.most)}"
+  return html`<path d="${lineOf(latency.p50)}" class="line thin" /><path
+      d="${lineOf(latency.p99)}"
       class="line"
     />${limit}
     <path d="M${LEFT} ${bottom}H${width - RIGHT}" class="axis" />
     <text x="0" y="${top + 6}" class="title">Latency</text>
-    <text x="0" y="${top + 21}">half,</text>
-    <text x="0" y="${top + 34}">99 of 100</text>
+    <text x="0" y="${top + 21}">p50, p99</text>
+
     <text x="${LEFT - 6}" y="${bottom}" class="end">${length(Number(low.toPrecision(1)))}</text>`;
 }
 

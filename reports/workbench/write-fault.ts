@@ -1,22 +1,22 @@
-/** Writes faults into the text of a document, which stays as its author wrote it otherwise. */
+/** Inserts faults into the text of a YAML design and leaves the rest of the text unchanged. */
 import type { Design } from '../../design/index.ts';
 import type { FoundFault } from './messages.ts';
 
-/** The characters from `from` up to `until` become `text`. */
+/** Replaces the characters from `from` up to `until` with `text`. */
 export interface Edit {
   readonly from: number;
   readonly until: number;
   readonly text: string;
 }
 
-/** `14.5s`, `2m`. */
+/** Formats a duration for YAML: `14.5s`, `2m`. */
 export const timeText = (us: number): string =>
   us >= 60e6 && us % 60e6 === 0 ? `${us / 60e6}m` : `${Number((us / 1e6).toFixed(1))}s`;
 
 const faultText = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
   `{ ${kind}: ${on}, ${by === undefined ? '' : `by: ${by}, `}at: ${timeText(at)}, for: ${timeText(lasts)} }`;
 
-/** Where each line begins; one more entry for the end of the text. */
+/** Returns the offset of each line, followed by the length of the text. */
 function linesOf(text: string): readonly number[] {
   const starts = [0];
   for (let i = text.indexOf('\n'); i >= 0; i = text.indexOf('\n', i + 1)) starts.push(i + 1);
@@ -26,20 +26,20 @@ function linesOf(text: string): readonly number[] {
 const startOf = (lines: readonly number[], line: number): number =>
   lines[Math.min(line, lines.length) - 1] ?? (lines.at(-1) as number);
 
-/** Another fault, after those that are there. `design`: what was read from this very text. */
+/** Returns an edit that adds a fault to the existing ones. `design` must have been parsed from this text. */
 export function withFault(text: string, design: Design, fault: FoundFault): Edit {
   const lines = linesOf(text);
   const last = design.places[`faults.${design.faults.length - 1}`];
   if (last === undefined) return withFaults(text, design, [fault]);
   const before = text.slice(startOf(lines, last.line), startOf(lines, last.line) + last.column - 1);
   if (/^\s*- +$/.test(before)) return insertAfter(text, lines, last.until, `${before}${faultText(fault)}\n`);
-  // All in one line, or the first of a list within brackets.
+  // The list is in flow style, so insert the fault before the first item.
   const first = design.places['faults.0'] ?? last;
   const at = startOf(lines, first.line) + first.column - 1;
   return { from: at, until: at, text: `${faultText(fault)}, ` };
 }
 
-/** These in the place of all faults that are there. */
+/** Returns an edit that replaces all existing faults with these. */
 export function withFaults(text: string, { places }: Design, faults: readonly FoundFault[]): Edit {
   const lines = linesOf(text);
   const section = `faults:\n${faults.map((fault) => `  - ${faultText(fault)}\n`).join('')}`;

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core';
 import { sharedEngine, withPageEngines } from '../../cli/html/engine.ts';
-import { tightened } from '../../cli/html/tightened.ts';
+
 import { htmlReport, quickReport, seedReport } from '../../reports/index.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { designOf } from '../support/design.ts';
@@ -76,7 +76,7 @@ export class PageFolder {
       assets: pageAssets(),
       replayCommand: `orrery run ${scenario.name}`,
       compress: (bytes) => gzipSync(bytes, { level: 9 }),
-      tighten: tightened,
+
       repro: reproOf(result),
       ...(necessity === undefined ? {} : { necessity }),
       engine: { shared: sharedEngine(), script: this.engines.get(scenario.name) ?? '', record },

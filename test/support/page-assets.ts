@@ -1,13 +1,12 @@
-/** The report page's script and style, as they were built. */
+/** Reads the built script, style sheet and loader of an HTML report. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { PageAssets } from '../../reports/index.ts';
 
 const text = (name: string): string => readFileSync(join('dist/page', name), 'utf8').trim();
 
-export const pageAssets = (): Required<PageAssets> => ({
+export const pageAssets = (): PageAssets => ({
   script: text('page.js'),
   style: text('page.css'),
   loader: text('load.js'),
-  seedLoader: text('load-seed.js'),
 });

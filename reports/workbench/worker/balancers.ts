@@ -1,6 +1,6 @@
 /**
- * When load balancers kept requests from a backend. Only their states know, and to record those of everybody takes longer than the run: a check
- * that judges nothing looks at the balancers alone.
+ * Tracks when load balancers ejected each backend. Only their state has this information, and recording the state of
+ * all nodes would take longer than the run. A check that always holds therefore observes only the load balancers.
  */
 import type { Check, Micros } from '../../../sim/index.ts';
 
@@ -12,18 +12,18 @@ interface Backend {
   readonly up: boolean;
 }
 
-const NAME = 'who is ejected';
+const NAME = 'load balancer ejections';
 
 export class Ejections {
   readonly #found = new Map<string, [Micros, Micros][]>();
   readonly #balancers: readonly string[];
 
-  /** `balancers`: names of the nodes. */
+  /** `balancers` are the names of the load balancer nodes. */
   constructor(balancers: readonly string[]) {
     this.#balancers = balancers;
   }
 
-  /** To be added to the checks of a run. It changes no digest. */
+  /** The check to add to a run. It does not change the digest. */
   get check(): Check {
     return {
       name: NAME,

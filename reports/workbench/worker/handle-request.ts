@@ -1,4 +1,7 @@
-/** Reads a document, runs it, looks for what breaks it. Whoever has no more use for an answer ends the worker. */
+/**
+ * Handles one request: parses the design, and runs it or searches it for faults. To cancel a request, terminate the
+ * worker.
+ */
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
 import type { Ask, Told } from '../messages.ts';
 import { hunt } from './search.ts';
@@ -13,7 +16,7 @@ export function answer(ask: Ask, tell: (told: Told) => void): void {
     const own = Object.keys(design.uses);
     if (ask.kind === 'run') tell({ kind: 'read', design, problems, variants: choices.length });
     if (problems.length > 0) return;
-    if (own.length > 0) throw new Error(`only the command line can run parts of your own: ${own.join(', ')}`);
+    if (own.length > 0) throw new Error(`custom components run only on the command line: ${own.join(', ')}`);
     const scenario = scenarioOf(design);
     if (ask.kind === 'hunt') hunt(scenario, design, ask.runs, tell);
     else for (const choice of choices) tell({ kind: 'outcome', outcome: outcomeOf(scenario, design, choice) });

@@ -1,4 +1,4 @@
-/** The worker: one question after the other. */
+/** The entry point of the worker, which handles one request at a time. */
 import type { Ask, Told } from '../messages.ts';
 import { answer } from './handle-request.ts';
 

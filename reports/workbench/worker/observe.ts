@@ -1,4 +1,4 @@
-/** One run of a design, and what the page shows of it. */
+/** Runs a design and converts the result to the data that the workbench shows. */
 import { awaitedFrom, run, type Fault, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Design } from '../../../design/index.ts';
 import { nodesOf } from '../../../design/language/topology.ts';
@@ -11,14 +11,15 @@ import { isUser } from '../component-names.ts';
 import { Ejections } from './balancers.ts';
 import type { Choice } from './variants.ts';
 
-/** Throws what `run` throws. */
+/** Runs one variant. Errors from `run` propagate. */
 export function outcomeOf(scenario: Scenario, design: Design, { title, params }: Choice): Outcome {
   const balancers = design.parts.filter(({ is }) => is === 'balancer').map(({ name }) => name);
   const ejections = new Ejections(balancers);
   const watched: Scenario = { ...scenario, checks: (built) => [...scenario.checks(built), ejections.check] };
   const result = run(balancers.length === 0 ? scenario : watched, { seed: scenario.seed, params, traffic: true });
   const map = mapOf(withoutHelpers(result, design));
-  if (map === undefined) throw new Error('there is one part only: a map needs two that talk to each other');
+  if (map === undefined)
+    throw new Error('the design has only one component; add a second one for it to communicate with');
   const users = usersIn(map, design);
   const theirs = new Set(users.flatMap((i) => map.parts[i]?.nodes.map(({ id }) => id) ?? []));
   return {
@@ -36,7 +37,7 @@ export function outcomeOf(scenario: Scenario, design: Design, { title, params }:
   };
 }
 
-/** Only what the document names: who promotes the replicas of a store, for example, is no part that its author knows. */
+/** Removes the internal nodes that the design does not name, such as the one that promotes a store's replicas. */
 function withoutHelpers(result: RunResult, { parts }: Design): RunResult {
   const known = new Set(parts.flatMap(nodesOf));
   const { traffic, nodes } = result;
@@ -67,14 +68,14 @@ const withEjections = (map: MapData, ejections: Ejections): MapData => ({
   })),
 });
 
-/** Indices of the parts that users are; where there are none, of those that have work of their own. */
+/** Returns the indices of the client components. If there are none, returns those that run operations of their own. */
 function usersIn({ parts }: MapData, design: Design): readonly number[] {
   const asking = parts.flatMap((part, i) => (part.asked === undefined ? [] : [i]));
   const users = asking.filter((i) => isUser(design, parts[i] as MapPart));
   return users.length === 0 ? asking : users;
 }
 
-/** How long half of the answers took at most, and how long 99 of 100. */
+/** Computes the p50 and p99 latency of the successful operations in each bin. */
 function latencyOf(operations: readonly Operation[], { width, count }: Bins): Latency {
   const took = Array.from({ length: count }, (): number[] => []);
   for (const operation of operations) {
@@ -84,10 +85,10 @@ function latencyOf(operations: readonly Operation[], { width, count }: Bins): La
   for (const all of took) all.sort((a, b) => a - b);
   const at = (share: number): (number | null)[] =>
     took.map((all) => all[Math.min(all.length - 1, Math.floor(all.length * share))] ?? null);
-  return { half: at(0.5), most: at(0.99) };
+  return { p50: at(0.5), p99: at(0.99) };
 }
 
-/** The promises that a run with these faults, and no others, breaks. */
+/** Returns the checks that are violated in a run with only these faults. */
 export function brokenWith(scenario: Scenario, faults: readonly Fault[]): readonly Kept[] {
   const result = run(scenario, { seed: scenario.seed, faults });
   return promisesOf(result).filter(({ status }) => status === 'violated');

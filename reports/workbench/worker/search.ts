@@ -1,16 +1,16 @@
 /**
- * Looks for the few faults that break a promise: random ones in the place of the document's own, under its own seed, and of what breaks
- * it the smallest schedule. Everything drawn can be written into the document.
+ * Searches for a small set of faults that violates a check. It replaces the design's faults with random ones, keeps the
+ * design's seed, and shrinks the first failing schedule. It generates only faults that can be written in YAML.
  */
 import { nemesisOf, parseFault, type Fault, type NemesisProfile, type Scenario } from '../../../sim/index.ts';
 import { nodesOf, type Design } from '../../../design/language/topology.ts';
 import type { FoundFault, Kept, Told } from '../messages.ts';
 import { brokenWith } from './observe.ts';
 
-/** Accidents that an operator knows, and a document can write. */
+/** Common operational faults that can be written in YAML. */
 const ACCIDENTS: NemesisProfile = {
   name: 'accidents',
-  doc: 'nodes crash, pause, slow down and are cut off',
+  doc: 'nodes crash, pause, slow down and are isolated',
   families: ['crash', 'pause', 'slow', 'partition'],
   swarm: true,
   maxFaults: 4,
@@ -18,11 +18,11 @@ const ACCIDENTS: NemesisProfile = {
   unrestricted: false,
 };
 const KINDS: readonly string[] = ['crash', 'pause', 'slow', 'isolate'];
-/** Runs spent on making a schedule smaller. */
+/** The maximum number of runs for shrinking. */
 const SHRINKING = 40;
 const SHORTEST = 100_000;
 
-/** Of what was drawn, what strikes a part that the document names. */
+/** Keeps the generated faults that target a node named in the design, and converts them to their YAML form. */
 function written(faults: readonly Fault[], names: ReadonlySet<string>): readonly FoundFault[] {
   return faults.flatMap((fault) => {
     const {
@@ -44,7 +44,7 @@ const rounded = (us: number, to = 100_000): number => Math.round(us / to) * to;
 const faultOf = ({ kind, on, at, for: lasts, by }: FoundFault): Fault =>
   parseFault({ kind, node: on, at, for: lasts, ...(by === undefined ? {} : { factor: Number.parseFloat(by) }) }, '');
 
-/** The nodes of all parts but those of the users: that users stop asking is no fault of the design. */
+/** Returns the nodes of all components except clients. A failed client does not reveal a flaw in the design. */
 const targetsIn = ({ parts }: Design): ReadonlySet<string> =>
   new Set(parts.filter(({ is }) => is !== 'clients').flatMap(nodesOf));
 
@@ -75,7 +75,7 @@ export function hunt(scenario: Scenario, design: Design, most: number, tell: (to
   tell({ kind: 'hunted', runs, brokenAnyway: anyway });
 }
 
-/** Takes faults away one by one, then halves how long they last, as long as it still `fails`. */
+/** Removes faults one at a time and then halves their durations, for as long as the run still fails. */
 function shrunk(all: readonly FoundFault[], fails: (faults: readonly FoundFault[]) => boolean): readonly FoundFault[] {
   let faults = all;
   let left = SHRINKING;

@@ -1,4 +1,4 @@
-/** The runs that a document asks for: its first values, and each other value by itself. */
+/** A variant to run. A design runs with its first values, and once more for each alternative value. */
 import type { Design } from '../../../design/index.ts';
 
 export interface Choice {
@@ -6,7 +6,7 @@ export interface Choice {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** More do not stand beside each other. */
+/** The maximum number of variants that fit side by side. */
 const MOST = 6;
 
 export function choicesOf({ variants }: Design): readonly Choice[] {
@@ -17,6 +17,6 @@ export function choicesOf({ variants }: Design): readonly Choice[] {
     params: { [param]: text },
   });
   const others = [first, ...rest].flatMap((variant) => variant.texts.slice(1).map((text) => titled(variant, text)));
-  const asWritten = rest.length === 0 ? titled(first) : { title: 'as written first', params: {} };
+  const asWritten = rest.length === 0 ? titled(first) : { title: 'baseline', params: {} };
   return [asWritten, ...others].slice(0, MOST);
 }
