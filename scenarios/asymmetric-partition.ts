@@ -2,7 +2,7 @@
 import { holds, partitionOneWay, s, violates } from '../sim/index.ts';
 import { groupParams } from './worlds/group-params.ts';
 import { leasedNemesis, replicatedGroup, replicatedGroupChecks } from './worlds/replicated-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'network partition', 'failover', 'quorum', 'split brain'],

@@ -14,8 +14,8 @@ import {
   type RolloutOptions,
   type VersionedServerState,
 } from '../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly NodeRef[];

@@ -1,8 +1,8 @@
 /** A sector in the middle of a database's write-ahead log (WAL) is corrupt, and is not read until the next restart. */
 import { crash, holds, ms, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery, type LsmState, type StorageEngine } from '../models/index.ts';
-import { oneDiskChecks, oneDiskNemesis } from './worlds/one-disk.ts';
-import { sharing } from './worlds/sharing.ts';
+import { oneDiskChecks, oneDiskNemesis } from './worlds/single-node-store.ts';
+import { sharing } from './worlds/variants.ts';
 import { slowDisks } from './worlds/slow-disks.ts';
 
 /** The location of the bad sector. It is part of the setup, because faults that heal never damage durable data. */

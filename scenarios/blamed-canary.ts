@@ -1,8 +1,8 @@
 /** A good version is slow while it warms up, like any server that has just started, and canary analysis rejects it. */
 import { count, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { rollout, steppedCanary, type RolloutState } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];

@@ -1,7 +1,7 @@
 /** All participants have voted yes, and the coordinator crashes before it decides. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import { blockedChecks, blockedFaults, commitGroup, crashesOnly, OUTCOME_KNOWN } from './worlds/commit-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['transactions', 'two-phase commit', '2PC', 'three-phase commit', '3PC', 'distributed transaction'],

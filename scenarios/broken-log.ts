@@ -1,8 +1,8 @@
 /** An fsync of a database's write-ahead log (WAL) fails, or a power failure tears the last record. */
 import { fsyncFail, holds, ms, restart, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery } from '../models/index.ts';
-import { oneDiskNemesis } from './worlds/one-disk.ts';
-import { sharing } from './worlds/sharing.ts';
+import { oneDiskNemesis } from './worlds/single-node-store.ts';
+import { sharing } from './worlds/variants.ts';
 import { OPENS, powerFlickers, slowDisks, slowDisksChecks } from './worlds/slow-disks.ts';
 
 interface Logging {

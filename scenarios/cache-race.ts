@@ -1,7 +1,7 @@
 /** A delayed cache fill stores an old value after a write has invalidated the key. */
 import { count, holds, linearizable, register, s, violates } from '../sim/index.ts';
 import { cachedStore, cachedStoreChecks, cachedStoreNemesis, delayedReads } from './worlds/cached-store.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['caching', 'cache-aside', 'race condition', 'invalidation', 'stale read', 'lease'],

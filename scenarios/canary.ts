@@ -14,8 +14,8 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { kvClient, type KvStore } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './worlds/claims.ts';
-import { bundledScenario } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './worlds/tolerated-faults.ts';
+import { bundledScenario } from './worlds/variants.ts';
 
 interface ForgetfulState {
   value: string | number | null;

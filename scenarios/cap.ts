@@ -3,8 +3,8 @@
  */
 import { holds, s, violates } from '../sim/index.ts';
 import { capChecks, capGroup, capParams, capSplit } from './worlds/cap-group.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'CAP theorem', 'network partition', 'linearizability', 'quorum', 'eventual consistency'],

@@ -1,7 +1,7 @@
 /** One slow, non-essential service at the end of a call chain exhausts every thread pool upstream. */
 import { count, holds, ms, s, slow, sometimes, span, violates } from '../sim/index.ts';
 import { bulkhead, circuitBreaker, errorRate, fallback, timeoutPolicy } from '../models/index.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 import { PAGES_COME, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
 
 const design = sharing({

@@ -10,8 +10,8 @@ import {
   versionedServer,
 } from '../models/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const STAYS = 'a user who has seen the new version stays on it';
 

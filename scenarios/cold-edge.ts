@@ -1,8 +1,8 @@
 /** The edge caches of a CDN restart empty under full load. */
 import { correlated, count, goodputReturns, holds, ms, s, violates } from '../sim/index.ts';
-import { COMES_BACK } from './worlds/claims.ts';
-import { deliveredSite, servesFromCache, SLOW_PAGE, type DeliveredSiteOptions } from './worlds/delivered-site.ts';
-import { sharing } from './worlds/sharing.ts';
+import { COMES_BACK } from './worlds/tolerated-faults.ts';
+import { deliveredSite, servesFromCache, SLOW_PAGE, type DeliveredSiteOptions } from './worlds/cdn-site.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['CDN', 'cold cache', 'thundering herd', 'request collapsing', 'origin shield'],

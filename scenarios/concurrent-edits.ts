@@ -11,7 +11,7 @@ import {
   VISITORS_COUNTED,
   type MultiPrimaryGroupOptions,
 } from './worlds/multi-primary-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'multi-primary', 'conflict resolution', 'last write wins', 'LWW', 'CRDT', 'clock skew'],

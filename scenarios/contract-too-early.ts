@@ -4,8 +4,8 @@
  */
 import { ANSWERED_IN_TIME, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import { columnTable, rolling, schemaChange, type SchemaStep, type ServerVersion } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Changed {
   readonly servers: readonly Server[];

@@ -10,8 +10,8 @@ import {
   type ComponentRequest,
   type PaymentsState,
 } from '../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Copied {
   readonly ledger: NodeRef;

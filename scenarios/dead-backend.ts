@@ -8,7 +8,7 @@ import {
   type BalancedServiceOptions,
   type Policy,
 } from './worlds/balanced-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['load balancing', 'load balancer', 'health check', 'retry', 'outlier detection'],

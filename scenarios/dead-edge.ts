@@ -1,7 +1,7 @@
 /** The CDN is down while the origin behind it is healthy. */
 import { correlated, count, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
-import { deliveredSite, servesFromCache } from './worlds/delivered-site.ts';
-import { sharing } from './worlds/sharing.ts';
+import { deliveredSite, servesFromCache } from './worlds/cdn-site.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['CDN', 'fallback', 'outage', 'single point of failure'],

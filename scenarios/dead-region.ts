@@ -1,7 +1,7 @@
 /** A region is down, but DNS still resolves the service to it. */
 import { count, crash, holds, hours, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['disaster recovery', 'multi-region', 'DNS failover', 'TTL', 'health check'],

@@ -1,7 +1,7 @@
 /** The response to a charge is lost, and the customer retries after the timeout, as clients should. */
 import { count, crash, holds, linkDelay, loss, ms, s, span, violates, type Micros } from '../sim/index.ts';
-import { sharing } from './worlds/sharing.ts';
-import { CHARGED_ONCE, till, tillChecks, tillNemesis, type Till } from './worlds/till.ts';
+import { sharing } from './worlds/variants.ts';
+import { CHARGED_ONCE, till, tillChecks, tillNemesis, type Till } from './worlds/payment-service.ts';
 
 const design = sharing({
   tags: ['APIs and payments', 'idempotency key', 'retry', 'exactly-once', 'duplicate'],

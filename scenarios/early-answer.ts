@@ -1,7 +1,7 @@
 /** A database acknowledges writes before its write-ahead log (WAL) is on disk, and the machine loses power. */
 import { choice, count, crash, holds, ms, s, violates } from '../sim/index.ts';
-import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/one-disk.ts';
-import { sharing } from './worlds/sharing.ts';
+import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/single-node-store.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['storage engines', 'WAL', 'write-ahead log', 'fsync', 'group commit', 'durability'],

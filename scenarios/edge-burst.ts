@@ -17,7 +17,7 @@ import {
   limitNemesis,
   tenantOf,
 } from './worlds/limited-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 type Policy = LimiterPolicy<unknown>;
 

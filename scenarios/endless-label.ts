@@ -8,8 +8,8 @@ import {
   serverNode,
   type ScrapingMonitorOptions,
 } from '../models/index.ts';
-import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
-import { sharing } from './worlds/sharing.ts';
+import { NOTICED, noticed, PATIENCE } from './worlds/outage-alert.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Watched {
   readonly watch: NodeRef;

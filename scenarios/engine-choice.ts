@@ -7,8 +7,8 @@ import {
   oneDiskNemesis,
   storeAndClients,
   type ScannedOperations,
-} from './worlds/one-disk.ts';
-import { bundledScenario } from './worlds/sharing.ts';
+} from './worlds/single-node-store.ts';
+import { bundledScenario } from './worlds/variants.ts';
 
 /** The number of rows in a B+ tree page, and in a block of an LSM table. */
 const PAGE = 32;

@@ -8,7 +8,7 @@ import {
   SETTLED,
   type CardShopOptions,
 } from './worlds/card-shop.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['APIs and payments', 'card payment', 'authorisation', 'capture', 'reconciliation'],

@@ -1,7 +1,7 @@
 /** Two regions each run at 60 % utilisation, and one of them must take over all traffic. */
 import { latencySlo, count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const SERVED = '80 % of requests meet the latency SLO';
 

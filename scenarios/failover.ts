@@ -7,7 +7,7 @@ import {
   promotedNemesis,
   type PromotedGroupOptions,
 } from './worlds/promoted-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

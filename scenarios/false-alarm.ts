@@ -1,7 +1,7 @@
 /** A link works in only one direction, and the whole group declares a live node dead. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
 import type { SwimOptions } from '../models/index.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 import { swimGroup, swimGroupChecks, swimGroupFaults, swimGroupNemesis } from './worlds/swim-group.ts';
 
 const design = sharing({

@@ -3,7 +3,7 @@ import { count, holds, ms, partitionPartial, s, sometimes, violates } from '../s
 import type { Check, RunView, Witness } from '../sim/index.ts';
 import type { NameServerState } from '../models/index.ts';
 import { globalService, type GlobalService } from './worlds/global-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const TAKEN_OUT = 'no healthy region is taken out of rotation';
 

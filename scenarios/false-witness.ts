@@ -7,7 +7,7 @@ import {
   gossipGroupNemesis,
   gossipGroupParams,
 } from './worlds/gossip-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['consensus and coordination', 'failure detector', 'gossip', 'membership', 'heartbeat', 'false positive'],

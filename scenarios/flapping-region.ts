@@ -1,7 +1,7 @@
 /** A region repeatedly fails and recovers, and traffic returns to it each time. */
 import { latencySlo, choice, count, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
 import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const SERVED = '90 % of requests meet the latency SLO';
 

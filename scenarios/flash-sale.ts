@@ -25,8 +25,8 @@ import {
   type FlashSaleShopOptions,
   type WarehouseState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const NO_OVERSELL = 'stock is never oversold';
 const PAID_ONCE = 'each successful order is paid exactly once';

@@ -10,8 +10,8 @@ import {
   type LiftDispatchOptions,
   type QueueState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const NO_CALL_FORGOTTEN = 'no call is forgotten';
 const FLOORS = 10;

@@ -9,7 +9,7 @@ import {
   TOLD_ONCE,
   type ChoreographedShopOptions,
 } from './worlds/choreographed-shop.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['event-driven systems', 'choreography', 'saga', 'at-most-once', 'idempotency key'],

@@ -1,9 +1,9 @@
 /** A message arrives between two long polls, when the client has no request open. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceOptions } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
 import { HEARD_BY_ALL, heardByAll, liveChannel, somebodyHears } from './worlds/live-channel.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const POLLS = { by: 'long-polling', pollInterval: ms(20), hold: s(1), connectTimeout: s(1) } as const;
 const COMES_AGAIN = { first: ms(200), most: s(1) } as const;

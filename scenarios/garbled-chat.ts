@@ -2,7 +2,7 @@
 import { count, holds, s, violates } from '../sim/index.ts';
 import { chatChecks, IN_ORDER, NOTHING_LOST, NOTHING_TWICE, STAYS_READ, TICKS_ARE_TRUE } from './worlds/chat-checks.ts';
 import { chatGroup, chatGroupNemesis, muchHappens, type ChatGroupOptions } from './worlds/chat-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['real-time messaging', 'chat', 'ordering', 'deduplication', 'read receipts', 'clock skew'],

@@ -1,7 +1,7 @@
 /** The network loses, duplicates and reorders the messages of a feed that must be complete and ordered. */
 import { holds, s, span, violates } from '../sim/index.ts';
 import { messagePipe, messagePipeChecks, messagePipeFaults, messagePipeNemesis } from './worlds/message-pipe.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['real-time messaging', 'UDP', 'TCP', 'packet loss', 'reordering', 'duplication'],

@@ -1,9 +1,9 @@
 /** A user who has disconnected is still shown as online. */
 import { count, crash, holds, hours, ms, s, violates, type Check } from '../sim/index.ts';
 import { connectionsOf, type ConnectionDirectoryState, type DeviceState } from '../models/index.ts';
-import { COMES_BACK } from './worlds/claims.ts';
+import { COMES_BACK } from './worlds/tolerated-faults.ts';
 import { liveChannel, somebodyHears, type LiveChannel } from './worlds/live-channel.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const PRESENCE = 'the presence directory matches the open connections';
 

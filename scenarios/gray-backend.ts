@@ -17,7 +17,7 @@ import {
 } from '../sim/index.ts';
 import { leastConnections, peakEwma, powerOfChoices, roundRobin } from '../models/index.ts';
 import { balancedService, latencyChecks, slowServerNemesis, type Policy } from './worlds/balanced-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

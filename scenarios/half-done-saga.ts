@@ -1,7 +1,7 @@
 /** A saga orchestrator loses power while orders are in progress. */
 import { count, holds, number, s, violates } from '../sim/index.ts';
 import { orderSaga, orderSagaChecks, orderSagaFaults, orderSagaNemesis, SAGAS_WHOLE } from './worlds/order-saga.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['event-driven systems', 'saga', 'orchestration', 'compensation', 'distributed transaction'],

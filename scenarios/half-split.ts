@@ -1,9 +1,9 @@
 /** A B+ tree splits a leaf, and the disk fills up or power fails before all affected pages are written. */
 import { choice, diskFull, holds, s, violates } from '../sim/index.ts';
 import { btree, type BtreeOptions } from '../models/index.ts';
-import { atEnd } from './worlds/at-end.ts';
-import { oneDiskChecks, oneDiskNemesis } from './worlds/one-disk.ts';
-import { sharing } from './worlds/sharing.ts';
+import { atEnd } from './worlds/final-check.ts';
+import { oneDiskChecks, oneDiskNemesis } from './worlds/single-node-store.ts';
+import { sharing } from './worlds/variants.ts';
 import { powerFlickers, slowDisks } from './worlds/slow-disks.ts';
 
 const FOUND = 'a row that was stored is found';

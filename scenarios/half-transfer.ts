@@ -14,7 +14,7 @@ import {
 } from '../models/index.ts';
 import { openedAccounts, SUM_STAYS, sumNeverChanges } from './worlds/bank.ts';
 import { databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const ACCOUNTS = 2;
 const NO_DEADLOCK = 'no deadlock is left unresolved';

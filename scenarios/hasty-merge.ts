@@ -1,8 +1,8 @@
 /** An LSM tree compacts its tables while power fails, rows are deleted and the disk is slow. */
 import { always, diskSlow, goodputReturns, holds, ms, s, violates, type Check } from '../sim/index.ts';
 import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
-import { oneDiskNemesis } from './worlds/one-disk.ts';
-import { sharing } from './worlds/sharing.ts';
+import { oneDiskNemesis } from './worlds/single-node-store.ts';
+import { sharing } from './worlds/variants.ts';
 import { OPENS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
 
 const SMALL: LsmOptions = { memoryRows: 4, gather: 2, ratio: 2, stopFrom: 3 };

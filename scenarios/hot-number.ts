@@ -14,8 +14,8 @@ import {
   type MultiPrimaryState,
 } from '../models/index.ts';
 import { acknowledged } from './worlds/acknowledged.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const NUMBERS = 1_000;
 /** Reports stop this long before the end of the run, so that they can reach all regions. */

@@ -1,7 +1,7 @@
 /** Two Snowflake ID generators were cloned from one image and have the same machine ID. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import { IN_ORDER, leasedNemesis, numberedIds, restartFaults, snowflakeChecks, UNIQUE } from './worlds/id-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['sharding and unique IDs', 'Snowflake', 'machine ID', 'lease', 'misconfiguration'],

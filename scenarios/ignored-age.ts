@@ -1,8 +1,8 @@
 /** A page passes through two tiers of caches, and the second tier restarts its TTL from zero. */
 import { count, holds, s, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { deliveredSite, freshnessChecks, ON_TIME } from './worlds/delivered-site.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { deliveredSite, freshnessChecks, ON_TIME } from './worlds/cdn-site.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['CDN', 'HTTP caching', 'TTL', 'Age header', 'staleness'],

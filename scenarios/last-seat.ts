@@ -9,9 +9,9 @@ import {
   type CommandProtocol,
   type EventStoreState,
 } from '../models/index.ts';
-import { atEnd } from './worlds/at-end.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { atEnd } from './worlds/final-check.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const SOLD_ONCE = 'no seat is sold twice';
 

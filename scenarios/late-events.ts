@@ -10,9 +10,9 @@ import {
   windowWorker,
   type ResultSinkState,
 } from '../models/index.ts';
-import { addedUpChecks, addedUpNemesis, WINDOWING } from './worlds/added-up.ts';
-import { atEnd } from './worlds/at-end.ts';
-import { sharing } from './worlds/sharing.ts';
+import { addedUpChecks, addedUpNemesis, WINDOWING } from './worlds/windowed-sums.ts';
+import { atEnd } from './worlds/final-check.ts';
+import { sharing } from './worlds/variants.ts';
 
 const ALL_COUNT = 'no late event is dropped';
 

@@ -6,8 +6,8 @@ import { holds, loss, s, sometimes, exactlyOnce, violates, type Duration } from 
 import { queuedMessages } from '../design/index.ts';
 import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['queues and logs', 'deduplication', 'inbox', 'redelivery', 'exactly-once', 'TTL'],

@@ -26,8 +26,8 @@ import {
   type TimeSeriesProtocol,
   type TimeSeriesState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Measured {
   readonly machines: readonly NodeRef[];

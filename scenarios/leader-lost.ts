@@ -8,7 +8,7 @@ import {
   logClusterNemesis,
   type LogClusterOptions,
 } from './worlds/log-cluster.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['queues and logs', 'Kafka', 'in-sync replicas', 'ISR', 'leader election', 'replication', 'durability'],

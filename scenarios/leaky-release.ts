@@ -3,8 +3,8 @@
  */
 import { ANSWERED_IN_TIME, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
 import { regionByRegion, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];

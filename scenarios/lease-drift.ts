@@ -12,7 +12,7 @@ import {
   leaseGroupNemesis,
   staleTokenRefused,
 } from './worlds/lease-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['consensus and coordination', 'distributed lock', 'lease', 'fencing token', 'clock skew', 'clock drift'],

@@ -2,7 +2,7 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { readThenWrite, scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis, type CentralServiceOptions } from './worlds/limited-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['rate limiting', 'rate limiter', 'distributed counter', 'race condition', 'Redis', 'atomic'],

@@ -2,7 +2,7 @@
 import { count, goodputReturns, holds, partition, s, span, violates } from '../sim/index.ts';
 import { scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis } from './worlds/limited-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['rate limiting', 'rate limiter', 'fail open', 'fail closed', 'network partition'],

@@ -10,7 +10,7 @@ import {
   type Policy,
   type Redundancy,
 } from './worlds/balanced-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['load balancing', 'load balancer', 'single point of failure', 'VRRP', 'virtual IP', 'failover'],

@@ -1,7 +1,7 @@
 /** The only server that issues IDs crashes. */
 import { ANSWERED_IN_TIME, latencySlo, holds, number, s, violates } from '../sim/index.ts';
 import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure'],

@@ -8,7 +8,7 @@ import {
   shardedTierChecks,
   shardedTierNemesis,
 } from './worlds/sharded-tier.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['sharding and unique IDs', 'consistent hashing', 'hash ring', 'cache cluster', 'rehashing'],

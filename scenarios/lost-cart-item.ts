@@ -1,10 +1,10 @@
 /** Two shoppers add to one cart concurrently, or on opposite sides of a partition. */
 import { choice, count, holds, ms, s, span, violates } from '../sim/index.ts';
 import { dottedVersionVectors, timestamps, vectorClocks, type Versioning } from '../models/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { dynamoGroupChecks } from './worlds/dynamo-checks.ts';
 import { dynamoGroup, dynamoGroupFaults, dynamoGroupLimits, type DynamoGroupOptions } from './worlds/dynamo-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'Dynamo', 'version vectors', 'vector clocks', 'siblings', 'sloppy quorum', 'hinted handoff'],

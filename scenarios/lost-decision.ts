@@ -7,7 +7,7 @@ import {
   lostDecisionChecks,
   lostDecisionFaults,
 } from './worlds/commit-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['transactions', 'two-phase commit', '2PC', 'distributed transaction', 'atomicity', 'WAL', 'fsync'],

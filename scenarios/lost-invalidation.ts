@@ -1,7 +1,7 @@
 /** A near cache misses an invalidation and keeps serving the old value. */
 import { count, holds, s, span, violates, type Micros } from '../sim/index.ts';
 import { lostInvalidations, nearCacheChecks, nearCacheNemesis, nearCaches } from './worlds/near-caches.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['caching', 'near cache', 'invalidation', 'cache coherence', 'staleness'],

@@ -1,7 +1,7 @@
 /** A message broker loses power while it holds messages that are not yet on disk. */
 import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { queueGroup, queueGroupChecks, queueGroupFaults, queueGroupNemesis } from './worlds/queue-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['queues and logs', 'message broker', 'durability', 'fsync', 'publisher confirms'],

@@ -1,10 +1,10 @@
 /** A node is permanently lost, together with the writes that only it had acknowledged. */
 import { count, holds, ms, s, sometimes, span, violates } from '../sim/index.ts';
 import { dottedVersionVectors } from '../models/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { dynamoGroupChecks, takenOver } from './worlds/dynamo-checks.ts';
 import { dynamoGroup, nodeLost, replacement, replacementLimits } from './worlds/dynamo-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'Dynamo', 'quorum', 'durability', 'node replacement'],

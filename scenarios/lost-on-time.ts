@@ -5,8 +5,8 @@ import { always, count, diskSlow, exponential, holds, loss, ms, s, sometimes, vi
 import type { Check, Fault, WorldBuilder } from '../sim/index.ts';
 import { chessClub, type ChessClub, type ChessClubOptions, type ChessState } from '../models/index.ts';
 import { acknowledged } from './worlds/acknowledged.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const FAIR_CLOCK = 'no player loses on time while the server holds the move';
 

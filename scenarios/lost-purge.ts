@@ -1,8 +1,8 @@
 /** A CDN edge misses a purge and keeps serving the old page. */
 import { count, holds, partitionOneWay, s, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { deliveredSite, freshnessChecks, ON_TIME, type DeliveredSiteOptions } from './worlds/delivered-site.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { deliveredSite, freshnessChecks, ON_TIME, type DeliveredSiteOptions } from './worlds/cdn-site.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['CDN', 'purge', 'invalidation', 'TTL', 'staleness', 'cache busting'],

@@ -2,7 +2,7 @@
 import { holds, s, violates, type Check } from '../sim/index.ts';
 import { increments, postgres, type IncrementBy, type TransactionalStoreState } from '../models/index.ts';
 import { database, databaseNemesis, somethingCommitted, type Database } from './worlds/database.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const NAME = 'every acknowledged increment counts';
 

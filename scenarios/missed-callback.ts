@@ -7,8 +7,8 @@ import {
   HEARD_ONCE,
   shopIsAway,
   type CalledBackOptions,
-} from './worlds/called-back.ts';
-import { sharing } from './worlds/sharing.ts';
+} from './worlds/webhook-delivery.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['APIs and payments', 'webhook', 'retry', 'at-least-once', 'exactly-once'],

@@ -9,7 +9,7 @@ import {
   NOT_TWICE,
   type MatchGroupOptions,
 } from './worlds/match-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['applications', 'dating app', 'race condition', 'check-then-act', 'event sourcing', 'CQRS'],

@@ -10,8 +10,8 @@ import {
   type Paging,
   type TransactionalStoreProtocol,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const LIST = 'mail/';
 /** The permanent rows. Each has a neighbour that is repeatedly inserted and deleted. */

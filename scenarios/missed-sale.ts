@@ -11,7 +11,7 @@ import {
   reportDies,
   type EventShopOptions,
 } from './worlds/event-shop.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['event-driven systems', 'CQRS', 'projection', 'read model', 'event sourcing', 'checkpoint', 'exactly-once'],

@@ -3,8 +3,8 @@ import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check } fr
 import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
 import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
 import type { NodeRef } from '../sim/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const ONE_PAGE = 'every download is a single version of the page';
 const PAGES = ['k1', 'k2', 'k3'];

@@ -10,9 +10,9 @@ import {
   PAID_IS_SHIPPED,
   type Shortcut,
 } from './worlds/choreographed-shop.ts';
-import { COMES_BACK } from './worlds/claims.ts';
+import { COMES_BACK } from './worlds/tolerated-faults.ts';
 import { IN_ORDER, orderTracking, toldInOrder } from './worlds/order-tracking.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const { profiles, limits } = choreographedShopNemesis;
 

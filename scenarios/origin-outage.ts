@@ -1,7 +1,7 @@
 /** The origin is down, but every page is in some cache. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
-import { deliveredSite, servesFromCache, type DeliveredSiteOptions } from './worlds/delivered-site.ts';
-import { sharing } from './worlds/sharing.ts';
+import { deliveredSite, servesFromCache, type DeliveredSiteOptions } from './worlds/cdn-site.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['CDN', 'HTTP caching', 'stale-if-error', 'TTL', 'origin failover'],

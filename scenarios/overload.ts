@@ -1,8 +1,8 @@
 /** After a traffic spike, a server's queue is full of requests whose clients have timed out. */
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { adaptiveLifo, controlledDelay, type QueueDiscipline } from '../models/index.ts';
-import { floodedServer, floodedServerChecks, floodedServerNemesis } from './worlds/flooded-server.ts';
-import { sharing } from './worlds/sharing.ts';
+import { floodedServer, floodedServerChecks, floodedServerNemesis } from './worlds/overloaded-server.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['overload and resilience', 'metastable failure', 'load shedding', 'backpressure', 'CoDel', 'traffic spike'],

@@ -8,7 +8,7 @@ import {
   paymentsAreSlow,
   type FlashSaleOptions,
 } from './worlds/flash-sale.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['applications', 'e-commerce', 'inventory', 'overselling', 'reservation', 'check-then-act', 'race condition'],

@@ -1,8 +1,8 @@
 /** A Paxos acceptor loses power, and with it its promises and votes. */
 import { holds, s, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { forgetfulAcceptorFaults, paxosGroup, paxosGroupChecks } from './worlds/paxos-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['consensus and coordination', 'Paxos', 'quorum', 'durability', 'fsync', 'linearizability'],

@@ -2,7 +2,7 @@
  * A poison message always fails and is redelivered forever, in a queue that preserves order within each message group.
  */
 import { holds, s, violates } from '../sim/index.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 import { GROUPED, orderedGroupChecks, workGroup, workGroupFaults, workGroupNemesis } from './worlds/work-group.ts';
 
 const design = sharing({

@@ -7,7 +7,7 @@
 import { holds, number, s, violates } from '../sim/index.ts';
 import { raftGroupChecks } from './worlds/raft-group.ts';
 import { raftLease, raftLeaseFaults, raftLeaseNemesis } from './worlds/raft-lease.ts';
-import { bundledScenario } from './worlds/sharing.ts';
+import { bundledScenario } from './worlds/variants.ts';
 
 export default bundledScenario({
   name: 'raft-lease-clock',

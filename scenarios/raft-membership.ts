@@ -5,9 +5,9 @@
  * a chosen server.
  */
 import { count, crash, holds, s, sometimes, span, type Fault } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { leads, raftGroup, raftGroupChecks } from './worlds/raft-group.ts';
-import { bundledScenario } from './worlds/sharing.ts';
+import { bundledScenario } from './worlds/variants.ts';
 
 export default bundledScenario({
   name: 'raft-membership',

@@ -4,9 +4,9 @@
  * is present after the partition heals.
  */
 import { count, crash, holds, ms, partition, s, span, type Fault } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
-import { bundledScenario } from './worlds/sharing.ts';
+import { bundledScenario } from './worlds/variants.ts';
 
 export default bundledScenario({
   name: 'raft-partition',

@@ -5,9 +5,9 @@
  * which mistake each other's entries for their own.
  */
 import { choice, crash, holds, ms, partition, s, span, violates, type Fault } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
-import { bundledScenario } from './worlds/sharing.ts';
+import { bundledScenario } from './worlds/variants.ts';
 
 export default bundledScenario({
   name: 'raft-volatile-vote',

@@ -6,7 +6,7 @@ import {
   rebalancedGroupFaults,
   rebalancedGroupNemesis,
 } from './worlds/rebalanced-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

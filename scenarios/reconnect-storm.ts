@@ -1,9 +1,9 @@
 /** A gateway restarts, and all its clients reconnect at the same time. */
 import { count, crash, eventually, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceState, PushGatewayOptions, ReconnectOptions } from '../models/index.ts';
-import { COMES_BACK } from './worlds/claims.ts';
+import { COMES_BACK } from './worlds/tolerated-faults.ts';
 import { liveChannel, somebodyHears, type LiveChannel } from './worlds/live-channel.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const CONNECTED = '90 % of devices reconnect';
 

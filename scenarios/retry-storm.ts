@@ -6,7 +6,7 @@ import {
   dependentServiceNemesis,
   type DependentServiceOptions,
 } from './worlds/dependent-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

@@ -6,7 +6,7 @@ import {
   scaledServiceChecks,
   scaledServiceNemesis,
 } from './worlds/scaled-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['overload and resilience', 'autoscaling', 'autoscaler', 'SLO', 'headroom', 'capacity planning'],

@@ -5,7 +5,7 @@
 import { holds, ms, s, span, violates } from '../sim/index.ts';
 import { SESSION_PROMISES, type SessionPromise } from '../models/index.ts';
 import { serversApart, sessionGroup, sessionGroupChecks, sessionNemesis } from './worlds/session-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

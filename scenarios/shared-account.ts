@@ -2,8 +2,8 @@
 import { count, holds, s, violates } from '../sim/index.ts';
 import type { HttpHeaders } from '../models/index.ts';
 import { accountChecks, accountPages, OWN_ACCOUNT } from './worlds/account-pages.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['CDN', 'HTTP caching', 'Vary', 'Cache-Control', 'cache key', 'data leak'],

@@ -1,8 +1,8 @@
 /** A service crashes, and so stops reporting its errors. */
 import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
-import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
-import { sharing } from './worlds/sharing.ts';
+import { NOTICED, noticed, PATIENCE } from './worlds/outage-alert.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Watched {
   readonly watch: NodeRef;

@@ -9,7 +9,7 @@ import {
   SETTLED,
   type CardShopOptions,
 } from './worlds/card-shop.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['APIs and payments', 'payment provider', 'timeout', 'idempotency key', 'reconciliation', 'settlement'],

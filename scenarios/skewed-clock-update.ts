@@ -1,8 +1,8 @@
 /** The last write wins, and one node's clock is ahead. */
 import { holds, s, span, violates } from '../sim/index.ts';
 import { cassandraGroup, cassandraGroupChecks, firstAhead } from './worlds/cassandra-group.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'Cassandra', 'clock skew', 'last write wins', 'LWW', 'timestamps'],

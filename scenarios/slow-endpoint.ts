@@ -2,8 +2,8 @@
  * A webhook endpoint is slower than the sender's timeout, and receives a retry of an event that it is still processing.
  */
 import { holds, s, slow, violates } from '../sim/index.ts';
-import { calledBack, calledBackChecks, calledBackNemesis, HEARD_ONCE } from './worlds/called-back.ts';
-import { sharing } from './worlds/sharing.ts';
+import { calledBack, calledBackChecks, calledBackNemesis, HEARD_ONCE } from './worlds/webhook-delivery.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['APIs and payments', 'webhook', 'timeout', 'idempotency key', 'exactly-once', 'duplicate'],

@@ -7,7 +7,7 @@ import {
   replicatedServiceChecks,
   replicatedServiceNemesis,
 } from './worlds/replicated-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['overload and resilience', 'tail latency', 'p99', 'hedged requests', 'gray failure'],

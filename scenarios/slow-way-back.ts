@@ -19,8 +19,8 @@ import {
   type RolloutStrategy,
   type TrafficOptions,
 } from '../models/index.ts';
-import { isReleased, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { isReleased, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];

@@ -11,7 +11,7 @@ import {
   type ReplicatedGroupOptions,
   type Spread,
 } from './worlds/replicated-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const { replication, ...params } = groupParams;
 

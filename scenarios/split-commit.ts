@@ -1,7 +1,7 @@
 /** The network partitions during distributed transactions, and each side presumes that the other is dead. */
 import { holds, ms, number, s, violates } from '../sim/index.ts';
 import { commitGroup, splitChecks, splitFaults, splitNemesis } from './worlds/commit-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['transactions', 'three-phase commit', '3PC', 'two-phase commit', '2PC', 'network partition', 'atomicity'],

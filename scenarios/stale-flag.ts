@@ -12,8 +12,8 @@ import {
   type Operation,
 } from '../sim/index.ts';
 import { flagStore, type FlagOptions } from '../models/index.ts';
-import { releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Flagged {
   readonly servers: readonly Server[];

@@ -6,8 +6,8 @@ import {
   thirdApart,
   type CassandraGroupOptions,
 } from './worlds/cassandra-group.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'Cassandra', 'consistency level', 'quorum', 'stale read', 'linearizability'],

@@ -1,8 +1,8 @@
 /** A read goes to replicas that the latest write has not reached yet. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/claims.ts';
+import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
 import { quorumGroup, quorumGroupChecks, quorumGroupFaults, type QuorumGroupOptions } from './worlds/quorum-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'quorum', 'stale read', 'read repair', 'ABD', 'linearizability', 'replication lag'],

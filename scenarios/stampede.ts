@@ -3,7 +3,7 @@ import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { loadOnMiss, singleFlight, staleWhileRevalidate, xFetch, type RefreshPolicy } from '../models/index.ts';
 import { ONE_LOADER } from './worlds/cache-checks.ts';
 import { hotKeyChecks, hotKeyNemesis, hotKeys, slowDatabase } from './worlds/hot-keys.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

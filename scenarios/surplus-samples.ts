@@ -9,8 +9,8 @@ import type {
   TimeSeriesProtocol,
   TimeSeriesState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 /**
  * The timestamp of a sample when the clock reads 0. It keeps timestamps positive if a clock steps back to before the

@@ -1,7 +1,7 @@
 /** A region is shut down for planned maintenance. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, sometimes, violates } from '../sim/index.ts';
 import { globalService, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const DRAINED = { from: s(3), until: s(13) } as const;
 

@@ -1,7 +1,7 @@
 /** The machine loses power while a database overwrites pages in place. */
 import { choice, count, crash, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
-import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/one-disk.ts';
-import { sharing } from './worlds/sharing.ts';
+import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/single-node-store.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['storage engines', 'B-tree', 'torn write', 'WAL', 'full page writes', 'doublewrite buffer', 'checkpoint'],

@@ -11,7 +11,7 @@ import {
   type ArbiterProtocol,
   type SplitBrainResolver,
 } from '../models/index.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 import {
   splitGroup,
   splitGroupChecks,

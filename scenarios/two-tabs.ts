@@ -1,9 +1,9 @@
 /** A user has the same page open in two tabs, and both connect to one gateway. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { PushGatewayOptions } from '../models/index.ts';
-import { COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
+import { COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
 import { HEARD_BY_ALL, heardByAll, liveChannel, somebodyHears } from './worlds/live-channel.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['real-time messaging', 'WebSocket', 'fan-out', 'multiple devices', 'push gateway'],

@@ -7,8 +7,8 @@ import {
   BILLED_ONCE,
   processorFaults,
   type AnsweredOrdersOptions,
-} from './worlds/answered-orders.ts';
-import { sharing } from './worlds/sharing.ts';
+} from './worlds/order-processors.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

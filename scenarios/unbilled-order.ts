@@ -11,7 +11,7 @@ import {
   bothDie,
   type BilledOrdersOptions,
 } from './worlds/billed-orders.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

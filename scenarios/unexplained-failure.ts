@@ -1,8 +1,8 @@
 /** A failed request has to be investigated, but the server that handled it has crashed and lost its log. */
 import { count, crash, holds, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { logCollector, type LogCollectorState } from '../models/index.ts';
-import { releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Logged {
   readonly servers: readonly Server[];

@@ -12,9 +12,9 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { rolling, rollout, scrapingMonitor, type AlertProtocol } from '../models/index.ts';
-import { COMES_BACK } from './worlds/claims.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/released-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { COMES_BACK } from './worlds/tolerated-faults.ts';
+import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];

@@ -1,8 +1,8 @@
 /** A store is lost, and its backups turn out to be unreadable. */
 import { count, crash, holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { backedUpStore, drilled, objectives } from './worlds/backed-up-store.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 /**
  * The faults allowed on the backup server exclude network faults. Faults continue until shortly before the store is

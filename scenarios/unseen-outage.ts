@@ -13,8 +13,8 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { requestMix, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
-import { NOTICED, noticed, PATIENCE } from './worlds/noticed.ts';
-import { sharing } from './worlds/sharing.ts';
+import { NOTICED, noticed, PATIENCE } from './worlds/outage-alert.ts';
+import { sharing } from './worlds/variants.ts';
 
 interface Watched {
   readonly watch: NodeRef;

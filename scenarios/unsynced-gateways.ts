@@ -2,7 +2,7 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { limiter, slidingWindowLog } from '../models/index.ts';
 import { limitChecks, limitedService, limitNemesis, tenantOf } from './worlds/limited-service.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['rate limiting', 'rate limiter', 'per-tenant quota', 'local counters', 'sticky routing'],

@@ -1,7 +1,7 @@
 /** A database falls behind and processes requests whose clients have timed out. */
 import { count, holds, s, slow, span, violates } from '../sim/index.ts';
 import { orderChain, orderChainChecks, orderChainNemesis, WORK_IS_WANTED } from './worlds/order-chain.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['overload and resilience', 'deadline propagation', 'timeout', 'goodput', 'LIFO', 'load shedding'],

@@ -1,6 +1,6 @@
 /** A message's visibility timeout expires before its consumer has finished, so a second consumer receives it too. */
 import { holds, ms, s, uniform, violates } from '../sim/index.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 import {
   workGroup,
   workGroupChecks,

@@ -2,8 +2,8 @@
 import { choice, count, crash, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import type { PlannedRestore, ProtectedStoreOptions } from '../models/index.ts';
 import { backedUpStore, objectives } from './worlds/backed-up-store.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/claims.ts';
-import { sharing } from './worlds/sharing.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['disaster recovery', 'backup', 'restore', 'cutover', 'data migration', 'RPO'],

@@ -2,7 +2,7 @@
 import { holds, s, serializable, violates } from '../sim/index.ts';
 import { listTransactions, mysql, postgres, type IsolationRules } from '../models/index.ts';
 import { database, databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: [

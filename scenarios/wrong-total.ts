@@ -10,7 +10,7 @@ import {
 } from '../models/index.ts';
 import { openedAccounts, SUM_STAYS, sumNeverChanges } from './worlds/bank.ts';
 import { database, databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const MECHANISMS = {
   snapshots: postgres('repeatable read'),

@@ -10,8 +10,8 @@ import {
   addedUpNemesis,
   workerDies,
   type AddedUpOptions,
-} from './worlds/added-up.ts';
-import { sharing } from './worlds/sharing.ts';
+} from './worlds/windowed-sums.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['event-driven systems', 'stream processing', 'Flink', 'checkpoint', 'exactly-once', 'watermark', 'windowing'],

@@ -1,7 +1,7 @@
 /** A deleted row reappears from a replica that was down for longer than hints and tombstones are retained. */
 import { holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { cassandraGroup, deletionChecks, rowsStayDeleted, thirdDown } from './worlds/cassandra-group.ts';
-import { sharing } from './worlds/sharing.ts';
+import { sharing } from './worlds/variants.ts';
 
 const design = sharing({
   tags: ['replication', 'Cassandra', 'tombstone', 'gc_grace', 'anti-entropy repair', 'zombie data'],

@@ -19,7 +19,7 @@ import {
   type TransactionalStoreState,
 } from '../../models/index.ts';
 import { billStopwatch } from './bill-stopwatch.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
 
 export interface BilledOrders {
   readonly shop: NodeRef<ComponentProtocol>;

@@ -29,7 +29,7 @@ import {
   type KvProtocol,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface CachedStore {
   readonly clients: readonly NodeRef[];

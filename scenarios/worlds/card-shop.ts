@@ -16,7 +16,7 @@ import {
   type CardMerchantState,
   type CardProviderState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
 
 export interface CardShop {
   readonly merchant: NodeRef<CardMerchantProtocol>;

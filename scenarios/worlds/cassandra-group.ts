@@ -33,8 +33,8 @@ import {
   type Versioning,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
-import { restartFindsTheDisk } from './kept-on-disk.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { restartFindsTheDisk } from './durable-cells.ts';
 
 export interface CassandraGroup {
   readonly nodes: readonly NodeRef<CassandraProtocol>[];

@@ -16,7 +16,7 @@ import {
   type Said,
   type StoredEvent,
 } from '../../models/index.ts';
-import { atEnd, type Found } from './at-end.ts';
+import { atEnd, type Found } from './final-check.ts';
 import { unhandledEvents } from './backlog.ts';
 
 export const NOTHING_LOST = 'each message reaches exactly the members at send time';

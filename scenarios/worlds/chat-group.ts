@@ -14,7 +14,7 @@ import {
   type ChatOptions,
   type CommandProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
 
 const MEMBERS = {
   'ann+bob': ['ann', 'bob'],

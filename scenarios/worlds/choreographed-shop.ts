@@ -32,8 +32,8 @@ import {
   type WarehouseState,
 } from '../../models/index.ts';
 import { unhandledEvents } from './backlog.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
-import { stockAddsUp } from './stock-adds-up.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { stockAddsUp } from './stock-conservation.ts';
 
 export interface ChoreographedShop {
   readonly pieces: number;

@@ -33,7 +33,7 @@ import {
   type ThreePhaseProtocol,
   type TransactionProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface CommitGroup {
   readonly coordinator: NodeRef<TransactionProtocol>;

@@ -19,7 +19,7 @@ import {
   type NextTransaction,
   type TransactionalStoreProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
 
 export interface Database {
   readonly store: NodeRef<TransactionalStoreProtocol>;

@@ -18,7 +18,7 @@ import {
 } from '../../sim/index.ts';
 import { cartOf, dynamoEntries, type DynamoState, type ShopperState } from '../../models/index.ts';
 import { ownersOf, type DynamoGroup } from './dynamo-group.ts';
-import { durableCells, restartFindsTheDisk } from './kept-on-disk.ts';
+import { durableCells, restartFindsTheDisk } from './durable-cells.ts';
 import { isNamed } from './check-ids.ts';
 
 /** The time in which all updates reach all replicas when there are no faults and no new adds. */

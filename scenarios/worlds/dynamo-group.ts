@@ -26,7 +26,7 @@ import {
   type RingStep,
   type Versioning,
 } from '../../models/index.ts';
-import { STAYS_UP } from './claims.ts';
+import { STAYS_UP } from './tolerated-faults.ts';
 
 const REPLICAS = 3;
 const RANGES = 16;

@@ -15,7 +15,7 @@ import {
   type ProjectionOptions,
   type ProjectionState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
 
 /** The number of items sold, by product. */
 type Sales = Map<string, number>;

@@ -15,8 +15,8 @@ import {
   type CheckoutOptions,
   type WarehouseState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
-import { stockAddsUp } from './stock-adds-up.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
+import { stockAddsUp } from './stock-conservation.ts';
 
 export interface FlashSale {
   readonly stock: NodeRef;

@@ -34,8 +34,8 @@ import {
   type GossipRef,
   type GossipState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS } from './claims.ts';
-import { mostAgree } from './most-agree.ts';
+import { ALL_THAT_HEALS } from './tolerated-faults.ts';
+import { mostAgree } from './membership-agreement.ts';
 
 /** The parameters shared by all variants. */
 export const gossipGroupParams = {

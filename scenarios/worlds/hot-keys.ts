@@ -31,7 +31,7 @@ import {
   type RefreshPolicy,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface HotKeys {
   readonly clients: readonly NodeRef[];

@@ -35,7 +35,7 @@ import {
   type SnowflakeState,
   type TicketServerState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface IdGroup {
   readonly generators: readonly NodeRef<IdProtocol>[];

@@ -27,7 +27,7 @@ import {
   type ProtectedResourceProtocol,
   type ProtectedResourceState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface LeaseGroup {
   readonly service: NodeRef<LeaseServiceProtocol>;

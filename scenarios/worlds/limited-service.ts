@@ -32,7 +32,7 @@ import type {
   ServiceProtocol,
   SlidingWindowLogState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 import { isNamed } from './check-ids.ts';
 
 export interface LimitedService {

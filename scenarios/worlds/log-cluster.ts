@@ -41,7 +41,7 @@ import {
   type LogControllerProtocol,
   type LogProducerState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 type Nothing = Record<never, never>;
 

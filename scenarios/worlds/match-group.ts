@@ -16,8 +16,8 @@ import {
   type SwipeCommand,
   type SwiperOptions,
 } from '../../models/index.ts';
-import { atEnd } from './at-end.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './claims.ts';
+import { atEnd } from './final-check.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
 
 const PEOPLE = ['ann', 'bob', 'cy', 'dan', 'eve', 'flo', 'gus', 'hal', 'ida', 'jo'];
 const LIMIT = 2;

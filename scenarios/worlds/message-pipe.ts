@@ -25,7 +25,7 @@ import {
   type MessageReceiverState,
   type MessageRef,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface MessagePipe {
   readonly receiver: MessageRef;

@@ -38,7 +38,7 @@ import {
   type StoredValue,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { ALL_THAT_HEALS, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, STAYS_UP } from './tolerated-faults.ts';
 
 export const BASKET_EDITS_SURVIVE = 'every acknowledged basket edit survives';
 export const VISITORS_COUNTED = 'every acknowledged visitor is counted';

@@ -32,7 +32,7 @@ import {
   type NearCacheState,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface NearCaches {
   readonly clients: readonly NodeRef[];

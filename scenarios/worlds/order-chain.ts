@@ -6,7 +6,7 @@ import { exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
 import { client, lastComeFirstServed, openLoop, serviceGraph } from '../../models/index.ts';
 import type { ServiceProtocol } from '../../models/index.ts';
-import { COMES_BACK } from './claims.ts';
+import { COMES_BACK } from './tolerated-faults.ts';
 
 export interface OrderChain {
   readonly clients: readonly NodeRef[];

@@ -30,7 +30,7 @@ import {
   type SagaProtocol,
   type SagaStepProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface OrderSaga {
   readonly orchestrator: NodeRef<SagaProtocol>;

@@ -2,7 +2,7 @@
 import { ms, type Check, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import { courier, eventsOf, reactor, retryUntilResponse } from '../../models/index.ts';
 import type { CourierState, EventStoreProtocol, EventStoreState, Reaction, StoredEvent } from '../../models/index.ts';
-import { atEnd } from './at-end.ts';
+import { atEnd } from './final-check.ts';
 
 /** Adds `tracking` and `phones`, and returns `phones`. */
 export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProtocol>, inOrder: boolean): NodeRef {

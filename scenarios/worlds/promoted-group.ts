@@ -34,7 +34,7 @@ import {
   type ReplicaState,
   type ReplicationMode,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface PromotedGroup {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];

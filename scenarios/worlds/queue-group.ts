@@ -25,7 +25,7 @@ import {
   type QueueState,
   type WorkQueueOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface QueueGroup {
   readonly broker: NodeRef<QueueProtocol>;

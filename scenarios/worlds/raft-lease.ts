@@ -8,7 +8,7 @@ import {
   type Micros,
   type WorldBuilder,
 } from '../../sim/index.ts';
-import { ALL_THAT_HEALS } from './claims.ts';
+import { ALL_THAT_HEALS } from './tolerated-faults.ts';
 import { raftGroup, type RaftGroup } from './raft-group.ts';
 
 export interface RaftLeaseOptions {

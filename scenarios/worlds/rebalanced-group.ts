@@ -24,7 +24,7 @@ import {
   type GroupCoordinatorState,
   type LogConsumerOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 import { CUTS_OFF_CLIENTS, logCluster, logClusterChecks, logClusterNemesis, type LogCluster } from './log-cluster.ts';
 
 export interface RebalancedGroup extends LogCluster {

@@ -26,7 +26,7 @@ import {
   type ReplicaProtocol,
   type ReplicaState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS } from './claims.ts';
+import { ALL_THAT_HEALS } from './tolerated-faults.ts';
 
 export interface ReplicatedGroup {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];

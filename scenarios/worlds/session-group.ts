@@ -29,7 +29,7 @@ import {
   type SessionServerState,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { ALL_THAT_HEALS, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, STAYS_UP } from './tolerated-faults.ts';
 
 export interface SessionGroup {
   readonly servers: readonly NodeRef<SessionServerProtocol>[];

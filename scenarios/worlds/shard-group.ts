@@ -40,7 +40,7 @@ import {
   type ShardProtocol,
   type ShardServerState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface ShardGroup {
   readonly shards: readonly NodeRef<ShardProtocol>[];

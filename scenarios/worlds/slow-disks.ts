@@ -14,7 +14,7 @@ import {
   type EngineStoreState,
   type KvProtocol,
 } from '../../models/index.ts';
-import { oneDiskChecks, type OneDisk } from './one-disk.ts';
+import { oneDiskChecks, type OneDisk } from './single-node-store.ts';
 
 /** The nodes of the world. `store` is the first of `stores`. */
 export interface SlowDisks extends OneDisk {

@@ -29,7 +29,7 @@ import {
   type MemberProtocol,
   type SplitBrainResolver,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface SplitGroup {
   readonly nodes: readonly NodeRef<MemberProtocol>[];

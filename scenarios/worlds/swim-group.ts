@@ -20,9 +20,9 @@ import {
   type WorldBuilder,
 } from '../../sim/index.ts';
 import { swim, type SwimOptions, type SwimProtocol, type SwimRef, type SwimState } from '../../models/index.ts';
-import { ALL_THAT_HEALS } from './claims.ts';
-import { inTouch } from './in-touch.ts';
-import { mostAgree } from './most-agree.ts';
+import { ALL_THAT_HEALS } from './tolerated-faults.ts';
+import { inTouch } from './swim-accuracy.ts';
+import { mostAgree } from './membership-agreement.ts';
 
 const SIZE = 6;
 const PERIOD = ms(200);

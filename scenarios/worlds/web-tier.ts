@@ -3,7 +3,7 @@ import { s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
 import { kvStore, visitor, webServer } from '../../models/index.ts';
 import type { KvProtocol, WebProtocol } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface WebTier {
   readonly servers: readonly NodeRef<WebProtocol>[];

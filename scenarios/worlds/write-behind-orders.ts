@@ -35,7 +35,7 @@ import {
   type WriteBehindState,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface WriteBehindOrders {
   readonly clients: readonly NodeRef[];

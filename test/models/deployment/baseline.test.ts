@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { ms, s } from '../../../sim/index.ts';
 import { rollout, steppedCanary } from '../../../models/index.ts';
-import { releasedService } from '../../../scenarios/worlds/released-service.ts';
+import { releasedService } from '../../../scenarios/worlds/rollout-service.ts';
 import { drive, newWorld } from '../../support/bare-world.ts';
 
 function stageAfter(errorRate) {

@@ -31,7 +31,7 @@ import {
   type DynamoState,
   type Versioning,
 } from '../../../models/index.ts';
-import { restartFindsTheDisk } from '../../../scenarios/worlds/kept-on-disk.ts';
+import { restartFindsTheDisk } from '../../../scenarios/worlds/durable-cells.ts';
 
 const DURATION = s(4);
 const policy = timestamps() as Versioning;

@@ -26,7 +26,7 @@ import {
   type LogConsumerState,
   type TransactionCoordinatorProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 import { CUTS_OFF_CLIENTS, logCluster, logClusterNemesis, replicaChecks, type LogCluster } from './log-cluster.ts';
 
 export interface AnsweredOrders extends LogCluster {

@@ -15,7 +15,7 @@ import type {
   KvStoreState,
   WebOriginProtocol,
 } from '../../models/index.ts';
-import { COMES_BACK } from './claims.ts';
+import { COMES_BACK } from './tolerated-faults.ts';
 
 export interface DeliveredSite {
   readonly edges: readonly NodeRef<CdnCacheProtocol>[];

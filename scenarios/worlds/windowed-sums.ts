@@ -19,7 +19,7 @@ import {
   type ResultSinkState,
   type WindowWorkerOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
 
 export interface AddedUp {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];

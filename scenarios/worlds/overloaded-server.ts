@@ -6,7 +6,7 @@ import { exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, serverNode } from '../../models/index.ts';
 import type { QueueDiscipline, ServiceProtocol } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface FloodedServer {
   readonly clients: readonly NodeRef[];

@@ -6,7 +6,7 @@ import { fullJitter, ms, s, sometimes, exactlyOnce } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, payments } from '../../models/index.ts';
 import type { PaymentsOptions, PaymentsProtocol, PaymentsState } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
 
 export interface Till {
   readonly customers: readonly NodeRef[];

@@ -13,7 +13,7 @@ import {
   type WebhookReceiverState,
   type WebhookSenderState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
 
 export interface CalledBack {
   readonly shop: NodeRef;

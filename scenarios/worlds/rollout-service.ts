@@ -19,7 +19,7 @@ import type {
   VersionedServerOptions,
   VersionedServerState,
 } from '../../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './claims.ts';
+import { COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
 
 export type Server = NodeRef<ComponentProtocol & DeployProtocol>;
 

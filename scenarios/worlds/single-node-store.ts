@@ -31,7 +31,7 @@ import {
   type ScanProtocol,
   type StorageEngine,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './claims.ts';
+import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
 
 export interface OneDisk {
   readonly clients: readonly NodeRef[];
