@@ -1,32 +1,33 @@
 /**
- * What backups are on a disk, and which state can be made of them.
+ * The on-disk format of backups, and the logic that restores a state from them.
  *
- * A *full copy* is a whole table. An *incremental copy* has the last change of each key since the copy before it. The *log* has every change, and
- * alone can stop between two copies. A state is made from the newest full copy that is early enough, the incremental copies that follow from
- * it, and the log after them, as far as one follows from the other.
+ * A *full backup* holds the whole table. An *incremental backup* holds the last change of each key since the previous
+ * backup. The *log* holds every change, so only the log allows point-in-time recovery between two backups. A restore
+ * starts from the newest full backup that is old enough, then applies incremental backups and the log until it meets a
+ * gap.
  */
 import type { DiskView, Micros } from '../../sim/index.ts';
 import type { Change, Point, Restorable, RestoreRequest, Row, TableCopy } from './protocol.ts';
 
 export interface Backup extends Point {
-  /** Its file. */
+  /** The name of the file that holds the backup. */
   readonly file: string;
   readonly kind: 'full' | 'incremental';
-  /** An incremental copy has what was changed after this position. */
+  /** An incremental backup contains the changes after this log position. */
   readonly after: number;
   readonly at: Micros;
-  /** Rows, or changes. */
+  /** The number of rows in a full backup, or of changes in an incremental one. */
   readonly count: number;
-  /** Of a full copy: the file with the log from then on. */
+  /** For a full backup, the file that holds the log shipped after it. */
   readonly log: string;
 }
 
-/** What a file of a copy is a log of. */
+/** One record in a backup file. */
 export type Part = { readonly rows: readonly Row[] } | { readonly changes: readonly Change[] };
 
 type Reading = Pick<DiskView, 'log'>;
 
-/** Undefined: a part of it is missing or damaged. */
+/** Reads a full backup. Returns undefined if a record is missing or damaged. */
 function tableIn(disk: Reading, { file, count, timeline, position, at }: Backup): TableCopy | undefined {
   const rows = disk.log<Part>(file).flatMap((part) => ('rows' in part ? part.rows : []));
   return rows.length === count ? { timeline, position, at, rows } : undefined;
@@ -37,7 +38,7 @@ function changesIn(disk: Reading, { file, count }: Backup): readonly Change[] | 
   return changes.length === count ? changes : undefined;
 }
 
-/** The last change of each key, in the order of their positions. */
+/** Returns the last change of each key, ordered by log position. */
 export function lastChanges(changes: readonly Change[]): readonly Change[] {
   const last = new Map(changes.map((change) => [change.key, change.position]));
   return changes.filter(({ key, position }) => last.get(key) === position);
@@ -48,7 +49,10 @@ interface Onwards {
   readonly position: number;
 }
 
-/** What follows from a point, up to an instant. Incremental copies are used up to `whole`, and the log behind them. */
+/**
+ * Collects the changes that follow a log position. Uses incremental backups up to the time `whole`, then the log up to
+ * the time `to`.
+ */
 function onwards(
   disk: Reading,
   backups: readonly Backup[],
@@ -82,7 +86,10 @@ function onwards(
 const logIn = (disk: Reading, { kind, log }: Backup): readonly Change[] =>
   kind === 'full' ? disk.log<Change>(log) : [];
 
-/** The state that was asked for, or the nearest one before it. Undefined: no copy that is early enough can be read. */
+/**
+ * Returns the requested state, or the nearest earlier one. Returns undefined if no full backup that is old enough can
+ * be read.
+ */
 export function restorableFrom(
   disk: Reading,
   backups: readonly Backup[],
@@ -107,11 +114,14 @@ export function restorableFrom(
   return undefined;
 }
 
-/** The last position of a timeline that a copy has. */
+/** Returns the highest log position of a timeline that any backup covers. */
 export const reachOf = (backups: readonly Backup[], timeline: number): number =>
   Math.max(-1, ...backups.filter((backup) => backup.timeline === timeline).map(({ position }) => position));
 
-/** The backups that are of no use: unreadable ones, and incremental copies that follow from none that is kept. */
+/**
+ * Returns the backups that cannot be restored: unreadable ones, and incremental backups whose chain to a retained full
+ * backup is broken.
+ */
 export function unrestorable(disk: Reading, backups: readonly Backup[]): readonly Backup[] {
   const always = { to: Infinity, whole: Infinity };
   const reached = backups

@@ -1,11 +1,12 @@
 /**
- * Takes copies of a store that goes on serving, keeps them on a disk of its own, and gives them to who restores.
+ * A backup server. It takes online backups of a store, keeps them on its own disk and serves restore requests.
  *
- * What can be lost with the store is what no copy has: at most the time between two copies, or between two shipments of the log. That is so
- * only if the copies can be read, which nobody knows who has not tried. A *drill* restores every copy that is kept, to a table that nobody is
- * served from; what cannot be restored is thrown away, and a full copy is taken at once.
+ * Losing the store loses the writes that no backup contains: at most one backup interval, or one log shipping interval.
+ * This bound only holds if the backups are readable. A *drill* is a restore test: it restores every retained backup to
+ * a table that serves no clients. If a backup cannot be restored, the server deletes it and takes a full backup
+ * immediately.
  *
- * Left out: copies are not compressed, and there is one server.
+ * Not modelled: compression, and more than one backup server.
  */
 import {
   CallError,
@@ -37,29 +38,49 @@ import type { ArchiveProtocol, Change, Point, Restorable, RestoreRequest, Source
 import { rowWork } from './row-work.ts';
 
 export interface BackupServerOptions {
-  /** What it copies: the proxy, which passes it on to the store in service. */
+  /** The `recoveryProxy` to back up. It forwards backup requests to the active store. */
   readonly source: NodeRef<SourceProtocol>;
-  /** Between two full copies, above 0. Default 10 s. */
+  /**
+   * The interval between full backups. Must be positive.
+   * @defaultValue `'10s'`
+   */
   readonly full?: Duration;
-  /** Between two incremental copies, above 0. Default `off`. */
+  /**
+   * The interval between incremental backups. Must be positive.
+   * @defaultValue `'off'`
+   */
   readonly incremental?: Duration | 'off';
-  /** Between two shipments of the log, above 0. Without it no instant between two copies can be restored. Default 200 ms. */
+  /**
+   * The log shipping interval. Must be positive. Point-in-time recovery between two backups requires log shipping.
+   * @defaultValue `'200ms'`
+   */
   readonly log?: Duration | 'off';
-  /** Full copies that are kept, with what follows from them, at least 1. Default 2. */
+  /**
+   * The number of full backups to retain, each with its incremental backups and log. At least 1.
+   * @defaultValue `2`
+   */
   readonly keep?: number;
-  /** Between two drills, above 0. Default `off`. */
+  /**
+   * The interval between restore drills. Must be positive.
+   * @defaultValue `'off'`
+   */
   readonly drills?: Duration | 'off';
   /**
-   * `always`: a copy counts when it is on disk. Otherwise the disk is flushed so often, as by a tool that copies files and is done, and a loss of
-   * power in between leaves copies of which a part is missing. Default `always`.
+   * When backups are synced to disk. With `always`, a backup only counts once it is durable. With a duration, the disk
+   * is synced at that interval, as with a tool that copies files without fsync, and a power failure can leave
+   * incomplete backups.
+   * @defaultValue `'always'`
    */
   readonly fsync?: 'always' | Duration;
-  /** CPU work for each row or change that is read. Default 10 µs. */
+  /**
+   * The CPU time to read one row or change.
+   * @defaultValue `'10us'`
+   */
   readonly rowTime?: Duration;
 }
 
 const BACKUP_SERVER_OPTIONS: OptionFields<BackupServerOptions> = {
-  source: 'the node of a recoveryProxy',
+  source: 'a recoveryProxy node',
   full: true,
   incremental: true,
   log: true,
@@ -71,23 +92,23 @@ const BACKUP_SERVER_OPTIONS: OptionFields<BackupServerOptions> = {
 
 type Job = 'full' | 'incremental' | 'log' | 'drill' | 'flush';
 
-/** What a drill has come to. */
+/** The result of a restore drill. */
 export interface Drill extends Point {
   readonly at: Micros;
-  /** How many copies it tried, and how many could not be restored. */
+  /** The number of backups that the drill tried. `failed` counts those that it could not restore. */
   readonly tried: number;
   readonly failed: number;
-  /** The latest state that it could restore. */
+  /** The latest state that the drill could restore. */
   readonly rows: ReadonlyMap<string, KvValue>;
 }
 
 export interface BackupServerState {
-  /** In the order in which they were taken. */
+  /** The retained backups, oldest first. */
   backups: Backup[];
-  /** Numbers the catalogue on disk. */
+  /** The version number of the catalogue on disk. */
   serial: number;
   first: 0 | 1;
-  /** The log is here up to this position. */
+  /** The log position up to which changes have been shipped. */
   shipped: number;
   /** When each job is due, on the monotonic clock. */
   due: { [J in Job]?: Micros };
@@ -97,13 +118,20 @@ export interface BackupServerState {
 type BackupContext = Context<BackupServerState>;
 
 const CATALOGUE: Copies = ['catalogue-a', 'catalogue-b'];
-/** Rows in one record on disk. */
+/** The number of rows in one record on disk. */
 const PART = 100;
 const DEADLINE = s(10);
-/** After a job that failed. */
+/** The delay before a failed job is retried. */
 const AGAIN = ms(100);
 
-/** The actor. Counters: full copies, incremental copies, changes shipped, drills, unrestorable copies. Throws ConfigError. */
+/**
+ * Creates a backup server that takes full and incremental backups, ships the log for point-in-time recovery and runs
+ * restore drills.
+ *
+ * Counters: `full copies`, `incremental copies`, `changes shipped`, `drills`, `unrestorable copies`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function backupServer(options: BackupServerOptions): Actor<BackupServerState, ArchiveProtocol> {
   checkOptions(options, BACKUP_SERVER_OPTIONS, 'backupServer');
   const server = new Archiving(options);
@@ -114,7 +142,7 @@ export function backupServer(options: BackupServerOptions): Actor<BackupServerSt
     start(state, ctx) {
       const newest = state.backups.findLast(({ kind }) => kind === 'full');
       if (newest !== undefined) {
-        // What is shipped next is appended behind what can be read, and follows from it.
+        // Truncate the log to its readable prefix, and resume shipping from there.
         const log = shippedLog(newest).recovered(ctx.disk);
         shippedLog(newest).cut(ctx.disk, log.length);
         state.shipped = log.at(-1)?.position ?? newest.position;
@@ -132,11 +160,11 @@ function recovered(disk: DiskView, due: BackupServerState['due']): BackupServerS
   return { backups, serial, first, shipped: 0, due: backups.length === 0 ? { ...due, full: 0 } : due };
 }
 
-/** The log that is shipped behind a full copy. It may begin before the copy. */
+/** Returns the log that is shipped after a full backup. Its first record may be older than the backup. */
 const shippedLog = ({ log, position }: Backup): LogFile<Change> =>
   new LogFile<Change>(log, (change, before) => change.position <= (before?.position ?? position) + 1);
 
-/** What a backup server does. Holds options only. */
+/** The behaviour of a backup server. It holds only options, no state. */
 class Archiving {
   private readonly source: NodeRef<SourceProtocol>;
   private readonly every: Readonly<Record<Job, Micros>>;
@@ -159,7 +187,10 @@ class Archiving {
     this.rowTime = parseDuration(options.rowTime ?? us(10), 'backupServer.rowTime');
   }
 
-  /** The first full copy is taken at once, the others by the clock. */
+  /**
+   * Returns when each job is first due. The first full backup starts immediately; other jobs start at multiples of
+   * their interval.
+   */
   schedule(now: Micros): BackupServerState['due'] {
     const due: BackupServerState['due'] = {};
     for (const [job, every] of Object.entries(this.every) as [Job, Micros][])
@@ -180,7 +211,7 @@ class Archiving {
         if (!(error instanceof CallError)) throw error;
         ctx.note(`${job}: ${error.message}`);
         const { monotonic } = ctx.clock;
-        // Another store is in service, or this server was away for too long.
+        // Either the store was replaced, or this server was down for longer than the store retains its log.
         if (error.code === 'log-gone') ctx.update(({ due }) => void (due.full = monotonic));
         else ctx.update(({ due }) => void (due[job] = Math.min(due[job] ?? Infinity, monotonic + AGAIN)));
       }
@@ -213,7 +244,7 @@ class Archiving {
       after: 0,
       count: rows.length,
     };
-    // The log of the copy before this one reaches to here, so that an instant between the two can be restored.
+    // Ship the previous backup's log up to this backup, so that any time between the two can be restored.
     const isNext = ctx.state.backups.at(-1)?.timeline === copy.timeline;
     if (this.every.log < Infinity && isNext) yield* this.shipTo(copy.position, ctx);
     yield* this.store(
@@ -227,7 +258,7 @@ class Archiving {
     yield* this.drop(ctx.state.backups.slice(0, from), ctx);
   }
 
-  /** Ships until the log is here up to a position, whoever else ships meanwhile. */
+  /** Ships the log up to a position. Safe to run concurrently with other shipments. */
   private *shipTo(position: number, ctx: BackupContext): Flow {
     for (let before = -1; ctx.state.shipped < position && ctx.state.shipped > before;) {
       before = ctx.state.shipped;
@@ -260,7 +291,7 @@ class Archiving {
     const { timeline } = newest;
     const position = ctx.state.shipped;
     const changes = yield* ctx.call(this.source, 'changes', { timeline, position }, { deadline: DEADLINE });
-    // Another shipment, or a new full copy, was quicker.
+    // A concurrent shipment or a new full backup finished first.
     const { shipped, backups } = ctx.state;
     if (shipped !== position || backups.findLast(({ kind }) => kind === 'full')?.file !== newest.file) return;
     const log = shippedLog(newest);
@@ -270,12 +301,12 @@ class Archiving {
     yield* this.durable(ctx);
   }
 
-  /** A copy is in the catalogue only when it is as durable as the policy says. */
+  /** Writes a backup, and adds it to the catalogue once it is as durable as the `fsync` policy requires. */
   private *store(backup: Backup, parts: readonly Part[], ctx: BackupContext): Flow {
     for (const part of parts) ctx.disk.append(backup.file, part);
     yield* this.durable(ctx);
     this.catalogue([...ctx.state.backups, backup], ctx);
-    // From here on the log goes to the file of this copy, and is whole there.
+    // From now on the log goes to this backup's log file, starting at the backup's position.
     if (backup.kind === 'full') ctx.update((state) => void (state.shipped = backup.position));
     yield* this.durable(ctx);
   }
@@ -326,7 +357,7 @@ class Archiving {
     ctx.count('unrestorable copies', bad.length);
     const isShort = this.every.log < Infinity && position < ctx.state.shipped;
     if (bad.length === 0 && !isShort) return;
-    ctx.note(`${bad.length} of ${backups.length} copies cannot be restored: takes a full one`);
+    ctx.note(`${bad.length} of ${backups.length} backups cannot be restored: taking a full backup`);
     yield* this.takeFull(ctx);
     yield* this.drop(bad, ctx);
   }
@@ -339,7 +370,7 @@ class Archiving {
       else yield* this.takeFull(ctx);
     }
     const found = restorableFrom(ctx.disk, ctx.state.backups, request);
-    if (found === undefined) throw reject('nothing-to-restore', `${ctx.self.id} has no copy that can be restored`);
+    if (found === undefined) throw reject('nothing-to-restore', `${ctx.self.id} has no backup that can be restored`);
     if (request.to === undefined && found.position < until)
       throw reject('nothing-to-restore', `${ctx.self.id} can restore up to ${found.position}, not to ${until}`);
     yield* rowWork((found.copy?.rows.length ?? 0) + found.changes.length, this.rowTime, ctx);
@@ -351,13 +382,13 @@ class Archiving {
   }
 }
 
-/** The soonest; of those due together, the first in the schedule. */
+/** Returns the job that is due first. Ties go to the job that is listed first. */
 function nextOf(due: BackupServerState['due']): readonly [Job, Micros] {
   const jobs = Object.entries(due) as [Job, Micros][];
   return jobs.reduce((soonest, job) => (job[1] < soonest[1] ? job : soonest));
 }
 
-/** Nobody has had it before, also not in an earlier life. */
+/** Returns a file name that is unique across restarts. */
 const newName = ({ random, clock }: BackupContext): string => `${clock.monotonic}-${random.uint32().toString(36)}`;
 
 function inParts<T>(all: readonly T[], part: (some: readonly T[]) => Part): readonly Part[] {

@@ -1,4 +1,4 @@
-/** What drills have shown: that the copies can be restored, and that what they give is as good as the living store. */
+/** Checks on restore drills: the backups can be restored, and the restored data is as consistent as the live store. */
 import {
   ConfigError,
   checkOptions,
@@ -16,23 +16,29 @@ import type { Point } from './protocol.ts';
 import type { ProxyState } from './service-record.ts';
 import type { ProtectedStoreState } from './store-state.ts';
 
-/** The checks' names, by which a scenario can expect them to be violated. */
+/** The default check names. A scenario uses them to expect a violation. */
 export const BACKUPS_RESTORABLE = 'every backup that is kept can be restored';
 export const DRILLS_PASS = 'a restored store passes the checks of the living one';
 
 export interface BackupsRestorableOptions {
-  /** A `backupServer`. */
+  /** The `backupServer` node. */
   readonly backup: NodeRef;
-  /** Default `every backup that is kept can be restored`. */
+  /**
+   * The name of the check.
+   * @defaultValue `'every backup that is kept can be restored'`
+   */
   readonly name?: string;
 }
 
 const BACKUPS_RESTORABLE_OPTIONS: OptionFields<BackupsRestorableOptions> = {
-  backup: 'the node of a backupServer',
+  backup: 'a backupServer node',
   name: true,
 };
 
-/** The last drill could restore every copy. Undecided when there was none: a copy that nobody has tried proves nothing. */
+/**
+ * Checks that the last restore drill could restore every backup. The verdict is undecided if no drill ran, because an
+ * untested backup proves nothing.
+ */
 export function backupsRestorable(options: BackupsRestorableOptions): Check {
   checkOptions(options, BACKUPS_RESTORABLE_OPTIONS, 'backupsRestorable');
   const { backup, name = BACKUPS_RESTORABLE } = options;
@@ -40,11 +46,11 @@ export function backupsRestorable(options: BackupsRestorableOptions): Check {
   const verdict = (view: RunView): Verdict => {
     const drill = view.state<BackupServerState>(backup)?.drill;
     if (drill === undefined || drill.tried === 0)
-      return { ...base, status: 'undecided', unjudged: true, message: 'nothing to judge: no drill has tried a copy' };
+      return { ...base, status: 'undecided', unjudged: true, message: 'not evaluated: no drill tested a backup' };
     const { at, tried, failed } = drill;
     const when = `the last drill, at ${instantText(at)}`;
-    if (failed === 0) return { ...base, status: 'held', message: `${when}, restored all ${tried} copies` };
-    const sentence = `${when}, could not restore ${failed} of ${tried} copies`;
+    if (failed === 0) return { ...base, status: 'held', message: `${when}, restored all ${tried} backups` };
+    const sentence = `${when}, could not restore ${failed} of ${tried} backups`;
     const witness = { sentence, at, operations: [], facts: { tried, failed } };
     return { ...base, status: 'violated', message: sentence, witness };
   };
@@ -52,23 +58,29 @@ export function backupsRestorable(options: BackupsRestorableOptions): Check {
 }
 
 export interface DrillsPassOptions {
-  /** A `backupServer`. */
+  /** The `backupServer` node. */
   readonly backup: NodeRef;
-  /** A `recoveryProxy`. */
+  /** The `recoveryProxy` node. */
   readonly proxy: NodeRef;
-  /** The stores behind it. */
+  /** The stores behind the proxy. */
   readonly stores: readonly NodeRef[];
-  /** What the living store is judged by, from the operations of its clients: `[linearizable(register())]`. */
+  /** The history checks that apply to the live store, such as `[linearizable(register())]`. */
   readonly checks: readonly Check[];
-  /** How clients call a read of a key, which gives its value or null. Default `read`. */
+  /**
+   * The name of the client operation that reads a key and returns its value or null.
+   * @defaultValue `'read'`
+   */
   readonly read?: string;
-  /** Default `a restored store passes the checks of the living one`. */
+  /**
+   * The name of the check.
+   * @defaultValue `'a restored store passes the checks of the living one'`
+   */
   readonly name?: string;
 }
 
 const DRILLS_PASS_OPTIONS: OptionFields<DrillsPassOptions> = {
-  backup: 'the node of a backupServer',
-  proxy: 'the node of a recoveryProxy',
+  backup: 'a backupServer node',
+  proxy: 'a recoveryProxy node',
   stores: 'a list of nodes',
   checks: 'a list of checks',
   read: true,
@@ -76,9 +88,11 @@ const DRILLS_PASS_OPTIONS: OptionFields<DrillsPassOptions> = {
 };
 
 /**
- * Each table that a drill has restored is read as a client would read it, at the instant whose state it is to be, and the same checks judge
- * these reads together with all that clients had done by then. Drills after a loss are left out: a store that has lost writes does not pass
- * either. Undecided when no drill has restored anything.
+ * Checks that the data restored by each drill passes the same consistency checks as the live store.
+ *
+ * The check adds a read of every restored key to the client history, at the time that the restored state represents,
+ * and runs `checks` on the history up to that time. Drills after a data loss are skipped, because the live store would
+ * fail too. The verdict is undecided if no drill restored anything.
  */
 export function drillsPass(options: DrillsPassOptions): Check {
   checkOptions(options, DRILLS_PASS_OPTIONS, 'drillsPass');
@@ -86,7 +100,7 @@ export function drillsPass(options: DrillsPassOptions): Check {
   if (checks.length === 0) throw new ConfigError('drillsPass.checks', checks, 'at least one check');
   for (const [i, check] of checks.entries())
     if (check.watches !== undefined)
-      throw new ConfigError(`drillsPass.checks[${i}]`, check.name, 'a check that judges the operations of clients');
+      throw new ConfigError(`drillsPass.checks[${i}]`, check.name, 'a check on the history of client operations');
   const ids = stores.map(({ id }) => id);
   return {
     name,
@@ -135,7 +149,7 @@ function verdictOf(drills: readonly Drill[], { name, checks, read, written, view
       const { status, message, witness } = check.begin(then).finish();
       if (status === 'held') judged++;
       if (status !== 'violated') continue;
-      const sentence = `what the drill at ${instantText(drill.at)} restored violates “${check.name}”: ${message}`;
+      const sentence = `the data restored by the drill at ${instantText(drill.at)} violates “${check.name}”: ${message}`;
       const ids = (witness?.operations ?? []).filter((id) => view.operations[id] === operations[id]);
       return { ...base, status, message: sentence, witness: { sentence, at, operations: ids } };
     }
@@ -145,12 +159,15 @@ function verdictOf(drills: readonly Drill[], { name, checks, read, written, view
       ...base,
       status: 'undecided',
       unjudged: true,
-      message: 'nothing to judge: no drill has restored anything',
+      message: 'not evaluated: no drill restored any data',
     };
-  return { ...base, status: 'held', message: `${drills.length} drills, ${judged} times held` };
+  return { ...base, status: 'held', message: `${drills.length} drills, ${judged} checks held` };
 }
 
-/** What clients had done by an instant, and then reads of every key in a table. What was open is so for ever. */
+/**
+ * Returns the client history up to a time, followed by a read of every key in the restored table. Operations that were
+ * pending at that time never complete.
+ */
 function readAt({ rows }: Drill, at: Micros, all: readonly Operation[], f: string): readonly Operation[] {
   const open = { outcome: 'info', completed: Number.MAX_SAFE_INTEGER, output: undefined } as const;
   const before = all
@@ -180,10 +197,10 @@ interface Reached extends Point {
   readonly at: Micros;
 }
 
-/** When each store made its changes, by true time. */
+/** Records the simulation time at which each store reached each log position. */
 class WrittenAt {
   private readonly stores = new Map<string, Reached[]>();
-  /** When each timeline began. */
+  /** The start time of each timeline. */
   private readonly begun = new Map<number, Micros>();
 
   note(store: string, { timeline, position, drained }: ProtectedStoreState, at: Micros): void {
@@ -191,12 +208,15 @@ class WrittenAt {
     if (drained) return;
     let reached = this.stores.get(store);
     if (reached === undefined) this.stores.set(store, (reached = []));
-    // A crash took back what was not on disk, and no copy has it.
+    // A crash discarded the unsynced changes, so no backup contains them.
     while ((reached.at(-1)?.position ?? -1) > position) reached.pop();
     if (reached.at(-1)?.position !== position) reached.push({ timeline, position, at });
   }
 
-  /** A store that was cut off makes what was queued for it after it has been replaced: no living store ever had that state. */
+  /**
+   * Returns whether a state was reached after its store had been replaced. A partitioned store can still apply queued
+   * requests, but no active store ever had that state.
+   */
   wasAbandoned({ timeline }: Point, at: Micros): boolean {
     return [...this.begun].some(([later, since]) => later > timeline && since < at);
   }

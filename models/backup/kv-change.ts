@@ -1,11 +1,11 @@
-/** What a client's request does to a table. */
+/** The result of applying a client request to a table. */
 import { canonicalJson, copyOf, reject, type MessageOf, type Payload } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import type { Change, KvMessage } from './protocol.ts';
 
 export interface Effect {
   readonly reply: unknown;
-  /** Absent when nothing changes. */
+  /** The change to apply. Absent if the request changes nothing. */
   readonly change?: Pick<Change, 'key' | 'value'>;
 }
 
@@ -34,11 +34,14 @@ const REQUESTS: Requests = {
   remove: (rows, { key }) => ({ reply: {}, ...(rows.has(key) ? { change: { key } } : {}) }),
 };
 
-/** Throws CallError `not-a-number`. */
+/**
+ * Computes the response to a request and the change that it makes.
+ * @throws CallError `not-a-number` if `add` finds a value that is not a number.
+ */
 export const effectOf = (rows: ReadonlyMap<string, KvValue>, message: KvMessage, payload: unknown): Effect =>
   (REQUESTS[message] as (rows: ReadonlyMap<string, KvValue>, payload: unknown) => Effect)(rows, payload);
 
-/** Makes changes in a table. */
+/** Applies changes to a table. */
 export function make(rows: Map<string, KvValue>, changes: readonly Pick<Change, 'key' | 'value'>[]): void {
   for (const { key, value } of changes) {
     if (value === undefined) rows.delete(key);

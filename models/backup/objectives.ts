@@ -1,4 +1,7 @@
-/** The two objectives of every recovery plan: how much may be lost (RPO), and how soon the service must be back (RTO). */
+/**
+ * Checks for the two disaster recovery objectives: the recovery point objective (RPO) and the recovery time objective
+ * (RTO).
+ */
 import {
   checkOptions,
   durationText,
@@ -16,44 +19,53 @@ import {
 } from '../../sim/index.ts';
 import type { ProxyState } from './service-record.ts';
 
-/** The checks' names, by which a scenario can expect them to be violated. */
+/** The default check names. A scenario uses them to expect a violation. */
 export const LOSS_WITHIN = 'loss is within the objective';
 export const RETURN_WITHIN = 'return is within the objective';
 
 export interface LossWithinOptions {
-  /** A `recoveryProxy`. */
+  /** The `recoveryProxy` node. */
   readonly proxy: NodeRef;
-  /** The recovery point objective. */
+  /** The recovery point objective (RPO): the longest period of acknowledged writes that may be lost. */
   readonly objective: Duration;
-  /** Default `loss is within the objective`. */
+  /**
+   * The name of the check.
+   * @defaultValue `'loss is within the objective'`
+   */
   readonly name?: string;
 }
 
 const LOSS_WITHIN_OPTIONS: OptionFields<LossWithinOptions> = {
-  proxy: 'the node of a recoveryProxy',
+  proxy: 'a recoveryProxy node',
   objective: 'a duration such as "1s"',
   name: true,
 };
 
 export interface ReturnWithinOptions {
-  /** A `recoveryProxy`. */
+  /** The `recoveryProxy` node. */
   readonly proxy: NodeRef;
-  /** The recovery time objective. */
+  /** The recovery time objective (RTO): the longest outage that is allowed. */
   readonly objective: Duration;
-  /** `faults`: only the time after the last fault that overlaps an outage counts. Default: all of it does. */
+  /**
+   * With `faults`, an outage is measured from the end of the last fault that overlaps it.
+   * @defaultValue The whole outage counts.
+   */
   readonly excuse?: 'faults';
-  /** Default `return is within the objective`. */
+  /**
+   * The name of the check.
+   * @defaultValue `'return is within the objective'`
+   */
   readonly name?: string;
 }
 
 const RETURN_WITHIN_OPTIONS: OptionFields<ReturnWithinOptions> = {
-  proxy: 'the node of a recoveryProxy',
+  proxy: 'a recoveryProxy node',
   objective: 'a duration such as "5s"',
   excuse: true,
   name: true,
 };
 
-/** To a millisecond. */
+/** Formats a duration, rounded to milliseconds. */
 const about = (time: Micros): string => durationText(ms(Math.round(time / ms(1))));
 
 const unjudged = (check: string, why: string): Verdict => ({
@@ -61,7 +73,7 @@ const unjudged = (check: string, why: string): Verdict => ({
   kind: 'slo',
   status: 'undecided',
   unjudged: true,
-  message: `nothing to judge: ${why}`,
+  message: `not evaluated: ${why}`,
 });
 
 const violated = (check: string, sentence: string, at: Micros, facts: Readonly<Record<string, unknown>>): Verdict => ({
@@ -73,8 +85,8 @@ const violated = (check: string, sentence: string, at: Micros, facts: Readonly<R
 });
 
 /**
- * Whenever another store came into service, the acknowledged writes that it lacks were made within the objective. Undecided when no
- * store was replaced.
+ * Checks the recovery point objective (RPO): at each failover, the lost acknowledged writes span no more than
+ * `objective`. The verdict is undecided if no store was replaced.
  */
 export function meetsRpo(options: LossWithinOptions): Check {
   checkOptions(options, LOSS_WITHIN_OPTIONS, 'meetsRpo');
@@ -82,12 +94,12 @@ export function meetsRpo(options: LossWithinOptions): Check {
   const objective = parseDuration(options.objective, 'meetsRpo.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
-    if (state === undefined) return unjudged(name, `${proxy.id} is down at the end`);
+    if (state === undefined) return unjudged(name, `${proxy.id} is down at the end of the run`);
     const { losses } = state;
     if (losses.length === 0) return unjudged(name, 'no store was replaced');
     const worst = losses.reduce((most, loss) => (loss.time > most.time ? loss : most));
     const { operations, time, at } = worst;
-    const said = `${operations} acknowledged writes of ${about(time)} are lost with the store that was replaced at ${instantText(at)}`;
+    const said = `${operations} acknowledged writes spanning ${about(time)} were lost in the failover at ${instantText(at)}`;
     if (time > objective)
       return violated(name, `${said}; the objective is ${durationText(objective)}`, at, {
         operations,
@@ -99,24 +111,27 @@ export function meetsRpo(options: LossWithinOptions): Check {
         check: name,
         kind: 'slo',
         status: 'undecided',
-        message: `${proxy.id} has crashed and forgotten what it had acknowledged`,
+        message: `${proxy.id} crashed and lost its record of acknowledged writes`,
       };
     return {
       check: name,
       kind: 'slo',
       status: 'held',
-      message: operations === 0 ? 'no acknowledged write is lost' : said,
+      message: operations === 0 ? 'no acknowledged write was lost' : said,
     };
   };
   return {
     name,
     kind: 'slo',
-    promise: `what is lost with a store was written in its last ${durationText(objective)}`,
+    promise: `a failover loses at most the last ${durationText(objective)} of acknowledged writes (RPO)`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** No outage is longer than the objective, one that lasts to the end of the run included. Undecided when nobody was ever served. */
+/**
+ * Checks the recovery time objective (RTO): no outage lasts longer than `objective`, including one that continues to
+ * the end of the run. The verdict is undecided if no request ever succeeded.
+ */
 export function meetsRto(options: ReturnWithinOptions): Check {
   checkOptions(options, RETURN_WITHIN_OPTIONS, 'meetsRto');
   const { proxy, excuse, name = RETURN_WITHIN } = options;
@@ -124,9 +139,9 @@ export function meetsRto(options: ReturnWithinOptions): Check {
   const objective = parseDuration(options.objective, 'meetsRto.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
-    if (state === undefined) return unjudged(name, `${proxy.id} is down at the end`);
+    if (state === undefined) return unjudged(name, `${proxy.id} is down at the end of the run`);
     const { waitsSince, outages } = state;
-    if (!view.operations.some(({ outcome }) => outcome === 'ok')) return unjudged(name, 'no request was ever answered');
+    if (!view.operations.some(({ outcome }) => outcome === 'ok')) return unjudged(name, 'no request succeeded');
     const all = waitsSince === undefined ? outages : [...outages, { from: waitsSince, to: view.end }];
     const judged = all.map(({ from, to }) => {
       const disturbed =
@@ -140,23 +155,23 @@ export function meetsRto(options: ReturnWithinOptions): Check {
       length: 0,
     });
     const { from, to, length } = longest;
-    const said = `nobody was served for ${about(length)}`;
+    const said = `the service was down for ${about(length)}`;
     if (length > objective) {
-      const end = to === view.end ? 'and the service is not back at the end' : `until ${instantText(to)}`;
-      const sentence = `${said} from ${instantText(from)} on, ${end}; the objective is ${durationText(objective)}`;
+      const end = to === view.end ? 'and had not recovered by the end of the run' : `until ${instantText(to)}`;
+      const sentence = `${said} from ${instantText(from)}, ${end}; the objective is ${durationText(objective)}`;
       return violated(name, sentence, from, { away: length, objective });
     }
     return {
       check: name,
       kind: 'slo',
       status: 'held',
-      message: judged.length === 0 ? 'the service was never away' : `${said} at most`,
+      message: judged.length === 0 ? 'the service had no outage' : `${said} at most`,
     };
   };
   return {
     name,
     kind: 'slo',
-    promise: `the service is back within ${durationText(objective)}`,
+    promise: `the service recovers within ${durationText(objective)} (RTO)`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }

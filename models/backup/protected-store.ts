@@ -1,15 +1,15 @@
 /**
- * A key-value store that can be copied while it serves, and restored: one of several behind a `recoveryProxy`.
+ * A key-value store that supports online backup and restore. Several of them run behind a `recoveryProxy`.
  *
- * An answer is given when all that it rests on is on disk, so a store that comes back from a crash has lost nothing. Its changes are numbered
- * (a log sequence number), which is what makes copies of a living store whole: a copy is the table as it was at one number, and whoever has
- * it goes on with the changes after it.
+ * The store only responds once the data behind the response is durable, so a crash loses no acknowledged write. Each
+ * change has a log sequence number (its *position*). This makes online backups consistent: a backup is the table at one
+ * position, and a restore continues with the changes after it.
  *
- * A store that is not in service is a standby, as PostgreSQL's manual calls them: a *hot* one makes every change as soon as it hears of it, a
- * *warm* one is restored from the archive every so often, a *cold* one is a machine that is off. The hotter it is, the sooner it is back, and
- * the sooner it has made the same mistakes.
+ * A store that is not active is a standby, in the terms of PostgreSQL's manual. A *hot* standby applies each change as
+ * soon as it receives it. A *warm* standby periodically restores from the backup server. A *cold* standby is switched
+ * off. A hotter standby takes over sooner, but also replicates mistakes sooner.
  *
- * Left out: the log on disk is not cut, and a copy is one message.
+ * Simplifications: the log on disk is never truncated, and a backup is sent as one message.
  */
 import {
   CallError,
@@ -61,29 +61,52 @@ import {
 import { rowWork } from './row-work.ts';
 
 export interface ProtectedStoreOptions {
-  /** Where it restores from. */
+  /** The `backupServer` that the store restores from. */
   readonly backup: NodeRef<ArchiveProtocol>;
-  /** Where a hot standby hears of changes: the proxy. */
+  /** The `recoveryProxy` from which a hot standby fetches changes. */
   readonly source: NodeRef<SourceProtocol>;
-  /** What it does while another store is in service. Default `cold`. */
+  /**
+   * The standby mode while another store is active. A hot standby recovers fastest, but has also replicated every
+   * mistake.
+   * @defaultValue `'cold'`
+   */
   readonly standby?: 'hot' | 'warm' | 'cold';
-  /** Between two times that a standby catches up, above 0. Default 50 ms for a hot one, 1 s for a warm one. */
+  /**
+   * The interval at which a standby catches up. Must be positive.
+   * @defaultValue `'50ms'` for a hot standby, `'1s'` for a warm one.
+   */
   readonly refresh?: Duration;
-  /** How long a cold standby takes to start before it restores. Default 1 s. */
+  /**
+   * The time that a cold standby needs to boot before it can restore.
+   * @defaultValue `'1s'`
+   */
   readonly startTime?: Duration;
-  /** CPU work for each row or change that is copied or restored. Default 10 µs. */
+  /**
+   * The CPU time to back up or restore one row or change.
+   * @defaultValue `'10us'`
+   */
   readonly rowTime?: Duration;
-  /** CPU work of one operation. Default none. */
+  /**
+   * The CPU time of one operation.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
-  /** The last changes that it can still tell, at least 1: who asks for older ones needs a full copy. Default 10,000. */
+  /**
+   * The number of recent changes that the store retains for log shipping. At least 1. A reader that is further behind
+   * needs a full backup.
+   * @defaultValue `10_000`
+   */
   readonly keepLog?: number;
-  /** Default `store`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'store'`
+   */
   readonly role?: string;
 }
 
 const PROTECTED_STORE_OPTIONS: OptionFields<ProtectedStoreOptions> = {
-  backup: 'the node of a backupServer',
-  source: 'the node of a recoveryProxy',
+  backup: 'a backupServer node',
+  source: 'a recoveryProxy node',
   standby: true,
   refresh: true,
   startTime: true,
@@ -93,10 +116,17 @@ const PROTECTED_STORE_OPTIONS: OptionFields<ProtectedStoreOptions> = {
   role: true,
 };
 
-/** How long a copy may take. */
+/** The timeout for fetching a backup or changes. */
 const COPY_DEADLINE = s(10);
 
-/** The actor. Counters: get, put, cas, add, remove. Throws ConfigError. */
+/**
+ * Creates a key-value store that supports online backups and acts as a hot, warm or cold standby while another store is
+ * active.
+ *
+ * Counters: `get`, `put`, `cas`, `add`, `remove`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedStoreState, ProtectedStoreProtocol> {
   checkOptions(options, PROTECTED_STORE_OPTIONS, 'protectedStore');
   const store = new Protected(options);
@@ -105,14 +135,15 @@ export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedS
     init: emptyStore,
     recover: (disk) => recoveredStore(disk, store.keepLog).state,
     start(_state, ctx) {
-      // What lies behind a gap, or a torn record, would hide what is appended.
+      // Truncate the log at a gap or a torn record. Otherwise the next recovery would not reach the records appended
+      // after it.
       const { records } = recoveredStore(ctx.disk, store.keepLog);
       if (records < LOG.readable(ctx.disk).length || ctx.disk.damage().length > 0) LOG.cut(ctx.disk, records);
       if (store.standby !== 'cold') ctx.spawn(store.follow(ctx));
     },
     on: {
       health(state, { serving, timeline, next }, { self }) {
-        // Older news was under way when this store came into service.
+        // Ignore a health check that was sent before this store became active.
         if (timeline < state.timeline) return { ready: !state.failed };
         if (serving === self.id && timeline === state.timeline) state.duty = 'serving';
         else if (state.duty !== 'restoring' || next !== self.id) state.duty = 'standby';
@@ -134,7 +165,7 @@ export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedS
 type Of<M extends keyof ProtectedStoreProtocol> = Payload<ProtectedStoreProtocol, M>;
 type To<M extends keyof ProtectedStoreProtocol> = Reply<ProtectedStoreProtocol, M>;
 
-/** What a store does. Holds options only. */
+/** The behaviour of a store. It holds only options, no state. */
 class Protected {
   readonly standby: 'hot' | 'warm' | 'cold';
   readonly keepLog: number;
@@ -168,7 +199,7 @@ class Protected {
     return { reply, ...(position === undefined ? {} : { position }) };
   }
 
-  /** The log first: when the disk is full, nothing has changed. */
+  /** Logs a change before applying it, so that a full disk leaves the state unchanged. */
   private write(change: Pick<Change, 'key' | 'value'>, ctx: StoreContext): number {
     const made: Change = { position: ctx.state.position + 1, at: ctx.clock.wall, ...change };
     append(made, ctx);
@@ -191,7 +222,7 @@ class Protected {
     return { position: ctx.state.position };
   }
 
-  /** The table as it is now: what is written while the copy is made is not in it. */
+  /** Returns a snapshot of the table. It excludes writes that arrive while the backup is in progress. */
   *copy(ctx: StoreContext): Flow<TableCopy> {
     const { rows, timeline, position } = ctx.state;
     const copy: TableCopy = { timeline, position, at: ctx.clock.wall, rows: copyOf([...rows]) };
@@ -204,13 +235,16 @@ class Protected {
     const { recent, synced: durable, ...state } = ctx.state;
     const first = recent[0]?.position ?? state.position + 1;
     if (timeline !== state.timeline || position + 1 < first)
-      throw reject('log-gone', `${ctx.self.id} has no longer all changes after ${position} of timeline ${timeline}`);
+      throw reject(
+        'log-gone',
+        `${ctx.self.id} no longer has all changes after position ${position} of timeline ${timeline}`,
+      );
     const told = copyOf(recent.slice(position + 1 - first).filter((change) => change.position <= durable));
     yield* rowWork(told.length, this.rowTime, ctx);
     return told;
   }
 
-  /** A standby that is on catches up every so often. */
+  /** Keeps a hot or warm standby up to date by polling. */
   *follow(ctx: StoreContext): Flow {
     for (;;) {
       yield* ctx.sleep(this.refresh);
@@ -224,7 +258,7 @@ class Protected {
     }
   }
 
-  /** Makes the changes of the store that is in service. */
+  /** Fetches and applies the changes of the active store. */
   private *stream(ctx: StoreContext): Flow {
     const { source } = this.options;
     const held = heldBy(ctx.state);
@@ -255,14 +289,14 @@ class Protected {
       try {
         yield* this.fetch(request, ctx);
       } catch (error) {
-        // What a standby has followed it can serve without the archive, unless it is known to be too little.
+        // A standby that has been replicating can take over without the backup server, unless it is known to be behind.
         if (!(error instanceof CallError) || !isLatest || !ctx.state.followed || until !== undefined) throw error;
       }
     }
     return { timeline: ctx.state.timeline, position: ctx.state.position };
   }
 
-  /** Takes from the archive what is missing here. */
+  /** Fetches the missing data from the backup server. */
   private *fetch(request: Of<'restore'>, ctx: StoreContext): Flow {
     const held = heldBy(ctx.state);
     const { timeline, position, target } = held;
@@ -272,7 +306,7 @@ class Protected {
     yield* this.take(news, held, wanted, ctx);
   }
 
-  /** Makes the state that was fetched this store's own, unless that has moved on meanwhile. */
+  /** Installs fetched data, unless the store's state changed during the fetch. */
   private *take(news: Restorable, held: Held, target: string, ctx: StoreContext): Flow {
     const { copy, changes, timeline, position } = news;
     yield* rowWork((copy?.rows.length ?? 0) + changes.length, this.rowTime, ctx);
@@ -316,7 +350,7 @@ const heldBy = ({ timeline, position, target, duty }: ProtectedStoreState): Held
   duty,
 });
 
-/** The same text for the same state; '' for the latest. */
+/** Returns a canonical string for a restore target, or '' for the latest state. */
 const targetText = ({ to, undo }: Target): string =>
   to === undefined && undo === undefined ? '' : canonicalJson({ to, undo });
 

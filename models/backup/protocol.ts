@@ -1,11 +1,11 @@
-/** What stores, the backup server and the proxy before them say to each other. */
+/** The messages between the stores, the backup server and the recovery proxy. */
 import type { Micros } from '../../sim/index.ts';
 import type { KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 
-/** A change of a key, as the log of a store has it. Value absent: the key was removed. */
+/** A change of one key in a store's log. An absent value means that the key was deleted. */
 export interface Change {
   readonly position: number;
-  /** When it was made, on the wall clock of the store. */
+  /** The time of the change, on the store's wall clock. */
   readonly at: Micros;
   readonly key: string;
   readonly value?: KvValue;
@@ -14,79 +14,79 @@ export interface Change {
 export type Row = readonly [key: string, value: KvValue];
 
 /**
- * A point in the log of a store. A store that comes into service begins a *timeline*, whose positions are above all earlier ones: so what it
- * does from then on is not taken for what its predecessor did at the same time.
+ * A position in a store's log. Each store that becomes active starts a new *timeline*, whose positions are higher than
+ * all earlier ones. This keeps its changes distinct from concurrent changes of the store that it replaced.
  */
 export interface Point {
   readonly timeline: number;
   readonly position: number;
 }
 
-/** The whole table, as it was at one point. */
+/** A snapshot of the whole table at one log position. */
 export interface TableCopy extends Point {
   readonly at: Micros;
   readonly rows: readonly Row[];
 }
 
-/** What a store that is in service tells those who copy it: only what is durable. */
+/** The messages that read the active store for backup or replication. They return only durable data. */
 export interface SourceProtocol {
   copy(request: Record<never, never>): TableCopy;
-  /** The changes after a point. Refused with `log-gone` when the store has no longer all of them. */
+  /** Returns the changes after a position. Rejects with `log-gone` if the store no longer has all of them. */
   changes(after: Point): readonly Change[];
 }
 
-/** Which state to restore. Default: the latest that there is. */
+/** Selects the state to restore. An empty target selects the latest state. */
 export interface Target {
-  /** The state at this instant. */
+  /** Restores the state at this time. */
   readonly to?: Micros;
-  /** Removals between these instants are not made again. */
+  /** Skips the deletions that happened in this time range. */
   readonly undo?: { readonly from: Micros; readonly to: Micros };
 }
 
-/** What the archive gives to who restores. */
+/** The backup server's response to a restore request. */
 export interface Restorable extends Point {
-  /** Absent: the changes continue what the asker has. */
+  /** The full backup to start from. If absent, the changes continue from the caller's position. */
   readonly copy?: TableCopy;
   readonly changes: readonly Change[];
 }
 
 export interface RestoreRequest extends Target {
-  /** What the asker has already. */
+  /** The position that the caller already has. */
   readonly after?: Point;
-  /** The archive must reach at least here: it fetches what it lacks. */
+  /** The position that the restore must reach. The backup server fetches any changes that it lacks. */
   readonly until?: number;
 }
 
 export interface ArchiveProtocol {
-  /** Refused with `nothing-to-restore`. */
+  /** Returns the data for a restore. Rejects with `nothing-to-restore` if no backup can provide it. */
   restorable(request: RestoreRequest): Restorable;
 }
 
 export type KvMessage = Exclude<keyof KvProtocol, 'health'>;
 
 export interface StandbyProtocol {
-  /** Makes this store hold the target's state. Answers how far that reaches. */
+  /** Restores the target state on this store, and returns the position reached. */
   restore(request: Omit<RestoreRequest, 'after'>): Point;
-  /** This store comes into service, with a timeline of its own. */
+  /** Promotes this store to the active one, on a new timeline. */
   adopt(order: { readonly timeline: number }): Record<never, never>;
 }
 
 export interface ProtectedStoreProtocol extends SourceProtocol, StandbyProtocol {
-  /** A client's request. Refused unless this store is in service under that timeline. */
+  /** Executes a client request. Rejects unless this store is active on the given timeline. */
   perform(request: { readonly timeline: number; readonly message: KvMessage; readonly payload: unknown }): {
     readonly reply: unknown;
-    /** Of the change that it made. */
+    /** The log position of the change, if the request made one. */
     readonly position?: number;
   };
-  /** Refuses clients from now on, for good, and says where its log ends. */
+  /** Permanently stops accepting client requests on this timeline, and returns the last log position. */
   drain(order: { readonly timeline: number }): { readonly position: number };
-  /** Who is in service, and who is being restored to be it; '' for nobody. */
+  /** A health check that also names the active store and the store being restored ('' for none). */
   health(news: { readonly serving: string; readonly timeline: number; readonly next: string }): {
     readonly ready: boolean;
   };
 }
 
-/** Between the first positions of two timelines. */
+/** The number of log positions reserved for each timeline. */
 const TIMELINE_POSITIONS = 1e9;
 
 export const firstPosition = (timeline: number): number => timeline * TIMELINE_POSITIONS;

@@ -1,13 +1,14 @@
 /**
- * The address of a service whose stores can be lost: passes requests on to the store in service, and has another one restored when that is gone,
- * or when an operator has planned it.
+ * A proxy in front of several stores. It forwards requests to the active store, and fails over to another store when
+ * the active one stops responding or an operator has planned a restore.
  *
- * Only what comes through here is acknowledged, so the proxy knows what a loss costs: how many acknowledged writes the restored store does
- * not have, from when they are, and how long nobody was served. An answer that comes from a store which has been replaced meanwhile counts as
- * none. A store that is replaced while it can be asked is *drained*: it takes no more writes, and what its log has is fetched before the
- * other one serves. Then nothing is lost.
+ * Every acknowledgement passes through the proxy, so it can measure each failover: how many acknowledged writes were
+ * lost, the period that they span, and the downtime. It discards a response from a store that was replaced in the
+ * meantime. A store that is still reachable can be *drained*: it stops accepting writes, and its log is fetched before
+ * the new store takes over. A drained failover loses nothing.
  *
- * Left out: the proxy is one node. After a crash it knows who is in service, but no longer what was acknowledged before.
+ * Simplification: the proxy is a single node. After a crash it remembers the active store, but not which writes it had
+ * acknowledged.
  */
 import {
   CallError,
@@ -44,29 +45,52 @@ import {
 } from './service-record.ts';
 
 export interface PlannedRestore {
-  /** When, on the proxy's clock. */
+  /** The time of the restore, on the proxy's clock. */
   readonly at: Duration;
   /**
-   * What becomes of the store that is in service. `drained`: it stops, and hands over what its log has. `off`: it is gone at once, as in a fire.
-   * `on`: it goes on serving until the other one is ready, and what it acknowledges meanwhile is lost. Default `drained`.
+   * The treatment of the active store. `drained`: it stops accepting writes and hands over its log. `off`: it is lost
+   * immediately, as in a fire. `on`: it keeps serving until the new store is ready, and the writes that it acknowledges
+   * meanwhile are lost.
+   * @defaultValue `'drained'`
    */
   readonly old?: 'drained' | 'off' | 'on';
-  /** Restores the state at this instant of the store's clock, and nothing later. Default: the latest. */
+  /**
+   * Restores the state at this time on the store's clock (point-in-time recovery). This requires log shipping and an
+   * earlier full backup, so the backup server's `keep` must cover the time until a mistake is noticed.
+   * @defaultValue The latest state.
+   */
   readonly to?: Duration;
-  /** Removals between these instants of the store's clock are not made again. Default: all are. */
+  /**
+   * Skips the deletions in this time range on the store's clock, to undo an accidental delete. It has the same
+   * requirements as `to`.
+   * @defaultValue All deletions are replayed.
+   */
   readonly undo?: { readonly from: Duration; readonly to: Duration };
 }
 
 export interface RecoveryProxyOptions {
-  /** At least two, each once. The first is in service at the beginning. */
+  /** The stores: at least two, without duplicates. The first one starts as the active store. */
   readonly stores: readonly NodeRef<ProtectedStoreProtocol>[];
-  /** The store in service has not answered for this long: another one is restored. `never`: only as planned. Default 500 ms. */
+  /**
+   * The proxy fails over when the active store has not responded for this long. With `never`, only planned restores
+   * happen.
+   * @defaultValue `'500ms'`
+   */
   readonly silence?: Duration | 'never';
-  /** In order of their instants. Default: none. */
+  /**
+   * The planned restores, in time order.
+   * @defaultValue None.
+   */
   readonly planned?: readonly PlannedRestore[];
-  /** Between two questions to the stores, and how long it waits for answers to them; above 0. Default 100 ms. */
+  /**
+   * The interval between health checks, which is also their timeout. Must be positive.
+   * @defaultValue `'100ms'`
+   */
   readonly every?: Duration;
-  /** For a request that it passes on, above 0. Default 1 s. */
+  /**
+   * The timeout for a forwarded request. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
 }
 
@@ -93,12 +117,18 @@ interface Step extends Target {
 
 const ASSIGNMENTS = new LogFile<Assignment>('assignments');
 const FIRST: Assignment = { serving: 0, timeline: 0, issued: 0, done: 0 };
-/** For a restore, which takes as long as the table is large. */
+/** The timeout for a restore. It is long because a restore takes time in proportion to the table size. */
 const RESTORE_DEADLINE = s(30);
 
 /**
- * The actor. Counters: `writes lost`, `restores`. Histograms, in µs: `loss`, from the last acknowledged write that is kept to the last that is not;
- * `away`, from the first request that waited to the next answer, where that took 100 ms or more. Figures of the run: the worst of each. Throws ConfigError.
+ * Creates a failover proxy that routes clients to the active store, restores a standby when that store is lost, and
+ * measures data loss and downtime.
+ *
+ * Counters: `writes lost`, `restores`. Histograms, in µs: `loss` is the time from the last surviving acknowledged write
+ * to the last lost one; `away` is the downtime from the first unanswered request to the next response, if at least 100
+ * ms. The run summary shows the worst value of each. `meetsRpo` and `meetsRto` check them against objectives.
+ *
+ * @throws ConfigError if an option is invalid.
  */
 export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
   checkOptions(options, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
@@ -135,7 +165,7 @@ export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, 
   });
 }
 
-/** What a proxy does. Holds options only. */
+/** The behaviour of a proxy. It holds only options, no state. */
 class Recovering {
   private readonly stores: readonly NodeRef<ProtectedStoreProtocol>[];
   private readonly silence: Micros;
@@ -153,9 +183,9 @@ class Recovering {
     this.deadline = parsePeriod(deadline, 'recoveryProxy.deadline');
   }
 
-  /** Who can be copied: nobody, when the store in service is gone. */
+  /** Returns the store to back up. Rejects if the active store is lost. */
   source({ state }: ProxyContext): NodeRef<ProtectedStoreProtocol> {
-    if (state.isOff) throw reject('restoring', 'no store is in service');
+    if (state.isOff) throw reject('restoring', 'no store is active');
     return this.stores[state.serving] as NodeRef<ProtectedStoreProtocol>;
   }
 
@@ -163,12 +193,12 @@ class Recovering {
     const { isOpen, timeline, serving } = ctx.state;
     asked(ctx);
     try {
-      if (!isOpen) throw reject('restoring', 'no store is in service');
+      if (!isOpen) throw reject('restoring', 'no store is active');
       const store = this.stores[serving] as NodeRef<ProtectedStoreProtocol>;
       const request = { timeline, message, payload };
       const { reply, position } = yield* ctx.call(store, 'perform', request, { deadline: this.deadline });
       if (ctx.state.timeline !== timeline || ctx.state.isOff)
-        throw reject('replaced', `${store.id} was replaced before it had answered`, undefined, false);
+        throw reject('replaced', `${store.id} was replaced before it responded`, undefined, false);
       answered(ctx);
       if (position !== undefined) acknowledged(position, ctx);
       return reply;
@@ -178,7 +208,9 @@ class Recovering {
     }
   }
 
-  /** Asks all stores how they are, and has the one in service replaced when it is time. */
+  /**
+   * Runs health checks on all stores, and starts a failover when one is planned or the active store is unresponsive.
+   */
   *watch(ctx: ProxyContext): Flow {
     ctx.spawn(this.ask(ctx));
     for (;;) {
@@ -207,7 +239,7 @@ class Recovering {
     }
   }
 
-  /** The next one in turn that is ready and not in service. */
+  /** Picks the next healthy standby in round-robin order. */
   private chosen({ ready, serving, tried }: ProxyState): number | undefined {
     const { length } = this.stores;
     const others = Array.from({ length: length - 1 }, (_, i) => (serving + 1 + ((i + tried) % (length - 1))) % length);
@@ -225,7 +257,7 @@ class Recovering {
       state.next = store.id;
       state.tried++;
     });
-    ctx.note(`restores ${store.id}`);
+    ctx.note(`restoring ${store.id}`);
     try {
       const reached = yield* this.restored(store, step, ctx);
       yield* this.assign({ ...assignmentOf(ctx.state), issued: ctx.state.issued + 1 }, ctx);
@@ -235,15 +267,15 @@ class Recovering {
       yield* this.assign({ serving: chosen, timeline, issued: timeline, done }, ctx, reached);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      ctx.note(`${store.id} is not restored: ${error.message}`);
-      // Who was only silent may be back; who was switched off is not.
+      ctx.note(`restoring ${store.id} failed: ${error.message}`);
+      // A store that was only unresponsive may have recovered. A store that was switched off has not.
       if (!isGone) ctx.update((state) => void Object.assign(state, { isOpen: true, isOff: false, next: '' }));
     }
   }
 
   /**
-   * The store has the state that was asked for. Most of the work is done before the old one is drained; and where the archive does not have that
-   * state, the old one goes on.
+   * Restores the requested state on a store. Most of the work happens before the old store is drained, so the old store
+   * keeps serving if the backup server cannot provide that state.
    */
   private *restored(store: NodeRef<ProtectedStoreProtocol>, step: Step, ctx: ProxyContext): Flow<Point> {
     const { old, to, undo } = step;
@@ -256,7 +288,7 @@ class Recovering {
     return yield* ctx.call(store, 'restore', { ...target, until: position }, { deadline: RESTORE_DEADLINE });
   }
 
-  /** On disk first: a proxy that restarts must not go back to a store that has been replaced. */
+  /** Persists the assignment before applying it, so that a restarted proxy never returns to a replaced store. */
   private *assign(assignment: Assignment, ctx: ProxyContext, reached?: Point): Flow {
     ASSIGNMENTS.append(ctx.disk, assignment);
     yield* ctx.disk.fsync();
@@ -287,7 +319,10 @@ function* isReady(
   }
 }
 
-/** Throws ConfigError naming the field. */
+/**
+ * Parses a planned restore.
+ * @throws ConfigError if a field is invalid.
+ */
 function stepFrom(step: PlannedRestore, where: string): Step {
   checkOptions(step, PLANNED_FIELDS, where);
   const { at, old = 'drained', to, undo } = step;

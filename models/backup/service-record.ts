@@ -1,62 +1,65 @@
-/** What a recovery proxy knows: who is in service, what was acknowledged, and what each loss has cost. */
+/**
+ * The state of a recovery proxy: the active store, the acknowledged writes, and the data loss and downtime of each
+ * failover.
+ */
 import { ms, s, type Context, type Micros } from '../../sim/index.ts';
 import type { Point } from './protocol.ts';
 
-/** What survives a crash of the proxy. */
+/** The part of the proxy's state that survives a crash. */
 export interface Assignment {
-  /** Index of the store in service. */
+  /** The index of the active store. */
   serving: number;
-  /** Its timeline. */
+  /** The timeline of the active store. */
   timeline: number;
-  /** The highest timeline that was ever given out. */
+  /** The highest timeline number issued so far. */
   issued: number;
-  /** Planned restores that are done. */
+  /** The number of completed planned restores. */
   done: number;
 }
 
 export interface Acknowledged {
   readonly position: number;
-  /** On the proxy's monotonic clock, as all instants here. */
+  /** The time of the acknowledgement. All times in this file use the proxy's monotonic clock. */
   readonly at: Micros;
 }
 
-/** What a store that came into service did not have. */
+/** The data lost in one failover. */
 export interface Loss {
   readonly at: Micros;
-  /** The one that it began. */
+  /** The timeline that the new store started. */
   readonly timeline: number;
-  /** Acknowledged writes that it lacks. */
+  /** The number of acknowledged writes that the new store lacks. */
   readonly operations: number;
-  /** From the last acknowledged write that it has to the last that it lacks; 0 when it has all. */
+  /** The time from the last surviving acknowledged write to the last lost one, or 0 if none was lost. */
   readonly time: Micros;
-  /** False: the proxy had crashed, and more may have been acknowledged than it knows. */
+  /** False if the proxy crashed earlier, so that it may not know of every acknowledged write. */
   readonly complete: boolean;
 }
 
-/** Nobody was served, though there were requests. */
+/** A period in which requests arrived but none was served. */
 export interface Outage {
   readonly from: Micros;
   readonly to: Micros;
 }
 
 export interface ProxyState extends Assignment {
-  /** The store that is being restored; '' for none. */
+  /** The id of the store that is being restored, or '' for none. */
   next: string;
-  /** How often one was chosen. */
+  /** The number of failover attempts so far. */
   tried: number;
-  /** Which stores answered last time. */
+  /** For each store, whether it passed the last health check. */
   ready: boolean[];
-  /** When the store in service last said that it is ready. */
+  /** The time at which the active store last passed a health check. */
   heardAt: Micros;
-  /** Requests are passed on. */
+  /** Whether the proxy is forwarding requests. */
   isOpen: boolean;
-  /** The store in service is gone: what it still answers does not count. */
+  /** Whether the active store is considered lost, so that its late responses are discarded. */
   isOff: boolean;
-  /** Writes that clients were told are done, and that the store in service has. */
+  /** The acknowledged writes that the active store contains. */
   acknowledged: Acknowledged[];
-  /** It knows of all of them. */
+  /** Whether `acknowledged` lists every acknowledged write. */
   complete: boolean;
-  /** When the first request came since the last answer; absent when there was none. */
+  /** The arrival time of the first request since the last response, if there is one. */
   waitsSince?: Micros;
   outages: Outage[];
   losses: Loss[];
@@ -78,17 +81,17 @@ export const stateFrom = (assignment: Assignment, complete: boolean): ProxyState
   losses: [],
 });
 
-/** Who waits for less than this has a slow answer, and the service is there. */
+/** A shorter gap between responses counts as latency, not as an outage. */
 const OUTAGE = ms(100);
 
-/** A request has come. */
+/** Records that a request arrived. */
 export function asked(ctx: ProxyContext): void {
   if (ctx.state.waitsSince !== undefined) return;
   const { monotonic } = ctx.clock;
   ctx.update((state) => void (state.waitsSince = monotonic));
 }
 
-/** Somebody is served: nobody waits in vain any more. */
+/** Records a successful response, which ends any outage. */
 export function answered(ctx: ProxyContext): void {
   const to = ctx.clock.monotonic;
   const { waitsSince: from = to } = ctx.state;
@@ -105,7 +108,7 @@ export function acknowledged(position: number, ctx: ProxyContext): void {
   ctx.update((state) => void state.acknowledged.push({ position, at }));
 }
 
-/** Another store is in service, which has all up to a point. */
+/** Records a failover to a store that has all changes up to the given position. */
 export function replaced({ position: reached }: Point, ctx: ProxyContext): void {
   const at = ctx.clock.monotonic;
   const { acknowledged: all, complete, timeline } = ctx.state;
@@ -117,7 +120,7 @@ export function replaced({ position: reached }: Point, ctx: ProxyContext): void 
     timeline,
     operations: lost.length,
     time: lost.length === 0 ? 0 : Math.max(0, lastOf(lost) - lastOf(kept)),
-    // Who has one write has all before it.
+    // A store that has one write also has all earlier ones.
     complete: complete || kept.length > 0,
   };
   ctx.update((state) => {
@@ -130,7 +133,10 @@ export function replaced({ position: reached }: Point, ctx: ProxyContext): void 
   ctx.observe('loss', loss.time);
 }
 
-/** The worst loss and the longest outage that has ended, in this life of the proxy. No figure where it is down, or cannot know what was lost. */
+/**
+ * Returns the worst data loss and the longest finished outage since the proxy last started. A metric is undefined if
+ * the proxy is down or cannot know its value.
+ */
 export function lossFigures(state: ProxyState | undefined): Readonly<Record<string, number | undefined>> {
   const losses = state?.complete === true && state.losses.every(({ complete }) => complete) ? state.losses : undefined;
   const outages = state?.isOpen === true ? state.outages : undefined;

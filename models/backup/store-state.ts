@@ -1,4 +1,4 @@
-/** What a store holds, and what its disk gives back after a crash. */
+/** The state of a protected store, and its recovery from disk after a crash. */
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import { LogFile } from '../storage/log-file.ts';
@@ -7,29 +7,29 @@ import { firstPosition, type Change, type Row } from './protocol.ts';
 
 export interface ProtectedStoreState {
   rows: Map<string, KvValue>;
-  /** Whose log the positions are of. */
+  /** The timeline that the positions belong to. */
   timeline: number;
-  /** Of the last change that is in the rows. */
+  /** The position of the last change applied to the rows. */
   position: number;
-  /** Changes up to here are on disk. */
+  /** The position up to which changes are durable. */
   synced: number;
-  /** The last changes, for those who copy this store. */
+  /** The most recent changes, retained for log shipping. */
   recent: Change[];
-  /** What this store is for, by what it last heard. */
+  /** The function of this store, according to the last message from the proxy. */
   duty: 'unknown' | 'serving' | 'standby' | 'restoring';
-  /** It takes no more requests under its timeline. */
+  /** Whether the store has stopped accepting requests on its timeline. */
   drained: boolean;
-  /** Which state of the timeline the rows are meant to be, as text; '' for the latest. */
+  /** The restore target that the rows represent, as a canonical string, or '' for the latest state. */
   target: string;
-  /** It has followed the others in this life: what it holds is worth having. */
+  /** Whether the store has replicated or restored data since it last started, so that its rows are usable. */
   followed: boolean;
-  /** A sync has failed: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   failed: boolean;
 }
 
 export type StoreContext = Context<ProtectedStoreState>;
 
-/** One file holds all: where a store came into service, its changes, and that it was drained. */
+/** A record in the store's single log file: a promotion, a drain or a change. */
 export type StoreRecord =
   | { readonly adopted: number; readonly rows: readonly Row[] }
   | { readonly drained: number }
@@ -50,7 +50,7 @@ export const emptyStore = (): ProtectedStoreState => ({
   failed: false,
 });
 
-/** The state after the last record that follows from those before it; a crash may have kept later ones without those between. */
+/** Replays the log up to the first gap. A crash can preserve later records while losing earlier ones. */
 export function recoveredStore(
   disk: Pick<DiskView, 'log'>,
   keepLog: number,

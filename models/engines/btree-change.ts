@@ -1,6 +1,7 @@
 /**
- * Changes of a B+ tree (Bayer and McCreight 1972; Comer, "The ubiquitous B-tree", 1979): a page that has too much is split, one that has less than half
- * takes from a neighbour or is merged with it. Worked out beside the tree, so that all of a change is made or nothing.
+ * Insertion and deletion in a B+ tree (Bayer and McCreight 1972; Comer, "The ubiquitous B-tree", 1979). A page that
+ * overflows is split. A page that is less than half full borrows from a sibling or merges with it. Changes are computed
+ * on copies of the pages, so they apply atomically.
  */
 import {
   damaged,
@@ -17,21 +18,21 @@ import type { EngineChange } from './engine.ts';
 import { placeOf } from './sorted-keys.ts';
 
 export interface BtreeShape {
-  /** Most rows of a leaf. */
+  /** The maximum number of rows in a leaf. */
   readonly leafRows: number;
-  /** Most children of a branch. */
+  /** The maximum number of children of a branch. */
   readonly fanOut: number;
-  /** Where the last leaf is split when a key comes behind all others: `end` leaves it full. */
+  /** Where the last leaf is split when a key is appended after all others. `end` leaves the old leaf full. */
   readonly splitLast: 'middle' | 'end';
 }
 
-/** A branch on the way from the root, and which of its children comes next. */
+/** A branch on the path from the root, with the index of the child that the path follows. */
 interface Step {
   readonly page: number;
   readonly child: number;
 }
 
-/** The least that a page has that is not the root, of what it may have at most. */
+/** Returns the minimum occupancy of a non-root page with the given capacity. */
 const leastOf = (most: number): number => (most + 1) >>> 1;
 
 const put = <T>(items: readonly T[], at: number, remove: number, ...added: readonly T[]): readonly T[] => [
@@ -41,9 +42,9 @@ const put = <T>(items: readonly T[], at: number, remove: number, ...added: reado
 ];
 
 export class TreeChange {
-  /** New contents of pages; null: the page is free. */
+  /** The new contents of the changed pages. Null marks a freed page. */
   readonly pages = new Map<number, Page | null>();
-  /** Leaves that have given their upper half to a new page. */
+  /** The leaves that were split, so that their upper half moved to a new page. */
   readonly splitLeaves: number[] = [];
   private readonly readOld: PageReader;
   private readonly shape: BtreeShape;
@@ -73,7 +74,7 @@ export class TreeChange {
     return this.pages.get(page) ?? this.readOld(page);
   }
 
-  /** Of a torn tree a page may be what it was when another was written. */
+  /** Reads a leaf. After a torn checkpoint, the page may come from another version of the tree and be a branch. */
   private leafAt(page: number): Leaf {
     const found = this.read(page);
     if (found.kind !== 'leaf') throw damaged('a branch stands where a leaf was');
@@ -128,7 +129,7 @@ export class TreeChange {
     this.grow(way, page, full.keys[half] as string, right);
   }
 
-  /** Puts a new page to the right of `left` into the branch above, which may have to be split in its turn. */
+  /** Inserts a new page to the right of `left` in the parent branch, and splits the parent if it overflows. */
   private grow(way: Step[], left: number, key: string, right: number): void {
     const step = way.pop();
     if (step === undefined) {
@@ -157,7 +158,7 @@ export class TreeChange {
     this.shrink(way, page);
   }
 
-  /** Sees to a page that may have too little now. */
+  /** Rebalances a page that may be less than half full. */
   private shrink(way: Step[], page: number): void {
     const step = way.pop();
     const small = this.read(page);
@@ -171,7 +172,7 @@ export class TreeChange {
     if (small.kind === 'leaf' ? small.keys.length >= leastOf(leafRows) : small.children.length >= leastOf(fanOut))
       return;
     const above = this.branchAt(step.page);
-    // With the neighbour on its left, or on its right where there is none.
+    // Use the left sibling, or the right sibling if there is no left one.
     const first = Math.max(0, step.child - 1);
     const [left, right] = above.children.slice(first, first + 2) as [number, number];
     const between = above.keys[first] as string;
@@ -189,7 +190,10 @@ export class TreeChange {
     this.shrink(way, step.page);
   }
 
-  /** Shares rows out evenly between neighbours, and returns the first key of the right one; undefined: the left one has taken all. */
+  /**
+   * Redistributes rows evenly between two sibling leaves, and returns the first key of the right one. Returns undefined
+   * if they were merged into the left one.
+   */
   private levelLeaves(left: number, right: number): string | undefined {
     const [a, b] = [this.leafAt(left), this.leafAt(right)];
     const keys = [...a.keys, ...b.keys];
@@ -205,7 +209,7 @@ export class TreeChange {
     return keys[half];
   }
 
-  /** The same with children; `between` is the key between the two. */
+  /** Redistributes or merges two sibling branches, like `levelLeaves`. `between` is their separator key. */
   private levelBranches(left: number, right: number, between: string): string | undefined {
     const [a, b] = [this.branchAt(left), this.branchAt(right)];
     const keys = [...a.keys, between, ...b.keys];
@@ -221,6 +225,6 @@ export class TreeChange {
   }
 }
 
-/** The tree and the pages of a database in which nothing has been written. */
+/** The tree and the pages of an empty database. */
 export const EMPTY_TREE: Tree = { root: 1, next: 2, free: [] };
 export const FIRST_PAGES: ReadonlyMap<number, Page> = new Map([[1, EMPTY_LEAF]]);

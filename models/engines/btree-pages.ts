@@ -1,9 +1,9 @@
-/** The pages of a B+ tree, and how they are read. Pages are never changed, only replaced. */
+/** The pages of a B+ tree, and functions that read them. Pages are immutable: a change replaces the page. */
 import { reject, type CallError } from '../../sim/index.ts';
 import type { EngineRow, EngineValue, ScanRange } from './engine.ts';
 import { placeOf } from './sorted-keys.ts';
 
-/** Rows in the order of their keys; neighbours know each other, 0: there is none. */
+/** A leaf page with rows in key order. `before` and `after` are the page numbers of its siblings, or 0 for none. */
 export interface Leaf {
   readonly kind: 'leaf';
   readonly keys: readonly string[];
@@ -12,42 +12,45 @@ export interface Leaf {
   readonly after: number;
 }
 
-/** Child i has the keys from `keys[i - 1]` on and before `keys[i]`. */
+/** A branch page. Child i holds the keys from `keys[i - 1]` (inclusive) to `keys[i]` (exclusive). */
 export interface Branch {
   readonly kind: 'branch';
   readonly keys: readonly string[];
   readonly children: readonly number[];
 }
 
-/** Plain data. */
+/** A page of the tree, as plain data. */
 export type Page = Leaf | Branch;
 
-/** What a tree is besides its pages. */
+/** The metadata of a tree. */
 export interface Tree {
-  /** Number of the root page. */
+  /** The number of the root page. */
   readonly root: number;
-  /** Lowest number that no page has had. */
+  /** The lowest page number that has never been used. */
   readonly next: number;
-  /** Numbers that pages have had. */
+  /** The page numbers that are free for reuse. */
   readonly free: readonly number[];
 }
 
-/** Gives the page with a number. Throws CallError `page-damaged`. */
+/**
+ * Returns the page with the given number.
+ * @throws CallError `page-damaged` if the page cannot be read.
+ */
 export type PageReader = (page: number) => Page;
 
-/** An empty tree. */
+/** The root page of an empty tree. */
 export const EMPTY_LEAF: Leaf = { kind: 'leaf', keys: [], values: [], before: 0, after: 0 };
 
-/** The child that has the key, or would have it. */
+/** Returns the index of the child whose range contains the key. */
 export const childFor = ({ keys }: Branch, key: string): number => placeOf(keys, key, true);
 
-/** More levels than any tree has; a damaged one may lead round in a circle. */
+/** A depth that no valid tree reaches. It detects cycles in a corrupt tree. */
 export const MOST_LEVELS = 64;
 
-/** What is thrown then. */
+/** Creates the error for a corrupt tree. */
 export const damaged = (what: string): CallError => reject('page-damaged', `the tree is damaged: ${what}`);
 
-/** The leaf that has the key, or would have it; undefined: the last leaf. */
+/** Returns the leaf whose range contains the key, or the last leaf if the key is undefined. */
 export function leafFor(read: PageReader, root: number, key: string | undefined): Leaf {
   let page = read(root);
   for (let level = 0; page.kind === 'branch'; level++) {
@@ -58,7 +61,7 @@ export function leafFor(read: PageReader, root: number, key: string | undefined)
   return page;
 }
 
-/** A leaf and those behind it, or `backwards` those before it. */
+/** Iterates over a leaf and its successors, or its predecessors if `backwards` is true. */
 export function* leavesFrom(read: PageReader, first: Leaf, backwards = false): Iterable<Leaf> {
   const met = new Set<number>();
   for (let leaf = first; ;) {
@@ -72,7 +75,7 @@ export function* leavesFrom(read: PageReader, first: Leaf, backwards = false): I
   }
 }
 
-/** The rows in a range, from leaf to leaf. */
+/** Returns the rows in a range by following the links between leaves. */
 export function rowsWithin(read: PageReader, root: number, range: ScanRange = {}): readonly EngineRow[] {
   const { from = '', before, backwards = false, most = Infinity } = range;
   const rows: EngineRow[] = [];

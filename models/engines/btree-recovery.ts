@@ -1,4 +1,4 @@
-/** What a B+ tree finds on its disk, and how it comes to be there: checkpoints. */
+/** Checkpoints and crash recovery for the B+ tree. */
 import { CallError } from '../../sim/index.ts';
 import { EMPTY_TREE, FIRST_PAGES, TreeChange } from './btree-change.ts';
 import type { Page } from './btree-pages.ts';
@@ -21,13 +21,14 @@ type Host = EngineHost<BtreeState>;
 
 const FIRST_CHECKPOINT: Checkpoint = { serial: 0, tree: EMPTY_TREE, log: { segment: 1, after: 0 } };
 
-/** The state that the disk has: the last checkpoint, and what the log has since. */
+/** Recovers the state from disk: loads the last checkpoint and replays the log. */
 export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, settings: BtreeSettings): BtreeState {
   const checkpoint = readCurrent<Checkpoint>(disk, CHECKPOINT) ?? FIRST_CHECKPOINT;
   const writing = begunCheckpoint(disk, checkpoint, settings);
   const { tree, log } = writing ?? checkpoint;
   const found = recoverLog<BtreeRecord>(disk, log, settings.recovery);
-  // Of several images of a page the first is that of the checkpoint. An empty database has none on disk, and is known.
+  // The first image of a page is the one from the checkpoint. An empty database has no pages on disk, so it uses
+  // constants.
   const images = new Map<number, Page>(checkpoint.serial === 0 && writing === undefined ? FIRST_PAGES : []);
   for (const record of found.records)
     for (const [page, contents] of record.images ?? []) if (!images.has(page)) images.set(page, contents);
@@ -37,7 +38,7 @@ export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, set
     changed: new Set(images.keys()),
     checkpoint,
     writing,
-    // The copies are the only good ones now.
+    // The doublewrite copies may now be the only intact ones.
     mayOverwrite: writing !== undefined,
     log: { ...found.end },
     kept: found.kept,
@@ -59,7 +60,7 @@ export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, set
   return state;
 }
 
-/** Puts changed pages into the pool. */
+/** Installs changed pages in the buffer pool and marks them dirty. */
 export function install(state: BtreeState, { pages, tree }: TreeChange): void {
   state.tree = tree;
   for (const [page, contents] of pages) {
@@ -69,7 +70,10 @@ export function install(state: BtreeState, { pages, tree }: TreeChange): void {
   }
 }
 
-/** A checkpoint whose pages are all in the place for double writes; those in their own places may be torn. */
+/**
+ * Returns the interrupted checkpoint, if all its pages are in the doublewrite buffer. The pages in their final
+ * locations may be torn.
+ */
 function begunCheckpoint(
   disk: Pick<EngineDisk, 'read' | 'log'>,
   { serial }: Checkpoint,
@@ -77,11 +81,11 @@ function begunCheckpoint(
 ): Writing | undefined {
   const begun = protection === 'double-write' ? disk.read<Writing>(DOUBLE) : undefined;
   if (begun?.serial !== serial + 1) return undefined;
-  // Without its log it was not durable yet, and no page has been written over.
+  // If its log segment is missing, the checkpoint was not durable yet and no page was overwritten.
   return recoverLog(disk as EngineDisk, begun.log).kept > 0 ? begun : undefined;
 }
 
-/** Removes what a crash has left of former work, and readies the log. */
+/** Removes files left over from work that a crash interrupted, and prepares the log for appends. */
 export function* settle(host: Host): EngineWork {
   const { state, disk } = host;
   if (state.writing === undefined) disk.remove(DOUBLE);
@@ -90,7 +94,7 @@ export function* settle(host: Host): EngineWork {
   });
 }
 
-/** Writes all changed pages to their places, so that the log can begin anew. */
+/** Writes all dirty pages to disk, so that the older log segments can be deleted. */
 export function* checkpoint(host: Host, settings: BtreeSettings): EngineWork {
   const { disk } = host;
   if (host.state.writing === undefined) {
@@ -112,7 +116,8 @@ export function* checkpoint(host: Host, settings: BtreeSettings): EngineWork {
       disk.write(DOUBLE, writing);
       yield writing.pages.length;
     }
-    // What has been written since the last sync is in these pages too: before they are, it has to be in the log.
+    // WAL rule: these pages may contain unsynced changes, which must be durable in the log before the pages are
+    // written.
     yield 'sync';
     host.update((state) => void (state.mayOverwrite = true));
   }

@@ -1,20 +1,22 @@
-/** What a B+ tree holds, in memory and on disk. */
+/** The in-memory and on-disk state of a B+ tree. */
 import { reject } from '../../sim/index.ts';
 import type { BtreeShape } from './btree-change.ts';
 import type { Page, PageReader, Tree } from './btree-pages.ts';
 import type { EngineDisk, EngineState } from './engine.ts';
 import type { LoggedChange, LogEnd, LogRecovery, LogStart } from './write-ahead-log.ts';
 
-/** How pages that a crash can tear are made good. */
+/** The protection against pages that a crash tears. */
 export type PageProtection =
-  /** The log has each page as it was at the last checkpoint, before its first change since (PostgreSQL's full-page writes, for undoing). */
+  /**
+   * Logs each page's checkpoint image before its first change, like PostgreSQL's full-page writes but used for undo.
+   */
   | 'page-images'
-  /** Pages are written to a place of their own before they are written over (InnoDB's doublewrite buffer). */
+  /** Writes pages to a separate area before overwriting them in place, like InnoDB's doublewrite buffer. */
   | 'double-write'
-  /** They are not. */
+  /** Provides no protection. */
   | 'none';
 
-/** Options of `btree`, complete. */
+/** The options of `btree`, with defaults applied. */
 export interface BtreeSettings extends BtreeShape {
   readonly poolPages: number;
   readonly checkpointAfter: number;
@@ -23,48 +25,51 @@ export interface BtreeSettings extends BtreeShape {
   readonly recovery: LogRecovery;
 }
 
-/** The tree at one instant, and where the log begins that has what came later. */
+/** The tree metadata at a checkpoint, and the start of the log that follows it. */
 export interface Checkpoint {
   readonly serial: number;
   readonly tree: Tree;
   readonly log: LogStart;
 }
 
-/** A checkpoint that is being written: its pages as they were when it began. */
+/** A checkpoint in progress, with the dirty pages as they were when it began. */
 export interface Writing extends Checkpoint {
   readonly pages: readonly (readonly [page: number, contents: Page])[];
 }
 
-/** A record of the log. */
+/** A record in the WAL. */
 export interface BtreeRecord {
   readonly changes: readonly LoggedChange[];
-  /** Pages as they were when the last checkpoint began, before their first change since. */
+  /** The checkpoint images of the pages that this record changes for the first time since that checkpoint began. */
   readonly images?: readonly (readonly [page: number, contents: Page])[];
 }
 
-/** Plain data. */
+/** The state of a `btree` engine, as plain data. */
 export interface BtreeState extends EngineState {
   tree: Tree;
-  /** The buffer pool: pages in memory, those that were used last at the end. */
+  /** The buffer pool, ordered from least to most recently used. */
   pool: Map<number, Page>;
-  /** Pages that have been changed since the last checkpoint began. They stay in memory. */
+  /** The dirty pages: those changed since the last checkpoint began. They cannot be evicted. */
   changed: Set<number>;
-  /** The last checkpoint that is complete, and the one that is being written. */
+  /** The last complete checkpoint. `writing` is the one in progress. */
   checkpoint: Checkpoint;
   writing: Writing | undefined;
-  /** What makes its pages good is durable. */
+  /** Whether the torn-page protection of the checkpoint in progress is durable, so that pages may be overwritten. */
   mayOverwrite: boolean;
-  /** The log's end, and how much of the segment counts that a crash has left. */
+  /** The end of the log. `kept` is the number of valid entries that recovery found in the last segment. */
   log: LogEnd;
   kept: number;
 }
 
-/** Names of its files. */
+/** The file names. */
 export const CHECKPOINT = 'checkpoint';
 export const DOUBLE = 'double-write';
 export const pageFile = (page: number): string => `page-${page}`;
 
-/** Reads pages through the pool. `loaded` takes those that were not there, `used` all. */
+/**
+ * Returns a reader that goes through the buffer pool. It adds every page that it reads to `used`, and pool misses to
+ * `loaded`.
+ */
 export function pageReader(
   { pool }: Pick<BtreeState, 'pool'>,
   disk: Pick<EngineDisk, 'read'>,

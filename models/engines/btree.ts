@@ -1,11 +1,13 @@
 /**
- * A B+ tree on pages (Comer, "The ubiquitous B-tree", 1979) with a write-ahead log: changes are made in memory, and now and then all changed pages are
- * written to their places (a checkpoint). After a crash the log is replayed on the pages of the last checkpoint.
+ * A B+ tree on pages (Comer, "The ubiquitous B-tree", 1979) with a write-ahead log (WAL). Changes are made in memory,
+ * and a checkpoint periodically writes all dirty pages to disk. Recovery replays the log on the pages of the last
+ * checkpoint.
  *
- * A crash during a checkpoint leaves pages of two instants, and torn ones. `protection` says what makes them good; with `none` the tree may have lost what
- * was in it, and not know it.
+ * A crash during a checkpoint leaves a mix of old, new and torn pages. `protection` selects how recovery repairs them.
+ * With `none`, the tree can lose data silently.
  *
- * Changed pages stay in memory until their checkpoint (no steal), and a snapshot is a copy. Left out: latches, bulk loads, free pages at the end of the file.
+ * Dirty pages stay in memory until their checkpoint (no-steal policy), and a snapshot is a full copy. Not modelled:
+ * latches, bulk loads, and reclaiming free pages at the end of the file.
  */
 import { checkOptions, oneOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { TreeChange } from './btree-change.ts';
@@ -23,21 +25,47 @@ import { placeOf } from './sorted-keys.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface BtreeOptions {
-  /** Most rows of a leaf, from 2 on. Default 64. */
+  /**
+   * The maximum number of rows in a leaf. At least 2.
+   * @defaultValue `64`
+   */
   readonly leafRows?: number;
-  /** Most children of a branch, from 3 on. Default 64. */
+  /**
+   * The maximum number of children of a branch. At least 3.
+   * @defaultValue `64`
+   */
   readonly fanOut?: number;
-  /** Pages in memory. Writes wait while all of them are changed. Default 1,000. */
+  /**
+   * The size of the buffer pool, in pages. Writes stall while all pages are dirty.
+   * @defaultValue `1_000`
+   */
   readonly poolPages?: number;
-  /** Records of the log after which changed pages are written. Default 1,000. */
+  /**
+   * The number of log records that triggers a checkpoint.
+   * @defaultValue `1_000`
+   */
   readonly checkpointAfter?: number;
-  /** What makes torn pages good. Default `page-images`. */
+  /**
+   * The protection against torn pages.
+   * @defaultValue `'page-images'`
+   */
   readonly protection?: PageProtection;
-  /** Where the last leaf is split when keys come in ascending order: `end` leaves it full, so that the tree takes half the pages. Default `middle`. */
+  /**
+   * Where the last leaf is split when keys arrive in ascending order. `end` leaves it full, so the tree needs half as
+   * many pages.
+   * @defaultValue `'middle'`
+   */
   readonly splitLast?: 'middle' | 'end';
-  /** `beside`: a split takes effect as a whole. `in-place`: the leaf is cut before the disk is asked for room, and a full disk loses its upper half. Default `beside`. */
+  /**
+   * How leaves are split. `beside` is atomic. `in-place` truncates the leaf before disk space is allocated, so a full
+   * disk loses the leaf's upper half.
+   * @defaultValue `'beside'`
+   */
   readonly splits?: 'beside' | 'in-place';
-  /** What to do about a damaged log. Default `point-in-time`. */
+  /**
+   * The recovery mode for a damaged WAL.
+   * @defaultValue `'point-in-time'`
+   */
   readonly recovery?: LogRecovery;
 }
 
@@ -54,7 +82,11 @@ const BTREE_OPTIONS: OptionFields<BtreeOptions> = {
 
 type Host = EngineHost<BtreeState>;
 
-/** The engine. Throws ConfigError naming the option. */
+/**
+ * Creates a B+ tree storage engine with a write-ahead log (WAL), a buffer pool and checkpoints.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function btree(options: BtreeOptions = {}): StorageEngine<BtreeState> {
   const settings = settingsFrom(options);
   const isFull = ({ changed, writing }: BtreeState): boolean =>
@@ -117,7 +149,7 @@ function settingsFrom(options: BtreeOptions): BtreeSettings {
   };
 }
 
-/** The first step of a split in place: a full leaf keeps its lower half. */
+/** Performs the first step of an in-place split: truncates each full leaf to its lower half. */
 function cutLeaves({ pool, changed }: BtreeState, { pages, splitLeaves }: TreeChange): void {
   for (const page of splitLeaves) {
     const lower = pages.get(page);
@@ -127,7 +159,10 @@ function cutLeaves({ pool, changed }: BtreeState, { pages, splitLeaves }: TreeCh
   }
 }
 
-/** Pages as they were before their first change since the last checkpoint began. */
+/**
+ * Returns the images to log: the old contents of each page that changes for the first time since the last checkpoint
+ * began.
+ */
 function imagesFor(
   { pool, changed }: BtreeState,
   { pages }: TreeChange,
@@ -142,7 +177,7 @@ function imagesFor(
   return images.length === 0 ? {} : { images };
 }
 
-/** Reads, and keeps in memory what was read. */
+/** Runs a read, and caches the pages that it touched in the buffer pool. */
 function reading<R>(host: Host, settings: BtreeSettings, act: (read: (page: number) => Page) => R): R {
   const used = new Set<number>();
   const loaded = new Map<number, Page>();
@@ -160,7 +195,7 @@ function reading<R>(host: Host, settings: BtreeSettings, act: (read: (page: numb
   return result;
 }
 
-/** Forgets the pages that have not been used for longest, of those that are on disk as they are. */
+/** Evicts the least recently used clean pages until the pool fits its limit. */
 function evict({ pool, changed, writing }: BtreeState, { poolPages }: BtreeSettings): void {
   if (pool.size <= poolPages) return;
   const underWay = new Set(writing?.pages.map(([page]) => page));

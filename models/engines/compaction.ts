@@ -1,46 +1,60 @@
 /**
- * Which sorted tables of a log-structured merge-tree are merged next. Level 0 has what memory tables were flushed to; each level holds `ratio`
- * times as much as the one before it.
+ * Compaction strategies, which choose the SSTables of an LSM tree to merge next. Memtables are flushed to level 0, and
+ * each level holds `ratio` times as much as the previous one.
  *
- * - `levelled` (LevelDB, RocksDB): one run a level from level 1 on. What is gathered in level 0 is merged with level 1; a level that is full is merged
- *   with the next. Few tables to read, many rewritten.
- * - `tiered` (Cassandra's size-tiered): `ratio` runs of a level become one of the next. The opposite.
- * - `lazy-levelled` (Dayan and Idreos, "Dostoevsky", SIGMOD 2018): tiered, with one run in the last level, where most of the rows are.
+ * - `levelled` (LevelDB, RocksDB): each level from 1 on has one sorted run. Level 0 is merged into level 1, and a full
+ *   level into the next one. Read amplification is low and write amplification is high.
+ * - `tiered` (Cassandra's size-tiered): `ratio` runs of one level become one run of the next. Write amplification is
+ *   low and read amplification is high.
+ * - `lazy-levelled` (Dayan and Idreos, "Dostoevsky", SIGMOD 2018): tiered, but with one run in the last level, which
+ *   holds most rows.
  *
- * Whole levels are merged, not ranges of keys. `time-window` and `fifo` go by age: windows.ts. `universal`: universal-compaction.ts.
+ * Compaction merges whole levels, not key ranges. See time-window-compaction.ts for `time-window` and `fifo`, and
+ * universal-compaction.ts for `universal`.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 
-/** The policies. */
+/** The compaction strategies of an LSM tree. */
 export type Compaction = 'levelled' | 'tiered' | 'lazy-levelled' | 'universal' | 'time-window' | 'fifo';
 
 export interface CompactionSettings {
   readonly compaction: Compaction;
-  /** T, by which each level is larger than the one before. */
+  /** The size ratio between adjacent levels (T in the literature). */
   readonly ratio: number;
-  /** Rows of a memory table. */
+  /** The number of rows in a full memtable. */
   readonly memoryRows: number;
-  /** Runs in level 0 that are merged with level 1; 0: memory tables are merged with level 1 as they are flushed. `levelled` only. */
+  /**
+   * The number of runs in level 0 that triggers a merge with level 1. With 0, memtables are flushed directly into level
+   * 1. Only for `levelled`.
+   */
   readonly gather: number;
-  /** What a level may hold: `staticTargets` or `dynamicTargets`. `levelled` only. */
+  /** Selects `staticTargets` or `dynamicTargets` as the level size limits. Only for `levelled`. */
   readonly targets: 'static' | 'dynamic';
 }
 
-/** Makes one run of several. */
+/** A compaction that merges several sorted runs into one. */
 export interface Merge {
-  /** Their level. */
+  /** The level of the input runs. */
   readonly from: number;
-  /** How many, the oldest of the level. */
+  /** The number of input runs. They are the oldest of the level, apart from `older`. */
   readonly runs: number;
-  /** Of the level, so many that are older still and stay as they are. Default 0. */
+  /**
+   * The number of even older runs in the level that are not merged.
+   * @defaultValue `0`
+   */
   readonly older?: number;
-  /** A level whose runs are all merged with them. */
+  /** A second level whose runs are all merged too. */
   readonly also?: number;
-  /** Level of the new run: it is the newest there, or has the place of the others if it is theirs. */
+  /**
+   * The level of the output run. The output becomes the newest run there, or replaces the inputs if this equals `from`.
+   */
   readonly into: number;
 }
 
-/** The next merge, given the rows of each run by level, newest first; undefined: none is due. */
+/**
+ * Returns the next compaction, or undefined if none is due. `levels` lists the row count of each run by level, newest
+ * first.
+ */
 export function nextMerge(levels: readonly (readonly number[])[], settings: CompactionSettings): Merge | undefined {
   const { compaction, ratio, gather } = settings;
   const targets = compaction === 'levelled' ? levelTargets(levels, settings) : [];
@@ -58,7 +72,10 @@ export function nextMerge(levels: readonly (readonly number[])[], settings: Comp
   return undefined;
 }
 
-/** Rows from which levels 1, 2, … are full. The last one has its static target either way: beyond that the tree gets another level. */
+/**
+ * Returns the row counts at which levels 1, 2, … are full. The last level always uses its static target; beyond that,
+ * the tree gains a level.
+ */
 function levelTargets(
   levels: readonly (readonly number[])[],
   { targets, ratio, memoryRows }: CompactionSettings,
@@ -69,7 +86,7 @@ function levelTargets(
   return targets === 'static' ? fixed : [...fromLastLevel(shape).slice(0, -1), fixed.at(-1)];
 }
 
-/** The last level has one run; once that is as large as one of the level after it, it goes there. */
+/** Keeps a single run in the last level, and moves it down a level once it is large enough for that level. */
 function lazily(merge: Merge, levels: readonly (readonly number[])[], settings: CompactionSettings): Merge {
   const last = levels.findLastIndex((runs) => runs.length > 0);
   if (merge.into !== last) return merge;
@@ -78,27 +95,27 @@ function lazily(merge: Merge, levels: readonly (readonly number[])[], settings: 
   return { ...merge, also: last, into: isLarge ? last + 1 : last };
 }
 
-/** Exact while the result is. */
+/** Computes an integer power by multiplication, which is exact as long as the result is representable. */
 const power = (base: number, exponent: number): number => (exponent <= 0 ? 1 : base * power(base, exponent - 1));
 
 const sum = (rows: readonly number[]): number => rows.reduce((total, n) => total + n, 0);
 
 export interface LevelTargetOptions {
-  /** Most that the first level that is used may hold, in any unit. */
+  /** The maximum size of the first level in use, in any unit. */
   readonly base: number;
-  /** By which each level is larger. */
+  /** The size ratio between adjacent levels. */
   readonly ratio: number;
-  /** What levels 1, 2, … hold; as many as there can be. */
+  /** The current sizes of levels 1, 2, …, with one entry for every possible level. */
   readonly sizes: readonly number[];
 }
 
 const LEVEL_TARGET_OPTIONS: OptionFields<LevelTargetOptions> = {
   base: 'a number above 0',
   ratio: 'a number above 1',
-  sizes: 'a list of what the levels hold',
+  sizes: 'a list of level sizes',
 };
 
-/** How much levels 1, 2, … may hold, where each is `ratio` times the one before. */
+/** Returns the target sizes of levels 1, 2, … of an LSM tree, where each is `ratio` times the previous one. */
 export function staticTargets(options: LevelTargetOptions): readonly number[] {
   checkOptions(options, LEVEL_TARGET_OPTIONS, 'staticTargets');
   return fromFirstLevel(options);
@@ -108,8 +125,9 @@ const fromFirstLevel = ({ base, ratio, sizes }: LevelTargetOptions): readonly nu
   sizes.map((_, i) => base * power(ratio, i));
 
 /**
- * How much levels 1, 2, … may hold when that follows from what the last one has (RocksDB's `level_compaction_dynamic_level_bytes`), so that the levels
- * above it have a tenth of the rows, whatever there is; undefined: the level is not used yet.
+ * Returns the target sizes of levels 1, 2, … derived from the size of the last level, like RocksDB's
+ * `level_compaction_dynamic_level_bytes`. With a ratio of 10, the upper levels hold about a tenth of the rows at any
+ * data size. Undefined marks a level that is not in use yet. Integer sizes are rounded as RocksDB rounds bytes.
  */
 export function dynamicTargets(options: LevelTargetOptions): readonly (number | undefined)[] {
   checkOptions(options, LEVEL_TARGET_OPTIONS, 'dynamicTargets');
@@ -137,5 +155,8 @@ function fromLastLevel({ base, ratio, sizes }: LevelTargetOptions): readonly (nu
   return targets;
 }
 
-/** Rows or bytes on disk for each that the last level has: that one has nearly all that is there. */
+/**
+ * Estimates the space amplification of an LSM tree: the total size divided by the size of the last level, which holds
+ * nearly all live data.
+ */
 export const levelSpace = (sizes: readonly number[]): number => sum(sizes) / (sizes.at(-1) ?? 0);

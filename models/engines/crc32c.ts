@@ -1,6 +1,6 @@
-/** CRC32C (Castagnoli, RFC 3720 appendix B.4): the checksum that logs and pages carry. */
+/** CRC32C (Castagnoli, RFC 3720 appendix B.4), the checksum used in logs and pages. */
 
-/** The polynomial, its lowest bit first. */
+/** The polynomial, in reversed bit order. */
 const POLYNOMIAL = 0x82f63b78;
 
 const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
@@ -9,7 +9,10 @@ const TABLE = Uint32Array.from({ length: 256 }, (_, byte) => {
   return rest;
 });
 
-/** The checksum of `bytes`, as an unsigned number of 32 bits. `before`: the checksum of what comes before them. */
+/**
+ * Returns the CRC32C checksum of `bytes` as an unsigned 32-bit integer. To continue a checksum, pass the checksum of
+ * the preceding bytes as `before`.
+ */
 export function crc32c(bytes: Uint8Array, before = 0): number {
   let rest = ~before;
   for (const byte of bytes) rest = (TABLE[(rest ^ byte) & 0xff] as number) ^ (rest >>> 8);

@@ -1,22 +1,22 @@
-/** When what an engine has written is durable, and what happens when the disk cannot make it so. */
+/** The commit path of a store: fsync policies, group commit and the handling of failed fsyncs. */
 import { CallError, reject, type Context, type Flow, type Micros } from '../../sim/index.ts';
 
-/** The part of a store's state that is about its log. */
+/** The part of a store's state that tracks commits. */
 export interface CommitState {
-  /** A sync has failed: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   failed: boolean;
-  /** Changes so far, and how many of them are known to be durable. */
+  /** The number of writes so far. `synced` counts those that are known to be durable. */
   written: number;
   synced: number;
-  /** How many are, once the flushes under way have ended. */
+  /** The number of writes that will be durable when the fsyncs in progress finish. */
   covered: number;
-  /** Who waits for a flush. */
+  /** The number of requests that are waiting for a group commit. */
   waiting: number;
-  /** Somebody has the disk to himself (`always`). */
+  /** Whether a request has exclusive use of the disk. Only for `always`. */
   flushing: boolean;
 }
 
-/** Options of a store that are about its log, complete. */
+/** The commit options of a store, with defaults applied. */
 export interface CommitSettings {
   readonly fsync: 'always' | 'group' | 'interval' | 'never';
   readonly groupDelay: Micros;
@@ -30,7 +30,7 @@ type CommitContext = Context<CommitState>;
 const TURN = 'the disk is free';
 const FLUSHED = 'a flush has ended';
 
-/** At the first boot, and after a crash. */
+/** The commit state at the first start and after a crash. */
 export const NO_COMMITS: CommitState = {
   failed: false,
   written: 0,
@@ -40,22 +40,22 @@ export const NO_COMMITS: CommitState = {
   flushing: false,
 };
 
-/** Throws `storage-failed` when the disk has failed to sync. */
+/** @throws CallError `storage-failed` if an fsync has failed. */
 export function refuseFailed(ctx: CommitContext): void {
   if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
 }
 
-/** Waits until everything written so far is durable, as far as the policy wants that before an answer. */
+/** Waits until all writes so far are durable, if the fsync policy requires that before a response. */
 export function* committed(ctx: CommitContext, settings: CommitSettings, wrote: boolean): Flow {
   const { fsync } = settings;
   if (fsync === 'interval' || fsync === 'never' || (!wrote && ctx.state.synced === ctx.state.written)) return;
   if (fsync === 'always') yield* alone(ctx, settings);
   else yield* together(ctx, settings);
-  // It was written behind something that another flush has lost: recovery will not get so far.
+  // A concurrent fsync failed and lost an earlier record, so recovery will not reach this write.
   if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync`, undefined, false);
 }
 
-/** One flush for each, one after the other. */
+/** Commits with one fsync per request, one request at a time. */
 function* alone(ctx: CommitContext, settings: CommitSettings): Flow {
   while (ctx.state.flushing) yield* signalled(ctx, TURN);
   ctx.update((state) => void (state.flushing = true));
@@ -67,7 +67,10 @@ function* alone(ctx: CommitContext, settings: CommitSettings): Flow {
   }
 }
 
-/** All who come while a flush is under way share the next one; with enough others about, a flush waits a little for more. */
+/**
+ * Group commit: all requests that arrive during an fsync share the next one. If enough others are waiting, the fsync is
+ * delayed to collect more.
+ */
 function* together(ctx: CommitContext, settings: CommitSettings): Flow {
   const mine = ctx.state.written;
   const others = ctx.update((state) => state.waiting++);
@@ -91,8 +94,8 @@ export function* flushed(ctx: CommitContext, { afterFailedSync }: Pick<CommitSet
       break;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      ctx.note(afterFailedSync === 'retry' ? 'syncs again' : 'stops: a sync has failed');
-      // The pages of a failed sync count as clean: with nothing else to write, the next one succeeds without asking the disk.
+      ctx.note(afterFailedSync === 'retry' ? 'retrying a failed fsync' : 'stopping: an fsync failed');
+      // A failed fsync marks its pages clean. If nothing else is dirty, the retry succeeds without writing to the disk.
       if (afterFailedSync === 'retry' && ctx.disk.unsynced === 0) break;
       if (afterFailedSync === 'retry') continue;
       ctx.update((state) => void (state.failed = true));
@@ -104,7 +107,7 @@ export function* flushed(ctx: CommitContext, { afterFailedSync }: Pick<CommitSet
   ctx.signal(FLUSHED);
 }
 
-/** Syncs every now and then, for as long as the node lives. */
+/** Syncs the disk periodically while the node is up. */
 export function* keepSynced(ctx: CommitContext, settings: CommitSettings): Flow {
   while (!ctx.state.failed) {
     yield* ctx.sleep(settings.every);
@@ -116,12 +119,12 @@ export function* keepSynced(ctx: CommitContext, settings: CommitSettings): Flow 
   }
 }
 
-/** Waits for a signal, however long it takes. */
+/** Waits for a signal, without a timeout. */
 export function* signalled(ctx: Pick<Context, 'wait'>, signal: string): Flow {
   try {
     yield* ctx.wait(signal);
   } catch (error) {
-    // Whoever waits looks again whether it is time.
+    // The caller checks its condition again.
     if (!(error instanceof CallError)) throw error;
   }
 }

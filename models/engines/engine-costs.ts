@@ -1,7 +1,8 @@
 /**
- * What an engine costs in a whole run. An engine counts its work from its last start on; counters of the node go on over crashes.
+ * Measures the cost of an engine over a whole run. The engine's own counts reset at a restart, but node counters
+ * survive crashes.
  *
- * Amplification is told in rows, and reads in blocks or pages, as `EngineFigures` has it.
+ * As in `EngineFigures`, write and space amplification count rows, and read amplification counts blocks or pages.
  */
 import { CallError, type Context, type EndOfRun, type Micros } from '../../sim/index.ts';
 import type { EngineDisk, EngineState, StorageEngine } from './engine.ts';
@@ -12,7 +13,7 @@ const LOOKUPS = 'reads';
 const READS = 'blocks or pages read';
 const STALLED = 'write stall, µs';
 
-/** Changes the engine's state, and counts what that has cost. */
+/** Updates the engine's state, and adds the cost of the update to the node's counters. */
 export function counting<S extends EngineState, R>(ctx: Context<{ engine: S }>, recipe: (state: S) => R): R {
   const { reads, work } = ctx.state.engine;
   const { put, written, gets } = work;
@@ -22,19 +23,19 @@ export function counting<S extends EngineState, R>(ctx: Context<{ engine: S }>, 
   if (now.work.written > written) ctx.count(WRITTEN, now.work.written - written);
   if (now.work.gets === gets) return result;
   ctx.count(LOOKUPS, now.work.gets - gets);
-  // Writes read pages too: that is no cost of a read.
+  // Writes also read pages, but those reads do not count towards read amplification.
   if (now.reads > reads) ctx.count(READS, now.reads - reads);
   return result;
 }
 
-/** A write has waited since then for work in the background, and may go on to. Returns the time. */
+/** Adds the time from `since` until now to the write stall counter, and returns the current time. */
 export function countStall(ctx: Pick<Context, 'count' | 'clock'>, since: Micros): Micros {
   const now = ctx.clock.monotonic;
   if (now > since) ctx.count(STALLED, now - since);
   return now;
 }
 
-/** The figures of a run; `state` is undefined when the node is down. */
+/** Returns the engine's metrics for the run summary. `state` is undefined if the node is down. */
 export function costsOf<S extends EngineState>(
   engine: StorageEngine<S>,
   state: S | undefined,
@@ -48,7 +49,7 @@ export function costsOf<S extends EngineState>(
   };
 }
 
-/** Undefined when the disk cannot be read. */
+/** Returns the space amplification, or undefined if the disk cannot be read. */
 function spaceOf<S extends EngineState>(
   engine: StorageEngine<S>,
   state: S,

@@ -1,10 +1,10 @@
 /**
- * A store on one node with a storage engine of your choice: the same protocols as `kvStore`, so that either stands in the other's place, and what an
- * engine costs becomes the latency of those who ask it.
+ * A single-node store with a pluggable storage engine. It implements the same protocols as `kvStore`, so the two are
+ * interchangeable. The engine's work shows up as request latency.
  *
- * With `fsync` `always` or `group` an answer rests on nothing that a crash could take back, and the store is linearizable. A write waits while the
- * engine's work in the background is too far behind. After a failed sync nobody knows what reached the disk, and the next one would not tell: the store
- * serves nobody until it is restarted.
+ * With `fsync` set to `always` or `group`, a response depends only on durable data, and the store is linearizable.
+ * Writes stall while the engine's background work is too far behind. After a failed fsync the contents of the disk are
+ * unknown, and a later fsync would not report the loss, so the store rejects all requests until it restarts.
  */
 import {
   CallError,
@@ -58,32 +58,65 @@ import type {
 } from './engine.ts';
 
 export interface EngineStoreOptions<S extends EngineState> {
-  /** `lsm(…)` or `btree(…)`. */
+  /** The storage engine, such as `lsm()` or `btree()`. */
   readonly engine: StorageEngine<S>;
   /**
-   * When a write is answered: `always`, after a flush of its own; `group`, after one that it may share; `interval`, at once, with a flush
-   * `every` so often; `never`, at once. Default `group`.
+   * When a write is acknowledged. `always`: after its own fsync. `group`: after an fsync that it may share with other
+   * writes (group commit). `interval`: immediately, with a periodic fsync (see `every`). `never`: immediately, without
+   * fsync.
+   * @defaultValue `'group'`
    */
   readonly fsync?: 'always' | 'group' | 'interval' | 'never';
-  /** How long a shared flush waits for more writes (PostgreSQL's `commit_delay`). Default 0. */
+  /**
+   * How long a group commit waits for more writes, like PostgreSQL's `commit_delay`.
+   * @defaultValue `0`
+   */
   readonly groupDelay?: Duration;
-  /** It waits only when so many others do (`commit_siblings`). Default 5. */
+  /**
+   * The number of other waiting requests at which `groupDelay` applies, like PostgreSQL's `commit_siblings`.
+   * @defaultValue `5`
+   */
   readonly siblings?: number;
-  /** Between two flushes of `interval`. Default 200 ms. */
+  /**
+   * The time between fsyncs with `fsync: 'interval'`.
+   * @defaultValue `'200ms'`
+   */
   readonly every?: Duration;
-  /** `retry`: syncs again, and believes the answer. Default `stop`. */
+  /**
+   * The reaction to a failed fsync. `stop` rejects requests until a restart. `retry` syncs again and trusts the result,
+   * which can lose data.
+   * @defaultValue `'stop'`
+   */
   readonly afterFailedSync?: 'stop' | 'retry';
-  /** CPU work of one operation. Default none. */
+  /**
+   * The CPU time of one operation.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
-  /** CPU work for each row or page that is merged or written in the background. Default 1 µs. */
+  /**
+   * The CPU time to compact or write one row or page in the background.
+   * @defaultValue `'1us'`
+   */
   readonly rowTime?: Duration;
-  /** How long it takes to read a block or page from disk that is not in memory. Default none. */
+  /**
+   * The time to read a block or page that is not cached.
+   * @defaultValue `0`
+   */
   readonly readTime?: Duration;
-  /** How long a write waits when the engine wants them slower. Default 1 ms. */
+  /**
+   * The delay added to each write while the engine is throttling writes.
+   * @defaultValue `'1ms'`
+   */
   readonly slowBy?: Duration;
-  /** Refuses what is asked under the lock of an earlier holder. Default false. */
+  /**
+   * Whether to reject writes that carry the fencing token of an earlier lock holder.
+   * @defaultValue `false`
+   */
   readonly fencing?: boolean;
-  /** Default `store`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'store'`
+   */
   readonly role?: string;
 }
 
@@ -104,11 +137,11 @@ const ENGINE_STORE_OPTIONS: OptionFields<EngineStoreOptions<EngineState>> = {
 
 export interface EngineStoreState<S extends EngineState = EngineState> extends CommitState {
   engine: S;
-  /** The disk has been made ready since the last start. */
+  /** Whether recovery has prepared the disk for writes since the last start. */
   ready: boolean;
-  /** Operations that have been asked by name, and tokens. Absent until there is one. */
+  /** The idempotency keys and fencing tokens seen so far. Absent until there is one. */
   memory?: Memory;
-  /** How many have been. */
+  /** The number of idempotency keys recorded so far. */
   asked: number;
 }
 
@@ -117,12 +150,12 @@ type StoreContext<S extends EngineState> = Context<EngineStoreState<S>>;
 const READY = 'the engine is ready';
 const DUE = 'work is due';
 const ROOM = 'there is room';
-/** When the disk was full. */
+/** The delay before background work is retried after the disk was full. */
 const AGAIN = ms(500);
-/** Operations that are known again. */
+/** The maximum number of idempotency keys that the store remembers. */
 const MOST_ASKED = 10_000;
 
-/** What a node finds at its first start. */
+/** The disk of a node that starts for the first time. */
 export const EMPTY_DISK: Pick<EngineDisk, 'read' | 'log' | 'damage'> = {
   read: () => undefined,
   log: () => [],
@@ -130,8 +163,11 @@ export const EMPTY_DISK: Pick<EngineDisk, 'read' | 'log' | 'damage'> = {
 };
 
 /**
- * The actor. Counters: get, put, cas, add, remove, scan, removeRange; histogram `write stall`, µs. Figures of the run: write, read and space amplification, and the seconds
- * that writes have waited for work in the background.
+ * Creates a single-node key-value store on a storage engine such as an LSM tree or a B+ tree, with a WAL and group
+ * commit.
+ *
+ * Counters: `get`, `put`, `cas`, `add`, `remove`, `scan`, `removeRange`. Histogram: `write stall`, in µs. The run
+ * summary shows write, read and space amplification, and the total seconds of write stalls.
  */
 export function engineStore<S extends EngineState>(
   options: EngineStoreOptions<S>,
@@ -185,12 +221,12 @@ export function engineStore<S extends EngineState>(
   });
 }
 
-/** Users' keys, names of operations and tokens lie beside each other. */
+/** User keys, idempotency keys and fencing tokens share one key space, each with its own prefix. */
 const rowOf = (key: string): string => `k${key}`;
 const operationRow = (n: number): string => `o${String(n).padStart(12, '0')}`;
 const tokenRow = (key: string): string => `t${key}`;
 
-/** The range that users' keys have among all rows. */
+/** Maps a range of user keys to a range of engine keys. */
 const keysWithin = ({ from = '', before }: RowRange): RowRange => ({
   from: rowOf(from),
   before: before === undefined ? 'l' : rowOf(before),
@@ -204,12 +240,12 @@ function rowsWithin({ from, before, most, ...rest }: ScanRange): ScanRange {
   return most === undefined ? range : { ...range, most: wholeNumber(most, 'scan.most', { least: 0 }) };
 }
 
-/** Values are wrapped: undefined is a value that a caller may have put. */
+/** Unwraps a stored value. Values are wrapped because a client may store undefined. */
 function found(row: unknown): KvFound {
   return row === undefined ? { found: false } : { found: true, value: copyOf((row as { value: unknown }).value) };
 }
 
-/** What each of the users' keys holds; undefined when the engine cannot read its disk. */
+/** Returns the value of every user key, or undefined if the engine cannot read its disk. */
 export function valuesIn<S extends EngineState>(
   engine: StorageEngine<S>,
   state: S,
@@ -250,13 +286,13 @@ function askedBefore<S extends EngineState>(
 interface Written<R> {
   readonly reply: R;
   readonly changes: readonly EngineChange[];
-  /** Goes as a whole, before the changes are made. */
+  /** A key range to delete before the changes are applied. */
   readonly removes?: RowRange;
-  /** The operation that asked, to be known again. */
+  /** The idempotency key and fencing token to remember. */
   readonly note?: AskedRow;
 }
 
-/** What a store does, whatever its protocol. Holds options only. */
+/** The protocol-independent behaviour of a store. It holds only options, no state. */
 export class Served<S extends EngineState> {
   private readonly engine: StorageEngine<S>;
   private readonly commit: CommitSettings;
@@ -301,7 +337,7 @@ export class Served<S extends EngineState> {
     return reply;
   }
 
-  /** Between what `act` reads and what it changes nobody else changes anything. */
+  /** Runs `act` as an atomic read-modify-write, and commits its changes. */
   *write<R>(name: string, ctx: StoreContext<S>, act: (host: EngineHost<S>) => Written<R>): Flow<R> {
     yield* this.begin(name, ctx);
     yield* this.room(ctx);
@@ -325,7 +361,7 @@ export class Served<S extends EngineState> {
     return reply;
   }
 
-  /** What takes effect leaves its name beside its value. */
+  /** Handles a generic component request. A write stores its idempotency key atomically with its value. */
   *ask(asked: ComponentRequest, ctx: StoreContext<S>): Flow<ComponentResponse> {
     const { op, operation = '', token } = asked;
     const { key = operation, value = operation } = asked;
@@ -352,7 +388,7 @@ export class Served<S extends EngineState> {
     });
   }
 
-  /** Takes the time of what has been read from disk since there were so many reads. */
+  /** Waits for the disk reads that happened since the read counter was at `before`. */
   private *fetched(ctx: StoreContext<S>, before: number): Flow {
     const read = ctx.state.engine.reads - before;
     if (read > 0 && this.readTime > 0) yield* ctx.sleep(read * this.readTime);
@@ -367,7 +403,7 @@ export class Served<S extends EngineState> {
     refuseFailed(logOf(ctx));
   }
 
-  /** Waits while the engine is too far behind. */
+  /** Applies backpressure: waits while the engine's background work is too far behind. */
   private *room(ctx: StoreContext<S>): Flow {
     const begun = ctx.clock.monotonic;
     if (this.engine.pressure(ctx.state.engine) === 'slow') yield* ctx.sleep(this.slowBy);
@@ -381,11 +417,11 @@ export class Served<S extends EngineState> {
     if (counted > begun) ctx.observe('write stall', counted - begun);
   }
 
-  /** What goes on in the background, for as long as the node lives and its disk syncs. */
+  /** Runs the engine's background work until the node stops or an fsync fails. */
   private *work(ctx: StoreContext<S>): Flow {
     const host = new NodeHost(ctx);
     const { refused } = host.state;
-    if (refused !== undefined) return ctx.note(`refuses its disk: ${refused}`);
+    if (refused !== undefined) return ctx.note(`recovery failed: ${refused}`);
     while (!ctx.state.failed) {
       const work = ctx.state.ready ? this.engine.due(host) : this.engine.settle(host);
       if (work === undefined) {
@@ -403,7 +439,7 @@ export class Served<S extends EngineState> {
     ctx.signal(ROOM);
   }
 
-  /** False when the disk was full, or failed. */
+  /** Runs one background task. Returns false if the disk was full or failed. */
   private *through(work: EngineWork, ctx: StoreContext<S>): Flow<boolean> {
     try {
       for (let next = work.next(); next.done !== true; next = work.next()) {
@@ -422,7 +458,10 @@ export class Served<S extends EngineState> {
 
 const logOf = (ctx: unknown): Context<CommitState> => ctx as Context<CommitState>;
 
-/** A node as its engine sees it. Each operation makes one, and a literal with getters would cost a twentieth of a run. */
+/**
+ * Adapts a node to `EngineHost`. It is a class because every operation creates one, and an object literal with getters
+ * would cost 5% of the run time.
+ */
 class NodeHost<S extends EngineState> implements EngineHost<S> {
   readonly disk: EngineDisk;
   readonly update: EngineHost<S>['update'];

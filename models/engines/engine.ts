@@ -1,107 +1,131 @@
 /**
- * What a storage engine is: a sorted map on a disk. Functions over plain state, so that an actor can hold it.
+ * The storage engine interface: a sorted map on a disk. An engine is a set of functions over plain state, so that an
+ * actor can hold it.
  *
- * Writes take effect at once and are durable when everything written to the disk is; whoever acknowledges them waits for that. After a crash
- * the engine has the effects of a prefix of the writes, which has all that were durable. Work in the background is a generator that says what
- * it waits for, and between its waits others read and write.
+ * A write is visible immediately and durable after the next fsync; the caller must wait for that before it acknowledges
+ * the write. After a crash the engine contains a prefix of the writes, including all durable ones. A background task is
+ * a generator that yields whenever it waits, and reads and writes can run during each wait.
  */
 import type { Context, Micros } from '../../sim/index.ts';
 
-/** What an engine needs of a disk: that of a node has it. */
+/** The disk operations that an engine needs. A node's disk provides them. */
 export type EngineDisk = Pick<Context['disk'], 'read' | 'log' | 'damage' | 'write' | 'append' | 'truncate' | 'remove'>;
 
-/** Who runs an engine: an actor's context is one. */
+/** The environment in which an engine runs, such as an actor's context. */
 export interface EngineHost<S> {
-  /** As it is now: stale after a wait. */
+  /** The current state. Read it again after each wait. */
   readonly state: S;
-  /** Where the engine's files are; nobody else writes there. */
+  /** The disk that holds the engine's files. Only the engine writes to it. */
   readonly disk: EngineDisk;
-  /** What the node's clock says, which may go back. */
+  /** The time on the node's clock, which may jump backwards. */
   readonly now: Micros;
-  /** The only way to change the state. */
+  /** Changes the state. This is the only way to change it. */
   update<R>(recipe: (state: S) => R): R;
 }
 
-/** `sync`: until everything written so far is durable. A number: for the time that it takes to read and write so many rows. */
+/**
+ * A wait of a background task. `sync` waits until all writes so far are durable. A number waits for the time needed to
+ * process that many rows.
+ */
 export type EngineWait = 'sync' | number;
 
-/** Work that others go on beside. A sync that fails is not tried again: the work is dropped, and the engine serves nobody until it is recovered. */
+/**
+ * A background task that runs concurrently with reads and writes. A failed fsync is not retried: the task is dropped,
+ * and the engine is unavailable until it recovers.
+ */
 export type EngineWork = Generator<EngineWait, void, void>;
 
-/** Any JSON value; undefined: there is none. */
+/** Any JSON value, or undefined for no value. */
 export type EngineValue = unknown;
 
 /** A key and its value. */
 export type EngineRow = readonly [key: string, value: EngineValue];
 
-/** A key and its new value; undefined: the key is removed. */
+/** A key and its new value. An undefined value deletes the key. */
 export type EngineChange = readonly [key: string, value: EngineValue];
 
-/** Keys in the order of their UTF-16 code units. */
+/** A range of keys. Keys are ordered by their UTF-16 code units. */
 export interface RowRange {
-  /** The first key that can be in it. Default: the first there is. */
+  /**
+   * The inclusive lower bound.
+   * @defaultValue No lower bound.
+   */
   readonly from?: string;
-  /** The first key behind it. Default: none. */
+  /**
+   * The exclusive upper bound.
+   * @defaultValue No upper bound.
+   */
   readonly before?: string;
 }
 
 export interface ScanRange extends RowRange {
-  /** From the last key to the first. Default false. */
+  /**
+   * Whether to scan in descending key order.
+   * @defaultValue `false`
+   */
   readonly backwards?: boolean;
-  /** So many rows at most, those that come first. Default: all. */
+  /**
+   * The maximum number of rows to return.
+   * @defaultValue No limit.
+   */
   readonly most?: number;
 }
 
-/** The rows as they were at one instant, whatever is written after it. */
+/** A read-only view of the rows at one point in time. Later writes do not affect it. */
 export interface EngineSnapshot {
-  /** Undefined: there was none. */
+  /** Returns the value of a key, or undefined if the key did not exist. */
   get(key: string): EngineValue;
-  /** In the order of their keys. */
+  /** Returns the rows of a range in key order. */
   scan(range?: ScanRange): readonly EngineRow[];
 }
 
-/** What all states have in common. */
+/** The fields that the state of every engine has. */
 export interface EngineState {
-  /** Why nothing can be served: what the disk holds cannot be trusted. */
+  /** The reason why the engine rejects all requests. It is set when recovery finds that the disk cannot be trusted. */
   refused?: string;
-  /** Blocks of tables, or pages, that had to be read from disk since the last start. */
+  /** The number of blocks or pages read from disk since the last start. */
   reads: number;
-  /** Since then: rows put, rows written to tables or pages, and how often somebody read. */
+  /** Counts since the last start: rows written by clients, rows written to tables or pages, and reads. */
   work: { put: number; written: number; gets: number };
 }
 
-/** What an engine has cost so far in this life. */
+/** An engine's amplification metrics since its last start. */
 export interface EngineFigures {
-  /** Rows written to tables or pages for each row that was put: the log is not counted. */
+  /** The rows written to tables or pages per row written by clients, excluding the WAL. */
   readonly writeAmplification: number;
-  /** Blocks or pages read from disk for each `get` or `scan`. */
+  /** The blocks or pages read from disk per `get` or `scan`. */
   readonly readAmplification: number;
-  /** Rows on disk for each row that is there; what only the log has so far adds nothing to it. */
+  /** The rows on disk per live row, excluding rows that are only in the WAL. */
   readonly spaceAmplification: number;
 }
 
 export interface StorageEngine<S extends EngineState = EngineState> {
-  /** `lsm`, `btree` or `time-series`. */
+  /** The name of the engine: `lsm`, `btree` or `time-series`. */
   readonly name: string;
-  /** The state that the disk has; that of an empty disk is an empty engine. */
+  /** Recovers the state from a disk. An empty disk gives an empty engine. */
   recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): S;
-  /** Comes first after `recovered`: makes the disk ready to be written. */
+  /** Prepares the disk for writes. It must run first after `recovered`. */
   settle(host: EngineHost<S>): EngineWork;
   get(host: EngineHost<S>, key: string): EngineValue;
-  /** Makes all changes or none, whatever happens. Throws CallError `disk-full`, and then nothing has changed. */
+  /**
+   * Applies all changes atomically.
+   * @throws CallError `disk-full` if the disk is full. Nothing has changed then.
+   */
   write(host: EngineHost<S>, changes: readonly EngineChange[]): void;
-  /** Removes all keys of a range, or none. Throws as `write` does. */
+  /** Deletes all keys in a range atomically. It throws like `write`. */
   removeRange(host: EngineHost<S>, range: RowRange): void;
   scan(host: EngineHost<S>, range?: ScanRange): readonly EngineRow[];
   snapshot(host: EngineHost<S>): EngineSnapshot;
-  /** The next piece of work in the background; undefined when none is due. One at a time. */
+  /** Returns the next background task, or undefined if none is due. Run only one task at a time. */
   due(host: EngineHost<S>): EngineWork | undefined;
-  /** Whether writes should wait for the work in the background: `slow` a little, `stop` until it is done. */
+  /**
+   * Returns the backpressure on writes: `slow` delays them, and `stop` stalls them until background work catches up.
+   */
   pressure(state: S): 'none' | 'slow' | 'stop';
   figures(host: EngineHost<S>): EngineFigures;
 }
 
-/** Removes a range in one change that names each of its keys. */
+/** Deletes a range with one atomic write that lists each of its keys. */
 export function removeEach<S extends EngineState>(
   engine: Pick<StorageEngine<S>, 'scan' | 'write'>,
   host: EngineHost<S>,
@@ -118,11 +142,11 @@ export function removeEach<S extends EngineState>(
   );
 }
 
-/** Whether a key is in a range. */
+/** Returns whether a key is in a range. */
 const isWithin = (key: string, { from, before }: RowRange): boolean =>
   (from === undefined || key >= from) && (before === undefined || key < before);
 
-/** Some rows, in any order, as a scan gives them. */
+/** Filters, sorts and limits unordered rows to produce the result of a scan. */
 export function scanned(rows: Iterable<EngineRow>, range: ScanRange = {}): readonly EngineRow[] {
   const found = [...rows].filter(([key]) => isWithin(key, range)).sort(([a], [b]) => (a < b ? -1 : 1));
   return (range.backwards === true ? found.reverse() : found).slice(0, range.most);

@@ -1,24 +1,27 @@
 /**
- * Bits of Bloom filters, level by level (Dayan, Athanassoulis and Idreos, "Monkey", SIGMOD 2017). The last level has most of the keys and takes most
- * of the bits; a bit more for each key of a small level costs little, and saves as many reads. Reads in vain are fewest when the probability of one is
- * proportional to the size of the level.
+ * Allocates Bloom filter bits to the levels of an LSM tree (Dayan, Athanassoulis and Idreos, "Monkey", SIGMOD 2017).
+ * The last level holds most keys and uses most bits. An extra bit per key is much cheaper in a small level and saves as
+ * many reads. The number of wasted reads is lowest when each level's false positive rate is proportional to its size.
  */
 import { maths } from '../../sim/index.ts';
 
-/** ln²2: a filter of b bits a key says "maybe" to an absent key with probability e^(−b ln²2). */
+/** (ln 2)². A filter with b bits per key has a false positive rate of e^(−b (ln 2)²). */
 const LN2_SQUARED = maths.LN2 * maths.LN2;
 
-/** Bits for each key of a level, for `bitsPerKey` over all of them; 0: no filter is worth its bits. */
+/**
+ * Returns the optimal Bloom filter bits per key for each level, given an overall budget of `bitsPerKey`. A result of 0
+ * means that the level is best left without a filter.
+ */
 export function sharedBits(sizes: readonly number[], bitsPerKey: number): readonly number[] {
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const bits = bitsPerKey * total;
-  // Levels are left without a filter, the largest first, until the probabilities are all below 1.
+  // Remove the filters of the largest levels until every false positive rate is below 1.
   const filtered = new Set(sizes.keys());
   for (;;) {
     const some = [...filtered].map((i) => sizes[i] as number).filter((size) => size > 0);
     const keys = some.reduce((sum, size) => sum + size, 0);
     if (keys === 0) return sizes.map(() => 0);
-    // ln of the probability for each key of a level: the same for all.
+    // The logarithm of a level's false positive rate divided by its size. It is the same for all levels.
     const each = (-bits * LN2_SQUARED - some.reduce((sum, size) => sum + size * maths.ln(size), 0)) / keys;
     const largest = Math.max(...some);
     if (each + maths.ln(largest) < 0)
@@ -27,10 +30,16 @@ export function sharedBits(sizes: readonly number[], bitsPerKey: number): readon
   }
 }
 
-/** Expected reads in vain for a key that is not there, of `levels` runs with the same bits. */
+/**
+ * Returns the expected number of false positives in a lookup of a missing key, for `levels` runs with equal bits per
+ * key.
+ */
 export const falseReadsEven = (levels: number, bitsPerKey: number): number =>
   levels * maths.exp(-bitsPerKey * LN2_SQUARED);
 
-/** The same when bits are shared out best, for many levels of which each is `ratio` times the one before. */
+/**
+ * Returns the expected number of false positives in a lookup of a missing key, with optimal bit allocation over many
+ * levels of size ratio `ratio`.
+ */
 export const falseReadsShared = (ratio: number, bitsPerKey: number): number =>
   (maths.pow(ratio, ratio / (ratio - 1)) / (ratio - 1)) * maths.exp(-bitsPerKey * LN2_SQUARED);

@@ -1,5 +1,19 @@
 /**
- * What a database does below its replication: write-ahead logs, and storage engines that survive crashes.
+ * Storage engines that survive power failures: an LSM tree (`lsm`), a B+ tree (`btree`) and a time-series database
+ * (`timeSeries`), each with a write-ahead log (WAL).
+ *
+ * `engineStore` and `timeSeriesStore` serve an engine over the network, with four fsync policies including group
+ * commit, and report write, read and space amplification and write stalls. The module also has the on-disk formats of
+ * logs (`logBlocks`, `crc32c`) and of samples (`encodeSamples`). The models follow O'Neil et al. 1996, Comer 1979,
+ * "Dostoevsky" 2018, "Monkey" 2017 and "Gorilla" 2015, and the products LevelDB, RocksDB, PostgreSQL, InnoDB and
+ * Prometheus.
+ *
+ * After a crash at any write, an engine contains a prefix of the writes, including all durable ones. The WAL is stored
+ * in segments, which are deleted at checkpoints. Recovery stops at the first damaged or missing record and truncates
+ * the rest; see `LogRecovery` for other modes.
+ *
+ * Not modelled: row compression, latches, bulk loads, writing a dirty page before its checkpoint, and a label index.
+ * `lsm` measures sizes in rows rather than bytes, and merges whole levels.
  *
  * @module orrery/models/engines
  */

@@ -1,13 +1,14 @@
 /**
- * How records lie in the file of a log: LevelDB's format, in blocks of 32,768 bytes.
+ * LevelDB's log file format, which stores records in blocks of 32,768 bytes.
  *
- * A record is one fragment, or a first, some middle and a last one, each within one block. A fragment has a header of 7 bytes: checksum, length,
- * kind. Where fewer than 7 bytes of a block are left, they are zero. So a reader that meets damage can go on with the next block: it loses the
- * records that have a fragment in the damaged one, and never joins the beginning of one to the end of another.
+ * A record is one fragment, or a sequence of first, middle and last fragments. A fragment never crosses a block
+ * boundary and has a 7-byte header: checksum, length and type. If fewer than 7 bytes of a block remain, they are filled
+ * with zeros. After corruption, a reader can therefore resume at the next block. It loses the records that have a
+ * fragment in the damaged block, and never joins parts of different records.
  */
 import { crc32c } from './crc32c.ts';
 
-/** Bytes of a block. */
+/** The size of a log block, in bytes. */
 export const LOG_BLOCK_BYTES = 32_768;
 const HEADER_BYTES = 7;
 
@@ -16,10 +17,13 @@ const FIRST = 2;
 const MIDDLE = 3;
 const LAST = 4;
 
-/** A checksum of data that holds checksums is weak: LevelDB stores it rotated and moved. */
+/**
+ * Masks a checksum by rotating it and adding a constant, as LevelDB does, because a CRC of data that contains CRCs is
+ * weak.
+ */
 const masked = (crc: number): number => (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0;
 
-/** The file of a log that has these records. */
+/** Encodes records as a WAL file in LevelDB's block format. */
 export function logBlocks(records: readonly Uint8Array[]): Uint8Array {
   const pieces: Uint8Array[] = [];
   let offset = 0;
@@ -65,21 +69,23 @@ function fragment(data: Uint8Array, kind: number): Uint8Array {
   return bytes;
 }
 
-/** A stretch of a log that its reader has left out. */
+/** A damaged part of a log file that the reader skipped. */
 export interface LogDamage {
-  /** Where it begins, in bytes from the beginning of the file. */
+  /** The byte offset of the damage in the file. */
   readonly at: number;
-  /** How long it is. */
+  /** The length of the damage, in bytes. */
   readonly bytes: number;
-  /** What is wrong there. */
+  /** The kind of damage. */
   readonly reason: 'checksum' | 'length' | 'no beginning' | 'no end';
 }
 
-/** What is left of a log. */
+/** The result of reading a log file. */
 export interface LogContents {
-  /** Those that are whole, in their order. */
+  /** The intact records, in order. */
   readonly records: readonly Uint8Array[];
-  /** Empty for a log whose last record has only been cut short: its writer died, and nobody was told that it was written. */
+  /**
+   * The damaged parts. A truncated last record is not damage: the writer crashed before it acknowledged that record.
+   */
   readonly damage: readonly LogDamage[];
 }
 
@@ -89,7 +95,7 @@ interface Fragment {
   readonly data: Uint8Array;
 }
 
-/** Reads what `logBlocks` wrote, whatever has become of it since. */
+/** Decodes a file written by `logBlocks`, skipping and reporting any corruption. */
 export function logContents(file: Uint8Array): LogContents {
   const records: Uint8Array[] = [];
   const damage: LogDamage[] = [];
@@ -142,14 +148,14 @@ function* fragmentsOf(file: Uint8Array): Iterable<Fragment | LogDamage> {
       const kind = file[at + 6] as number;
       const next = at + HEADER_BYTES + length;
       if (next > end) {
-        // At the end of the file its writer died; elsewhere the length is wrong.
+        // At the end of the file this is an interrupted write. Elsewhere the length is corrupt.
         if (!isLast) yield { at, bytes: end - at, reason: 'length' };
         break;
       }
       const data = file.slice(at + HEADER_BYTES, next);
       const sum = masked(crc32c(data, crc32c(Uint8Array.of(kind))));
       if (view.getUint32(at, true) !== sum || kind < WHOLE || kind > LAST) {
-        // The length may be what is wrong, so nothing more of this block can be trusted.
+        // The length itself may be corrupt, so the rest of this block cannot be trusted.
         yield { at, bytes: end - at, reason: 'checksum' };
         break;
       }

@@ -1,5 +1,6 @@
 /**
- * How a log-structured merge-tree is read: what is newest counts. Tables are read in blocks of rows, and the blocks that were read last are kept in memory.
+ * The read path of an LSM tree, in which the newest version of a key wins. SSTables are read in blocks through an LRU
+ * block cache.
  */
 import { mayContain } from '../storage/bloom-filter.ts';
 import type { EngineRow, ScanRange } from './engine.ts';
@@ -7,16 +8,16 @@ import type { Cell, LsmState, Table, Tables } from './lsm-state.ts';
 import { isRemoved, type RemovedRange } from './removed-ranges.ts';
 import { placeOf } from './sorted-keys.ts';
 
-/** What was found, and the blocks where it was looked for. */
+/** The result of a read, and the blocks that it touched. */
 export interface Read<T> {
   readonly found: T;
   readonly blocks: ReadonlySet<number>;
 }
 
-/** Blocks of a table have the numbers from `serial` times this on. */
+/** The number of block ids reserved for each table. A table's ids start at its `serial` times this value. */
 const MOST_BLOCKS = 0x100_0000;
 
-/** The newest cell of a key; undefined: there has been none. */
+/** Returns the newest cell of a key, or undefined if the key was never written. */
 export function cellOf(tables: Tables, key: string, blockRows: number): Read<Cell | undefined> {
   const blocks = new Set<number>();
   const recent = recentCell(tables, key);
@@ -34,7 +35,7 @@ export function cellOf(tables: Tables, key: string, blockRows: number): Read<Cel
   return { found: undefined, blocks };
 }
 
-/** What the memory tables say of a key. */
+/** Looks a key up in the memtables. */
 function recentCell({ memory, removed, frozen, frozenRemoved }: Tables, key: string): Cell | undefined {
   const cell = memory.get(key);
   if (cell !== undefined) return cell;
@@ -47,20 +48,20 @@ function recentCell({ memory, removed, frozen, frozenRemoved }: Tables, key: str
 const blockOf = ({ serial }: Table, row: number, blockRows: number): number =>
   serial * MOST_BLOCKS + Math.floor(row / blockRows);
 
-/** A place in sorted keys, from which a scan goes on. */
+/** The position of a scan in one sorted run. */
 interface Cursor {
   readonly keys: readonly string[];
   readonly cellAt: (at: number) => Cell;
-  /** Of a table, not of a memory table. */
+  /** The SSTable that is scanned. Absent for a memtable. */
   readonly table?: Table;
-  /** What was removed before its rows were written. */
+  /** The run's range tombstones, which hide rows of older runs. */
   readonly removed?: readonly RemovedRange[] | undefined;
   at: number;
-  /** The first place that is not in the range. */
+  /** The first index outside the range. */
   readonly end: number;
 }
 
-/** Merges all tables on the way: each step takes the next key, and of those who have it the newest counts. */
+/** Scans a range by merging all runs. Each step takes the next key from the newest run that has it. */
 export function rowsIn(
   { memory, removed, frozen, frozenRemoved, levels }: Tables,
   range: ScanRange,
@@ -96,7 +97,7 @@ export function rowsIn(
     for (const cursor of cursors) {
       const { keys, at, end, table } = cursor;
       if (at === end) continue;
-      // Its next key had to be seen, whoever has the least.
+      // The merge reads the next key of every run, whichever run has the smallest.
       if (table !== undefined) blocks.add(blockOf(table, at, blockRows));
       if (keys[at] === next) cursor.at += step;
     }
@@ -118,7 +119,7 @@ function cursorIn(
   return { keys, cellAt, ...ends };
 }
 
-/** Notes a read: blocks that are not in memory had to be read, and take the place of those that have not been used for longest. */
+/** Records a read in the block cache. Each miss counts as a disk read and evicts the least recently used block. */
 export function noteRead(state: LsmState, blocks: ReadonlySet<number>, cacheBlocks: number): void {
   state.work.gets++;
   const { cached } = state;

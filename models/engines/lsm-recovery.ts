@@ -1,4 +1,4 @@
-/** What a log-structured merge-tree finds on its disk. */
+/** Crash recovery for the LSM tree. */
 import { sortedTable } from '../storage/sorted-table.ts';
 import { isDamaged, readCurrent } from './current-record.ts';
 import type { EngineDisk, EngineHost, EngineWork } from './engine.ts';
@@ -15,7 +15,7 @@ import {
 import { withFilters, type LsmSettings } from './lsm-work.ts';
 import { dropSegments, recoverLog, settleLog } from './write-ahead-log.ts';
 
-/** The state that the disk has. */
+/** Recovers the state from the manifest, the SSTables and the WAL. */
 export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, settings: LsmSettings): LsmState {
   const manifest = readCurrent<Manifest>(disk, MANIFEST) ?? FIRST_MANIFEST;
   const lost: string[] = [];
@@ -48,7 +48,7 @@ export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, set
     reads: 0,
     work: { put: 0, written: 0, gets: 0 },
   };
-  // The log's beginning was durable before the manifest named it.
+  // The first log segment was durable before the manifest referred to it, so its absence means corruption.
   const isCut =
     found.kept === 0 && (manifest.serial > 0 || isDamaged(disk, MANIFEST)) && settings.recovery !== 'skip-damaged';
   const refused =
@@ -56,7 +56,7 @@ export function recovered(disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>, set
   return refused === undefined ? state : { ...state, refused };
 }
 
-/** Removes what a crash has left of former work, and readies the log. */
+/** Removes files left over from work that a crash interrupted, and prepares the log for appends. */
 export function* settle(host: EngineHost<LsmState>): EngineWork {
   const { state, disk } = host;
   const { tables, segment } = state.manifest.dropped;

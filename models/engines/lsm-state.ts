@@ -1,75 +1,75 @@
-/** What a log-structured merge-tree holds, in memory and on disk. */
+/** The in-memory and on-disk state of an LSM tree. */
 import type { SortedTable } from '../storage/sorted-table.ts';
 import type { EngineRow, EngineState, EngineValue } from './engine.ts';
 import { isRemoved, joined, type RemovedRange } from './removed-ranges.ts';
 import type { LogEnd, LoggedChange, LogStart } from './write-ahead-log.ts';
 
-/** Wrapped, since null is a value too; null: the key was removed. */
+/** A stored value, or null for a tombstone. The value is wrapped because it may itself be null. */
 export type Cell = { readonly value: EngineValue } | null;
 
-/** A sorted table, and what was removed before its rows were written. */
+/** An SSTable with its range tombstones, which hide rows of older tables. */
 export interface Table extends SortedTable<{ readonly value: EngineValue }> {
   readonly removed?: readonly RemovedRange[];
 }
 
-/** Runs of level 0, 1, …; in each the newest first. */
+/** The sorted runs of levels 0, 1, …, newest first within each level. */
 export type Levels = readonly (readonly Table[])[];
 
-/** Plain data. */
+/** The state of an `lsm` engine, as plain data. */
 export interface LsmState extends EngineState {
-  /** The memory table: what has been written since it was last flushed. */
+  /** The memtable, which holds the writes since the last flush. */
   memory: Map<string, Cell>;
-  /** Ranges that were removed since. */
+  /** The range tombstones of the memtable. */
   removed?: readonly RemovedRange[] | undefined;
-  /** The one before it, which is being flushed, and its ranges. */
+  /** The immutable memtable that is being flushed. `frozenRemoved` holds its range tombstones. */
   frozen: Map<string, Cell> | undefined;
   frozenRemoved?: readonly RemovedRange[] | undefined;
   levels: Levels;
-  /** Blocks of tables that are in memory, those that were read last at the end. */
+  /** The block cache, ordered from least to most recently used. */
   cached: Set<number>;
-  /** Where the log of the memory table begins. */
+  /** The start of the memtable's records in the WAL. */
   since: LogStart;
-  /** The log's end, and how much of the segment counts that a crash has left. */
+  /** The end of the log. `kept` is the number of valid entries that recovery found in the last segment. */
   log: LogEnd;
   kept: number;
-  /** What the disk's manifest says. */
+  /** The current manifest on disk. */
   manifest: Manifest;
-  /** Number of the latest sorted table. */
+  /** The number of the newest SSTable. */
   table: number;
 }
 
-/** Names all that counts on the disk. */
+/** The list of the live files on disk. */
 export interface Manifest {
   readonly serial: number;
-  /** Numbers of the sorted tables. */
+  /** The numbers of the SSTables in each level. */
   readonly levels: readonly (readonly number[])[];
-  /** What is in no table begins here. */
+  /** The start of the WAL records that are not in any SSTable yet. */
   readonly log: LogStart;
   readonly table: number;
-  /** Windows of the tables, where they are kept by age. */
+  /** The time window of each table, for `time-window` compaction. */
   readonly windows?: readonly (readonly [table: number, window: number])[];
-  /** What the manifest before named, and this one does not: a crash may have left it on the disk. */
+  /** The files that the previous manifest listed and this one does not. A crash may have left them on disk. */
   readonly dropped: { readonly tables: readonly number[]; readonly segment: number };
 }
 
-/** The manifest's name. */
+/** The base name of the manifest files. */
 export const MANIFEST = 'manifest';
 
-/** The file of a sorted table, which has its rows in order. */
+/** Returns the file name of an SSTable. */
 export const tableFile = (table: number): string => `table-${table}`;
 
-/** As it lies in the file. */
+/** A row in an SSTable file. */
 export type StoredRow = readonly [key: string, cell: Cell];
 
-/** A file of a sorted table: its rows in order, and the ranges where there are any. */
+/** The contents of an SSTable file: sorted rows, and range tombstones if it has any. */
 export type StoredTable =
   | readonly StoredRow[]
   | { readonly rows: readonly StoredRow[]; readonly removed: readonly RemovedRange[] };
 
-/** What has been written since tables were: a record of the log. */
+/** A WAL record: a batch of changes or a range deletion. */
 export type LsmRecord = readonly LoggedChange[] | { readonly removed: RemovedRange };
 
-/** Makes the changes of a record to a memory table. */
+/** Applies a WAL record to a memtable. */
 export function applyRecord(state: Pick<LsmState, 'memory' | 'removed'>, record: LsmRecord): void {
   const { memory } = state;
   if (!('removed' in record)) {
@@ -81,7 +81,7 @@ export function applyRecord(state: Pick<LsmState, 'memory' | 'removed'>, record:
   state.removed = joined(state.removed ?? [], range);
 }
 
-/** Of an empty disk. */
+/** The manifest of an empty disk. */
 export const FIRST_MANIFEST: Manifest = {
   serial: 0,
   levels: [],
@@ -90,10 +90,10 @@ export const FIRST_MANIFEST: Manifest = {
   dropped: { tables: [], segment: 1 },
 };
 
-/** Where rows can be. */
+/** All parts of the state that hold rows. */
 export type Tables = Pick<LsmState, 'memory' | 'removed' | 'frozen' | 'frozenRemoved' | 'levels'>;
 
-/** All rows that are there: the newest of each key counts. */
+/** Returns the newest version of every live row. */
 export function rowsOf({ memory, removed, frozen, frozenRemoved, levels }: Tables): readonly EngineRow[] {
   const rows = new Map<string, Cell>();
   const hide = (ranges: readonly RemovedRange[] | undefined): void => {

@@ -1,4 +1,4 @@
-/** What a log-structured merge-tree does in the background: it flushes memory tables and merges sorted ones. */
+/** The background work of an LSM tree: memtable flushes and compactions. */
 import { bloomFilter } from '../storage/bloom-filter.ts';
 import { sortedTable } from '../storage/sorted-table.ts';
 import type { CompactionSettings, Merge } from './compaction.ts';
@@ -20,7 +20,7 @@ import type { UniversalOptions } from './universal-compaction.ts';
 import { windowsAfter, type WindowSettings } from './windows.ts';
 import { beginSegment, dropSegments, type LogRecovery } from './write-ahead-log.ts';
 
-/** Options of `lsm`, complete. */
+/** The options of `lsm`, with defaults applied. */
 export interface LsmSettings extends CompactionSettings, WindowSettings {
   readonly universal: Required<UniversalOptions>;
   readonly dropsTables: 'after-manifest' | 'before-manifest';
@@ -36,10 +36,10 @@ export interface LsmSettings extends CompactionSettings, WindowSettings {
 
 type Host = EngineHost<LsmState>;
 
-/** Rows that are merged before a full memory table has its turn. */
+/** A compaction pauses after this many rows, so that a full memtable can be flushed. */
 const TURN = 1_000;
 
-/** Whether the memory table is to be flushed. */
+/** Returns whether the memtable must be flushed. */
 export const isFull = (
   { memory, removed = [] }: Pick<LsmState, 'memory' | 'removed'>,
   { memoryRows }: LsmSettings,
@@ -59,7 +59,7 @@ export function withFilters(levels: Levels, { bitsPerKey, filters }: LsmSettings
   let next = 0;
   return levels.map((tables) =>
     tables.map((table) => {
-      // A filter has a bit at least.
+      // A filter needs at least one bit.
       const bits = Math.max(1e-3, Math.floor((shares[next++] as number) / BIT_STEP) * BIT_STEP);
       const isCurrent = table.filter.size === Math.max(1, Math.ceil(table.keys.length * bits));
       return isCurrent ? table : { ...table, filter: bloomFilter(table.keys, { bitsPerKey: bits }) };
@@ -67,7 +67,7 @@ export function withFilters(levels: Levels, { bitsPerKey, filters }: LsmSettings
   );
 }
 
-/** Makes the memory table a sorted one. */
+/** Flushes the memtable to an SSTable. */
 export function* flush(host: Host, settings: LsmSettings): EngineWork {
   if (host.state.frozen === undefined) {
     yield 'sync';
@@ -90,7 +90,7 @@ export function* flush(host: Host, settings: LsmSettings): EngineWork {
   yield* replace(host, { ...merged, inputs: below, from: 0, into, log: since }, settings);
 }
 
-/** Makes one run of several. */
+/** Compacts several sorted runs into one. */
 export function* mergeRuns(host: Host, merge: Merge, settings: LsmSettings): EngineWork {
   const { from, runs, older = 0, also, into } = merge;
   const { levels } = host.state;
@@ -106,7 +106,7 @@ export function* mergeRuns(host: Host, merge: Merge, settings: LsmSettings): Eng
   yield* replace(host, { ...merged, inputs, from, into, older }, settings);
 }
 
-/** Drops the oldest tables of level 0, and what is in them. */
+/** Deletes the oldest tables of level 0, including their data. */
 export function* expire(host: Host, runs: number, settings: LsmSettings): EngineWork {
   const inputs = (host.state.levels[0] ?? []).slice(-runs);
   yield* replace(host, { inputs, rows: [], removed: [], from: 0, into: 0 }, settings);
@@ -114,23 +114,26 @@ export function* expire(host: Host, runs: number, settings: LsmSettings): Engine
 
 interface Replacement extends MergedRows {
   readonly inputs: readonly Table[];
-  /** Tables of levels behind it that are not among the inputs are older. */
+  /** The level of the inputs. All other tables in deeper levels are older. */
   readonly from: number;
   readonly into: number;
-  /** Tables of `from` that are older than the inputs. Default 0. */
+  /**
+   * The number of tables in `from` that are older than the inputs.
+   * @defaultValue `0`
+   */
   readonly older?: number;
-  /** Where the log begins then, when the frozen memory table is part of it. */
+  /** The new start of the WAL, if the output includes the immutable memtable. */
   readonly log?: Manifest['log'];
 }
 
-/** Puts a run in the place of others. What it relies on is durable before the manifest names it. */
+/** Replaces the input tables with one new run. The new table is durable before the manifest refers to it. */
 function* replace(host: Host, replacement: Replacement, settings: LsmSettings): EngineWork {
   const { inputs, rows, removed, from, into, older = 0, log } = replacement;
   const replaced = new Set(inputs.map(({ serial }) => serial));
   const others = host.state.levels.map((tables) => tables.filter(({ serial }) => !replaced.has(serial)));
   const isOldest =
     older === 0 && others.every((tables, level) => tables.length === 0 || (level <= from && inputs.length > 0));
-  // Where there is nothing older, tombstones have done their work.
+  // Tombstones can be dropped when no older table exists.
   const purges = isOldest || (settings.dropsTombstones === 'any-merge' && inputs.length > 0);
   const kept = purges ? rows.filter(([, cell]) => cell !== null) : rows;
   const hiding = purges ? [] : removed;

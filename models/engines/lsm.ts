@@ -1,11 +1,13 @@
 /**
- * A log-structured merge-tree (O'Neil et al., Acta Informatica 1996; Chang et al., "Bigtable", OSDI 2006): writes go to a log and a memory table, which is
- * flushed to a sorted table when it is full; sorted tables are merged in the background (compaction.ts).
+ * A log-structured merge-tree (O'Neil et al., Acta Informatica 1996; Chang et al., "Bigtable", OSDI 2006). Writes go to
+ * a WAL and a memtable. A full memtable is flushed to an SSTable, and SSTables are compacted in the background (see
+ * compaction.ts).
  *
- * The disk never relies on what is not durable: a table is named by the manifest when it is there, and what no manifest names is removed afterwards.
- * So a crash at any instant leaves tables and a log that together have all there was. Tables never change, so a snapshot keeps those it began with.
+ * The manifest only refers to a table once that table is durable, and a table is only deleted once no manifest refers
+ * to it. After a crash at any point, the tables and the WAL together therefore hold all durable data. Tables are
+ * immutable, so a snapshot keeps the tables that it started with.
  *
- * Left out: compression; ranges of keys in a level (a level is merged as a whole).
+ * Not modelled: compression, and key ranges within a level (a level is merged as a whole).
  */
 import {
   checkOptions,
@@ -36,43 +38,101 @@ import { agedRuns, crowded, expired, nextWindowMerge, windowNow } from './window
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface LsmOptions {
-  /** Which tables are merged. Default `levelled`. */
+  /**
+   * The compaction strategy.
+   * @defaultValue `'levelled'`
+   */
   readonly compaction?: Compaction;
   /**
-   * By which each level is larger than the one before, from 2 on. Default 10. In all but `levelled` also how many runs are merged, there 4.
+   * The size ratio between adjacent levels. At least 2. For strategies other than `levelled`, it is also the number of
+   * runs that are merged at a time.
+   * @defaultValue `10` for `levelled`, otherwise `4`.
    */
   readonly ratio?: number;
-  /** Of `universal`: which runs are merged. */
+  /**
+   * The options of `universal` compaction.
+   * @defaultValue RocksDB's defaults.
+   */
   readonly universal?: UniversalOptions;
-  /** Of `time-window`: how long a window is. Default 1 h. */
+  /**
+   * The length of a window in `time-window` compaction.
+   * @defaultValue `'1h'`
+   */
   readonly window?: Duration;
-  /** Of `time-window`: how many windows are kept, the present one included; older rows are dropped. Default: all. */
+  /**
+   * The number of windows that `time-window` compaction retains, including the current one. Older rows are deleted.
+   * @defaultValue No limit.
+   */
   readonly keepWindows?: number;
-  /** Of `fifo`: how many rows are kept on disk; the oldest tables beyond them are dropped. Default 1,000,000. */
+  /**
+   * The number of rows that `fifo` compaction retains on disk. Beyond that, the oldest tables are deleted.
+   * @defaultValue `1_000_000`
+   */
   readonly keepRows?: number;
-  /** Rows after which the memory table is flushed. Default 1,000. */
+  /**
+   * The number of rows at which the memtable is flushed.
+   * @defaultValue `1_000`
+   */
   readonly memoryRows?: number;
-  /** Tables in level 0 that are merged with level 1; 0: memory tables are merged with it as they are flushed. Of `universal`: runs from which on some are merged. Default 4. */
+  /**
+   * The number of level 0 tables that triggers a compaction into level 1. With 0, memtables are flushed directly into
+   * level 1. For `universal`, it is the number of runs at which compaction starts.
+   * @defaultValue `4`
+   */
   readonly gather?: number;
-  /** What a level may hold. `static`: `ratio` times the one before. `dynamic`: a share of what the last one has, which saves space. `levelled` only. Default `static`. */
+  /**
+   * The size limits of the levels in `levelled` compaction. `static`: each is `ratio` times the previous one.
+   * `dynamic`: each is a fraction of the last level's actual size, which saves space.
+   * @defaultValue `'static'`
+   */
   readonly targets?: 'static' | 'dynamic';
-  /** When merged tables are removed. `before-manifest` frees their space sooner, and a crash in between loses them. Default `after-manifest`. */
+  /**
+   * When compacted tables are deleted. `before-manifest` frees space sooner, but a crash before the manifest is written
+   * loses their data.
+   * @defaultValue `'after-manifest'`
+   */
   readonly dropsTables?: 'after-manifest' | 'before-manifest';
-  /** Which merges leave tombstones out. With `any-merge` a removed row comes back from an older table. Default `oldest-table`. */
+  /**
+   * The compactions that drop tombstones. With `any-merge`, a deleted row can reappear from an older table.
+   * @defaultValue `'oldest-table'`
+   */
   readonly dropsTombstones?: 'oldest-table' | 'any-merge';
-  /** Tables in level 0 from which on writes are slowed down; Infinity: never. Default 20. */
+  /**
+   * The number of level 0 tables at which writes are throttled, or Infinity for never.
+   * @defaultValue `20`
+   */
   readonly slowFrom?: number;
-  /** Tables in level 0 from which on writes wait; Infinity: never. Default 36. */
+  /**
+   * The number of level 0 tables at which writes stall, or Infinity for never.
+   * @defaultValue `36`
+   */
   readonly stopFrom?: number;
-  /** Bits of the Bloom filters for each key. Default 10. */
+  /**
+   * The number of Bloom filter bits per key.
+   * @defaultValue `10`
+   */
   readonly bitsPerKey?: number;
-  /** `even`: the same in all levels. `shared`: so that reads in vain are fewest (filter-bits.ts). Default `even`. */
+  /**
+   * The allocation of Bloom filter bits. `even` gives every table `bitsPerKey`. `shared` minimises false positives by
+   * giving small tables more bits per key and large ones fewer, within the same total. It rebuilds existing filters
+   * after each flush and compaction, which takes no simulated time.
+   * @defaultValue `'even'`
+   */
   readonly filters?: 'even' | 'shared';
-  /** Rows that are read from a table together. Default 64. */
+  /**
+   * The number of rows in a block, the unit in which tables are read.
+   * @defaultValue `64`
+   */
   readonly blockRows?: number;
-  /** Blocks that are kept in memory. Default 1,000. */
+  /**
+   * The size of the block cache, in blocks.
+   * @defaultValue `1_000`
+   */
   readonly cacheBlocks?: number;
-  /** What to do about a damaged log. Default `point-in-time`. */
+  /**
+   * The recovery mode for a damaged WAL.
+   * @defaultValue `'point-in-time'`
+   */
   readonly recovery?: LogRecovery;
 }
 
@@ -99,7 +159,12 @@ const LSM_OPTIONS: OptionFields<LsmOptions> = {
 
 type Host = EngineHost<LsmState>;
 
-/** The engine. Throws ConfigError naming the option. */
+/**
+ * Creates an LSM tree storage engine with a write-ahead log (WAL), a memtable, SSTables, Bloom filters and background
+ * compaction.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function lsm(options: LsmOptions = {}): StorageEngine<LsmState> {
   const settings = settingsFrom(options);
   return {
@@ -140,7 +205,7 @@ function settingsFrom(options: LsmOptions): LsmSettings {
   oneOf(compaction, ['levelled', 'tiered', 'lazy-levelled', 'universal', 'time-window', 'fifo'], 'lsm.compaction');
   oneOf(filters, ['even', 'shared'], 'lsm.filters');
   const { ratio = compaction === 'levelled' ? 10 : 4 } = options;
-  // Writers that stop with fewer tables than make a merge would wait for ever.
+  // If writes stalled at fewer tables than a compaction needs, they would wait forever.
   const merging =
     compaction === 'universal'
       ? Math.max(2, gather + 1)
@@ -214,7 +279,8 @@ function pressure(state: LsmState, settings: LsmSettings): 'none' | 'slow' | 'st
 function figures({ state }: Host): EngineFigures {
   const { put, written, gets } = state.work;
   const stored = state.levels.flat().reduce((sum, { keys }) => sum + keys.length, 0);
-  // What is in memory is in no table yet: counted among the rows that are there, it would make them seem to take less than their size.
+  // Exclude the memtables. Their rows are in no table yet, so counting them as live would push space amplification
+  // below 1.
   const live = rowsOf({ memory: new Map(), frozen: undefined, levels: state.levels }).length;
   return {
     writeAmplification: written / Math.max(1, put),

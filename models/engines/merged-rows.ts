@@ -1,17 +1,20 @@
-/** Sorted rows of several ages as one: the newest of each key counts. Everything stays sorted, so a merge takes one step a row. */
+/**
+ * Merges sorted runs so that the newest version of each key wins. The inputs are sorted, so the merge takes linear
+ * time.
+ */
 import type { Cell, StoredRow, Table } from './lsm-state.ts';
 import { isRemoved, joined, type RemovedRange } from './removed-ranges.ts';
 
 export interface MergedRows {
-  /** In the order of their keys. */
+  /** The rows, in key order. */
   readonly rows: readonly StoredRow[];
-  /** Ranges that hide what is in older tables still. */
+  /** The range tombstones, which still hide rows of older tables. */
   readonly removed: readonly RemovedRange[];
 }
 
 const NOTHING: MergedRows = { rows: [], removed: [] };
 
-/** What some tables have, newest first; `recent`: what a memory table has that is newer still. */
+/** Merges tables that are given newest first. `recent` holds the even newer contents of a memtable. */
 export const mergedRows = (tables: readonly Table[], recent = NOTHING): MergedRows =>
   tables.reduce<MergedRows>(
     (newer, table) => ({ rows: merged(newer, table), removed: joined(newer.removed, table.removed) }),

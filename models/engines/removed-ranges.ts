@@ -1,23 +1,23 @@
 /**
- * Ranges of keys that were removed as a whole: one record, however many rows there are (RocksDB's `DeleteRange`).
+ * Range tombstones: one record deletes a key range, however many rows it has (RocksDB's `DeleteRange`).
  *
- * A memory table forgets what it has of such a range, so in every table rows are newer than the ranges beside them. A range hides what older tables have, until it has
- * been merged with the oldest.
+ * The memtable drops its own rows in the range immediately, so the rows of a table are always newer than its range
+ * tombstones. A range tombstone hides rows of older tables until it has been merged with the oldest table.
  */
 import type { RowRange } from './engine.ts';
 
-/** From the first key to the one behind the last; null: there is no last. Plain data. */
+/** A deleted range from `from` (inclusive) to `before` (exclusive). Null means no upper bound. */
 export type RemovedRange = readonly [from: string, before: string | null];
 
 export const removedRange = ({ from = '', before }: RowRange): RemovedRange => [from, before ?? null];
 
 const has = ([from, before]: RemovedRange, key: string): boolean => key >= from && (before === null || key < before);
 
-/** Whether one of them has the key. */
+/** Returns whether any of the ranges contains the key. */
 export const isRemoved = (ranges: readonly RemovedRange[] | undefined, key: string): boolean =>
   ranges !== undefined && ranges.some((range) => has(range, key));
 
-/** The ranges with some more: one that lies in another says nothing new. */
+/** Adds ranges to a list, and drops any range that another one contains. */
 export function joined(
   ranges: readonly RemovedRange[],
   more: readonly RemovedRange[] | undefined = [],

@@ -1,9 +1,9 @@
-/** What a store answers whose engine keeps keys in order. */
+/** The range operations of a store whose engine keeps keys sorted. */
 import type { RowRange, ScanRange } from './engine.ts';
 
 export interface ScanProtocol {
-  /** The rows of a range, as they were at one instant. */
+  /** Returns a consistent snapshot of the rows in a range. */
   scan(range: ScanRange): { readonly rows: readonly (readonly [key: string, value: unknown])[] };
-  /** Removes all of a range at once. */
+  /** Deletes all rows in a range atomically. */
   removeRange(range: RowRange): void;
 }

@@ -1,6 +1,6 @@
-/** Where a key stands in a sorted list. */
+/** Binary search in a sorted list of keys. */
 
-/** How many of the keys are below `key`; `orEqual`: or equal to it. */
+/** Returns the number of keys that are less than `key`, or less than or equal to it if `orEqual` is true. */
 export function placeOf(keys: readonly string[], key: string, orEqual = false): number {
   let low = 0;
   let high = keys.length;

@@ -1,29 +1,35 @@
 /**
- * Which samples a time-series store takes. Chunks are made of samples in order, and a block is written once, so what comes late is refused unless a
- * window allows it. A series costs memory however few samples it has, so their number has a limit.
+ * Decides which samples a time-series store accepts. Chunks hold samples in time order and blocks are written once, so
+ * a late sample is rejected unless the out-of-order window allows it. Every series uses memory, however few samples it
+ * has, so cardinality is limited.
  */
 import type { SampleChange } from './time-series-key.ts';
 import { lookUpSample, type TimeSeriesSettings, type TimeSeriesState } from './time-series-state.ts';
 
-/** Why a sample is not taken. */
+/** The reason why a sample is rejected. */
 export interface SampleRefusal {
   readonly code: 'late-sample' | 'duplicate-sample' | 'too-many-series';
   readonly message: string;
 }
 
-/** `same`: it is there already, and nothing is to be done. */
+/** The decision on a sample. `same` means that an identical sample is already stored. */
 export type SampleVerdict = 'taken' | 'same' | SampleRefusal;
 
 type Limits = Pick<TimeSeriesSettings, 'interval' | 'outOfOrder' | 'duplicates' | 'mostSeries'>;
 
-/** Judges samples one after the other, each as if those before it had been taken. Changes nothing. */
+/**
+ * Validates a batch of samples in order, as if each accepted sample had already been written. It does not change the
+ * state.
+ */
 export class Admission {
-  /** Chunks that had to be read. */
+  /** The number of chunks that were read. */
   read = 0;
   private readonly state: TimeSeriesState;
   private readonly limits: Limits;
   private newest: number;
-  /** What those before it change: the newest time of each series, and samples by series and time. */
+  /**
+   * The effects of the earlier samples in the batch: the newest time of each series, and the values by series and time.
+   */
   private readonly last = new Map<string, number>();
   private readonly taken = new Map<string, Map<number, number | undefined>>();
   private series: number;
@@ -38,7 +44,7 @@ export class Admission {
   judge(change: SampleChange): SampleVerdict {
     const { series, time, value } = change;
     const last = this.last.get(series) ?? this.state.head.get(series)?.last;
-    // Blocks have nothing from the cut on.
+    // Blocks contain no samples at or after the cut.
     const isNext = time >= this.state.cut && (last === undefined || time > last);
     const present = isNext ? undefined : this.valueAt(series, time);
     if (Object.is(present, value)) return 'same';
@@ -55,17 +61,17 @@ export class Admission {
     const { outOfOrder, interval, duplicates, mostSeries } = this.limits;
     const name = JSON.stringify(series);
     if (present !== undefined && duplicates === 'refuse')
-      return { code: 'duplicate-sample', message: `${name} has another value at ${time}: ${present}` };
+      return { code: 'duplicate-sample', message: `${name} already has a different value at ${time}: ${present}` };
     const isInOrder = (last === undefined || time > last) && time >= this.newest - interval / 2;
     if (!isInOrder && time < this.newest - outOfOrder) {
       const ofSeries = last === undefined ? '' : `the newest sample of the series is at ${last}, `;
-      const message = `${name} at ${time} is late: ${ofSeries}that of all at ${this.newest}, and samples may be ${outOfOrder} ms late`;
+      const message = `${name} at ${time} is too late: ${ofSeries}the newest sample overall is at ${this.newest}, and the out-of-order window is ${outOfOrder} ms`;
       return { code: 'late-sample', message };
     }
     if (last === undefined && this.series >= mostSeries)
       return {
         code: 'too-many-series',
-        message: `${name} would be one more than the ${mostSeries} series that are allowed`,
+        message: `${name} would exceed the limit of ${mostSeries} series`,
       };
     return undefined;
   }

@@ -1,7 +1,8 @@
 /**
- * Which blocks of a time-series store there are. New ones cover one interval; they are merged into larger ones, so that a long query opens few files, and go
- * as a whole when all they have has expired. The ranges are those of Prometheus: each three times the one before, up to a tenth of the retention or 31 days,
- * and aligned, so that a span belongs to one block of each size.
+ * Block compaction and retention for a time-series store. A new block covers one interval. Blocks are merged into
+ * larger ones, so that a long query opens few files, and a block is deleted once all its samples have expired. The
+ * block ranges follow Prometheus: each is three times the previous one, up to a tenth of the retention or 31 days. They
+ * are aligned, so each interval belongs to one block of each size.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { encodeSamples, type Sample, type SampleChunk } from './time-series-chunk.ts';
@@ -10,18 +11,18 @@ import type { Block, TimeSeriesSettings } from './time-series-state.ts';
 const LONGEST = 31 * 24 * 3_600_000;
 
 export interface BlockRangeOptions {
-  /** What a new block covers, in milliseconds. */
+  /** The time range of a new block, in milliseconds. */
   readonly interval: number;
-  /** How long samples are kept, in milliseconds. */
+  /** The retention period of samples, in milliseconds. */
   readonly retention: number;
 }
 
 const BLOCK_RANGE_OPTIONS: OptionFields<BlockRangeOptions> = {
-  interval: 'a whole number of milliseconds',
-  retention: 'a whole number of milliseconds',
+  interval: 'an integer number of milliseconds',
+  retention: 'an integer number of milliseconds',
 };
 
-/** What blocks cover, in milliseconds: that of a new one first. */
+/** Returns the time ranges that the blocks of a time-series store can cover, in milliseconds, smallest first. */
 export function blockRanges(options: BlockRangeOptions): readonly number[] {
   checkOptions(options, BLOCK_RANGE_OPTIONS, 'blockRanges');
   const interval = wholeNumber(options.interval, 'blockRanges.interval', { most: 2 ** 31 });
@@ -32,7 +33,10 @@ export function blockRanges(options: BlockRangeOptions): readonly number[] {
   return ranges;
 }
 
-/** Blocks that become one; undefined: none are to be. The newest is left alone, and the span that it will belong to. */
+/**
+ * Returns the next blocks to merge, or undefined if none are due. It skips the newest block and the range that will
+ * contain it.
+ */
 export function nextBlockMerge(blocks: readonly Block[], ranges: readonly number[]): readonly Block[] | undefined {
   const newest = blocks.at(-1)?.from ?? 0;
   for (const range of ranges.slice(1)) {
@@ -46,7 +50,7 @@ export function nextBlockMerge(blocks: readonly Block[], ranges: readonly number
   return undefined;
 }
 
-/** Blocks that are to go: those of which all has expired, and the oldest of what is more than there is room for. */
+/** Returns the blocks to delete: those that have fully expired, and the oldest ones beyond the size limit. */
 export function expiredBlocks(
   blocks: readonly Block[],
   { retention, keepBytes }: Pick<TimeSeriesSettings, 'retention' | 'keepBytes'>,
@@ -63,21 +67,21 @@ export function expiredBlocks(
   return blocks.slice(0, kept);
 }
 
-/** A block with its size. */
+/** Adds the size in bytes to a block. */
 export function blockFrom(block: Omit<Block, 'file' | 'bytes'>): Omit<Block, 'file'> {
   let bytes = 0;
   for (const chunks of block.series.values()) for (const { bits } of chunks) bytes += Math.ceil(bits / 8);
   return { ...block, bytes };
 }
 
-/** How many samples a block has. */
+/** Counts the samples in a block. */
 export function samplesIn({ series }: Pick<Block, 'series'>): number {
   let count = 0;
   for (const chunks of series.values()) for (const { samples } of chunks) count += samples;
   return count;
 }
 
-/** Chunks of these samples, which are in order: one for each interval that has some. */
+/** Encodes time-ordered samples as one chunk per non-empty interval. */
 export function chunksOf(samples: readonly Sample[], interval: number): readonly SampleChunk[] {
   const byStart = new Map<number, Sample[]>();
   for (const sample of samples) {

@@ -1,9 +1,11 @@
 /**
- * How the samples of a series lie in a chunk, to the bit (Pelkonen et al., "Gorilla: A fast, scalable, in-memory time series database", VLDB 2015).
+ * The compressed encoding of a series' samples (Pelkonen et al., "Gorilla: A fast, scalable, in-memory time series
+ * database", VLDB 2015).
  *
- * Samples come at regular intervals, so most differences between differences of their times are 0, and take one bit. A value is xored with the one
- * before it: the same value takes one bit, and one that is near it leaves few bits between the zeros at both ends. What the paper leaves open:
- * differences are stored from the lowest of their class on, and more than 31 leading zeros count as 31, since they have five bits.
+ * Timestamps use delta-of-delta encoding: samples arrive at regular intervals, so most take one bit. Each value is
+ * XORed with the previous one: an equal value takes one bit, and a similar value takes only the bits between the
+ * leading and trailing zeros. The paper leaves two details open. Here a delta-of-delta is stored as an offset from the
+ * lowest value of its class, and the count of leading zeros is capped at 31 to fit its five bits.
  */
 import { ConfigError, wholeNumber } from '../../sim/index.ts';
 import {
@@ -18,27 +20,29 @@ import {
   type Wide,
 } from './time-series-bits.ts';
 
-/** A value at an instant, in whole units of the caller's. */
+/** A timestamp and a value. The timestamp is an integer in a unit that the caller chooses. */
 export type Sample = readonly [time: number, value: number];
 
-/** Encoded samples of one series. Plain data. */
+/** The encoded samples of one series, as plain data. */
 export interface SampleChunk {
-  /** Where it begins: its first 64 bits say so too. */
+  /** The start time of the chunk, which is also encoded in its first 64 bits. */
   readonly start: number;
-  /** How many there are. */
+  /** The number of samples. */
   readonly samples: number;
-  /** Size of the first difference: 14 in the paper, more for a chunk that is longer than 16,384 units. */
+  /**
+   * The width of the first delta, in bits. It is 14 as in the paper, or more if the chunk spans over 16,384 time units.
+   */
   readonly firstBits: number;
-  /** How many bits there are. */
+  /** The length of the encoding, in bits. */
   readonly bits: number;
-  /** 32 bits in each, the highest first. */
+  /** The encoding as 32-bit words, most significant bit first. */
   readonly words: readonly number[];
 }
 
-/** Units that the paper's 14 bits of the first difference can tell apart. */
+/** The time span that the paper's 14-bit first delta can represent. */
 const SPAN = 2 ** 14;
 
-/** Differences between differences: by how many bits they are announced, how many they have, and the lowest and the highest. */
+/** The size classes of a delta-of-delta, each with its prefix, its width in bits and its value range. */
 const CLASSES = [
   { prefix: 0b10, prefixBits: 2, bits: 7, least: -63, most: 64 },
   { prefix: 0b110, prefixBits: 3, bits: 9, least: -255, most: 256 },
@@ -46,15 +50,17 @@ const CLASSES = [
   { prefix: 0b1111, prefixBits: 4, bits: 32, least: -(2 ** 31) + 1, most: 2 ** 31 },
 ] as const;
 
-/** The bits between the zeros at both ends of a xor. */
+/** The meaningful bits of an XOR result, between its leading and trailing zeros. */
 interface Window {
   readonly leading: number;
   readonly length: number;
 }
 
 /**
- * Encodes samples in the order of their times. The first is less than `span` units behind `start`. Throws ConfigError for times that are
- * not whole or do not ascend, or are over 2^31 units apart.
+ * Compresses time-ordered samples with the Gorilla encoding. The first sample must be less than `span` time units after
+ * `start`.
+ *
+ * @throws ConfigError if the timestamps are not ascending integers, or two adjacent ones are more than 2^31 apart.
  */
 export function encodeSamples(start: number, samples: readonly Sample[], span = SPAN): SampleChunk {
   wholeNumber(start, 'encodeSamples.start', { least: 0, most: Number.MAX_SAFE_INTEGER });
@@ -89,7 +95,7 @@ function checkTime(
 ): void {
   const least = i === 0 ? before : before + 1;
   if (Number.isSafeInteger(time) && time >= least && time <= before + most) return;
-  throw new ConfigError(`encodeSamples.samples[${i}]`, time, `a whole time from ${least} to ${before + most}`);
+  throw new ConfigError(`encodeSamples.samples[${i}]`, time, `an integer timestamp from ${least} to ${before + most}`);
 }
 
 function putDifference(writer: BitWriter, difference: number): void {
@@ -101,7 +107,7 @@ function putDifference(writer: BitWriter, difference: number): void {
   writer.put(difference - found.least, found.bits);
 }
 
-/** The window that the next one may use again. */
+/** Writes an XOR result, and returns the window that the next value may reuse. */
 function putXor(writer: BitWriter, xor: Wide, window: Window | undefined): Window | undefined {
   if (xor[0] === 0 && xor[1] === 0) {
     writer.put(0, 1);
@@ -117,13 +123,13 @@ function putXor(writer: BitWriter, xor: Wide, window: Window | undefined): Windo
   const length = 64 - leading - trailing;
   writer.put(0b11, 2);
   writer.put(leading, 5);
-  // 64 does not fit into six bits, and 0 does not occur.
+  // Store 64 as 0: it does not fit into six bits, and a length of 0 never occurs.
   writer.put(length % 64, 6);
   writer.putWide(shiftedDown(xor, trailing), length);
   return { leading, length };
 }
 
-/** What was encoded. */
+/** Decodes a chunk that `encodeSamples` produced. */
 export function decodeSamples({ samples: count, firstBits, words }: SampleChunk): readonly Sample[] {
   const reader = new BitReader(words);
   const samples: Sample[] = [];

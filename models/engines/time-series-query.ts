@@ -1,8 +1,8 @@
-/** What is asked of a series: how much a counter has grown, and a long range as few figures. Functions over samples in the order of their times. */
+/** Queries on a time series: counter increase, rate and downsampling. All functions expect samples in time order. */
 import { checkOptions, numberWithin, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Sample } from './time-series-chunk.ts';
 
-/** After `from`, up to and including `to`: two that lie beside each other share no sample. */
+/** A time range from `from` (exclusive) to `to` (inclusive), so that adjacent windows share no sample. */
 export interface RateWindow {
   readonly from: number;
   readonly to: number;
@@ -11,9 +11,12 @@ export interface RateWindow {
 const RATE_WINDOW: OptionFields<RateWindow> = { from: 'a time in milliseconds', to: 'a time in milliseconds' };
 
 /**
- * How much a counter has grown within a window, as Prometheus' `increase`; undefined with fewer than two samples there. A value below the one before it is
- * that of a counter that began again at 0. The samples do not reach the ends of the window, so what they show is extended to an end that is about as far from
- * them as they are from each other, and else by half that distance; never to where the counter would have been below 0.
+ * Returns the increase of a counter within a window, like Prometheus' `increase`, or undefined if the window has fewer
+ * than two samples.
+ *
+ * A drop in value counts as a counter reset to 0. The result is extrapolated to each end of the window if that end is
+ * within about one sample interval, and otherwise by half an interval. It is never extrapolated to a point where the
+ * counter would be negative.
  */
 export function counterIncrease(samples: readonly Sample[], window: RateWindow): number | undefined {
   checkOptions(window, RATE_WINDOW, 'counterIncrease');
@@ -34,25 +37,25 @@ export function counterIncrease(samples: readonly Sample[], window: RateWindow):
   return (grown * (covered + Math.min(extended(first[0] - from), sinceZero) + extended(to - last[0]))) / covered;
 }
 
-/** The same for each second of the window. */
+/** Returns the per-second rate of a counter within a window, like Prometheus' `rate`. See `counterIncrease`. */
 export function counterRate(samples: readonly Sample[], window: RateWindow): number | undefined {
   const grown = counterIncrease(samples, window);
   return grown === undefined ? undefined : (grown * 1_000) / (window.to - window.from);
 }
 
-/** What is left of the samples of one step. */
+/** The aggregate of the samples in one downsampling step. */
 export interface SampleSummary {
-  /** Where the step begins. */
+  /** The start time of the step. */
   readonly from: number;
   readonly count: number;
   readonly sum: number;
   readonly min: number;
   readonly max: number;
-  /** The newest: for counters. */
+  /** The newest value in the step, which is useful for counters. */
   readonly last: number;
 }
 
-/** One summary for each step that has samples; steps begin at multiples of `step` milliseconds. */
+/** Downsamples a series to one summary per non-empty step. Steps start at multiples of `step` milliseconds. */
 export function downsampled(samples: readonly Sample[], step: number): readonly SampleSummary[] {
   wholeNumber(step, 'downsampled.step');
   const summaries: SampleSummary[] = [];

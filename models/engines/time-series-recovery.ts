@@ -1,4 +1,4 @@
-/** What a time-series store finds on its disk. */
+/** Crash recovery for the time-series engine. */
 import { isDamaged, readCurrent } from './current-record.ts';
 import type { EngineDisk, EngineHost, EngineWork } from './engine.ts';
 import { sampleChange } from './time-series-key.ts';
@@ -14,7 +14,7 @@ import {
 } from './time-series-state.ts';
 import { dropSegments, recoverLog, settleLog, type LoggedChange } from './write-ahead-log.ts';
 
-/** The state that the disk has. */
+/** Recovers the state from the manifest, the blocks and the WAL. */
 export function recovered(
   disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>,
   { recovery }: TimeSeriesSettings,
@@ -28,7 +28,7 @@ export function recovered(
     frozen: undefined,
     blocks: read.filter((block) => block !== undefined),
     cut: manifest.cut,
-    // At least: a newer one is in the log.
+    // This is a lower bound. Replaying the log finds any newer sample.
     newest: manifest.cut - 1,
     since: manifest.log,
     log: { ...found.end },
@@ -38,7 +38,7 @@ export function recovered(
     work: { put: 0, written: 0, gets: 0 },
   };
   for (const changes of found.records) for (const [key, value] of changes) applyChange(state, sampleChange(key, value));
-  // The log's beginning was durable before the manifest named it.
+  // The first log segment was durable before the manifest referred to it, so its absence means corruption.
   const isCut = found.kept === 0 && (manifest.serial > 0 || isDamaged(disk, MANIFEST)) && recovery !== 'skip-damaged';
   const refused =
     lost.length > 0
@@ -49,7 +49,7 @@ export function recovered(
   return refused === undefined ? state : { ...state, refused };
 }
 
-/** Removes what a crash has left of former work, and readies the log. */
+/** Removes files left over from work that a crash interrupted, and prepares the log for appends. */
 export function* settle(host: EngineHost<TimeSeriesState>): EngineWork {
   const { state, disk } = host;
   const { blocks, segment } = state.manifest.dropped;

@@ -1,13 +1,13 @@
-/** What a time-series store holds, in memory and on disk. Times are whole milliseconds. */
+/** The in-memory and on-disk state of the time-series engine. Times are integer milliseconds. */
 import type { EngineState } from './engine.ts';
 import { decodeSamples, type SampleChunk } from './time-series-chunk.ts';
 import type { SampleChange } from './time-series-key.ts';
 import type { LogEnd, LogRecovery, LogStart } from './write-ahead-log.ts';
 
-/** Options of `timeSeries`, complete. */
+/** The options of `timeSeries`, with defaults applied. */
 export interface TimeSeriesSettings {
   readonly interval: number;
-  /** What blocks cover: the interval, and those that they are merged into. */
+  /** The time ranges of blocks: the interval, followed by the larger ranges that compaction produces. */
   readonly ranges: readonly number[];
   readonly retention: number;
   readonly keepBytes: number;
@@ -17,70 +17,70 @@ export interface TimeSeriesSettings {
   readonly recovery: LogRecovery;
 }
 
-/** Samples of a series by their times; null: what a block has there is removed. */
+/** The samples of a series by timestamp. Null is a tombstone for a sample in a block. */
 export type Samples = Map<number, number | null>;
 
-/** A series in memory. */
+/** A series in the in-memory head. */
 export interface HeadSeries {
-  /** Time of its newest sample. */
+  /** The timestamp of the newest sample. */
   last: number;
   samples: Samples;
 }
 
-/** A span of time that is on disk, from `from` to before `before`. */
+/** The samples on disk for the time range from `from` (inclusive) to `before` (exclusive). */
 export interface Block {
-  /** Number of its file. */
+  /** The number of the block's file. */
   readonly file: number;
   readonly from: number;
   readonly before: number;
-  /** Size of its chunks. */
+  /** The total size of the chunks, in bytes. */
   readonly bytes: number;
-  /** Of each series the chunks, one an interval, in their order. */
+  /** The chunks of each series in time order, one per interval. */
   readonly series: ReadonlyMap<string, readonly SampleChunk[]>;
 }
 
-/** Plain data. */
+/** The state of a `timeSeries` engine, as plain data. */
 export interface TimeSeriesState extends EngineState {
-  /** What is in no block. */
+  /** The head: the samples that are not in a block yet. */
   head: Map<string, HeadSeries>;
-  /** The part of it that is being written to blocks. */
+  /** The samples that were cut from the head and are being written to blocks. */
   frozen: ReadonlyMap<string, HeadSeries> | undefined;
-  /** In the order of their times; none overlap. */
+  /** The blocks, in time order and without overlaps. */
   blocks: readonly Block[];
-  /** What is older was in the head when that was last cut, or has come late. */
+  /** The time at which the head was last cut. Older samples have left the head, unless they arrived late. */
   cut: number;
-  /** Time of the newest sample there has been; -1: none. */
+  /** The timestamp of the newest sample so far, or -1 if there is none. */
   newest: number;
-  /** Where the log of the head begins. */
+  /** The start of the head's records in the WAL. */
   since: LogStart;
-  /** The log's end, and how much of the segment counts that a crash has left. */
+  /** The end of the log. `kept` is the number of valid entries that recovery found in the last segment. */
   log: LogEnd;
   kept: number;
   manifest: BlockManifest;
-  /** Since the last start: samples put, samples written to blocks, samples looked up. */
+  /** Counts since the last start: samples appended, samples written to blocks, and lookups. */
   work: { put: number; written: number; gets: number };
 }
 
-/** Names all that counts on the disk. */
+/** The list of the live files on disk. */
 export interface BlockManifest {
   readonly serial: number;
-  /** Files of the blocks. */
+  /** The file numbers of the blocks. */
   readonly blocks: readonly number[];
-  /** What is in no block begins here. */
+  /** The start of the WAL records that are not in any block yet. */
   readonly log: LogStart;
-  /** The last number of a file. */
+  /** The highest file number used so far. */
   readonly file: number;
   readonly cut: number;
-  /** What the manifest before named, and this one does not: a crash may have left it on the disk. */
+  /** The files that the previous manifest listed and this one does not. A crash may have left them on disk. */
   readonly dropped: { readonly blocks: readonly number[]; readonly segment: number };
 }
 
-/** The manifest's name. */
+/** The base name of the manifest files. */
 export const MANIFEST = 'manifest';
 
 export const blockFile = (file: number): string => `block-${file}`;
 
-/** Of an empty disk. */
+/** The manifest of an empty disk. */
 export const FIRST_MANIFEST: BlockManifest = {
   serial: 0,
   blocks: [],
@@ -92,7 +92,7 @@ export const FIRST_MANIFEST: BlockManifest = {
 
 type Stored = Pick<TimeSeriesState, 'head' | 'frozen' | 'blocks'>;
 
-/** The sample's value; undefined: there is none. `read`: chunks that had to be read. */
+/** Returns the value of a sample (undefined if it does not exist), and the number of chunks that were read. */
 export function lookUpSample(
   { head, frozen, blocks }: Stored,
   series: string,
@@ -107,14 +107,14 @@ export function lookUpSample(
   return { value: decodeSamples(chunk).find(([at]) => at === time)?.[1], read: 1 };
 }
 
-/** Time of the newest of some samples. */
+/** Returns the newest timestamp among the samples. */
 export function newestOf(samples: ReadonlyMap<number, unknown>): number {
   let newest = -1;
   for (const time of samples.keys()) newest = Math.max(newest, time);
   return newest;
 }
 
-/** Makes a change that has been admitted, or that the log has. */
+/** Applies a change that was accepted or is replayed from the log. */
 export function applyChange(state: TimeSeriesState, { series, time, value }: SampleChange): void {
   const known = state.head.get(series);
   if (value !== undefined) {
@@ -135,13 +135,13 @@ export function applyChange(state: TimeSeriesState, { series, time, value }: Sam
   else known.last = newestOf(samples);
 }
 
-/** Times from `from` to before `before`. */
+/** A time range from `from` (inclusive) to `before` (exclusive). */
 export interface TimeRange {
   readonly from?: number;
   readonly before?: number;
 }
 
-/** Samples of a series in the order of their times. `read`: chunks that had to be read. */
+/** Returns the samples of a series in time order, and the number of chunks that were read. */
 export function samplesWithin(
   { head, frozen, blocks }: Stored,
   series: string,
@@ -166,6 +166,9 @@ export function samplesWithin(
   return { samples: samples.sort(([a], [b]) => a - b), read };
 }
 
-/** All series that there are or have been, in no order that means anything. */
+/**
+ * Returns the names of all series in the head and the blocks, including those whose samples were deleted, in no
+ * particular order.
+ */
 export const seriesIn = ({ head, frozen, blocks }: Stored): ReadonlySet<string> =>
   new Set([...blocks.flatMap(({ series }) => [...series.keys()]), ...(frozen?.keys() ?? []), ...head.keys()]);

@@ -1,10 +1,13 @@
 /**
- * A time-series store on one node: many sources append samples, each with its own clock's time, and others ask for ranges, growth of counters and summaries.
+ * A single-node time-series database. Sources append samples with timestamps from their own clocks, and clients query
+ * ranges, counter increases and summaries.
  *
- * Of what is appended together each sample is taken or refused by itself, and the answer names those refused. It promises what `engineStore` does: with
- * `fsync` `always` or `group` what an answer calls taken survives every crash. A sample can be sent again, and is there once.
+ * Each sample in a batch is accepted or rejected separately, and the response lists the rejected ones. The guarantees
+ * are those of `engineStore`: with `fsync` set to `always` or `group`, an accepted sample survives every crash. Appends
+ * are idempotent.
  *
- * One sample from the future would make all that come after it late, so what is further ahead of the store's own clock than `ahead` is refused.
+ * One sample from the future would make all later samples late, so the store rejects samples that are more than
+ * `maxAhead` ahead of its own clock.
  */
 import {
   checkOptions,
@@ -27,14 +30,14 @@ import { counterIncrease, downsampled, type RateWindow, type SampleSummary } fro
 import { readSamples, timeSeries, type TimeSeriesEngine } from './time-series.ts';
 import type { TimeRange, TimeSeriesState } from './time-series-state.ts';
 
-/** A sample as its source has it, with its time in milliseconds. */
+/** A sample as a source sends it. The time is in milliseconds. */
 export interface SourceSample {
   readonly series: string;
   readonly time: number;
   readonly value: number;
 }
 
-/** One that was not taken. */
+/** A sample that the store rejected, with the reason. */
 export interface RefusedAppend extends SourceSample {
   readonly code: SampleRefusal['code'] | 'future-sample';
   readonly message: string;
@@ -45,17 +48,20 @@ interface SeriesRange extends TimeRange {
 }
 
 export interface TimeSeriesProtocol {
-  /** All that are not refused are taken. */
+  /** Appends samples. Every sample that the response does not list was accepted. */
   append(payload: { readonly samples: readonly SourceSample[] }): { readonly refused: readonly RefusedAppend[] };
-  /** In the order of their times, from `from` to before `before`. */
+  /** Returns the samples from `from` (inclusive) to `before` (exclusive), in time order. */
   range(payload: SeriesRange): { readonly samples: readonly Sample[] };
-  /** The newest sample up to `at`, unless it is `lookback` milliseconds old (default 5 min, as in Prometheus): a series that has ended is not believed for ever. */
+  /**
+   * Returns the newest sample up to `at`, or null if it is at least `lookback` milliseconds old, so that a stale series
+   * stops reporting. `lookback` defaults to 5 minutes, as in Prometheus.
+   */
   latest(payload: { readonly series: string; readonly at: number; readonly lookback?: number }): {
     readonly sample: Sample | null;
   };
-  /** How much a counter has grown (`counterIncrease`); null: there are fewer than two samples. */
+  /** Returns the increase of a counter (see `counterIncrease`), or null if there are fewer than two samples. */
   increase(payload: { readonly series: string } & RateWindow): { readonly value: number | null };
-  /** As `range`, with one summary for each step of so many milliseconds. */
+  /** Returns the range downsampled to one summary per `step` milliseconds. */
   summaries(payload: SeriesRange & { readonly step: number }): { readonly summaries: readonly SampleSummary[] };
   health(payload: Record<never, never>): { readonly ok: true };
 }
@@ -66,13 +72,27 @@ type Committed = Pick<
 >;
 
 export interface TimeSeriesStoreOptions extends Committed {
-  /** Default `timeSeries()`. */
+  /**
+   * The storage engine.
+   * @defaultValue `timeSeries()`
+   */
   readonly engine?: TimeSeriesEngine;
-  /** How far a sample may be ahead of this node's clock. Default 10 min, as in Prometheus. */
+  /**
+   * The maximum time by which a sample may be ahead of this node's clock.
+   * @defaultValue `'10m'`, as in Prometheus.
+   */
   readonly ahead?: Duration;
-  /** The time that samples have when clocks read 0, in milliseconds: a clock may be set back behind the start of the run. Default 0. */
+  /**
+   * The timestamp that corresponds to clock time 0, in milliseconds. A positive epoch allows clocks to be set back
+   * before the start of the run.
+   * @defaultValue `0`
+   */
   readonly epoch?: number;
-  /** Whose clock gives a sample its time. With `store`, as in InfluxDB for points without one, a sample that is sent again is another sample. Default `source`. */
+  /**
+   * The clock that timestamps a sample. With `store`, as in InfluxDB for points without a timestamp, a retried sample
+   * is stored twice.
+   * @defaultValue `'source'`
+   */
   readonly stampedBy?: 'source' | 'store';
 }
 
@@ -94,7 +114,12 @@ const TIME_SERIES_STORE_OPTIONS: OptionFields<TimeSeriesStoreOptions> = {
 
 const LOOKBACK = 300_000;
 
-/** The actor. Counters: append, range, latest, increase, summaries, and samples refused by their codes; histogram `write stall`, µs. */
+/**
+ * Creates a single-node time-series database that ingests samples and answers range, rate and downsampling queries.
+ *
+ * Counters: `append`, `range`, `latest`, `increase`, `summaries`, and one for each rejection code. Histogram:
+ * `write stall`, in µs.
+ */
 export function timeSeriesStore(
   options: TimeSeriesStoreOptions = {},
 ): Actor<EngineStoreState<TimeSeriesState>, TimeSeriesProtocol> {
@@ -153,15 +178,18 @@ export function timeSeriesStore(
   });
 }
 
-/** Why no store would take a sample at such a time: what a wrong clock says is no mistake in a program. */
+/**
+ * Returns the rejection for a timestamp that is negative or in the future. It does not throw, because clock skew is not
+ * a programming error.
+ */
 function misplaced(
   { series, time }: SourceSample,
   latest: number,
 ): Pick<RefusedAppend, 'code' | 'message'> | undefined {
   const place = `${JSON.stringify(series)} at ${time}`;
   if (time < 0)
-    return { code: 'late-sample', message: `${place} is before time 0: with an epoch clocks can be set back` };
+    return { code: 'late-sample', message: `${place} is before time 0: set \`epoch\` to allow clocks to be set back` };
   if (!(time > latest)) return undefined;
-  const message = `${place} is from the future: this node takes samples up to ${Math.floor(latest)}`;
+  const message = `${place} is in the future: this node accepts samples up to ${Math.floor(latest)}`;
   return { code: 'future-sample', message };
 }

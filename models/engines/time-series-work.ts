@@ -1,4 +1,7 @@
-/** What a time-series store does in the background: it cuts off the old part of its head, merges blocks, and drops those that have expired. */
+/**
+ * The background work of the time-series engine: cutting old samples from the head, merging blocks and deleting expired
+ * blocks.
+ */
 import { writeCurrent } from './current-record.ts';
 import type { EngineHost, EngineWork } from './engine.ts';
 import { blockFrom, chunksOf, expiredBlocks, nextBlockMerge, samplesIn } from './time-series-blocks.ts';
@@ -19,15 +22,21 @@ import { appendToLog, beginSegment, dropSegments, type LoggedChange } from './wr
 
 type Host = EngineHost<TimeSeriesState>;
 
-/** The head keeps the last half of an interval, and the interval that it is part of. */
+/**
+ * Returns the time at which to cut the head. The head keeps the last half interval, extended back to an interval
+ * boundary.
+ */
 const cutFor = ({ newest }: TimeSeriesState, { interval }: TimeSeriesSettings): number =>
   Math.max(0, Math.floor((newest - interval / 2) / interval) * interval);
 
-/** Whether the head has an interval that is over. What comes late for one that was cut off before waits for the next cut. */
+/**
+ * Returns whether the head contains a finished interval. Late samples for an interval that was already cut wait for the
+ * next cut.
+ */
 export const isCutDue = (state: TimeSeriesState, settings: TimeSeriesSettings): boolean =>
   cutFor(state, settings) > state.cut;
 
-/** The next piece of work; undefined when none is due. */
+/** Returns the next background task, or undefined if none is due. */
 export function dueWork(host: Host, settings: TimeSeriesSettings): EngineWork | undefined {
   const { state } = host;
   if (state.frozen !== undefined || isCutDue(state, settings)) return cutHead(host, settings);
@@ -37,7 +46,7 @@ export function dueWork(host: Host, settings: TimeSeriesSettings): EngineWork | 
   return merged === undefined ? undefined : mergeBlocks(host, merged);
 }
 
-/** Writes what is older than the last interval and a half to blocks. */
+/** Moves the samples before the cut from the head to blocks. The head spans at most one and a half intervals. */
 function* cutHead(host: Host, settings: TimeSeriesSettings): EngineWork {
   if (host.state.frozen === undefined) {
     yield 'sync';
@@ -46,7 +55,7 @@ function* cutHead(host: Host, settings: TimeSeriesSettings): EngineWork {
       const recent = partOf(state.head, (time) => time >= cut);
       beginSegment(host.disk, state.log);
       const since = { segment: state.log.segment, after: state.log.last };
-      // With what stays in memory the new segment has all that the blocks will not have.
+      // Log the remaining head again, so that the new segment holds everything that the blocks do not.
       if (recent.size > 0) appendToLog(host.disk, state.log, logOf(recent));
       state.since = since;
       state.frozen = partOf(state.head, (time) => time < cut);
@@ -68,7 +77,7 @@ function* cutHead(host: Host, settings: TimeSeriesSettings): EngineWork {
   yield* replaceBlocks(host, { removed: [...removed], added, since: state.since });
 }
 
-/** The samples at some times. */
+/** Returns the samples whose timestamps match a predicate. */
 function partOf(head: ReadonlyMap<string, HeadSeries>, has: (time: number) => boolean): Map<string, HeadSeries> {
   const part = new Map<string, HeadSeries>();
   for (const [series, { samples }] of head) {
@@ -78,7 +87,7 @@ function partOf(head: ReadonlyMap<string, HeadSeries>, has: (time: number) => bo
   return part;
 }
 
-/** As changes that the log has. */
+/** Converts the head to WAL changes. */
 const logOf = (head: ReadonlyMap<string, HeadSeries>): readonly LoggedChange[] =>
   [...head].flatMap(([series, { samples }]) =>
     [...samples].map(([time, value]): LoggedChange => {
@@ -89,14 +98,14 @@ const logOf = (head: ReadonlyMap<string, HeadSeries>): readonly LoggedChange[] =
 
 type NewBlock = Omit<Block, 'file'>;
 
-/** What a block covers that is to be written; `base`: in the place of which. */
+/** The time range of a block to write. `base` is the existing block that it replaces. */
 interface Span {
   readonly from: number;
   readonly before: number;
   readonly base: Block | undefined;
 }
 
-/** Those that have frozen samples. */
+/** Returns the time ranges that contain frozen samples. */
 function spansOf({ frozen, blocks }: TimeSeriesState, interval: number): Iterable<Span> {
   const spans = new Map<number, Span>();
   for (const { samples } of frozen?.values() ?? [])
@@ -110,7 +119,7 @@ function spansOf({ frozen, blocks }: TimeSeriesState, interval: number): Iterabl
   return spans.values();
 }
 
-/** The block of a span, with the frozen samples in it. */
+/** Builds the block for a time range, including its frozen samples. */
 function cutBlock({ frozen, blocks }: TimeSeriesState, { from, before, base }: Span, interval: number): NewBlock {
   const series = new Map(base?.series);
   for (const [name, { samples }] of frozen ?? []) {
@@ -122,7 +131,7 @@ function cutBlock({ frozen, blocks }: TimeSeriesState, { from, before, base }: S
   return blockFrom({ from, before, series });
 }
 
-/** Makes one block of several that lie beside each other. */
+/** Merges adjacent blocks into one. */
 function* mergeBlocks(host: Host, blocks: readonly Block[]): EngineWork {
   const series = new Map<string, readonly SampleChunk[]>();
   for (const block of blocks)
@@ -136,15 +145,15 @@ function* mergeBlocks(host: Host, blocks: readonly Block[]): EngineWork {
 interface Replacement {
   readonly removed: readonly Block[];
   readonly added: readonly NewBlock[];
-  /** Where the log begins then, when the blocks have what was frozen. */
+  /** The new start of the WAL, if the added blocks contain the frozen samples. */
   readonly since?: BlockManifest['log'];
 }
 
-/** Puts blocks in the place of others. What it relies on is durable before the manifest names it. */
+/** Replaces blocks with others. The new blocks are durable before the manifest refers to them. */
 function* replaceBlocks(host: Host, { removed, added, since }: Replacement): EngineWork {
   const { disk, state } = host;
   const before = state.manifest;
-  // Where the disk was full the same names are written again.
+  // A retry after a full disk reuses the same file names.
   const written = added.map((block, i): Block => ({ ...block, file: before.file + 1 + i }));
   for (const block of written) disk.write(blockFile(block.file), block);
   if (written.length > 0 || since !== undefined) yield 'sync';

@@ -1,14 +1,17 @@
 /**
- * A time-series store (Prometheus' TSDB; Pelkonen et al., "Gorilla", VLDB 2015): a sorted map whose keys are a series and an instant, and whose values are
- * doubles. Samples go to a log and to a head in memory. What is older than an interval and a half is cut off, encoded in chunks, one for each series and
- * interval, and written to blocks, which are merged and go as a whole when all of them has expired. Expiry is by the times of samples: nobody's clock is asked.
+ * A time-series storage engine (Prometheus' TSDB; Pelkonen et al., "Gorilla", VLDB 2015). It is a sorted map from a
+ * series and a timestamp to a double. Samples go to a WAL and an in-memory head. When the head spans one and a half
+ * intervals, its oldest interval is encoded as one chunk per series and written to a block. Blocks are merged, and
+ * deleted once all their samples have expired. Retention uses sample timestamps, not a clock.
  *
- * A sample is taken once: again with the same value it changes nothing, so whoever has no answer may send it again. A late one is refused, unless
- * `outOfOrder` allows it; it then lies in the head until the next cut, and is merged into its block.
+ * Writing the same sample again changes nothing, so a client may safely retry. A late sample is rejected unless
+ * `outOfOrder` allows it. In that case it stays in the head until the next cut and is then merged into its block.
  *
- * The disk never relies on what is not durable (lsm.ts), so a crash at any instant leaves blocks and a log that together have all there was.
+ * As in lsm.ts, the manifest only refers to durable files. After a crash at any point, the blocks and the WAL together
+ * hold all durable data.
  *
- * Left out: an index of labels (a series is one text), marks of series that have ended, stored downsampling (time-series-query.ts does it for each query).
+ * Not modelled: a label index (a series is one string), staleness markers, and stored downsampling
+ * (time-series-query.ts downsamples per query).
  */
 import {
   checkOptions,
@@ -53,19 +56,45 @@ import { dueWork, isCutDue } from './time-series-work.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface TimeSeriesOptions {
-  /** What a chunk and a new block cover, whole milliseconds up to 2^31. Default 2 h. */
+  /**
+   * The time range of a chunk and of a new block, in whole milliseconds up to 2^31.
+   * @defaultValue `'2h'`
+   */
   readonly interval?: Duration;
-  /** How long samples are kept: a block goes when all of it is older than the newest block by that. Default 15 days. */
+  /**
+   * The retention period. A block is deleted when it ends at least this long before the end of the newest block.
+   * @defaultValue `'360h'` (15 days)
+   */
   readonly retention?: Duration;
-  /** Most bytes that the blocks may have; the oldest go. Default no limit. */
+  /**
+   * The maximum total size of the blocks, in bytes. Beyond that, the oldest blocks are deleted.
+   * @defaultValue No limit.
+   */
   readonly keepBytes?: number;
-  /** How much older than the newest sample of all series one may be that does not come in order, at most `retention`. Default 0. */
+  /**
+   * How far an out-of-order sample may lag behind the newest sample of all series. At most `retention`.
+   *
+   * A sample is out of order if it is older than the newest sample of its series, or more than half an interval older
+   * than the newest sample overall. One fast clock can therefore cause all other sources to be rejected, so this window
+   * should cover clock skew and message delay.
+   * @defaultValue `0`
+   */
   readonly outOfOrder?: Duration;
-  /** What becomes of another value for a sample that there is. Default `refuse`. */
+  /**
+   * The handling of a different value for an existing sample.
+   * @defaultValue `'refuse'`
+   */
   readonly duplicates?: 'refuse' | 'replace';
-  /** Series in memory from which on new ones are refused. One leaves it when its samples have all gone to blocks. Default 150,000. */
+  /**
+   * The maximum number of series in memory, which protects against a cardinality explosion. Beyond that, new series are
+   * rejected. A series stops counting once all its samples are in blocks.
+   * @defaultValue `150_000`
+   */
   readonly mostSeries?: number;
-  /** What to do about a damaged log. Default `point-in-time`. */
+  /**
+   * The recovery mode for a damaged WAL.
+   * @defaultValue `'point-in-time'`
+   */
   readonly recovery?: LogRecovery;
 }
 
@@ -82,11 +111,16 @@ const TIME_SERIES_OPTIONS: OptionFields<TimeSeriesOptions> = {
 type Host = EngineHost<TimeSeriesState>;
 
 export interface TimeSeriesEngine extends StorageEngine<TimeSeriesState> {
-  /** What `write` would say to each change if those before it had been made that it does not refuse. */
+  /** Validates changes without applying them. Each verdict assumes that the earlier accepted changes were applied. */
   judged(host: Host, changes: readonly EngineChange[]): readonly SampleVerdict[];
 }
 
-/** The engine: keys are those of `sampleKey`, values numbers. Throws ConfigError naming the option. */
+/**
+ * Creates a time-series storage engine after Prometheus' TSDB, with a WAL, compressed blocks and retention. Its keys
+ * come from `sampleKey`, and its values are numbers.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function timeSeries(options: TimeSeriesOptions = {}): TimeSeriesEngine {
   const settings = settingsFrom(options);
   const engine: TimeSeriesEngine = {
@@ -143,7 +177,7 @@ function judged(host: Host, changes: readonly EngineChange[], settings: TimeSeri
   return verdicts;
 }
 
-/** Samples of a series in the order of their times. */
+/** Returns the samples of a series in time order, and counts the read. */
 export function readSamples(host: Host, series: string, range?: TimeRange): readonly Sample[] {
   const { samples, read } = samplesWithin(host.state, series, range);
   host.update((state) => {
@@ -170,7 +204,7 @@ function settingsFrom(options: TimeSeriesOptions): TimeSeriesSettings {
   };
 }
 
-/** Samples have their times in milliseconds. */
+/** Parses a duration as integer milliseconds, the unit of sample timestamps. */
 function milliseconds(
   value: Duration,
   field: string,
@@ -184,7 +218,7 @@ function milliseconds(
 
 type Stored = Parameters<typeof seriesIn>[0];
 
-/** All samples that there are, or those in a range, by their keys. */
+/** Returns the samples of a time-series engine as rows in key order, optionally limited to a range. */
 export function sampleRows(state: Stored, range: ScanRange = {}): readonly EngineRow[] {
   const { from, before } = range;
   const rows: EngineRow[] = [];

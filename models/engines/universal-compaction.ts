@@ -1,17 +1,27 @@
 /**
- * RocksDB's universal compaction: all runs lie side by side, newest first, and neighbours are merged. Nothing is merged while there are fewer than
- * `gather` runs. Then the first of three rules that applies says which.
+ * RocksDB's universal compaction. All sorted runs form one list, newest first, and only adjacent runs are merged.
+ * Compaction starts at `compactionTrigger` runs. The first of three rules that applies picks the inputs: size
+ * amplification, size ratio, then run count.
  */
 import { checkOptions, numberWithin, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Merge } from './compaction.ts';
 
-/** Names and defaults are RocksDB's. */
+/** The options of universal compaction. The names and defaults are RocksDB's. */
 export interface UniversalOptions {
-  /** A run joins newer ones when it is at most so many per cent larger than they are together. Default 1. */
+  /**
+   * A run is merged with the newer runs if it is at most this many per cent larger than their total.
+   * @defaultValue `1`
+   */
   readonly sizeRatio?: number;
-  /** Fewer runs are not merged for being alike, from 2 on. Default 2. */
+  /**
+   * The minimum number of runs that the size ratio rule merges. At least 2.
+   * @defaultValue `2`
+   */
   readonly minMergeWidth?: number;
-  /** All runs are merged when the newer ones have so many per cent of the oldest one's rows. Default 200. */
+  /**
+   * All runs are merged when the total size of the newer runs reaches this percentage of the oldest run.
+   * @defaultValue `200`
+   */
   readonly maxSizeAmplificationPercent?: number;
 }
 
@@ -21,7 +31,10 @@ const OPTIONS: OptionFields<UniversalOptions> = {
   maxSizeAmplificationPercent: true,
 };
 
-/** Throws ConfigError naming the option. */
+/**
+ * Applies the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function universalSettings(options: UniversalOptions = {}): Required<UniversalOptions> {
   checkOptions(options, OPTIONS, 'lsm.universal');
   const { sizeRatio = 1, minMergeWidth = 2, maxSizeAmplificationPercent: percent = 200 } = options;
@@ -32,7 +45,7 @@ export function universalSettings(options: UniversalOptions = {}): Required<Univ
   };
 }
 
-/** The next merge, given the rows of each run, newest first; undefined: none is due. */
+/** Returns the next compaction, or undefined if none is due. `sizes` lists the row count of each run, newest first. */
 export function nextUniversalMerge(
   sizes: readonly number[],
   gather: number,
@@ -55,7 +68,7 @@ export function nextUniversalMerge(
   return surplus > 0 ? merge(0, surplus + 1) : undefined;
 }
 
-/** How many runs, from the first on, are each hardly larger than all before it. */
+/** Counts the leading runs that are each at most `sizeRatio` per cent larger than the total of the runs before them. */
 function alikeRuns(sizes: readonly number[], sizeRatio: number): number {
   let together = 0;
   for (const [at, rows] of sizes.entries()) {

@@ -1,12 +1,12 @@
 /**
- * Tables that are kept by their age, all in level 0, for data that is written once and grows old together, such as measurements.
+ * Age-based compaction for data that is written once and expires together, such as metrics. All tables stay in level 0.
  *
- * - `time-window` (Cassandra's TimeWindowCompactionStrategy): tables of one stretch of time are merged, those of several never. While a window lasts, tables
- *   of about one size are; when it is over, all that it has.
- * - `fifo` (RocksDB): nothing is merged.
+ * - `time-window` (Cassandra's TimeWindowCompactionStrategy) only merges tables of the same time window. In the current
+ *   window it merges tables of similar size, and in a finished window it merges all tables.
+ * - `fifo` (RocksDB) never merges.
  *
- * Either drops its oldest tables whole once there is too much: what was not written again since is gone. A table belongs to the window in which it was flushed;
- * a clock that goes back begins no older one.
+ * Both delete their oldest tables when a limit is exceeded, including any rows that were not rewritten since. A table
+ * belongs to the window in which it was flushed. A clock that jumps backwards does not reopen an older window.
  */
 import type { Micros } from '../../sim/index.ts';
 import { runToMerge } from '../storage/sorted-table.ts';
@@ -16,26 +16,26 @@ import type { LsmState, Manifest, Table } from './lsm-state.ts';
 
 export interface WindowSettings {
   readonly window: Micros;
-  /** Windows that are kept, the present one included. */
+  /** The number of windows to retain, including the current one. */
   readonly keepWindows: number;
-  /** Rows that `fifo` keeps. */
+  /** The number of rows that `fifo` retains. */
   readonly keepRows: number;
 }
 
-/** A table of level 0. */
+/** The size and time window of a level 0 table. */
 export interface AgedRun {
   readonly rows: number;
   readonly window: number;
 }
 
-/** The window that a table belongs to which is flushed now. */
+/** Returns the window of a table that is flushed now. */
 export const windowNow = (
   now: Micros,
   { windows = [] }: Pick<Manifest, 'windows'>,
   { window }: Pick<WindowSettings, 'window'>,
 ): number => windows.reduce((latest, [, one]) => Math.max(latest, one), Math.floor(now / window));
 
-/** What the manifest says of windows once some tables have been replaced. */
+/** Returns the manifest's `windows` field after some tables are replaced. */
 export function windowsAfter(
   { now, state: { manifest } }: Pick<EngineHost<LsmState>, 'now' | 'state'>,
   replaced: ReadonlySet<number>,
@@ -54,13 +54,13 @@ export function windowsAfter(
   };
 }
 
-/** The tables of level 0 with their windows. */
+/** Returns the level 0 tables with their windows. */
 export function agedRuns({ levels, manifest: { windows = [] } }: LsmState): readonly AgedRun[] {
   const windowOf = new Map(windows);
   return (levels[0] ?? []).map(({ serial, keys }) => ({ rows: keys.length, window: windowOf.get(serial) ?? 0 }));
 }
 
-/** The next merge inside a window; `runs`: newest first. */
+/** Returns the next compaction within one window. `runs` is ordered newest first. */
 export function nextWindowMerge(runs: readonly AgedRun[], present: number, ratio: number): Merge | undefined {
   const merge = (from: number, to: number): Merge => ({ from: 0, runs: to - from, older: runs.length - to, into: 0 });
   const isPast = runs.findIndex(({ window }, i) => window < present && runs[i + 1]?.window === window);
@@ -76,7 +76,7 @@ export function nextWindowMerge(runs: readonly AgedRun[], present: number, ratio
   return alike === undefined ? undefined : merge(alike.from, alike.to);
 }
 
-/** How many of the oldest tables have no place any more. */
+/** Returns how many of the oldest tables exceed the retention limit. */
 export function expired(
   runs: readonly AgedRun[],
   present: number,
@@ -85,10 +85,10 @@ export function expired(
   if (compaction === 'time-window') return runs.filter(({ window }) => window <= present - keepWindows).length;
   let rows = 0;
   const kept = runs.findIndex((run) => (rows += run.rows) > keepRows);
-  // The newest stays, however large.
+  // The newest table is always kept, whatever its size.
   return kept < 0 ? 0 : runs.length - Math.max(1, kept);
 }
 
-/** Tables that wait to be merged: more than one of a window. */
+/** Counts the tables that await compaction: all but one in each window. */
 export const crowded = (runs: readonly AgedRun[]): number =>
   runs.length - new Set(runs.map(({ window }) => window)).size;

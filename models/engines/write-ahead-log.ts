@@ -1,41 +1,43 @@
 /**
- * A write-ahead log on a simulated disk: numbered records in segments, each with the checksum that the disk gives it.
+ * A write-ahead log (WAL) on a simulated disk. It stores numbered records in segments, and the disk checksums each
+ * record.
  *
- * A crash keeps any part of what was not synced, so a record may be there while one before it is not. Recovery therefore goes by the numbers:
- * it ends where one is missing. Segments say after which record they begin. A new one is begun only when all before it is durable: so there is never
- * a segment behind a missing one. What recovery leaves out is cut off, durably, before anything is appended: else it would come back behind new records.
+ * A crash can preserve any subset of the unsynced records, so recovery follows the record numbers and stops at the
+ * first gap. Each segment's header names the preceding record. A new segment only starts once all earlier ones are
+ * durable, so a segment never follows a missing one. Records that recovery discards are durably truncated before the
+ * next append; otherwise they could reappear after the new records.
  *
- * The recovery modes are RocksDB's. A disk does not say what lies behind a damaged record of its file, so damage in the last segment counts as its
- * tail, and `skip-damaged` goes on with the next segment.
+ * The recovery modes are RocksDB's. The disk cannot read past a damaged record within a file, so any damage in the last
+ * segment counts as tail damage, and `skip-damaged` resumes at the next segment.
  */
 import { oneOf } from '../../sim/index.ts';
 import { LogFile } from '../storage/log-file.ts';
 import type { EngineChange, EngineDisk, EngineWork } from './engine.ts';
 
-/** What to do about a log with damaged or missing records. */
+/** The recovery mode for a WAL with damaged or missing records. The modes are RocksDB's. */
 export type LogRecovery =
-  /** Takes what lies before the first of them. */
+  /** Keeps the records before the first damage, even if that loses acknowledged writes after it. */
   | 'point-in-time'
-  /** The same when they are at the end; else refuses. */
+  /** Acts like `point-in-time` if the damage is in the last segment, and otherwise fails to start. */
   | 'tolerate-tail'
-  /** Refuses. */
+  /** Fails to start on any damage, even a torn last write. */
   | 'absolute'
-  /** Takes all that can be read: not a prefix. */
+  /** Keeps every readable record. The result may not be a prefix of the writes. */
   | 'skip-damaged';
 
-/** Where a log goes on. Plain data. */
+/** The position at which the next record is appended. */
 export interface LogEnd {
-  /** Number of the segment that is written. */
+  /** The number of the current segment. */
   segment: number;
-  /** Number of the last record. */
+  /** The number of the last record. */
   last: number;
 }
 
-/** Where a log begins: what comes before it is in tables or pages. */
+/** The start of the live part of a log. Earlier records are already in tables or pages. */
 export interface LogStart {
   /** The first segment that is needed. */
   readonly segment: number;
-  /** Number of the record before it. */
+  /** The number of the last record before that segment. */
   readonly after: number;
 }
 
@@ -48,55 +50,61 @@ interface Numbered<R> {
   readonly r: R;
 }
 
-/** Changes as a record has them: a key alone is removed. */
+/** A change in a log record. A key without a value is a deletion. */
 export type LoggedChange = readonly [key: string, value?: unknown];
 
-/** What to append for changes that are made together. */
+/** Converts an atomic batch of changes to a log record. */
 export const logged = (changes: readonly EngineChange[]): readonly LoggedChange[] =>
   changes.map(([key, value]) => (value === undefined ? [key] : [key, value]));
 
-/** What recovery has found. */
+/** The result of log recovery. */
 export interface LogFound<R> {
-  /** In their order. */
+  /** The recovered records, in order. */
   readonly records: readonly R[];
-  /** The last record's place; its segment is closed. */
+  /** The position of the last recovered record. Its segment receives no more appends. */
   readonly end: Readonly<LogEnd>;
-  /** How many entries of that segment count, its head included. */
+  /** The number of valid entries in that segment, including its header. */
   readonly kept: number;
-  /** Segments with damaged or missing records. */
+  /** The number of segments with damaged or missing records. */
   readonly damaged: number;
-  /** Why the mode does not accept the log. */
+  /** The reason why the recovery mode rejects the log, if it does. */
   readonly refused?: string;
 }
 
-/** The file of a segment. */
+/** Returns the file name of a segment. */
 const segmentName = (segment: number): string => `wal-${segment}`;
 
-/** Numbers run on from one segment to the next, so `recoverLog` looks for gaps itself. */
+/** Record numbers continue across segments, so `recoverLog` detects gaps itself. */
 const segmentFile = <R>(segment: number): LogFile<Header | Numbered<R>> => new LogFile(segmentName(segment));
 
-/** The modes, for checks of options. */
+/** Validates a `recovery` option. */
 export const checkRecovery = (mode: LogRecovery, field: string): LogRecovery =>
   oneOf(mode, ['point-in-time', 'tolerate-tail', 'absolute', 'skip-damaged'], field);
 
-/** Numbers the record. Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Appends a record with the next number. It is durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function appendToLog(disk: Pick<EngineDisk, 'append'>, end: LogEnd, record: unknown): void {
   segmentFile(end.segment).append(disk, { n: end.last + 1, r: record } satisfies Numbered<unknown>);
   end.last++;
 }
 
-/** Begins the next segment. All that was appended must be durable. Throws CallError when the disk is full. */
+/**
+ * Starts the next segment. All earlier records must be durable.
+ * @throws CallError if the disk is full.
+ */
 export function beginSegment(disk: Pick<EngineDisk, 'append'>, end: LogEnd): void {
   segmentFile(end.segment + 1).append(disk, { after: end.last } satisfies Header);
   end.segment++;
 }
 
-/** Removes segments that are not needed any more. */
+/** Deletes segments that are no longer needed. */
 export function dropSegments(disk: Pick<EngineDisk, 'remove'>, from: number, before: number): void {
   for (let segment = from; segment < before; segment++) disk.remove(segmentName(segment));
 }
 
-/** Reads the log from `start` on. */
+/** Reads the log from `start`, and handles damage according to `mode`. */
 export function recoverLog<R>(
   disk: Pick<EngineDisk, 'log' | 'damage'>,
   start: LogStart,
@@ -148,13 +156,13 @@ function refusing<R>(found: LogFound<R>, disk: Pick<EngineDisk, 'log'>, mode: Lo
   return goesOn ? { ...found, refused: `the log is damaged, and not at its end: ${place}` } : found;
 }
 
-/** Cuts off what recovery has left out, durably, and begins a new segment. */
+/** Durably truncates the records that recovery discarded, and starts a new segment. */
 export function* settleLog(
   disk: EngineDisk,
   { end, kept }: Pick<LogFound<unknown>, 'end' | 'kept'>,
   begun: (end: LogEnd) => void,
 ): EngineWork {
-  // A segment of which nothing counts is begun anew.
+  // A segment without valid entries is recreated.
   const now = kept === 0 ? { ...end, segment: end.segment - 1 } : { ...end };
   if (kept > 0) segmentFile(end.segment).cut(disk, kept);
   const unreadable = damagedFiles(disk);

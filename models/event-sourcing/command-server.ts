@@ -1,12 +1,14 @@
 /**
- * Decides by what has happened: reads a stream, asks `decide` what a command comes to, and appends that behind the version that was read.
+ * The command side of CQRS. It reads a stream, calls `decide` to turn a command into events, and appends them at the
+ * version that it read.
  *
- * When somebody else has appended in between, the decision is out of date, and it is made again with what is there now. With `conflicts: 'append-again'`
- * the old one is appended behind the new version: so the last seat is sold twice.
+ * If another writer appended in the meantime, the decision is stale, and the server decides again on the new state
+ * (optimistic concurrency control). With `conflicts: 'append-again'` it appends the stale decision instead, which can
+ * sell the last seat twice.
  *
- * A command has its events once, however often it is sent: they are named after its operation. What streams come to is remembered, and written to the
- * server's own disk every `snapshotEvery` events, so that a long stream is not read from its beginning after a crash. A snapshot that the disk refuses or
- * damages costs only reading.
+ * Commands are idempotent, because event ids derive from the command's idempotency key. The server caches the state of
+ * each stream, and writes a snapshot to its own disk every `snapshotEvery` events so that it need not replay a long
+ * stream after a crash. A lost or damaged snapshot only costs extra reads.
  */
 import {
   CallError,
@@ -39,41 +41,75 @@ import type { KeyStoreProtocol } from './key-store.ts';
 import { seal } from './sealed.ts';
 import type { Appended, EventStoreProtocol, NewEvent, StoredEvent } from './stored-event.ts';
 
-/** What happens by a command. */
+/** An event that a command produces. */
 export interface DecidedEvent extends Omit<NewEvent, 'id' | 'personal'> {
-  /** Sealed with the person's key before it is stored; plain JSON. Needs `keys`. */
+  /**
+   * Personal data as plain JSON. It is encrypted with the person's key before it is stored, which requires the `keys`
+   * option.
+   */
   readonly personal?: { readonly person: string; readonly value: unknown };
 }
 
 export interface CommandServerOptions<V, C> extends Fold<V> {
   readonly store: NodeRef<EventStoreProtocol>;
-  /** What happens by a command, given what its stream comes to; nothing when the list is empty. Throws `reject(…)` to refuse it. */
+  /**
+   * Returns the events that a command produces, given the current state of its stream. The list may be empty. Throw
+   * `reject(…)` to reject the command.
+   */
   readonly decide: (value: V, command: C) => readonly DecidedEvent[];
-  /** Seals what events tell of persons. */
+  /**
+   * The `keyStore` that provides the keys to encrypt personal data.
+   * @defaultValue None, so events cannot contain personal data.
+   */
   readonly keys?: NodeRef<KeyStoreProtocol>;
-  /** What another part commands by `ask`; the stream is its key. Default: it is refused. */
+  /**
+   * Converts a generic `ask` request to a command. The request's key selects the stream.
+   * @defaultValue `ask` requests are rejected.
+   */
   readonly commandOf?: (asked: ComponentRequest) => C;
-  /** What becomes of a decision when somebody else has appended meanwhile. Default `decide-again`. */
+  /**
+   * The reaction to a version conflict: decide again on the new state, or append the stale events anyway.
+   * @defaultValue `'decide-again'`
+   */
   readonly conflicts?: 'decide-again' | 'append-again';
-  /** What a command is that comes again under its name. Default `known`: it has had its events. */
+  /**
+   * The handling of a command whose idempotency key was seen before. `known` returns the earlier result, and `new`
+   * executes the command again.
+   * @defaultValue `'known'`
+   */
   readonly repeats?: 'known' | 'new';
-  /** Most appends of one command, at least 1. Default 10. */
+  /**
+   * The maximum number of append attempts per command. At least 1.
+   * @defaultValue `10`
+   */
   readonly attempts?: number;
-  /** Events of a stream from one snapshot to the next, at least 1. Default 100. */
+  /**
+   * The number of events in a stream between snapshots. At least 1.
+   * @defaultValue `100`
+   */
   readonly snapshotEvery?: number;
-  /** What a decision takes of the CPU. Default 1 ms. */
+  /**
+   * The CPU time of one decision.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Distribution;
-  /** Of a request to the store, above 0. Default 200 ms. */
+  /**
+   * The timeout for a request to the store. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
-  /** Default `server`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'server'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<CommandServerOptions<unknown, unknown>> = {
-  store: 'the node of an event store',
-  initial: 'a function that makes the value of a stream without events',
-  apply: 'a function that changes a value by an event',
-  decide: 'a function from a value and a command to events',
+  store: 'an eventStore node',
+  initial: 'a function that returns the state of an empty stream',
+  apply: 'a function that applies an event to the state',
+  decide: 'a function that returns the events for a state and a command',
   keys: true,
   commandOf: true,
   conflicts: true,
@@ -86,19 +122,22 @@ const OPTIONS: OptionFields<CommandServerOptions<unknown, unknown>> = {
 };
 
 export interface CommandProtocol<C> extends ComponentProtocol {
-  /** `operation` names the command for ever: all attempts have the same. Answers with its last event, by whose position it can be found in a view. */
+  /**
+   * Executes a command. `operation` is the idempotency key, which every retry must reuse. Returns the version and
+   * position of the last event, which a client can wait for in a projection.
+   */
   command(payload: { readonly stream: string; readonly operation: string; readonly command: C }): Done;
 }
 
 type Done = Pick<Appended, 'version' | 'position'>;
 
-/** What a stream comes to, as far as it was read. */
+/** The cached state of a stream, up to the last event read. */
 interface Known<V> {
   value: V;
-  /** -1 without an event. */
+  /** The version of the last event, or -1 for an empty stream. */
   version: number;
   position: number;
-  /** By operation, its last event. */
+  /** The last event of each executed command, by idempotency key. */
   done: Map<string, Done>;
   /** The version of the last snapshot. */
   kept: number;
@@ -110,7 +149,14 @@ export interface CommandServerState<V> {
 
 type ServerContext<V> = Context<CommandServerState<V>>;
 
-/** Counters: done, conflicts, failures of snapshots, and events that were `read`. Throws ConfigError. */
+/**
+ * Creates a CQRS command handler that validates commands against an event-sourced stream and appends events with
+ * optimistic concurrency control.
+ *
+ * Counters: `done`, `conflicts`, `failures` (of snapshots) and `read` (events).
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function commandServer<V, C>(
   options: CommandServerOptions<V, C>,
 ): Actor<CommandServerState<V>, CommandProtocol<C>> {
@@ -124,7 +170,7 @@ export function commandServer<V, C>(
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a command server. It holds only options, no state. */
 class CommandDesk<V, C> {
   private readonly options: CommandServerOptions<V, C>;
   private readonly decidesAgain: boolean;
@@ -150,7 +196,10 @@ class CommandDesk<V, C> {
     const { commandOf } = this.options;
     const { op, operation, key = operation } = asked;
     if (commandOf === undefined || op === 'read' || operation === undefined || key === undefined)
-      throw reject('no-command', `${ctx.self.id} takes commands with an operation; views answer questions`);
+      throw reject(
+        'no-command',
+        `${ctx.self.id} only accepts commands with an idempotency key: send reads to a projection`,
+      );
     yield* this.command({ stream: key, operation, command: commandOf(asked) }, ctx);
     return { by: ctx.self.id };
   }
@@ -169,10 +218,10 @@ class CommandDesk<V, C> {
       const appended = yield* this.append(stream, version, events, ctx);
       if (appended !== undefined) return appended;
     }
-    throw reject('conflict', `${stream}: others were faster ${this.attempts} times`);
+    throw reject('conflict', `${stream}: version conflict in all ${this.attempts} attempts`);
   }
 
-  /** Named after their operation, and sealed where they tell of persons. */
+  /** Gives each event an id based on the idempotency key, and encrypts personal data. */
   private *named(decided: readonly DecidedEvent[], operation: string, ctx: ServerContext<V>): Flow<NewEvent[]> {
     const { keys } = this.options;
     const events: NewEvent[] = [];
@@ -183,21 +232,21 @@ class CommandDesk<V, C> {
         continue;
       }
       if (keys === undefined)
-        throw new ConfigError('commandServer.keys', keys, 'the node of a key store, since its events tell of persons');
+        throw new ConfigError('commandServer.keys', keys, 'a keyStore node, because an event contains personal data');
       const { person, value } = personal;
       try {
         const { key } = yield* ctx.call(keys, 'keyFor', { person }, { deadline: this.deadline });
         events.push({ ...event, id, personal: { person, sealed: seal(value, key, id) } });
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
-        // Nothing is stored yet, whatever became of the key.
+        // The failure is definite: no event is stored yet, whether or not the key was created.
         throw reject(error.code === 'forgotten' ? 'forgotten' : 'no-key', error.message);
       }
     }
     return events;
   }
 
-  /** Undefined: somebody else has appended since `version`. */
+  /** Appends the events. Returns undefined if another writer has appended since `version`. */
   private *append(
     stream: string,
     version: number,
@@ -218,7 +267,7 @@ class CommandDesk<V, C> {
     }
   }
 
-  /** Learns what has happened in a stream since it was read last. */
+  /** Brings the cached state of a stream up to date. */
   private *readOn(stream: string, ctx: ServerContext<V>): Flow {
     const known = ctx.state.streams.get(stream) ?? ctx.disk.read<Known<V>>(stream) ?? this.unread();
     if (!ctx.state.streams.has(stream)) ctx.update(({ streams }) => void streams.set(stream, known));
@@ -255,7 +304,7 @@ class CommandDesk<V, C> {
     return { value: this.options.initial(), version: -1, position: 0, done: new Map(), kept: -1 };
   }
 
-  /** Another command may have read the same events meanwhile. */
+  /** Applies an event, unless a concurrent command has already applied it. */
   private learn(known: Known<V>, event: StoredEvent): void {
     const { id, version, position } = event;
     if (version !== known.version + 1) return;

@@ -1,4 +1,4 @@
-/** A view on its way through the log. A projection has one, and a second while it is built anew. */
+/** A view together with its position in the log. A projection has one, and a second one during a rebuild. */
 import { copyOf, type Micros } from '../../sim/index.ts';
 import type { Fold } from './fold.ts';
 import { follows, hasFollowed, type Followed } from './followed.ts';
@@ -7,13 +7,13 @@ import type { StoredEvent } from './stored-event.ts';
 export interface Course<V> {
   view: V;
   followed: Followed;
-  /** It follows the revised rules. */
+  /** Whether the view uses the `revised` rules. */
   isRevised?: true;
 }
 
-/** The view that is to take the other's place. */
+/** The view that is being rebuilt to replace the current one. */
 export interface Rebuilt<V> extends Course<V> {
-  /** When that was asked for, on the node's wall clock. */
+  /** The time at which the rebuild started, on the node's wall clock. */
   readonly since: Micros;
 }
 
@@ -22,7 +22,7 @@ export const fresh = <V>({ initial }: Fold<V>): Course<V> => ({
   followed: { position: 0, gaps: new Map() },
 });
 
-/** Applies each event once, also one that was asked for twice. */
+/** Applies each event exactly once, even if it was fetched twice. */
 export function take<V>(
   course: Course<V>,
   events: readonly StoredEvent[],
@@ -31,13 +31,15 @@ export function take<V>(
 ): void {
   for (const event of events) {
     if (hasFollowed(course.followed, event.position)) continue;
-    // A view may keep pieces of an event and change them later.
+    // Pass a copy, because a view may keep parts of an event and modify them later.
     apply(course.view, copyOf(event));
     follows(course.followed, event, maxGapOffset);
   }
 }
 
-/** Whether one has seen all that the other has: then nobody who is answered by it from now on goes back in time. */
+/**
+ * Returns whether the first view has every event that the second has, so that switching to it keeps reads monotonic.
+ */
 export const isAsFar = (
   { followed: { position, gaps } }: Course<unknown>,
   { followed: other }: Course<unknown>,

@@ -1,14 +1,15 @@
 /**
- * A store of events: streams that only grow, and one order of all events for those who follow them.
+ * An event store: append-only streams, and a global order of all events for subscribers.
  *
- * An append is answered when it is on disk, and before that nobody sees it: what the store has said of its streams survives every crash. Two appends to
- * one stream take effect one after the other, and the second is judged by what the first has left.
+ * An append is only acknowledged and visible once it is durable, so everything that the store has returned survives a
+ * crash. Appends to one stream are serialised, and each is checked against the result of the previous one.
  *
- * `numbered` says where the global order comes from. In a table of a database (`at-insert`) a transaction takes its numbers from a sequence and commits
- * later, so events can appear behind others that followers have seen already; numbers of transactions that came to nothing stay empty. A log
- * (`at-commit`) numbers what it writes. Events of one stream stand in the order of their versions either way.
+ * `numbered` selects the source of the global order. In a database table (`at-insert`), a transaction takes its
+ * positions from a sequence and commits later. An event can therefore appear at a position that subscribers have
+ * already passed, and aborted transactions leave permanent gaps. A log (`at-commit`) assigns positions as it writes. In
+ * both cases, the events of one stream are in version order.
  *
- * Left out: streams are never cut or deleted, and an append travels in one message.
+ * Simplifications: streams are never truncated or deleted, and an append is one message.
  */
 import { checkOptions, compile, copyOf, defineActor, exponential, ms, oneOf, reject } from '../../sim/index.ts';
 import type { Actor, CallError, Context, Distribution, Flow, OptionFields, Payload, Sampler } from '../../sim/index.ts';
@@ -20,43 +21,53 @@ import { judgeAppend, whyNotExpected } from './expected-version.ts';
 import { ASKED, type Appended, type EventStoreProtocol, type StoredEvent } from './stored-event.ts';
 
 export interface EventStoreOptions {
-  /** When an event gets its place in the global order. Default `at-insert`. */
+  /**
+   * When an event gets its global position. With `at-insert`, as with a database sequence, positions can become visible
+   * out of order.
+   * @defaultValue `'at-insert'`
+   */
   readonly numbered?: 'at-insert' | 'at-commit';
-  /** How long a transaction stays open before its commit. Default exponential with mean 1 ms. */
+  /**
+   * The time for which a transaction stays open before it commits.
+   * @defaultValue Exponential with a mean of 1 ms.
+   */
   readonly open?: Distribution;
-  /** Default `store`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'store'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<EventStoreOptions> = { numbered: true, open: true, role: true };
 
 export interface EventStoreState {
-  /** What is committed, by position. */
+  /** The committed events, by position. */
   events: Map<number, StoredEvent>;
   streams: Map<string, StreamIndex>;
   /** The highest position of an event. */
   last: number;
-  /** The position that is given out next. */
+  /** The next position to assign. */
   next: number;
-  /** Appends to each stream that are under way, the first at work. */
+  /** The queue of pending appends for each stream. The first one is running. */
   writers: Map<string, number[]>;
-  /** Appends of this life. */
+  /** The number of appends since the last start. */
   begun: number;
-  /** Records in the log. */
+  /** The number of records in the log. */
   logged: number;
-  /** The disk has failed to sync: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   broken: boolean;
 }
 
-/** Of the events of a stream, by version. */
+/** The ids and positions of a stream's events, indexed by version. */
 interface StreamIndex {
   readonly ids: string[];
   readonly positions: number[];
 }
 
-/** Events that were appended together. */
+/** A log record with the events of one atomic append. */
 interface AppendRecord {
-  /** Place in the log: a gap ends what can be trusted. */
+  /** The record's index in the log. Recovery stops at a gap. */
   readonly n: number;
   readonly events: readonly StoredEvent[];
 }
@@ -66,7 +77,13 @@ type AppendRequest = Payload<EventStoreProtocol, 'append'>;
 
 const LOG = numberedFile<AppendRecord>('events');
 
-/** Counters: appended, repeated, conflicts. Throws ConfigError. */
+/**
+ * Creates an event store with append-only streams, expected versions, idempotent appends and a global event order.
+ *
+ * Counters: `appended`, `repeated`, `conflicts`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreState, EventStoreProtocol> {
   checkOptions(options, OPTIONS, 'eventStore');
   const desk = new AppendDesk(options);
@@ -102,7 +119,7 @@ function booted(records: readonly AppendRecord[]): EventStoreState {
     broken: false,
   };
   for (const { events } of records) show(state, events);
-  // Whoever has seen a gap has seen an event behind it, so no gap is filled with something else.
+  // A subscriber only sees a gap below a committed event, so continuing after the last event never reuses a known gap.
   state.next = state.last + 1;
   return state;
 }
@@ -130,11 +147,11 @@ function eventsAt({ events }: EventStoreState, positions: readonly number[]): St
   return found;
 }
 
-/** All events of a store in the global order, for checks; undefined while it is down. */
+/** Returns all events of a store in global order, or undefined while the store is down. Intended for checks. */
 export const eventsOf = (state: EventStoreState | undefined): readonly StoredEvent[] | undefined =>
   state === undefined ? undefined : [...state.events.values()].sort((a, b) => a.position - b.position);
 
-/** Takes events into streams. Holds options only. */
+/** Appends events to streams. It holds only options, no state. */
 class AppendDesk {
   private readonly isNumberedEarly: boolean;
   private readonly open: Sampler;
@@ -163,7 +180,7 @@ class AppendDesk {
     const flaw = flawOf(asked);
     if (flaw !== undefined) throw reject('bad-append', flaw);
     const { stream, events } = asked;
-    // Looks before it takes numbers: only those who lose a race leave a gap.
+    // Check the version before taking positions, so that only an append that loses a race leaves a gap.
     const known = this.storedBefore(asked, ctx);
     if (known !== undefined) return known;
     const { ticket, first } = ctx.update((state) => {
@@ -189,7 +206,10 @@ class AppendDesk {
     }
   }
 
-  /** The answer to a repeat; undefined: the events are new. */
+  /**
+   * Returns the result of the original append if this one is a duplicate, or undefined if the events are new. Rejects
+   * on a version conflict.
+   */
   private storedBefore({ stream, expected = 'any', events }: AppendRequest, ctx: StoreContext): Appended | undefined {
     const { state } = ctx;
     if (state.broken) throw broken(ctx);
@@ -224,7 +244,7 @@ class AppendDesk {
         ...{ id, type, stream, version: version + i, position: position + i, at },
         ...(data === undefined ? {} : { data: copyOf(data) }),
         ...(revision === undefined ? {} : { revision }),
-        // Never what a writer may have left beside it to be read.
+        // Store only the ciphertext, even if the writer also sent the plaintext.
         ...(personal === undefined ? {} : { personal: { person: personal.person, sealed: personal.sealed } }),
       }));
       LOG.append(ctx.disk, { n: state.logged, events: stored } satisfies AppendRecord);
@@ -243,19 +263,19 @@ class AppendDesk {
 
 function flawOf({ stream, expected = 'any', events }: AppendRequest): string | undefined {
   if (typeof stream !== 'string' || stream === '')
-    return `stream: got ${JSON.stringify(stream)}, expected a name that is not empty`;
+    return `stream: got ${JSON.stringify(stream)}, expected a non-empty string`;
   if (!Array.isArray(events) || events.length === 0) return 'events: expected at least one';
   const ids = new Set<unknown>();
   for (const [i, event] of events.entries()) {
     const { id, type, revision, personal } = event as Partial<StoredEvent>;
     for (const [field, text] of Object.entries({ id, type }))
       if (typeof text !== 'string' || text === '')
-        return `events[${i}].${field}: got ${JSON.stringify(text)}, expected a text that is not empty`;
+        return `events[${i}].${field}: got ${JSON.stringify(text)}, expected a non-empty string`;
     if (revision !== undefined && !(Number.isInteger(revision) && revision >= 0))
-      return `events[${i}].revision: got ${JSON.stringify(revision)}, expected a whole number from 0`;
+      return `events[${i}].revision: got ${JSON.stringify(revision)}, expected a non-negative integer`;
     if (personal !== undefined && (typeof personal?.person !== 'string' || typeof personal.sealed !== 'string'))
-      return `events[${i}].personal: expected a person, and as sealed what seal(…) makes with the key of that person`;
-    if (ids.has(id)) return `events[${i}].id: ${JSON.stringify(id)} comes twice in one append`;
+      return `events[${i}].personal: expected { person, sealed }, where sealed is the result of seal(…) with that person's key`;
+    if (ids.has(id)) return `events[${i}].id: ${JSON.stringify(id)} occurs twice in one append`;
     ids.add(id);
   }
   return whyNotExpected(expected);
@@ -271,7 +291,7 @@ function* follow(
     ['wait', wait, 0],
   ] as const)
     if (!(value >= least))
-      throw reject('bad-follow', `${field}: got ${JSON.stringify(value)}, expected a number from ${least}`);
+      throw reject('bad-follow', `${field}: got ${JSON.stringify(value)}, expected a number of at least ${least}`);
   const found = (): StoredEvent[] => {
     const { state } = ctx;
     if (state.broken) throw broken(ctx);

@@ -1,16 +1,22 @@
 /**
- * Whether events may be appended to a stream, by what their writer expects of it: the rules of EventStoreDB.
+ * Optimistic concurrency control and idempotence for appends, following the rules of EventStoreDB.
  *
- * A writer that got no answer appends again, and must neither store twice nor be told of a conflict with itself. So an append whose events already
- * stand where it wanted them is accepted, and nothing is stored. Whoever expects the version that the stream has is always stored, even events that it
- * has already: such a writer has seen them.
+ * A writer that gets no response retries its append. The retry must neither store duplicates nor conflict with the
+ * original. An append whose events are already at the expected position therefore succeeds without storing anything. An
+ * append that expects the current version is always stored, even if its event ids already exist, because that writer
+ * has seen those events.
  */
 import { nearest } from '../../sim/index.ts';
 
-/** The version of the last event, from 0, or what is known of the stream. `stream-exists`: it has an event, whichever. */
+/**
+ * The state of the stream that an append requires: the version of its last event (counting from 0), `no-stream`,
+ * `stream-exists` (at least one event) or `any`.
+ */
 export type ExpectedVersion = 'any' | 'no-stream' | 'stream-exists' | number;
 
-/** `repeated`: all of it is stored, the last event as `version`. */
+/**
+ * The result of checking an append. `repeated` means that all its events are already stored, the last one at `version`.
+ */
 export type AppendVerdict =
   | { readonly kind: 'new' }
   | { readonly kind: 'repeated'; readonly version: number }
@@ -18,7 +24,10 @@ export type AppendVerdict =
 
 const CONFLICT: AppendVerdict = { kind: 'conflict' };
 
-/** `stored` are the ids of the stream's events in their order, `ids` those that are to follow. */
+/**
+ * Decides whether an append is new, a duplicate or a version conflict. `stored` lists the ids of the stream's events in
+ * order, and `ids` those of the events to append.
+ */
 export function judgeAppend(
   stored: readonly string[],
   expected: ExpectedVersion,
@@ -39,10 +48,10 @@ export function judgeAppend(
 
 const NAMED = ['any', 'no-stream', 'stream-exists'];
 
-/** What is wrong with an expected version that a request names; undefined: nothing. */
+/** Returns an error message if a value is not a valid expected version, and otherwise undefined. */
 export function whyNotExpected(value: unknown): string | undefined {
   if (NAMED.includes(value as string) || (Number.isInteger(value) && (value as number) >= 0)) return undefined;
   const close = typeof value === 'string' ? nearest(value, NAMED) : undefined;
   const hint = close === undefined ? '' : `; did you mean ${JSON.stringify(close)}?`;
-  return `expected: got ${JSON.stringify(value)}, expected a version from 0, or one of ${NAMED.join(', ')}${hint}`;
+  return `expected: got ${JSON.stringify(value)}, expected a non-negative integer or one of ${NAMED.join(', ')}${hint}`;
 }

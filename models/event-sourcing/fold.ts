@@ -1,9 +1,9 @@
 import type { StoredEvent } from './stored-event.ts';
 
-/** What events add up to. */
+/** A reducer that builds a state from events. */
 export interface Fold<V> {
-  /** Before the first event. */
+  /** Returns the state before the first event. */
   readonly initial: () => V;
-  /** Changes the value in place. */
+  /** Applies an event by changing the state in place. */
   readonly apply: (value: V, event: StoredEvent) => void;
 }

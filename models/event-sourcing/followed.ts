@@ -1,20 +1,22 @@
 /**
- * How far somebody has followed a global order whose numbers may be filled late: the last position, and the gaps before it.
+ * A subscriber's checkpoint in a global order whose positions can be filled late: the highest position seen, and the
+ * gaps below it.
  *
- * As Axon's token that knows gaps: a gap is asked for again until its event comes, or until no transaction can be that old. Whoever remembers the last
- * position only never hears of an event that was committed later with a smaller number.
+ * It works like Axon's gap-aware tracking token. The subscriber keeps requesting a gap until its event arrives or no
+ * transaction can still be open. A subscriber that only remembers the highest position misses events that commit later
+ * at a lower position.
  */
 import type { Micros } from '../../sim/index.ts';
 import type { StoredEvent } from './stored-event.ts';
 
 export interface Followed {
-  /** The highest position that was seen, 0 at the beginning. */
+  /** The highest position seen so far, initially 0. */
   position: number;
-  /** Positions before it without an event, each with the time of the event that was seen behind it. */
+  /** The lower positions that have no event yet, each with the timestamp of the event that revealed the gap. */
   gaps: Map<number, Micros>;
 }
 
-/** Takes note of an event. Gaps further back than `maxGapOffset` are given up. */
+/** Advances the checkpoint past an event. Drops gaps that are more than `maxGapOffset` positions behind. */
 export function follows(followed: Followed, { position, at }: StoredEvent, maxGapOffset: number): void {
   if (followed.gaps.delete(position) || position <= followed.position) return;
   const earliest = position - maxGapOffset;
@@ -23,11 +25,11 @@ export function follows(followed: Followed, { position, at }: StoredEvent, maxGa
   followed.position = position;
 }
 
-/** Gives up the gaps before events from before `since`: whoever took such a number has committed by now, or never will. */
+/** Drops the gaps that were revealed before `since`. Their transactions have committed by now or never will. */
 export function giveUpGaps({ gaps }: Followed, since: Micros): void {
   for (const [gap, at] of gaps) if (at < since) gaps.delete(gap);
 }
 
-/** Whether the event at a position was seen, or given up. */
+/** Returns whether a subscriber has processed the event at a position, or has stopped waiting for it. */
 export const hasFollowed = (followed: Followed, position: number): boolean =>
   position <= followed.position && !followed.gaps.has(position);

@@ -1,5 +1,17 @@
 /**
- * Event sourcing: a store of events with expected versions, commands that are decided by it, and views that follow it.
+ * Event sourcing and CQRS: an event store, command handlers, projections (read models) and event handlers.
+ *
+ * `eventStore` keeps streams with expected versions and idempotent appends, as in EventStoreDB. `commandServer` turns
+ * commands into events. `projection` builds a view with snapshots, gap tracking as in Axon, and online rebuilds;
+ * `latestValues` is the simplest view. `reactor` handles events, so that several services form a choreography.
+ * `upcasting` migrates old events on read, and `keyStore` supports crypto-shredding.
+ *
+ * An acknowledged append survives crashes, a retried append is stored once, and a view applies each event once. A
+ * client that passes the position of its write either reads that write or gets `not-yet`, even during a rebuild.
+ * Personal data in events is unreadable without the person's key.
+ *
+ * Not modelled: stream truncation, and competing consumers of one subscription. The encryption is not secure. A view's
+ * `lag` is a histogram, not a check.
  *
  * @module orrery/models/event-sourcing
  */

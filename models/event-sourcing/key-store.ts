@@ -1,36 +1,48 @@
 /**
- * Keeps a key for each person, and throws it away when the person is to be forgotten: then nobody reads what logs and their copies say of them.
+ * A key store for crypto-shredding. It keeps one encryption key per person. Deleting the key makes that person's data
+ * unreadable in all logs and backups.
  *
- * An answer comes when the disk has it: no event is sealed with a key that a crash takes back, and no key returns. Who was forgotten gets no new one, so
- * that what is written later by mistake is refused. Views hold what they have read until they are built anew.
+ * The store only responds once its disk is synced, so a crash neither loses a key that is in use nor restores a deleted
+ * one. A forgotten person never gets a new key, so later writes of their data are rejected. Projections keep the data
+ * that they have already decrypted until they are rebuilt.
  */
 import { checkOptions, defineActor, reject } from '../../sim/index.ts';
 import type { Actor, Context, Flow, OptionFields } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface KeyStoreOptions {
-  /** Default `keys`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'keys'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<KeyStoreOptions> = { role: true };
 
 export interface KeyStoreState {
-  /** The disk has failed to sync: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   broken: boolean;
 }
 
 export interface KeyStoreProtocol {
-  /** In the order of the persons; null: thrown away, or never there. */
+  /** Returns the key of each person, in order. A key is null if it was deleted or never existed. */
   keys(payload: { readonly persons: readonly string[] }): { readonly keys: readonly (string | null)[] };
-  /** A person's key, made when there is none. Refused with `forgotten`. */
+  /** Returns a person's key, and creates it if necessary. Rejects with `forgotten` if the key was deleted. */
   keyFor(payload: { readonly person: string }): { readonly key: string };
   forget(payload: { readonly person: string }): Record<never, never>;
 }
 
 const [KEY, FORGOTTEN] = ['key/', 'forgotten/'];
 
-/** Counters: made, forgotten. Throws ConfigError. */
+/**
+ * Creates a store of per-person encryption keys for crypto-shredding. To erase a person's data, send `forget` to this
+ * store and then `rebuild` to each projection.
+ *
+ * Counters: `made`, `forgotten`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function keyStore(options: KeyStoreOptions = {}): Actor<KeyStoreState, KeyStoreProtocol> {
   checkOptions(options, OPTIONS, 'keyStore');
   return defineActor<KeyStoreState, KeyStoreProtocol>({
@@ -43,7 +55,7 @@ export function keyStore(options: KeyStoreOptions = {}): Actor<KeyStoreState, Ke
       },
       *keyFor({ person }, ctx) {
         if (ctx.disk.read(FORGOTTEN + person) !== undefined) throw reject('forgotten', `${person} was forgotten`);
-        // A record that a crash has torn was told to nobody, so another key can take its place.
+        // A key that a crash has torn was never returned to a client, so it is safe to create another one.
         let key = ctx.disk.read<string>(KEY + person);
         if (key === undefined) {
           key = Array.from({ length: 4 }, () => ctx.random.uint32().toString(36)).join('-');

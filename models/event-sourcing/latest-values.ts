@@ -1,14 +1,18 @@
-/** The plainest view of an event store: for each key what was last written to it by `ask`. */
+/** The simplest projection of an event store: the last value that `ask` wrote to each key. */
 import { checkOptions, type Actor, type OptionFields } from '../../sim/index.ts';
 import { projection, type ProjectionOptions, type ProjectionProtocol, type ProjectionState } from './projection.ts';
 import { ASKED } from './stored-event.ts';
 
-/** As those of `projection`. */
+/** The options of `latestValues`. They have the same meaning as in `projection`. */
 export type LatestValuesOptions = Pick<ProjectionOptions<unknown>, 'store' | 'gaps' | 'service'>;
 
-const OPTIONS: OptionFields<LatestValuesOptions> = { store: 'the node of an event store', gaps: true, service: true };
+const OPTIONS: OptionFields<LatestValuesOptions> = { store: 'an eventStore node', gaps: true, service: true };
 
-/** A `projection` that answers a read as the store would have a moment ago. Throws ConfigError. */
+/**
+ * Creates a `projection` that serves the latest value of each key, slightly behind the event store.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function latestValues(
   options: LatestValuesOptions,
 ): Actor<ProjectionState<Map<string, unknown>>, ProjectionProtocol> {

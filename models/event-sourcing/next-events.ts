@@ -1,23 +1,26 @@
-/** Asks an event store for what comes next: for views, and for services that react. */
+/** Long-polls an event store for new events, on behalf of projections and reactors. */
 import { ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import { giveUpGaps, type Followed } from './followed.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface Following<S> {
   readonly store: NodeRef<EventStoreProtocol>;
-  /** How far the follower has come. */
+  /** Returns the subscriber's checkpoint. */
   readonly followedOf: (state: S) => Followed;
   readonly most: number;
-  /** How long a number without an event is asked for. */
+  /** The time for which a gap is requested before it is dropped. */
   readonly gapTimeout: Micros;
-  /** Beside the time that the store waits for events. */
+  /** The request timeout, in addition to the long-poll time. */
   readonly deadline: Micros;
 }
 
-/** How long the store waits for an event before it says that there is none. */
+/** The long-poll time: how long the store waits for an event before it returns none. */
 const WAIT = ms(500);
 
-/** Fails with CallError when the store does not answer. */
+/**
+ * Fetches the next events.
+ * @throws CallError if the store does not respond.
+ */
 export function* nextEvents<S>(
   { store, followedOf, most, gapTimeout, deadline }: Following<S>,
   ctx: Context<S>,

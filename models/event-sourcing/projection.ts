@@ -1,15 +1,19 @@
 /**
- * A view of all events, kept for questions that the log could answer only by being read: how many of each thing were sold.
+ * A projection (read model): a view built from all events, for queries that would otherwise scan the log, such as the
+ * number of sales per product.
  *
- * It follows the global order on its own, and lags behind it. Every `snapshotEvery` events it keeps view and position in one record, and after a crash it
- * goes on from there: each event counts once, although the last ones are read twice. A crash that tears the record costs a new beginning, since the log
- * has everything. Between streams events can come in another order than the global one, so `apply` must not rest on it.
+ * It follows the global order asynchronously. Every `snapshotEvery` events it writes the view and its position as one
+ * record, and resumes from there after a crash. Each event therefore counts once, although the last ones are read
+ * twice. If a crash tears the record, the view is rebuilt from the log. Events of different streams can arrive out of
+ * global order, so `apply` must not depend on that order.
  *
- * Two mistakes can be made. With `gaps: 'skipped'` it asks for what is behind the last position only, and never hears of events that are committed late.
- * With `keeps: 'apart'` it writes the view at once and the position every `snapshotEvery` events, and after a crash counts again what the view has.
+ * Two options model common bugs. With `gaps: 'skipped'`, the projection only requests events after its highest
+ * position, and misses events that commit late. With `checkpoint: 'apart'`, it writes the view immediately but the
+ * position only every `snapshotEvery` events, and applies events twice after a crash.
  *
- * Asked to `rebuild`, it builds a second view from the first event on, by the `revised` rules if there are any. The running one answers until the second has
- * seen all that it has seen; then they change places. Both share the processor, and a crash takes neither back further than to the last record.
+ * On `rebuild`, it builds a second view from the first event, using the `revised` rules if given. The current view
+ * keeps serving until the new one has caught up and replaces it. Both share the CPU, and after a crash both resume from
+ * the last record.
  */
 import {
   CallError,
@@ -50,35 +54,69 @@ import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ProjectionOptions<V> extends Fold<V> {
   readonly store: NodeRef<EventStoreProtocol>;
-  /** What the view says of a key. */
+  /** Returns the view's value for a key. Required. */
   readonly look: (view: V, key: string) => unknown;
-  /** The rules of views that are built anew. Default: the same. */
+  /**
+   * The reducer for rebuilt views.
+   * @defaultValue The same `initial` and `apply`.
+   */
   readonly revised?: Fold<V>;
-  /** Opens what events tell of persons: `personal` has a `value` unless the person is forgotten. */
+  /**
+   * The `keyStore` used to decrypt personal data. An event's `personal` then has a `value`, unless the person was
+   * forgotten.
+   * @defaultValue No decryption.
+   */
   readonly keys?: NodeRef<KeyStoreProtocol>;
-  /** What becomes of positions without an event. Default `remembered`. */
+  /**
+   * The handling of positions that have no event yet. `remembered` keeps requesting them, and `skipped` misses events
+   * that commit late.
+   * @defaultValue `'remembered'`
+   */
   readonly gaps?: 'remembered' | 'skipped';
-  /** How far behind the last position a gap is remembered, at least 1. Default 10,000. */
+  /**
+   * The maximum distance of a remembered gap from the highest position. At least 1.
+   * @defaultValue `10_000`
+   */
   readonly maxGapOffset?: number;
-  /** How long a gap is remembered, above 0. It must outlast the longest transaction. Default 60 s. */
+  /**
+   * The time for which a gap is remembered. Must be positive. The view misses a transaction that stays open for longer,
+   * and can also miss one if its own clock is ahead by this much.
+   * @defaultValue `'60s'`
+   */
   readonly gapTimeout?: Duration;
-  /** Whether view and position are one record. Default `together`. */
+  /**
+   * Whether the view and its position are written atomically (`together`) or separately (`apart`), which applies events
+   * twice after a crash.
+   * @defaultValue `'together'`
+   */
   readonly keeps?: 'together' | 'apart';
-  /** Events from one record to the next, at least 1. Default 100. */
+  /**
+   * The number of events between snapshots. At least 1.
+   * @defaultValue `100`
+   */
   readonly snapshotEvery?: number;
-  /** Most events of one request, at least 1. Default 100. */
+  /**
+   * The maximum number of events per request. At least 1.
+   * @defaultValue `100`
+   */
   readonly batch?: number;
-  /** What an event takes of the CPU. Default 20 µs. */
+  /**
+   * The CPU time to apply one event.
+   * @defaultValue `'20us'`
+   */
   readonly service?: Distribution;
-  /** Of a request to the store, beside the time that the store waits for events; above 0. Default 200 ms. */
+  /**
+   * The timeout for a request to the store, in addition to the long-poll time. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
-  store: 'the node of an event store',
-  initial: 'a function that makes the view before the first event',
-  apply: 'a function that changes a view by an event',
-  look: 'a function from a view and a key to what is there',
+  store: 'an eventStore node',
+  initial: 'a function that returns the empty view',
+  apply: 'a function that applies an event to the view',
+  look: 'a function that returns the value of a key in the view',
   revised: true,
   keys: true,
   gaps: true,
@@ -92,22 +130,22 @@ const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
 };
 
 export interface ProjectionState<V> extends Course<V> {
-  /** Events since the last record. */
+  /** The number of events since the last snapshot. */
   unkept: number;
   beside?: Rebuilt<V>;
 }
 
 export interface ProjectionProtocol extends ComponentProtocol {
   /**
-   * What the view says of a key. With `position` it has the event there, such as the one that the asker has just written; refused with `not-yet` when
-   * that takes longer than `wait`, 0 unless given.
+   * Returns the view's value for a key. For read-your-writes, pass the `position` of an event: the view then waits up
+   * to `wait` (by default 0) for that event, and rejects with `not-yet` if it does not arrive.
    */
   look(payload: { readonly key: string; readonly position?: number; readonly wait?: Micros }): {
     readonly value: unknown;
-    /** The last event of the view. */
+    /** The highest position that the view has applied. */
     readonly position: number;
   };
-  /** Begins to build the view anew. Refused with `rebuilding` while that is going on. */
+  /** Starts a rebuild of the view. Rejects with `rebuilding` if one is in progress. */
   rebuild(payload: Record<never, never>): Record<never, never>;
 }
 
@@ -115,7 +153,14 @@ type ProjectionContext<V> = Context<ProjectionState<V>>;
 
 const [KEPT, VIEW, FOLLOWED] = ['kept', 'view', 'followed'];
 
-/** Counters: applied, failures. Histograms, µs: `lag` from an event to its view, and `rebuild`. Throws ConfigError. */
+/**
+ * Creates a projection, the read model of CQRS, which builds a queryable view from an event store and can rebuild it
+ * online.
+ *
+ * Counters: `applied`, `failures`. Histograms, in µs: `lag` (from an event to its application) and `rebuild`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionState<V>, ProjectionProtocol> {
   checkOptions(options, OPTIONS, 'projection');
   const projector = new Projector(options);
@@ -132,7 +177,8 @@ export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionSt
     doors: {
       rebuild: (_asked, ctx) => projector.rebuild(ctx),
       *ask({ op, key = '' }, ctx): Flow<ComponentResponse> {
-        if (op !== 'read') throw reject('read-only', `${ctx.self.id} is a view: it changes by events only`);
+        if (op !== 'read')
+          throw reject('read-only', `${ctx.self.id} is a read-only view: append an event to change it`);
         const { value } = yield* projector.look({ key }, ctx);
         return { by: ctx.self.id, value };
       },
@@ -140,7 +186,7 @@ export function projection<V>(options: ProjectionOptions<V>): Actor<ProjectionSt
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a projection. It holds only options, no state. */
 class Projector<V> {
   private readonly options: ProjectionOptions<V>;
   private readonly remembersGaps: boolean;
@@ -179,7 +225,7 @@ class Projector<V> {
     for (;;) yield* this.advance((state) => state, ctx);
   }
 
-  /** Builds the second view, until it takes the place of the first. */
+  /** Builds the second view until it has caught up, then switches to it. */
   *rebuilds(ctx: ProjectionContext<V>): Flow {
     for (;;) {
       const { beside } = ctx.state;
@@ -199,7 +245,7 @@ class Projector<V> {
   }
 
   *rebuild(ctx: ProjectionContext<V>): Flow<Record<never, never>> {
-    if (ctx.state.beside !== undefined) throw reject('rebuilding', `${ctx.self.id} is at it`);
+    if (ctx.state.beside !== undefined) throw reject('rebuilding', `${ctx.self.id} is already rebuilding`);
     const { revised } = this.options;
     const since = ctx.clock.wall;
     ctx.update((state) => {
@@ -219,7 +265,7 @@ class Projector<V> {
     return {};
   }
 
-  /** Takes the next events into a view. */
+  /** Fetches the next events and applies them to a view. */
   private *advance(courseOf: (state: ProjectionState<V>) => Course<V>, ctx: ProjectionContext<V>): Flow {
     yield* this.tried(this.step(courseOf, ctx), ctx);
   }

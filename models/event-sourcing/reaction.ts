@@ -1,4 +1,7 @@
-/** What a service does about an event: a function, or an errand, which is work and the calls that a server would make for it. */
+/**
+ * The ways to handle an event: a custom function, or a task that spends CPU time and calls other services as a server
+ * would.
+ */
 import {
   checkOptions,
   compile,
@@ -17,32 +20,44 @@ import type { StoredEvent } from './stored-event.ts';
 
 export interface ReactorState extends Guarded {
   followed: Followed;
-  /** With `remembers: 'first'`: ids of the events that are checkpointed but still being processed. Absent while there are none. */
+  /**
+   * With `checkpoint: 'first'`, the ids of the events that are checkpointed but still being processed. Absent while
+   * there are none.
+   */
   unfinished?: string[];
 }
 
 export type ReactorContext = Context<ReactorState>;
 
-/** What is done about an event, and what came of it. A CallError that it throws has it tried again. */
+/** Handles an event and returns the events to append to its stream. If it throws a CallError, it is retried. */
 export type Reaction = (event: StoredEvent, ctx: ReactorContext) => Flow<readonly Omit<DecidedEvent, 'personal'>[]>;
 
 export interface Errand {
-  /** What it takes of the CPU. Default 1 ms. */
+  /**
+   * The CPU time to handle the event.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Distribution;
-  /** Whom it asks, as a server does, under the event's name. Default nobody. */
+  /**
+   * The downstream calls to make, as in a server. They use the event's id as their idempotency key.
+   * @defaultValue None.
+   */
   readonly calls?: readonly DownstreamCall[];
-  /** The type of the event that comes of it. Default: none. */
+  /**
+   * The type of the event to append afterwards.
+   * @defaultValue No event.
+   */
   readonly appends?: string;
 }
 
 const ERRAND_OPTIONS: OptionFields<Errand> = { service: true, calls: true, appends: true };
 
-/** Makes reactions of errands. Holds options only. */
+/** Converts tasks to reactions. It holds only options, no state. */
 export class Errands {
   private readonly downstreams: Downstream<ReactorState>[] = [];
   private places = 0;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if the task is invalid. */
   reaction(errand: Errand, where: string): Reaction {
     checkOptions(errand, ERRAND_OPTIONS, where);
     const { calls = [], appends } = errand;
@@ -60,7 +75,7 @@ export class Errands {
     };
   }
 
-  /** What their calls remember. */
+  /** Returns the initial state of the resilience policies of the downstream calls. */
   initial({ clock }: Pick<ReactorContext, 'clock'>): Guarded {
     if (!this.downstreams.some(({ isGuarded }) => isGuarded)) return {};
     const guards = this.downstreams.map((downstream) => downstream.init());

@@ -1,10 +1,12 @@
 /**
- * A service that reacts to what happens: it follows all events, does what some of them ask for, and appends what came of it to their streams. Services that
- * react to each other's events are a choreography: nobody directs them, and what becomes of an order stands in its stream.
+ * An event handler. It subscribes to all events, handles certain types, and appends the results to the same streams.
+ * Services that react to each other's events form a choreography: there is no orchestrator, and an order's stream
+ * records its progress.
  *
- * How far it has come is written down once the reactions are stored. After a crash the last events come again, so what a reaction asks of others has to have a
- * name, by which they know a repeat; what it appends has one, and is stored once. With `remembers: 'first'` the place is written down before: what a crash
- * interrupts then is never done.
+ * The checkpoint is written after the reactions are stored, so the last events are redelivered after a crash
+ * (at-least-once). Calls that a reaction makes therefore need an idempotency key. The events that it appends have
+ * deterministic ids and are stored once. With `checkpoint: 'first'`, the checkpoint is written before the reactions
+ * run, so a crash loses those in progress (at-most-once).
  */
 import {
   CallError,
@@ -28,23 +30,38 @@ import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ReactorOptions {
   readonly store: NodeRef<EventStoreProtocol>;
-  /** By type of event. */
+  /** The handler for each event type. */
   readonly reactions: Readonly<Record<string, Reaction | Errand>>;
-  /** When it is written down how far it has come. Default `afterwards`. */
+  /**
+   * When the checkpoint is written: after handling the events (at-least-once) or before (at-most-once).
+   * @defaultValue `'afterwards'`
+   */
   readonly remembers?: 'afterwards' | 'first';
-  /** Events that it works on at the same time, at least 1. Default 20. */
+  /**
+   * The maximum number of events that are handled concurrently. At least 1.
+   * @defaultValue `20`
+   */
   readonly atOnce?: number;
-  /** Those of one stream one after the other. Default false. */
+  /**
+   * Whether the events of one stream are handled sequentially.
+   * @defaultValue `false`
+   */
   readonly inOrder?: boolean;
-  /** Of a request to the store, beside the time that the store waits for events; above 0. Default 200 ms. */
+  /**
+   * The timeout for a request to the store, in addition to the long-poll time. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
-  /** Default `reactor`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'reactor'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<ReactorOptions> = {
-  store: 'the node of an event store',
-  reactions: 'functions or errands by type of event',
+  store: 'an eventStore node',
+  reactions: 'an object with a function or task for each event type',
   remembers: true,
   atOnce: true,
   inOrder: true,
@@ -54,11 +71,18 @@ const OPTIONS: OptionFields<ReactorOptions> = {
 
 const FOLLOWED = 'followed';
 const PAUSE = ms(50);
-/** How long and how far back a number without an event is asked for. */
+/** The limits on the age and the distance of a gap that is still requested. */
 const GAP_TIMEOUT = ms(60_000);
 const MAX_GAP_OFFSET = 10_000;
 
-/** The actor. Counters: reactions, failures. Throws ConfigError. */
+/**
+ * Creates an event handler that subscribes to an event store and appends new events in response, as a step in a
+ * choreography.
+ *
+ * Counters: `reactions`, `failures`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function reactor(options: ReactorOptions): Actor<ReactorState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'reactor');
   const desk = new ReactionDesk(options);
@@ -74,7 +98,7 @@ export function reactor(options: ReactorOptions): Actor<ReactorState, Record<nev
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a reactor. It holds only options, no state. */
 class ReactionDesk {
   readonly errands = new Errands();
   private readonly store: NodeRef<EventStoreProtocol>;

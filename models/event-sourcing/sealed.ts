@@ -1,26 +1,28 @@
 /**
- * What a log says of a person, so that it can be forgotten: sealed with a key of the person's own, which can be thrown away while the log stays as it is.
+ * Encryption of personal data for crypto-shredding. Each person has a key, and deleting it erases their data without
+ * changing the log.
  *
- * Stands for a cipher such as AES-GCM: without the key the text says nothing, and another key is noticed. It resists no attack. Each event has draws of its own.
+ * The cipher stands in for one such as AES-GCM: the data is unreadable without the key, and a wrong key is detected. It
+ * is not secure against attacks. Each event uses its own key stream.
  */
 import { KeyedDraws } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
 import type { StoredEvent } from './stored-event.ts';
 
-/** In the log, and in the hands of readers. */
+/** The personal data in an event, as stored in the log and as seen by readers. */
 export interface Personal {
   readonly person: string;
   readonly sealed: string;
-  /** What is told; absent without the key. */
+  /** The decrypted data. Absent if the key is not available. */
   readonly value?: unknown;
 }
 
-/** Four characters that only the right key brings back. */
+/** A prefix of the plaintext that shows whether the right key was used. */
 const MARK = 'own:';
 const UNITS = 2 ** 16;
 
-/** `value` is plain JSON; `name` is that of its event. */
+/** Encrypts a JSON value with a person's key. `name` is the id of the event. */
 export function seal(value: unknown, key: string, name: string): string {
   const draws = new KeyedDraws(key, name);
   const text = `${MARK}${JSON.stringify(value ?? null)}`;
@@ -30,7 +32,7 @@ export function seal(value: unknown, key: string, name: string): string {
   return sealed;
 }
 
-/** Undefined: it was sealed with another key. */
+/** Decrypts the result of `seal`. Returns undefined if the key is wrong. */
 export function unseal(sealed: string, key: string, name: string): unknown {
   const draws = new KeyedDraws(key, name);
   let text = '';
@@ -39,7 +41,7 @@ export function unseal(sealed: string, key: string, name: string): unknown {
   return text.startsWith(MARK) ? (JSON.parse(text.slice(MARK.length)) as unknown) : undefined;
 }
 
-/** Events with what they tell of persons who are not forgotten. */
+/** Returns the events with their personal data decrypted, except for persons who were forgotten. */
 export function* opened(
   events: readonly StoredEvent[],
   keys: NodeRef<KeyStoreProtocol> | undefined,

@@ -1,57 +1,66 @@
-/** Events, and what is said to the store that keeps them. */
+/** Event types and the protocol of the event store. */
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { ExpectedVersion } from './expected-version.ts';
 import type { Personal } from './sealed.ts';
 
-/** What has happened, as its writer tells it. */
+/** An event as a writer submits it. */
 export interface NewEvent {
-  /** The same for ever: by it the store knows a repeat. */
+  /** The unique id of the event. Retries must reuse it, because the store uses it to detect duplicates. */
   readonly id: string;
-  /** What kind of thing has happened: `ordered`. */
+  /** The event type, such as `ordered`. */
   readonly type: string;
   readonly data?: unknown;
-  /** Of the form of its data, from 0, which is the default. */
+  /**
+   * The schema version of `data`, counting from 0.
+   * @defaultValue `0`
+   */
   readonly revision?: number;
-  /** What it tells of a person, who can be forgotten. */
+  /** Encrypted personal data, which can be erased by deleting its key. */
   readonly personal?: Personal;
 }
 
 export interface StoredEvent extends NewEvent {
-  /** Of what it tells: `cart-7`. */
+  /** The stream of the event, such as `cart-7`. */
   readonly stream: string;
-  /** Place in its stream, from 0. */
+  /** The index of the event in its stream, counting from 0. */
   readonly version: number;
-  /** Place in the global order, from 1. Some numbers stay without an event. */
+  /** The position in the global order, counting from 1. Some positions never get an event. */
   readonly position: number;
-  /** When it got its number, on the store's clock. */
+  /** The time at which the event got its position, on the store's clock. */
   readonly at: Micros;
 }
 
-/** The type of events that somebody has asked for by `ask`. */
+/** The type of the events that generic `ask` requests create. */
 export const ASKED = 'asked';
 
-/** The last event of an append. */
+/** The result of an append: the version and position of its last event. */
 export interface Appended {
   readonly version: number;
   readonly position: number;
-  /** All of it had been stored before. */
+  /** Whether the append was a duplicate, so that nothing new was stored. */
   readonly isRepeated: boolean;
 }
 
-/** What is asked by `ask` is an event `asked`, under the operation's name, in the stream of its key; a read gives what the last of those told. */
+/**
+ * The messages of an event store. A generic `ask` write appends an `asked` event to the stream named by its key, with
+ * the idempotency key as the event id. An `ask` read returns the data of the last such event.
+ */
 export interface EventStoreProtocol extends ComponentProtocol {
-  /** All events or none. Refused with `wrong-version` and the version in `detail`, -1 for no stream. `expected` is `any` unless given. */
+  /**
+   * Appends events atomically. `expected` defaults to `any`. On a conflict it rejects with `wrong-version`, and
+   * `detail` holds the current version (-1 if the stream does not exist).
+   */
   append(payload: {
     readonly stream: string;
     readonly expected?: ExpectedVersion;
     readonly events: readonly NewEvent[];
   }): Appended;
-  /** Events of one stream from version `from` on (default 0). */
+  /** Returns the events of one stream, starting at version `from` (by default 0). */
   read(payload: { readonly stream: string; readonly from?: number }): { readonly events: readonly StoredEvent[] };
   /**
-   * At most `most` events in the global order: those behind `after`, and those that have come to stand at `gaps`. Waits for so long when there are
-   * none.
+   * Returns up to `most` events in global order: those that have filled `gaps`, and those after position `after`. If
+   * there are none, it waits up to `wait`.
    */
   follow(payload: {
     readonly after: number;

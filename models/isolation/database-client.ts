@@ -24,14 +24,17 @@ export interface DatabaseClientState {
 type ClientContext = Context<DatabaseClientState>;
 type Work<T> = (transaction: OpenTransaction) => Flow<T>;
 
-/** Holds options only. */
+/** Runs transactions on the primary. It holds only options, no state. */
 export class DatabaseClient {
   private readonly nodes: readonly Database[];
 
-  /** `where` names the option in errors. Throws ConfigError. */
+  /**
+   * `where` names the option in errors.
+   * @throws ConfigError if the list of nodes is empty.
+   */
   constructor(nodes: DatabaseNodes, where: string) {
     this.nodes = Array.isArray(nodes) ? (nodes as readonly Database[]) : [nodes as Database];
-    if (this.nodes.length === 0) throw new ConfigError(where, nodes, 'a node, or a list of at least one');
+    if (this.nodes.length === 0) throw new ConfigError(where, nodes, 'a node or a non-empty list of nodes');
   }
 
   /** The node that is believed to be the primary. */
@@ -46,7 +49,10 @@ export class DatabaseClient {
       ctx.update((state) => void (state.primary = (nodes.indexOf(node) + 1) % nodes.length));
   }
 
-  /** One attempt, on the first node that lets it begin. A timeout ends the attempt, and the next one starts at another node. */
+  /**
+   * Makes one attempt on the first node that accepts the transaction. A timeout ends the attempt, and the next one
+   * starts at another node.
+   */
   *transact<T>(
     ctx: ClientContext,
     work: Work<T>,
@@ -64,7 +70,7 @@ export class DatabaseClient {
     }
   }
 
-  /** As `committed`. */
+  /** Runs a transaction until it commits, like the function `committed`. */
   committed<T>(ctx: ClientContext, work: Work<T>, options: CommittedOptions): Flow<T> {
     return retryAborted(this.primary(ctx).id, (attempt) => this.transact(ctx, work, attempt), options);
   }

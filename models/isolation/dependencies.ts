@@ -1,9 +1,10 @@
 /**
- * Serializable snapshot isolation: who has read what another one overwrites comes before it. A cycle under snapshots always has two such
- * dependencies in a row, X → P → Y, of which Y commits first. Where that comes about, one of those still under way is aborted.
+ * Serializable snapshot isolation (SSI). A transaction that reads a row which another one overwrites must come first in
+ * the serial order: an rw-antidependency. Under snapshot isolation, every dependency cycle contains two consecutive
+ * ones, X → P → Y, where Y commits first. When this structure arises, one of the active transactions in it is aborted.
  *
- * From Cahill, Röhm and Fekete, SIGMOD 2008, and Ports and Grittner, VLDB 2012. It aborts some that would have done no harm. Left out: what
- * PostgreSQL knows of transactions declared as read only, and that it remembers pages where rows are too many.
+ * From Cahill, Röhm and Fekete, SIGMOD 2008, and Ports and Grittner, VLDB 2012. It has false positives. Not modelled:
+ * PostgreSQL's optimisations for read-only transactions, and its promotion of row locks to page locks.
  */
 import { satisfies } from './statement.ts';
 import { committedValue, isActive, type IsolationState, type TransactionRecord } from './table-state.ts';
@@ -13,7 +14,10 @@ const isConcurrent = (txn: TransactionRecord, other: TransactionRecord): boolean
   other.aborted === undefined &&
   (other.committed === undefined || other.committed > (txn.snapshot ?? Infinity));
 
-/** Whether what `writer` writes was, is or comes to be among what `reader` has read. */
+/**
+ * Returns whether `writer` changes a row that `reader` read, or one that matches a predicate of `reader` before or
+ * after the change.
+ */
 function overwrites(state: IsolationState, writer: TransactionRecord, reader: TransactionRecord): boolean {
   for (const [key, value] of writer.writes) {
     if (reader.read.has(key)) return true;
@@ -24,7 +28,9 @@ function overwrites(state: IsolationState, writer: TransactionRecord, reader: Tr
   return false;
 }
 
-/** Notes what follows from a statement that `txn` has just done. Returns whom that makes dangerous, to be aborted. */
+/**
+ * Records the dependencies that the last statement of `txn` created, and returns the transactions that must be aborted.
+ */
 export function dependenciesOf(state: IsolationState, txn: TransactionRecord): TransactionRecord[] {
   const doomed: TransactionRecord[] = [];
   for (const other of state.transactions.values()) {
@@ -46,27 +52,27 @@ function depend(
   if (writer.committed !== undefined) noteFirstAfter(reader, writer.committed);
   const { committed: end = Infinity } = reader;
   const { committed, firstAfter = Infinity } = writer;
-  // The reader is in the middle, and the writer was the first of the three to commit.
+  // The reader is the pivot, and the writer was the first of the three to commit.
   const isMiddle =
     committed !== undefined && knownOf(state, reader.before).some((x) => (x.committed ?? Infinity) >= committed);
-  // The writer is in the middle; the reader itself may be the one that committed first.
+  // The writer is the pivot. The reader itself may be the transaction that committed first.
   const isMiddleOther = firstAfter < (committed ?? Infinity) && firstAfter <= end && firstAfter !== Infinity;
   if (isMiddle || isMiddleOther) doomed.push(isActive(writer) ? writer : reader);
 }
 
-/** Kept with the reader, since the writer is forgotten earlier than what it means for others. */
+/** The commit number is stored with the reader, because the writer's record may be discarded while it still matters. */
 function noteFirstAfter(reader: TransactionRecord, committed: number): void {
   reader.firstAfter = Math.min(reader.firstAfter ?? Infinity, committed);
 }
 
-/** Who is in danger when `txn` commits now, before both others: the one in the middle. */
+/** Returns the pivots that must be aborted if `txn` commits now, as the first of the three. */
 export function endangeredBy(state: IsolationState, txn: TransactionRecord): TransactionRecord[] {
   return knownOf(state, txn.before).filter(
     (middle) => isActive(middle) && knownOf(state, middle.before).some((x) => x.id === txn.id || isActive(x)),
   );
 }
 
-/** Tells those that come before `txn` that it has committed. */
+/** Records the commit of `txn` in the transactions that must precede it. */
 export function noteCommit(state: IsolationState, txn: TransactionRecord, committed: number): void {
   for (const reader of knownOf(state, txn.before)) noteFirstAfter(reader, committed);
 }

@@ -1,5 +1,18 @@
 /**
- * Transactions as databases run them: locks, snapshots, validation, and the levels of real stores.
+ * Database transactions with the isolation levels of PostgreSQL, MySQL and SQL Server: MVCC snapshots, serializable
+ * snapshot isolation, two-phase locking and optimistic concurrency control.
+ *
+ * `transactionalStore` is a single-node database, and `replicatedDatabase` adds replicas and failover.
+ * `transactionClient` runs workloads, `pageReader` paginates a list while it changes, and `playSchedule` runs a
+ * hand-written interleaving of statements. Deadlocks are handled by a wait-for graph, timeouts, wait-die or wound-wait.
+ * The models follow Eswaran et al. 1976, Rosenkrantz et al. 1978, Kung and Robinson 1981, Berenson et al. 1995, Cahill
+ * et al. 2008, and Ports and Grittner 2012.
+ *
+ * Each level prevents the anomalies that it prevents in the real database, and shows those that it allows. Committed
+ * transactions survive crashes.
+ *
+ * Not modelled: indexes, savepoints, deferrable transactions, `SKIP LOCKED`, `NOWAIT` and log truncation. Predicates
+ * are locked directly, not as index ranges.
  *
  * @module orrery/models/isolation
  */

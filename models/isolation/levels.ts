@@ -1,51 +1,65 @@
 /**
- * Isolation levels as the rules that stores have for them. Levels of one name differ between stores.
+ * Isolation levels, expressed as the concurrency control rules of each database. Levels with the same name differ
+ * between databases.
  *
- * From the manuals of PostgreSQL, MySQL (InnoDB) and SQL Server; what each prevents is as in Kleppmann's Hermitage, 2014.
+ * The rules come from the manuals of PostgreSQL, MySQL (InnoDB) and SQL Server. The anomalies that each level prevents
+ * match Kleppmann's Hermitage (2014).
  */
 import { ConfigError, checkOptions, ms, oneOf, parseDuration, s } from '../../sim/index.ts';
 import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
 
 /**
- * What is done about deadlocks. `graph`: a cycle of transactions that wait for each other is looked for, and one of them aborted.
- * `timeout`: who waits too long is aborted. `wait-die`: only the older waits for the younger, who would wait for an older one is aborted.
- * `wound-wait`: only the younger waits for the older, who holds what an older one wants is aborted (Rosenkrantz et al. 1978).
+ * The strategy for deadlocks.
+ *
+ * - `graph` detects a cycle in the wait-for graph and aborts one transaction in it.
+ * - `timeout` aborts a transaction that waits too long.
+ * - `wait-die` lets an older transaction wait for a younger one, and aborts a younger one that would wait for an older
+ *   one.
+ * - `wound-wait` lets a younger transaction wait for an older one, and aborts a younger one that blocks an older one.
+ *
+ * The last two are from Rosenkrantz et al. 1978.
  */
 export type DeadlockRule = 'graph' | 'timeout' | 'wait-die' | 'wound-wait';
 
-/** How a store isolates transactions. */
+/** The concurrency control rules that implement an isolation level. */
 export interface IsolationRules {
-  /** The store and its level. */
+  /** The name of the database and the level. */
   readonly name: string;
   /**
-   * What a read without a lock sees: `latest` also what is not committed, `committed` what is at that moment, `snapshot` what was committed when
-   * the transaction took its snapshot.
+   * The data that a non-locking read sees. `latest` includes uncommitted writes, `committed` is the latest committed
+   * data, and `snapshot` is the transaction's MVCC snapshot.
    */
   readonly reads: 'latest' | 'committed' | 'snapshot';
-  /** When the snapshot is taken: at the first statement (PostgreSQL), or at the first read without a lock (InnoDB). */
+  /** When the snapshot is taken: at the first statement (PostgreSQL), or at the first non-locking read (InnoDB). */
   readonly snapshotAt: 'first statement' | 'first read';
-  /** Shared locks of plain reads: none, until the statement is done, or until the transaction ends. */
+  /** How long plain reads hold shared locks: not at all, for the statement, or until the transaction ends. */
   readonly readLocks: 'none' | 'statement' | 'transaction';
-  /** What locks rows by a predicate also locks out rows that would come to satisfy it, and a read of no row locks its key. */
+  /**
+   * Whether locks also cover rows that would newly match a predicate, and keys that a read found missing. This prevents
+   * phantoms.
+   */
   readonly predicateLocks: boolean;
-  /** Writers lock rows; without that, writes are kept aside and the transaction is validated when it commits. */
+  /** Whether writes lock rows. If not, writes are buffered and the transaction is validated at commit. */
   readonly writeLocks: boolean;
-  /** A writer that finds its row changed since its snapshot: goes on with the new value, or is aborted (first updater wins). */
+  /**
+   * The action of a writer whose row has changed since its snapshot: proceed with the new value, or abort (first
+   * updater wins).
+   */
   readonly onChanged: 'proceed' | 'abort';
-  /** Where a write finds the rows of its predicate: in what was committed when the statement began (PostgreSQL), or in the latest. */
+  /** The data in which a write evaluates its predicate: the statement's snapshot (PostgreSQL), or the latest data. */
   readonly writesFind: 'snapshot' | 'latest';
-  /** Aborts transactions that could be part of a cycle of dependencies: serializable snapshot isolation. */
+  /** Whether to abort transactions that could form a dependency cycle, as in serializable snapshot isolation (SSI). */
   readonly watchesDependencies: boolean;
-  /** What is done about deadlocks. */
+  /** The strategy for deadlocks. */
   readonly deadlocks: DeadlockRule;
-  /** With `graph`: how long a transaction waits before it looks for a cycle. */
+  /** With `graph`, the time that a transaction waits before it runs deadlock detection. */
   readonly looksAfter: Micros;
   /**
-   * With `graph`: which transaction is aborted: the one that found the cycle, the one that has written the fewest rows, or the one
-   * with the fewest writes plus lock structures (InnoDB's weight). In a tie it is the one that found the cycle.
+   * With `graph`, the transaction to abort: the one that found the cycle, the one that has written the fewest rows, or
+   * the one with the fewest writes plus lock structures (InnoDB's weight). In a tie it is the one that found the cycle.
    */
   readonly victim: 'finder' | 'fewest writes' | 'lowest weight';
-  /** Who has waited for a lock for so long is aborted. Infinity: never. */
+  /** The maximum time that a transaction waits for a lock before it is aborted, or Infinity for no limit. */
   readonly lockTimeout: Micros;
 }
 
@@ -65,12 +79,15 @@ const SNAPSHOTS: IsolationRules = {
   lockTimeout: Infinity,
 };
 
-/** Throws ConfigError: the mere name of a level would isolate nothing, and names differ between stores. */
+/**
+ * Validates isolation rules.
+ * @throws ConfigError for anything else, such as a bare level name, whose meaning differs between databases.
+ */
 export function checkedRules(rules: IsolationRules, field: string): IsolationRules {
   if (typeof rules === 'object' && rules !== null && Object.keys(SNAPSHOTS).every((rule) => rule in rules))
     return rules;
   const level = typeof rules === 'string' && Object.hasOwn(POSTGRES, rules) ? rules : 'repeatable read';
-  throw new ConfigError(field, rules, `the rules of a level, such as postgres('${level}') or twoPhaseLocking()`);
+  throw new ConfigError(field, rules, `isolation rules, such as postgres('${level}') or twoPhaseLocking()`);
 }
 
 const LOCKS: IsolationRules = {
@@ -85,7 +102,7 @@ const LOCKS: IsolationRules = {
   victim: 'fewest writes',
 };
 
-/** Levels of PostgreSQL; read uncommitted is read committed there. */
+/** The isolation levels of PostgreSQL, where read uncommitted behaves like read committed. */
 export type PostgresLevel = 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';
 
 const POSTGRES: Readonly<Record<PostgresLevel, Partial<IsolationRules>>> = {
@@ -95,11 +112,14 @@ const POSTGRES: Readonly<Record<PostgresLevel, Partial<IsolationRules>>> = {
   serializable: { watchesDependencies: true },
 };
 
-/** PostgreSQL: snapshots, first updater wins; serializable is SSI. Default read committed; `deadlock_timeout` is 1 s. */
+/**
+ * Returns the rules of a PostgreSQL isolation level, which uses MVCC snapshots and first-updater-wins. `serializable`
+ * is serializable snapshot isolation (SSI). The default level is read committed, and `deadlock_timeout` is 1 s.
+ */
 export const postgres = (level: PostgresLevel = 'read committed'): IsolationRules =>
   named('PostgreSQL', level, POSTGRES, SNAPSHOTS);
 
-/** Levels of MySQL's InnoDB. */
+/** The isolation levels of MySQL's InnoDB. */
 export type MysqlLevel = 'read uncommitted' | 'read committed' | 'repeatable read' | 'serializable';
 
 const INNODB: IsolationRules = {
@@ -118,12 +138,16 @@ const MYSQL: Readonly<Record<MysqlLevel, Partial<IsolationRules>>> = {
 };
 
 /**
- * MySQL's InnoDB: plain reads see a snapshot, writes and locking reads what is committed now. Default repeatable read;
- * `innodb_lock_wait_timeout` is 50 s.
+ * Returns the rules of a MySQL (InnoDB) isolation level, in which plain reads see an MVCC snapshot while writes and
+ * locking reads see the latest committed data. The default level is repeatable read, and `innodb_lock_wait_timeout` is
+ * 50 s.
+ *
+ * A deadlock aborts the transaction with the lowest weight: changed rows plus lock structures, with the table counted
+ * as one page. In a tie, it aborts the transaction that closed the cycle.
  */
 export const mysql = (level: MysqlLevel = 'repeatable read'): IsolationRules => named('MySQL', level, MYSQL, INNODB);
 
-/** Levels of SQL Server; `snapshot` is the one without read locks. */
+/** The isolation levels of SQL Server. `snapshot` uses row versions instead of read locks. */
 export type SqlServerLevel = 'read uncommitted' | 'read committed' | 'repeatable read' | 'snapshot' | 'serializable';
 
 const SQL_SERVER: Readonly<Record<SqlServerLevel, Partial<IsolationRules>>> = {
@@ -134,7 +158,10 @@ const SQL_SERVER: Readonly<Record<SqlServerLevel, Partial<IsolationRules>>> = {
   serializable: {},
 };
 
-/** SQL Server: locks, for reads too. Default read committed; deadlocks are looked for every 5 s. */
+/**
+ * Returns the rules of a SQL Server isolation level, which uses locks for both reads and writes. The default level is
+ * read committed, and deadlock detection runs every 5 s.
+ */
 export const sqlServer = (level: SqlServerLevel = 'read committed'): IsolationRules =>
   named('SQL Server', level, SQL_SERVER, { ...LOCKS, looksAfter: s(5) });
 
@@ -149,11 +176,20 @@ function named<L extends string>(
 }
 
 export interface TwoPhaseLockingOptions {
-  /** Also locks predicates against phantoms. Default true. */
+  /**
+   * Whether to lock predicates too, which prevents phantoms.
+   * @defaultValue `true`
+   */
   readonly predicates?: boolean;
-  /** What is done about deadlocks. Default `graph`. */
+  /**
+   * The strategy for deadlocks.
+   * @defaultValue `'graph'`
+   */
   readonly deadlocks?: DeadlockRule;
-  /** With `timeout`: the longest wait for a lock, above 0. Default 100 ms. */
+  /**
+   * The maximum wait for a lock, with `deadlocks: 'timeout'`. Must be positive.
+   * @defaultValue `'100ms'`
+   */
   readonly lockTimeout?: Duration;
 }
 
@@ -163,13 +199,22 @@ const TWO_PHASE_LOCKING: OptionFields<TwoPhaseLockingOptions> = {
   lockTimeout: true,
 };
 
-/** Strict two-phase locking: readers and writers lock, and keep their locks to the end (Eswaran et al. 1976). Throws ConfigError. */
+/**
+ * Returns the rules of strict two-phase locking (2PL), in which reads and writes hold their locks until the transaction
+ * ends (Eswaran et al. 1976).
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function twoPhaseLocking(options: TwoPhaseLockingOptions = {}): IsolationRules {
   checkOptions(options, TWO_PHASE_LOCKING, 'twoPhaseLocking');
   const { predicates = true, deadlocks = 'graph' } = options;
   oneOf(deadlocks, ['graph', 'timeout', 'wait-die', 'wound-wait'], 'twoPhaseLocking.deadlocks');
   if (options.lockTimeout !== undefined && deadlocks !== 'timeout')
-    throw new ConfigError('twoPhaseLocking.lockTimeout', options.lockTimeout, "deadlocks: 'timeout' beside it");
+    throw new ConfigError(
+      'twoPhaseLocking.lockTimeout',
+      options.lockTimeout,
+      "no value, unless deadlocks is 'timeout'",
+    );
   const lockTimeout = parseDuration(options.lockTimeout ?? ms(100), 'twoPhaseLocking.lockTimeout');
   if (lockTimeout <= 0) throw new ConfigError('twoPhaseLocking.lockTimeout', options.lockTimeout, 'more than 0');
   return {
@@ -182,8 +227,8 @@ export function twoPhaseLocking(options: TwoPhaseLockingOptions = {}): Isolation
 }
 
 /**
- * Optimistic concurrency control: nobody waits. Who has read what others have changed meanwhile is aborted at its commit (Kung and
- * Robinson 1981, with reads from a snapshot).
+ * Returns the rules of optimistic concurrency control (OCC), in which transactions never wait. A transaction is aborted
+ * at commit if another one has changed the data that it read (Kung and Robinson 1981, with snapshot reads).
  */
 export const optimisticValidation = (): IsolationRules => ({
   ...SNAPSHOTS,

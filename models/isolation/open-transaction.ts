@@ -1,4 +1,4 @@
-/** A transaction as its client holds it: statements one after another, then the end. */
+/** The client side of a transaction: a sequence of statements followed by a commit. */
 import { CallError, checkOptions, copyOf, reject } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { RowLock, RowPredicate, RowStatement } from './statement.ts';
@@ -7,12 +7,17 @@ import type { Rows } from './transaction-table.ts';
 
 type ClientContext = Pick<Context, 'call' | 'send'>;
 
-/** How a transaction ended: `fail`, it certainly has no effect; `info`, it may have been committed. */
+/**
+ * The outcome of a transaction. `fail` means that it definitely had no effect, and `info` that it may have committed.
+ */
 export type TransactionEnd<T> =
   | { readonly outcome: 'ok'; readonly result: T }
   | { readonly outcome: 'fail' | 'info'; readonly why: string; readonly isAborted: boolean };
 
-/** What a transaction offers to the code inside it. Each statement fails with CallError when the transaction is over. */
+/**
+ * The handle through which code runs statements in a transaction. Every statement throws a CallError once the
+ * transaction has ended.
+ */
 export class OpenTransaction {
   private readonly ctx: ClientContext;
   private readonly store: NodeRef<TransactionalStoreProtocol>;
@@ -27,13 +32,15 @@ export class OpenTransaction {
     this.name = name;
   }
 
-  /** The value of a row, null when there is none. `lock` as SELECT … FOR UPDATE or FOR SHARE. */
+  /**
+   * Returns the value of a row, or null if the row does not exist. `lock` makes it a SELECT … FOR UPDATE or FOR SHARE.
+   */
   *read(key: string, lock?: RowLock): Flow<unknown> {
     const rows = yield* this.execute({ op: 'read', key, ...(lock === undefined ? {} : { lock }) });
     return rows[0]?.[1] ?? null;
   }
 
-  /** The rows that a predicate finds. */
+  /** Returns the rows that match a predicate. */
   *find(where: RowPredicate, lock?: RowLock): Flow<Rows> {
     return yield* this.execute({ op: 'read', where, ...(lock === undefined ? {} : { lock }) });
   }
@@ -43,20 +50,20 @@ export class OpenTransaction {
     yield* this.execute({ op: 'write', key, value });
   }
 
-  /** Any statement. Returns what was read or written. */
+  /** Executes any statement, and returns the rows that it read or wrote. */
   *execute({ op, ...asked }: RowStatement): Flow<Rows> {
     const payload = { transaction: this.name, seq: ++this.seq, ...asked };
     const answer = yield* this.ctx.call(this.store, op, payload as never, { deadline: this.deadline });
     return (answer as RowsAnswer).rows;
   }
 
-  /** Gives the transaction up, for its client to try it again. */
+  /** Aborts the transaction so that the client retries it. */
   again(why: string): never {
     this.ctx.send(this.store, 'abort', { transaction: this.name });
     throw reject('aborted', why, { why });
   }
 
-  /** What has been written takes effect, all of it or nothing. */
+  /** Commits all writes atomically. */
   *commit(): Flow {
     const payload = { transaction: this.name, seq: ++this.seq };
     yield* this.ctx.call(this.store, 'commit', payload, { deadline: this.deadline });
@@ -64,15 +71,18 @@ export class OpenTransaction {
 }
 
 export interface TransactOptions {
-  /** Of each statement. */
+  /** The timeout for each statement, in microseconds. Required. */
   readonly deadline: Micros;
-  /** That of an attempt before. Default: it begins now. */
+  /**
+   * The age returned by an earlier attempt, so that a retry keeps its priority.
+   * @defaultValue The transaction is the youngest.
+   */
   readonly age?: number;
 }
 
 const TRANSACT_OPTIONS: OptionFields<TransactOptions> = { deadline: 'a duration in microseconds', age: true };
 
-/** One attempt. `age` is kept for the next one. */
+/** Runs one attempt of a transaction and returns its outcome. Pass the returned `age` to the next attempt. */
 export function* transact<T>(
   ctx: ClientContext,
   store: NodeRef<TransactionalStoreProtocol>,
@@ -95,22 +105,29 @@ export function* transact<T>(
     const isAborted = error.code === 'aborted';
     if (begun !== undefined && !isAborted) ctx.send(store, 'abort', { transaction: begun.transaction });
     const { why = error.code } = (error.detail ?? {}) as { readonly why?: string };
-    // Nobody but this client commits it: what failed earlier has no effect.
+    // Only this client can commit the transaction, so a failure before the commit is definite.
     const outcome = isCommitting && !error.definite ? 'info' : 'fail';
     return { outcome, why, isAborted, ...(begun === undefined ? {} : { age: begun.age }) };
   }
 }
 
 export interface CommittedOptions {
-  /** Of each statement. */
+  /** The timeout for each statement, in microseconds. Required. */
   readonly deadline: Micros;
-  /** How often it is tried when the store aborts it, at least 1. Default 1. */
+  /**
+   * The maximum number of attempts if the store aborts the transaction. At least 1.
+   * @defaultValue `1`
+   */
   readonly attempts?: number;
 }
 
 const COMMITTED_OPTIONS: OptionFields<CommittedOptions> = { deadline: 'a duration in microseconds', attempts: true };
 
-/** What `work` returns, once it is committed. Otherwise fails as `not-committed`, definitely if it certainly has no effect. */
+/**
+ * Runs a transaction, retries it if it is aborted, and returns the result of `work` once it has committed.
+ *
+ * @throws CallError `not-committed` otherwise. The error is definite if the transaction certainly had no effect.
+ */
 export function* committed<T>(
   ctx: ClientContext,
   store: NodeRef<TransactionalStoreProtocol>,
@@ -121,7 +138,7 @@ export function* committed<T>(
   return yield* retryAborted(store.id, (attempt) => transact(ctx, store, work, attempt), options);
 }
 
-/** Repeats an attempt that the store aborts. `store` names it in the failure. */
+/** Retries an attempt that the store aborts. `store` is the name to use in the error. */
 export function* retryAborted<T>(
   store: string,
   once: (options: TransactOptions) => Flow<TransactionEnd<T> & { readonly age?: number }>,

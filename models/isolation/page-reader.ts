@@ -1,9 +1,10 @@
 /**
- * Somebody who reads a long list page by page while others change it.
+ * A client that paginates through a long list while other clients change it.
  *
- * `offset` skips as many rows as it has seen (LIMIT and OFFSET): a row that is deleted before its place moves the rest up, and one that it has not read
- * yet falls on the page behind; one that is inserted shows the last row again. `cursor` asks for what comes behind the last key: rows that were there all the
- * time come once each. `snapshot` reads all pages in one transaction, which has to be isolated for that, and open for as long as somebody reads.
+ * `offset` uses LIMIT and OFFSET. A deletion before the current position makes the client skip a row, and an insertion
+ * makes it see a row twice. `cursor` requests the rows after the last key (keyset pagination), so every row that exists
+ * throughout appears once. `snapshot` reads all pages in one transaction, which needs a suitable isolation level and
+ * stays open until the last page.
  */
 import {
   checkOptions,
@@ -35,23 +36,38 @@ export type Paging = 'offset' | 'cursor' | 'snapshot';
 
 export interface PageReaderOptions {
   readonly store: DatabaseNodes;
-  /** What the keys of the list begin with. */
+  /** The key prefix of the rows in the list. */
   readonly list: string;
-  /** How it finds the next page. Default `cursor`. */
+  /**
+   * The pagination method.
+   * @defaultValue `'cursor'`
+   */
   readonly by?: Paging;
-  /** Rows of a page, at least 1. Default 10. */
+  /**
+   * The number of rows per page. At least 1.
+   * @defaultValue `10`
+   */
   readonly size?: number;
-  /** How long a page is looked at. Default constant 20 ms. */
+  /**
+   * The think time between pages.
+   * @defaultValue `'20ms'`
+   */
   readonly look?: Distribution;
-  /** Of each statement, above 0. Default 500 ms. */
+  /**
+   * The timeout for each statement. Must be positive.
+   * @defaultValue `'500ms'`
+   */
   readonly deadline?: Duration;
-  /** No list is begun after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time, on the node's own clock, after which it starts no new pass through the list.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
 const OPTIONS: OptionFields<PageReaderOptions> = {
-  store: 'the node of a transactional store',
-  list: 'what the keys of the list begin with',
+  store: 'a transactionalStore node',
+  list: 'the key prefix of the list',
   by: true,
   size: true,
   look: true,
@@ -60,13 +76,18 @@ const OPTIONS: OptionFields<PageReaderOptions> = {
 };
 
 export interface PageReaderState extends DatabaseClientState {
-  /** Lists begun in this life. */
+  /** The number of passes through the list since the last start. */
   begun: number;
 }
 
 type ReaderContext = Context<PageReaderState>;
 
-/** Records each list as an operation `browse`, whose output are the keys that were shown, in their order. Throws ConfigError. */
+/**
+ * Creates a client that paginates through a changing list by offset, cursor or snapshot. It records each pass as a
+ * `browse` operation whose output is the keys that it saw, in order.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function pageReader(options: PageReaderOptions): Actor<PageReaderState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'pageReader');
   const reader = new PageTurner(options);
@@ -77,7 +98,7 @@ export function pageReader(options: PageReaderOptions): Actor<PageReaderState, R
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a page reader. It holds only options, no state. */
 class PageTurner {
   private readonly store: DatabaseClient;
   private readonly list: string;
@@ -102,14 +123,14 @@ class PageTurner {
       ctx.update((state) => void state.begun++);
       const operation = ctx.invoked({ f: 'browse', key: this.list, background: true });
       const shown = yield* this.browse(ctx);
-      // Nothing is changed by reading: an attempt without an end has no effect.
+      // Reads change nothing, so an unfinished pass is a definite failure.
       if (shown === undefined) ctx.completed(operation, 'fail', 'the store did not answer');
       else ctx.completed(operation, 'ok', shown, this.store.primary(ctx) as NodeRef);
       yield* ctx.sleep(this.look.sample(ctx.random));
     }
   }
 
-  /** The keys of all pages; undefined: one of them did not come. */
+  /** Returns the keys of all pages, or undefined if a page could not be read. */
   private *browse(ctx: ReaderContext): Flow<readonly string[] | undefined> {
     const { by } = this;
     if (by === 'snapshot') return yield* this.inTransaction((transaction) => this.pages(transaction, ctx), ctx);

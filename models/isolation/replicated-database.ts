@@ -52,9 +52,16 @@ export interface ReplicatedDatabaseProtocol extends TransactionalStoreProtocol, 
 
 export interface ReplicatedDatabaseOptions
   extends TransactionOptions, Pick<PrimaryReplicaOptions, 'replication' | 'lag' | 'onReplicaLoss'> {
-  /** All nodes of the group, each once. The first one is the first primary, and a `failoverOperator` promotes its successors. */
+  /**
+   * All nodes of the group, without duplicates. The first one starts as the primary, and a `failoverOperator` promotes
+   * its successors.
+   */
   readonly nodes: readonly NodeRef<ReplicationProtocol>[];
-  /** Others can follow what is committed (`changes`). Not with `async`, whose failover can undo commits that they have seen. Default false. */
+  /**
+   * Whether to offer a change feed (`changes`) for change data capture (CDC). It is not allowed with `async`
+   * replication, where a failover can undo commits that subscribers have seen.
+   * @defaultValue `false`
+   */
   readonly changeFeed?: boolean;
 }
 
@@ -69,16 +76,23 @@ const OPTIONS: OptionFields<ReplicatedDatabaseOptions> = {
 
 export interface ReplicatedDatabaseState extends ReplicaState, TransactionalStoreState {}
 
-/** Both halves of the actor work on the one state, each through its own type. */
+/** The replication code and the transaction code share one state, each through its own type. */
 const replicaOf = (ctx: StoreContext): ReplicaContext => ctx as unknown as ReplicaContext;
 
 const rowsOf = ({ rows }: LogEntry): Rows => rows ?? [];
 
-/** The rows that the commits of a log leave, without deleted ones. */
+/** Returns the rows that result from replaying a replicated database's log, excluding deleted rows. */
 export const rowsAfter = (log: readonly LogEntry[]): ReadonlyMap<string, unknown> =>
   new Map([...new Map(log.flatMap(rowsOf))].filter(([, value]) => value !== null));
 
-/** One node of the group; all nodes get the same actor. Counters: those of `transactionalStore`, and elections. Throws ConfigError. */
+/**
+ * Creates a node of a SQL-style database with MVCC transactions, primary-replica replication and failover. All nodes of
+ * the group use the same actor.
+ *
+ * Counters: those of `transactionalStore`, and `elections`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function replicatedDatabase(
   options: ReplicatedDatabaseOptions,
 ): Actor<ReplicatedDatabaseState, ReplicatedDatabaseProtocol> {

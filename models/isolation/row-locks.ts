@@ -1,13 +1,13 @@
 /**
- * Locks of rows and predicates. A lock that is wanted waits for those who hold the row against it, and for those who have waited for it longer:
- * readers do not pass a writer for ever. Who holds the row already passes.
+ * Row and predicate locks. A lock request waits for conflicting holders and for earlier conflicting requests, so that
+ * readers cannot starve a writer. A transaction that already holds a lock on the row skips the queue.
  */
 import { satisfies, type RowLock } from './statement.ts';
 import { isActive, type IsolationState, type LockWish, type TransactionRecord } from './table-state.ts';
 
 const opposes = (a: RowLock, b: RowLock): boolean => a === 'exclusive' || b === 'exclusive';
 
-/** Whom a transaction has to wait for, by number; empty: it can have the lock. */
+/** Returns the ids of the transactions that block a lock request. An empty list means that the lock can be granted. */
 export function blockersOf(state: IsolationState, txn: TransactionRecord, wish: LockWish): number[] {
   const holders = state.locks.get(wish.key);
   const held = holders?.get(txn.id);
@@ -30,7 +30,7 @@ export function blockersOf(state: IsolationState, txn: TransactionRecord, wish: 
   return blockers;
 }
 
-/** Gives the lock, which nobody may oppose. */
+/** Grants a lock. The request must have no blockers. */
 export function take(state: IsolationState, txn: TransactionRecord, { key, mode }: LockWish): void {
   const holders = state.locks.get(key);
   if (holders === undefined) state.locks.set(key, new Map([[txn.id, mode]]));
@@ -38,7 +38,7 @@ export function take(state: IsolationState, txn: TransactionRecord, { key, mode 
   if (!txn.locked.includes(key)) txn.locked.push(key);
 }
 
-/** Gives back everything. */
+/** Releases all locks of a transaction. */
 export function release(state: IsolationState, txn: TransactionRecord): void {
   for (const key of txn.locked) {
     const holders = state.locks.get(key);
@@ -49,7 +49,7 @@ export function release(state: IsolationState, txn: TransactionRecord): void {
   txn.ranges = [];
 }
 
-/** The transactions of a cycle that `from` waits in, itself first; undefined when there is none. */
+/** Returns a cycle of the wait-for graph that starts at `from`, or undefined if there is none. */
 export function cycleFrom(state: IsolationState, from: number): readonly number[] | undefined {
   const seen = new Set<number>();
   const path: number[] = [];
@@ -77,7 +77,7 @@ export function weightOf(state: IsolationState, txn: TransactionRecord): number 
   return txn.writes.size + held.size + intentions.size + 1;
 }
 
-/** Whether another transaction has written the row and not committed. */
+/** Returns the transaction other than `but` that has an uncommitted write to the row, if there is one. */
 export function writerOf(state: IsolationState, key: string, but: number): TransactionRecord | undefined {
   for (const [id, mode] of state.locks.get(key) ?? []) {
     if (id === but || mode !== 'exclusive') continue;
@@ -87,6 +87,6 @@ export function writerOf(state: IsolationState, key: string, but: number): Trans
   return undefined;
 }
 
-/** Whether some transactions wait for each other in a circle. */
+/** Returns whether the wait-for graph contains a cycle. */
 export const isDeadlocked = (state: IsolationState): boolean =>
   state.waiting.some((id) => cycleFrom(state, id) !== undefined);

@@ -1,4 +1,4 @@
-/** That whoever reads a list page by page (page-reader.ts) sees each row once that was there all the time. */
+/** Checks that pagination (page-reader.ts) shows each row that exists throughout exactly once. */
 import {
   checkOptions,
   type Check,
@@ -10,21 +10,32 @@ import {
 
 export interface RowsShownOnceOptions {
   readonly name: string;
-  /** Default: all that read lists. */
+  /**
+   * The reader to check.
+   * @defaultValue All page readers.
+   */
   readonly reader?: NodeRef;
-  /** Rows that are there for the whole run. Default: no row is ever deleted, so a row stays once it has been shown. */
+  /**
+   * The keys of the rows that exist for the whole run.
+   * @defaultValue The check assumes that no row is deleted, and expects every row of a reader's previous pass.
+   */
   readonly staying?: readonly string[];
 }
 
 const OPTIONS: OptionFields<RowsShownOnceOptions> = { name: 'the name of the check', reader: true, staying: true };
 
-/** Not judged when no list with such a row was read to its end. Throws ConfigError. */
+/**
+ * Checks that pagination neither skips nor repeats a row that exists throughout. The check is not evaluated if no pass
+ * through a list with such a row finished.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function rowsShownOnce(options: RowsShownOnceOptions): Check {
   checkOptions(options, OPTIONS, 'rowsShownOnce');
   return {
     name: options.name,
     kind: 'history',
-    promise: 'whoever reads the whole list sees each row that was there all the time, and sees it once',
+    promise: 'pagination shows each row that exists throughout exactly once',
     begin: (view) => ({ finish: () => verdictOf(view, options) }),
   };
 }
@@ -46,7 +57,7 @@ function verdictOf({ operations }: RunView, { name, reader, staying }: RowsShown
     if (owed.length > 0) judged++;
     const wrong = owed.find((key) => shown.get(key) !== 1);
     if (wrong === undefined) continue;
-    const message = `${client} was shown ${wrong} ${shown.get(wrong) ?? 0} times, and it was there all the time`;
+    const message = `${client} was shown ${wrong} ${shown.get(wrong) ?? 0} times, although the row existed throughout`;
     return {
       ...common,
       status: 'violated',
@@ -55,6 +66,6 @@ function verdictOf({ operations }: RunView, { name, reader, staying }: RowsShown
     };
   }
   if (judged === 0)
-    return { ...common, status: 'undecided', unjudged: true, message: 'nobody has read a list with rows to its end' };
-  return { ...common, status: 'held', message: `each of ${judged} lists shows every row that stays once` };
+    return { ...common, status: 'undecided', unjudged: true, message: 'no reader finished a non-empty list' };
+  return { ...common, status: 'held', message: `all ${judged} passes showed every stable row exactly once` };
 }

@@ -1,11 +1,7 @@
 /**
- * Schedules of statements, played as if typed by hand into one window a transaction: each statement has come to its end, or to waiting, before
- * the next one is given. What is given to a transaction that waits is done when it goes on.
- *
- * `T1 r1` reads row 1, `T1 r value=30` and `T1 r value%3=0` read by a predicate, `T1 lock 1` reads it for update; `T1 w1=11` writes, `T1 w1+=5`
- * adds; `T1 set value=a to b`, `T1 insert 3=30`, `T1 delete 1`, `T1 delete value=20`; `T1 c` commits, `T1 abort` and `T1 rollback` do not.
- * One line can have several statements. A row whose name is a word is read as `T1 r stock`.
- * After `r`, `lock` and `delete`, `all` and `*` mean every row, unless a row has that name.
+ * Runs a hand-written interleaving of statements, as if each transaction were typed into its own terminal. Each
+ * statement finishes or blocks before the next one starts. Statements for a blocked transaction are queued until it
+ * resumes. See `playSchedule` for the syntax.
  */
 import { ConfigError } from '../../sim/index.ts';
 import type { IsolationRules } from './levels.ts';
@@ -13,28 +9,28 @@ import type { RowPredicate, RowStatement } from './statement.ts';
 import { isolationState } from './table-state.ts';
 import { TransactionTable, type Rows, type Settled, type StatementOutcome } from './transaction-table.ts';
 
-/** What came of a statement at one moment. One that waited comes up again when it goes on. */
+/** The outcome of a statement at one point in a schedule. A statement that blocks appears again when it resumes. */
 export interface PlayedStatement {
-  /** `T1`. */
+  /** The name of the transaction, such as `T1`. */
   readonly transaction: string;
-  /** As in the schedule; empty for a transaction that was aborted between statements, and was given none afterwards. */
+  /** The statement as written. It is empty for a transaction that was aborted after its last statement. */
   readonly statement: string;
-  /** `refused`: its transaction is over. */
+  /** The outcome. `refused` means that the transaction had already ended. */
   readonly outcome: 'done' | 'waits' | 'aborted' | 'refused';
-  /** What was read or written. */
+  /** The rows that the statement read or wrote. */
   readonly rows?: Rows;
-  /** Whom it waits for. */
+  /** The transactions that block the statement. */
   readonly behind?: readonly string[];
-  /** By which rule it was aborted. */
+  /** The reason for the abort. */
   readonly why?: string;
 }
 
 export interface PlayedSchedule {
-  /** In the order in which it came about. */
+  /** The outcomes of the statements, in the order in which they occurred. */
   readonly steps: readonly PlayedStatement[];
-  /** How each transaction ended. */
+  /** The final status of each transaction. */
   readonly transactions: Readonly<Record<string, 'committed' | 'aborted' | 'open' | 'waiting'>>;
-  /** What is committed at the end. */
+  /** The committed rows at the end. */
   readonly rows: Readonly<Record<string, unknown>>;
 }
 
@@ -50,7 +46,7 @@ function predicate(text: string): RowPredicate {
   return divisor === undefined ? { equals: numberOr(text.slice('value='.length)) } : { divisibleBy: Number(divisor) };
 }
 
-/** What is meant by a key or a predicate. */
+/** Parses a key or a predicate. */
 const rowsOf = (text: string): { key: string } | { where: RowPredicate } =>
   /^value[=%]/.test(text) ? { where: predicate(text) } : { key: text };
 
@@ -65,7 +61,7 @@ const FORMS: readonly (readonly [RegExp, (...parts: string[]) => Word['act']])[]
     (rows, value) => ({ op: 'write', ...rowsOf(rows), value: numberOr(value) }),
   ],
   [new RegExp(`^r (${PREDICATE}|${VALUE})`), (rows) => ({ op: 'read', ...rowsOf(rows) })],
-  // Not any word that begins with an r: `read` would be the row `ead`.
+  // Accept only short keys here, or `read` would be parsed as reading the row `ead`.
   [/^r(\d+|[a-zA-Z]\d*)/, (key) => ({ op: 'read', key })],
   [/^w(\w+)\+=(-?\d+)/, (key, by) => ({ op: 'write', key, add: Number(by) })],
   [new RegExp(`^w(\\w+)=(${VALUE})`), (key, value) => ({ op: 'write', key, value: numberOr(value) })],
@@ -87,7 +83,27 @@ function parsed(line: string): { readonly name: string; readonly words: readonly
   throw new ConfigError('schedule', line, 'a transaction and its statements, such as T1 r1 w2=20 c');
 }
 
-/** Plays a schedule on a table with these rows. Throws ConfigError for a line that says nothing known. */
+/**
+ * Runs transaction statements in exactly the given order under an isolation level, and reports which ones block or
+ * abort, and why.
+ *
+ * Each line is the name of a transaction followed by one or more statements:
+ *
+ * - `r1`, `r stock`, `r value=30`, `r value%3=0` read a row, or the rows that match a predicate.
+ * - `lock 1` is `SELECT … FOR UPDATE`. It also takes a predicate.
+ * - `w1=11`, `w1+=5`, `set value=a to b` write a row, add to it, or write the rows that match a predicate.
+ * - `insert 3=30`, `delete 1`, `delete value=20` insert and delete rows.
+ * - `c` commits. `abort` and `rollback` abort.
+ *
+ * After `r`, `lock` and `delete`, `all` and `*` mean every row, unless a row has that name. Adding to a value that is
+ * not a number aborts the transaction.
+ *
+ * ```ts
+ * playSchedule(postgres('repeatable read'), { 1: 10 }, ['T1 r1', 'T2 r1', 'T1 w1=11', 'T2 w1=12', 'T1 c']);
+ * ```
+ *
+ * @throws ConfigError if a line cannot be parsed.
+ */
 export function playSchedule(
   rules: IsolationRules,
   rows: Readonly<Record<string, unknown>>,
@@ -142,7 +158,7 @@ class SchedulePlayer {
   }
 
   ended(): PlayedSchedule {
-    // Nothing else can happen: what waits is left to its time limit, if it has one.
+    // No statements remain, so blocked transactions run into their lock timeout, if there is one.
     while (this.table.rules.lockTimeout < Infinity && this.state.waiting.length > 0) {
       const id = this.state.waiting[0] as number;
       this.settle(this.table.abort(this.state, id, 'waited too long').settled);
@@ -174,7 +190,7 @@ class SchedulePlayer {
       const { outcome, settled } = this.does(session.id, word.act);
       this.note(session, word, outcome);
       this.settle(settled);
-      // Those that waited already may have got further, and wait for somebody else now.
+      // Blocked statements may have advanced and now wait for a different transaction.
       for (const id of [session.id, ...this.state.waiting]) this.settle(this.table.breakDeadlock(this.state, id));
     }
   }

@@ -1,76 +1,91 @@
-/** What a transaction can ask of a table: rows with a key and one value. */
+/** The statements that a transaction can run on a table. Each row has a key and one value. */
 import { ConfigError, canonicalJson, checkOptions, oneOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
-/** Which rows: those whose value is `equals`, or a number that `divisibleBy` divides, or whose key begins with `startsWith`, or `all`. One of the four. */
+/** A predicate that selects rows. Set exactly one of its four fields. */
 export interface RowPredicate {
   /** Matches every row. */
   readonly all?: true;
-  /** The value itself. */
+  /** Matches rows with this value. */
   readonly equals?: string | number;
-  /** Above 0. */
+  /** Matches rows whose value is a multiple of this positive number. */
   readonly divisibleBy?: number;
-  /** The beginning of the key, not empty. */
+  /** Matches rows whose key has this non-empty prefix. */
   readonly startsWith?: string;
 }
 
-/** How a read locks: `shared` as SELECT … FOR SHARE, `exclusive` as SELECT … FOR UPDATE. */
+/** The lock mode of a read: `shared` is SELECT … FOR SHARE, and `exclusive` is SELECT … FOR UPDATE. */
 export type RowLock = 'shared' | 'exclusive';
 
-/** Some of the rows that a read finds, in the order of their keys. */
+/** Selects one page of a read's result, in key order. */
 export interface RowPage {
-  /** Most rows, at least 1. */
+  /** The maximum number of rows (LIMIT). At least 1. */
   readonly most: number;
-  /** Rows that are left out at the beginning. Default 0. */
+  /**
+   * The number of rows to skip (OFFSET).
+   * @defaultValue `0`
+   */
   readonly skip?: number;
-  /** Only rows with keys behind this one. Default: all. */
+  /**
+   * Selects only rows whose key is greater than this one.
+   * @defaultValue No lower bound.
+   */
   readonly after?: string;
 }
 
-/** Reads one row or those that a predicate finds. */
+/** Reads one row, or the rows that match a predicate. */
 export interface RowRead {
   readonly op: 'read';
-  /** One row. Either this or `where`. */
+  /** The key of the row. Give either this or `where`. */
   readonly key?: string;
-  /** Rows by their value. */
+  /** The predicate that selects the rows. */
   readonly where?: RowPredicate;
-  /** Locks what is read until the end of the transaction. Default: as the level does. */
+  /**
+   * Locks the rows until the transaction ends.
+   * @defaultValue The isolation level decides.
+   */
   readonly lock?: RowLock;
-  /** With `where`: only a part of what it finds. Default: everything. */
+  /**
+   * Limits the result of `where` to one page.
+   * @defaultValue All matching rows.
+   */
   readonly page?: RowPage;
 }
 
-/** Changes one row, which need not exist yet, or those that a predicate finds. One of `value`, `add`, `append`. */
+/**
+ * Writes one row, which need not exist yet, or the rows that match a predicate. Give exactly one of `value`, `add` and
+ * `append`.
+ */
 export interface RowWrite {
   readonly op: 'write';
-  /** One row. Either this or `where`. */
+  /** The key of the row. Give either this or `where`. */
   readonly key?: string;
-  /** Rows by their value. */
+  /** The predicate that selects the rows. */
   readonly where?: RowPredicate;
-  /** The new value. Never null: a row without a value is not there. */
+  /** The new value. It must not be null, which stands for a missing row. */
   readonly value?: unknown;
-  /** Adds to a number; a row that is not there counts as 0. Any other value aborts the transaction. */
+  /** Adds to a number. A missing row counts as 0, and a value that is not a number aborts the transaction. */
   readonly add?: number;
-  /** Appends to a list; a row that is not there counts as empty. Any other value aborts the transaction. */
+  /** Appends to a list. A missing row counts as empty, and a value that is not a list aborts the transaction. */
   readonly append?: unknown;
-  /** Changes nothing unless the row has this value now: compare-and-set. */
+  /** Makes the write a compare-and-set: it only applies if the row currently has this value. */
   readonly from?: unknown;
 }
 
-/** Adds a row; changes nothing when there is one with its key. */
+/** Inserts a row. It does nothing if the key already exists. */
 export interface RowInsert {
   readonly op: 'insert';
-  /** Of the new row. */
+  /** The key of the new row. */
   readonly key: string;
-  /** Of the new row, not null. */
+  /** The value of the new row. It must not be null. */
   readonly value: unknown;
 }
 
-/** Takes away one row or those that a predicate finds. */
+/** Deletes one row, or the rows that match a predicate. */
 export interface RowDelete {
   readonly op: 'delete';
-  /** One row. Either this or `where`. */
+  /** The key of the row. Give either this or `where`. */
   readonly key?: string;
-  /** Rows by their value. */
+  /** The predicate that selects the rows. */
   readonly where?: RowPredicate;
 }
 
@@ -83,11 +98,14 @@ const FIELDS = {
   delete: { op: true, key: true, where: true },
 } as const;
 
-const PAGE: OptionFields<RowPage> = { most: 'how many rows', skip: true, after: true };
+const PAGE: OptionFields<RowPage> = { most: 'the maximum number of rows', skip: true, after: true };
 
 const PREDICATE: OptionFields<RowPredicate> = { all: true, equals: true, divisibleBy: true, startsWith: true };
 
-/** Throws ConfigError naming the field, unless the statement can be done. */
+/**
+ * Validates a statement.
+ * @throws ConfigError if a field is invalid.
+ */
 export function checkStatement(statement: RowStatement): void {
   oneOf(statement?.op, ['read', 'write', 'insert', 'delete'], 'statement.op');
   checkOptions(statement, FIELDS[statement.op], `statement ${statement.op}`);
@@ -96,7 +114,7 @@ export function checkStatement(statement: RowStatement): void {
   if ((key === undefined) === (where === undefined))
     throw new ConfigError(`statement ${statement.op}`, statement, 'either a key or a predicate `where`');
   if (key !== undefined && typeof key !== 'string')
-    throw new ConfigError(`statement ${statement.op}.key`, key, 'a text');
+    throw new ConfigError(`statement ${statement.op}.key`, key, 'a string');
   if (where !== undefined) checkPredicate(where, `statement ${statement.op}.where`);
   if (statement.op === 'read' && statement.lock !== undefined)
     oneOf(statement.lock, ['shared', 'exclusive'], 'statement read.lock');
@@ -105,10 +123,14 @@ export function checkStatement(statement: RowStatement): void {
     wholeNumber(statement.page.most, 'statement read.page.most');
     wholeNumber(statement.page.skip ?? 0, 'statement read.page.skip', { least: 0 });
     if (where === undefined)
-      throw new ConfigError('statement read.page', statement.page, 'a predicate `where` beside it');
+      throw new ConfigError(
+        'statement read.page',
+        statement.page,
+        'no page, unless the statement has a predicate `where`',
+      );
   }
   if (statement.op === 'insert' && statement.value === null)
-    throw new ConfigError('statement insert.value', null, 'a value: a row without one is not there');
+    throw new ConfigError('statement insert.value', null, 'a value other than null, which stands for a missing row');
   if (statement.op === 'write') checkChange(statement);
 }
 
@@ -127,12 +149,12 @@ function checkPredicate(where: RowPredicate, field: string): void {
   if ([all, equals, divisibleBy, startsWith].filter((one) => one !== undefined).length !== 1)
     throw new ConfigError(field, where, 'one of equals, divisibleBy and startsWith, or all');
   if (startsWith !== undefined && (typeof startsWith !== 'string' || startsWith === ''))
-    throw new ConfigError(`${field}.startsWith`, startsWith, 'the beginning of a key');
+    throw new ConfigError(`${field}.startsWith`, startsWith, 'a non-empty key prefix');
   if (divisibleBy !== undefined && !(Number.isFinite(divisibleBy) && divisibleBy > 0))
     throw new ConfigError(`${field}.divisibleBy`, divisibleBy, 'a number above 0');
 }
 
-/** Whether the row with this key is meant when it has this value; null: there is no row. */
+/** Returns whether a row matches a predicate. A null value stands for a missing row, which never matches. */
 export function satisfies(
   key: string,
   value: unknown,
@@ -144,7 +166,7 @@ export function satisfies(
   return divisibleBy === undefined ? value === equals : typeof value === 'number' && value % divisibleBy === 0;
 }
 
-/** The rows of a page, in the order of their keys. */
+/** Returns one page of rows, in key order. */
 export function pageOf<R extends readonly [string, unknown]>(
   rows: readonly R[],
   { most, skip = 0, after }: RowPage,
@@ -153,7 +175,7 @@ export function pageOf<R extends readonly [string, unknown]>(
   return behind.toSorted(([a], [b]) => (a < b ? -1 : 1)).slice(skip, skip + most);
 }
 
-/** What a statement makes of a value; undefined: it leaves the row alone. */
+/** Returns the value that a statement gives a row, or undefined if it leaves the row unchanged. */
 export function madeOf(value: unknown, statement: Exclude<RowStatement, RowRead>): unknown {
   if (statement.op === 'delete') return value === null ? undefined : null;
   if (statement.op === 'insert') return value === null ? statement.value : undefined;
@@ -164,7 +186,7 @@ export function madeOf(value: unknown, statement: Exclude<RowStatement, RowRead>
   return statement.value;
 }
 
-/** Why a statement cannot be applied to a row's value; undefined if it can. */
+/** Returns the reason why a statement cannot be applied to a row's value, or undefined if it can. */
 export function typeErrorOf(value: unknown, statement: RowStatement): string | undefined {
   if (statement.op !== 'write' || value === null) return undefined;
   if (statement.add !== undefined && typeof value !== 'number') return 'cannot add to a value that is not a number';
@@ -172,6 +194,6 @@ export function typeErrorOf(value: unknown, statement: RowStatement): string | u
   return undefined;
 }
 
-/** Whether what a statement does follows from what was there. */
+/** Returns whether the effect of a statement depends on the row's previous value. */
 export const dependsOnOld = (statement: RowStatement): boolean =>
   statement.op !== 'write' || statement.value === undefined || statement.from !== undefined;

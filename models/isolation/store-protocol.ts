@@ -1,47 +1,49 @@
-/** What clients of a transactional store say to it. */
+/** The protocol of a transactional store. */
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { RowDelete, RowInsert, RowRead, RowWrite } from './statement.ts';
 import type { Rows } from './transaction-table.ts';
 
-/** Which transaction, and the number of the statement in it, from 1: one that the network doubles is done once. */
+/** Identifies a statement within a transaction, so that a duplicated message is executed once. */
 export interface InTransaction {
-  /** As `begin` has named it. */
+  /** The transaction id that `begin` returned. */
   readonly transaction: string;
-  /** One more for each statement, the commit included. */
+  /** The sequence number of the statement, counting from 1. The commit has one too. */
   readonly seq: number;
 }
 
 type Asked<S> = InTransaction & Omit<S, 'op'>;
 
-/** What a transaction has changed. */
+/** The changes of one committed transaction. */
 export interface CommitRecord {
-  /** Place in the log: a gap ends what can be trusted. */
+  /** The record's index in the log. Recovery stops at a gap. */
   readonly n: number;
-  /** With null for a row that was taken away. */
+  /** The changed rows. Null marks a deleted row. */
   readonly rows: Rows;
 }
 
 export interface FollowedFrom {
-  /** Number of the first commit that is wanted. */
+  /** The index of the first commit to return. */
   readonly from: number;
-  /** No more commits than that. */
+  /** The maximum number of commits to return. */
   readonly most: number;
-  /** How long to wait for one, in µs, when there is none yet. */
+  /** The time to wait if there is no such commit yet, in µs. */
   readonly wait: number;
 }
 
-/** Rows that were read or written. */
+/** The response to a statement. */
 export interface RowsAnswer {
-  /** With null for a row that is not there. */
+  /** The rows that were read or written. Null marks a missing row. */
   readonly rows: Rows;
 }
 
 /**
- * A statement may wait for locks. One whose transaction was aborted is rejected as `aborted`, with the rule in the detail: nothing of the
- * transaction has taken effect.
+ * The messages of a transactional store. A statement may wait for locks. If its transaction is aborted, the statement
+ * is rejected with `aborted` and the reason in `detail`, and the transaction has no effect.
  */
 export interface TransactionalStoreProtocol extends ComponentProtocol {
-  /** `age`: of the first attempt, when a transaction is tried again; without it the transaction is the youngest. */
+  /**
+   * Starts a transaction. A retry passes the `age` of its first attempt; without it, the transaction is the youngest.
+   */
   begin(payload: { readonly age?: number }): { readonly transaction: string; readonly age: number };
   read(payload: Asked<RowRead>): RowsAnswer;
   write(payload: Asked<RowWrite>): RowsAnswer;
@@ -49,6 +51,6 @@ export interface TransactionalStoreProtocol extends ComponentProtocol {
   delete(payload: Asked<RowDelete>): RowsAnswer;
   commit(payload: InTransaction): RowsAnswer;
   abort(payload: { readonly transaction: string }): Record<never, never>;
-  /** What was committed and is on disk, in its order. Refused without the option `changeFeed`. */
+  /** Returns the durable commits in order. Rejects unless the `changeFeed` option is on. */
   changes(payload: FollowedFrom): { readonly commits: readonly CommitRecord[] };
 }

@@ -4,27 +4,27 @@ import type { CommitRecord } from './store-protocol.ts';
 import type { IsolationState } from './table-state.ts';
 import type { StatementOutcome } from './transaction-table.ts';
 
-/** What the store knows of a client's transaction. */
+/** The store's record of a client's transaction. */
 export interface Session {
-  /** Number of its last statement. */
+  /** The sequence number of the last statement. */
   seq: number;
-  /** Of that statement; undefined while it is under way. */
+  /** The outcome of that statement, or undefined while it is running. */
   outcome: StatementOutcome | undefined;
-  /** When that was, on the store's monotonic clock. */
+  /** The time of the last activity, on the store's monotonic clock. */
   at: Micros;
 }
 
 export interface TransactionalStoreState {
-  /** Names this life of the node in the names of its transactions. */
+  /** The name of this incarnation of the node, used as the prefix of transaction ids. */
   life: string;
   table: IsolationState;
-  /** By the number of the transaction. */
+  /** The sessions, by transaction number. */
   sessions: Map<number, Session>;
-  /** Records in the log. */
+  /** The number of records in the log. */
   logged: number;
-  /** The disk has failed to sync: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   broken: boolean;
-  /** Commits that are on disk, and those that are on their way; only with a change feed. */
+  /** All commits, and the number of them that are durable. Only present with a change feed. */
   feed?: { readonly commits: CommitRecord[]; durable: number };
   /** Transactions that hold a connection, each with whether a statement of it is using the CPU; only with `maxConnections`. */
   connections?: Map<number, boolean>;

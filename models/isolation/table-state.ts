@@ -1,16 +1,19 @@
-/** The plain state of a transactional table: committed versions, locks, and what each transaction has done. */
+/**
+ * The state of a transactional table, as plain data: committed row versions, locks, and each transaction's reads and
+ * writes.
+ */
 import type { RowLock, RowPredicate, RowStatement } from './statement.ts';
 
-/** A committed value of a row; null: the row is not there. */
+/** A committed version of a row. A null value means that the row was deleted. */
 export interface RowVersion {
   readonly value: unknown;
-  /** Number of the commit that wrote it. */
+  /** The number of the commit that wrote this version. */
   readonly at: number;
-  /** The transaction that wrote it. */
+  /** The transaction that wrote this version. */
   readonly by: number;
 }
 
-/** A lock that is wanted; with `becomes`, the row is to have that value. */
+/** A lock request. `becomes` is the value that the row will get, which is checked against predicate locks. */
 export interface LockWish {
   readonly key: string;
   readonly mode: RowLock;
@@ -19,58 +22,58 @@ export interface LockWish {
 
 export interface TransactionRecord {
   readonly id: number;
-  /** Smaller is older. A transaction that is tried again keeps its age. */
+  /** The priority for wait-die and wound-wait: a smaller number is older. A retried transaction keeps its age. */
   readonly age: number;
-  /** Number of the last commit that it sees. Absent until the snapshot is taken. */
+  /** The number of the last commit that the transaction's snapshot includes. Absent until the snapshot is taken. */
   snapshot?: number;
-  /** The same for the present statement. */
+  /** The number of the last commit when the current statement began. */
   statementAt: number;
-  /** What it has written and not committed; null: a row taken away. */
+  /** The uncommitted writes. Null marks a deleted row. */
   writes: Map<string, unknown>;
-  /** Keys that it has locked. */
+  /** The keys that the transaction has locked. */
   locked: string[];
-  /** Predicates that it has locked. */
+  /** The predicates that the transaction has locked. */
   ranges: RowPredicate[];
-  /** What it has read, where somebody looks at that later. */
+  /** The keys read, if the level needs them for validation or SSI. */
   read: Map<string, true>;
-  /** Predicates that it has read by, likewise. */
+  /** The predicates read, if the level needs them for validation or SSI. */
   readBy: RowPredicate[];
-  /** Transactions that have read what it has overwritten, by SSI's rule. */
+  /** For SSI, the transactions that read data which this one overwrote. */
   before: number[];
-  /** Transactions that have overwritten what it has read. */
+  /** For SSI, the transactions that overwrote data which this one read. */
   after: number[];
-  /** Number of the first commit among those. */
+  /** The lowest commit number among the transactions in `after`. */
   firstAfter?: number;
-  /** Its statement that waits for a lock. */
+  /** The statement that is waiting for a lock. */
   waiting?: { readonly statement: RowStatement; readonly wish: LockWish };
-  /** Why it was aborted, until its client has been told. */
+  /** The reason for the abort. It is kept until the client has been notified. */
   aborted?: string;
-  /** Number of its commit. It is remembered as long as somebody runs that began before. */
+  /** The commit number. The record is kept while any concurrent transaction is still active. */
   committed?: number;
 }
 
 export interface IsolationState {
-  /** Committed versions of each row, oldest first; those that nobody can see any more are dropped. */
+  /** The committed versions of each row (MVCC), oldest first. Versions that no transaction can see are dropped. */
   rows: Map<string, RowVersion[]>;
-  /** Number of the last commit. */
+  /** The number of the last commit. */
   commits: number;
-  /** Transactions begun so far. */
+  /** The number of transactions started so far. */
   begun: number;
-  /** Those under way, and what has to be remembered of others. */
+  /** The active transactions, and the finished ones that are still needed. */
   transactions: Map<number, TransactionRecord>;
-  /** Who holds which rows. */
+  /** The lock holders of each row. */
   locks: Map<string, Map<number, RowLock>>;
-  /** Transactions that wait, the first to wait first. */
+  /** The transactions that are waiting for a lock, in arrival order. */
   waiting: number[];
 }
 
-/** A table with these rows. */
+/** Creates the state of a table with the given rows. */
 export function isolationState(rows: Iterable<readonly [string, unknown]> = []): IsolationState {
   const versions = Array.from(rows, ([key, value]): [string, RowVersion[]] => [key, [{ value, at: 0, by: 0 }]]);
   return { rows: new Map(versions), commits: 0, begun: 0, transactions: new Map(), locks: new Map(), waiting: [] };
 }
 
-/** The value that is committed, at commit number `at` or now; null: no row. */
+/** Returns a row's committed value as of commit `at` (by default the latest), or null if the row did not exist. */
 export function committedValue(state: IsolationState, key: string, at = Infinity): unknown {
   const versions = state.rows.get(key);
   if (versions === undefined) return null;
@@ -81,9 +84,9 @@ export function committedValue(state: IsolationState, key: string, at = Infinity
   return null;
 }
 
-/** What a transaction itself has made of a row, else `otherwise`. */
+/** Returns the transaction's own uncommitted value of a row, or else the result of `otherwise`. */
 export const ownOr = (txn: TransactionRecord, key: string, otherwise: () => unknown): unknown =>
   txn.writes.has(key) ? txn.writes.get(key) : otherwise();
 
-/** Under way: neither committed nor aborted. */
+/** Returns whether a transaction is neither committed nor aborted. */
 export const isActive = (txn: TransactionRecord): boolean => txn.committed === undefined && txn.aborted === undefined;

@@ -1,8 +1,9 @@
 /**
- * Clients of a transactional store: each does one transaction at a time, and does it again when the store has aborted it.
+ * A client of a transactional store. It runs one transaction at a time, and retries a transaction that the store
+ * aborts.
  *
- * A transaction is one operation of the history, with all its attempts. It is recorded as `fail` when it certainly has no effect, and as `info`
- * when the answer to its commit is missing: then it is not tried again.
+ * All attempts of a transaction form one operation in the history. It is recorded as `fail` if it definitely had no
+ * effect. It is recorded as `info`, and not retried, if the response to its commit is lost.
  */
 import {
   checkOptions,
@@ -31,9 +32,9 @@ import { oneAtATime } from '../base/sequential-loop.ts';
 import { transact, type OpenTransaction } from './open-transaction.ts';
 import type { TransactionalStoreProtocol } from './store-protocol.ts';
 
-/** A transaction to be done: how the history calls it, and what it does. */
+/** A transaction to run: its entry in the history, and its code. */
 export interface TransactionWork extends Invocation {
-  /** Runs once for each attempt. What it returns is the operation's output. */
+  /** Runs once per attempt. Its return value is the operation's output. */
   run(transaction: OpenTransaction): Flow<unknown>;
 }
 
@@ -42,21 +43,33 @@ export type NextTransaction = (random: RandomStream, name: string) => Transactio
 
 export interface TransactionClientOptions {
   readonly store: NodeRef<TransactionalStoreProtocol>;
-  /** What is done, such as `listTransactions()` or `increments()`. */
+  /** The workload, such as `listTransactions()` or `increments()`. */
   readonly work: NextTransaction;
-  /** Attempts of a transaction that the store aborts, at least 1. Default 10. */
+  /**
+   * The maximum number of attempts if the store aborts a transaction. At least 1.
+   * @defaultValue `10`
+   */
   readonly attempts?: number;
-  /** How long a statement may take, above 0. Default 2 s. */
+  /**
+   * The timeout for each statement. Must be positive.
+   * @defaultValue `'2s'`
+   */
   readonly deadline?: Duration;
-  /** Time between two transactions. Default exponential with mean 20 ms. */
+  /**
+   * The think time between transactions.
+   * @defaultValue Exponential with a mean of 20 ms.
+   */
   readonly think?: Distribution;
-  /** No transaction begins after that, on the client's own clock. Default: goes on for ever. */
+  /**
+   * The time, on the client's own clock, after which it starts no new transaction.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
 const CLIENT_OPTIONS: OptionFields<TransactionClientOptions> = {
   store: 'a transactional store',
-  work: 'a function that says what to do, such as listTransactions()',
+  work: 'a function that generates transactions, such as listTransactions()',
   attempts: true,
   deadline: true,
   think: true,
@@ -64,11 +77,17 @@ const CLIENT_OPTIONS: OptionFields<TransactionClientOptions> = {
 };
 
 export interface TransactionClientState {
-  /** Transactions begun in all lives. */
+  /** The number of transactions started. */
   begun: number;
 }
 
-/** The actor. Counters: attempts, retries. Throws ConfigError. */
+/**
+ * Creates a client that runs a transactional workload, and retries aborted transactions with exponential backoff.
+ *
+ * Counters: `attempts`, `retries`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function transactionClient(
   options: TransactionClientOptions,
 ): Actor<TransactionClientState, Record<never, never>> {

@@ -11,15 +11,25 @@ import { TransactionTable, type Rows, type Settled, type TableStep } from './tra
 
 /** The options that all transactional stores share. */
 export interface TransactionOptions {
-  /** How transactions are isolated: `mysql('repeatable read')`, `twoPhaseLocking()`, … Default `postgres()`. */
+  /**
+   * The isolation level, such as `mysql('repeatable read')` or `twoPhaseLocking()`.
+   * @defaultValue `postgres()`
+   */
   readonly level?: IsolationRules;
-  /** Aborts a transaction that was asked nothing for so long, above 0. Default 5 s. */
+  /**
+   * The time after which an idle transaction is aborted. Must be positive.
+   * @defaultValue `'5s'`
+   */
   readonly idleTimeout?: Duration;
-  /** CPU time of one query: a statement of a transaction, or a whole `ask`. Begin and commit take none. Default none. */
+  /**
+   * The CPU time of one query: a statement of a transaction, or a whole `ask`. Begin and commit take none.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
   /**
-   * A transaction holds a connection from its first statement to its end. When all are in use, the next one is rejected with
-   * `too-many-connections`, as in PostgreSQL. At least 1. Default: no limit.
+   * The maximum number of connections. At least 1. A transaction holds a connection from its first statement to its
+   * end. When all are in use, the next one is rejected with `too-many-connections`, as in PostgreSQL.
+   * @defaultValue No limit.
    */
   readonly maxConnections?: number;
 }
@@ -31,20 +41,23 @@ export const TRANSACTION_OPTIONS: OptionFields<TransactionOptions> = {
   maxConnections: true,
 };
 
-/** Where commits are kept: on the node's own disk, or on those of a replica group. */
+/** The storage for commits: the node's own disk, or the disks of a replica group. */
 export interface CommitLog {
-  /** Throws CallError if this node cannot run a statement now. */
+  /** @throws CallError if this node cannot run a statement now. */
   admit(state: TransactionalStoreState, writes: boolean, ctx: StoreContext): void;
-  /** Appends what a transaction has changed. Throws CallError when the disk is full. */
+  /**
+   * Appends the changes of a transaction.
+   * @throws CallError if the disk is full.
+   */
   append(state: TransactionalStoreState, rows: Rows, ctx: StoreContext): void;
   /** Waits until everything appended so far is durable, so that the commit may be acknowledged. */
   durable(writes: boolean, ctx: StoreContext): Flow;
 }
 
-/** Attempts of what is asked without a transaction. */
+/** The maximum number of attempts for an auto-commit request. */
 const MOST_ATTEMPTS = 20;
 
-/** What the store does for its clients. Holds options only. */
+/** Executes the requests of a store's clients. It holds only options, no state. */
 export class TransactionDesk {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
@@ -52,7 +65,10 @@ export class TransactionDesk {
   private readonly maxConnections: number | undefined;
   private readonly log: CommitLog;
 
-  /** `where` names the model in errors. Throws ConfigError. */
+  /**
+   * `where` names the model in errors.
+   * @throws ConfigError if an option is invalid.
+   */
   constructor(options: TransactionOptions, log: CommitLog, where: string) {
     const { level = postgres(), idleTimeout = '5s', service, maxConnections } = options;
     this.log = log;
@@ -75,7 +91,7 @@ export class TransactionDesk {
     return { transaction: `${state.life}/${id}`, age: age ?? id };
   }
 
-  /** Also of one that waits, or is over: then nothing happens. */
+  /** Aborts a transaction, even one that is waiting. Does nothing if the transaction has ended. */
   abort(state: TransactionalStoreState, transaction: string, ctx: StoreContext): Record<never, never> {
     const id = numberOf(state, transaction);
     // A query that is running keeps its connection until it ends.
@@ -87,7 +103,7 @@ export class TransactionDesk {
     return {};
   }
 
-  /** Ends transactions whose clients are gone, and forgets those that are over. */
+  /** Aborts idle transactions, and discards the sessions of finished ones. */
   endIdle(state: TransactionalStoreState, ctx: StoreContext): void {
     const since = ctx.clock.monotonic - this.idleTimeout;
     for (const [id, { at, outcome }] of [...state.sessions]) {
@@ -99,7 +115,7 @@ export class TransactionDesk {
     if (state.sessions.size > 0) ctx.setTimer('idle', this.idleTimeout);
   }
 
-  /** `isCharged`: the statement takes the service time. */
+  /** Executes a statement. It only takes service time if `isCharged` is true. */
   *execute(asked: InTransaction, statement: RowStatement, ctx: StoreContext, isCharged = true): Flow<RowsAnswer> {
     const id = numberOf(ctx.state, asked.transaction);
     try {
@@ -144,7 +160,10 @@ export class TransactionDesk {
     }
   }
 
-  /** `isUpdate`: the transaction counts as a write even if it changed no row, because it repeats an earlier one. */
+  /**
+   * Commits a transaction. With `isUpdate`, it counts as a write even if it changed no row because it repeats an
+   * earlier one.
+   */
   *commit(asked: InTransaction, ctx: StoreContext, isUpdate = false): Flow<RowsAnswer> {
     const own = numberOf(ctx.state, asked.transaction);
     let writes = isUpdate;
@@ -162,7 +181,7 @@ export class TransactionDesk {
     }
   }
 
-  /** Does what is asked once, and waits until it is done. */
+  /** Executes a statement at most once, and waits for its outcome. */
   private *step(
     { transaction, seq }: InTransaction,
     act: (state: TransactionalStoreState, id: number) => TableStep,
@@ -170,7 +189,8 @@ export class TransactionDesk {
   ): Flow<RowsAnswer> {
     ctx.update((state) => this.log.admit(state, false, ctx));
     const id = numberOf(ctx.state, transaction);
-    // It may have been committed before a crash, or so long ago that it is forgotten.
+    // The outcome is indefinite: the transaction may have committed before a crash, or before its session was
+    // discarded.
     if (id === undefined || !ctx.state.sessions.has(id))
       throw reject('no-such-transaction', transaction, undefined, false);
     ctx.update((state) => {
@@ -201,7 +221,8 @@ export class TransactionDesk {
     };
     const begun = ctx.clock.monotonic;
     const look = (): void => ctx.update((state) => this.settle(state, this.table.breakDeadlock(state.table, id), ctx));
-    // A statement may have got further, and wait for somebody else. The table itself looks only where it is to be done at once.
+    // A statement may advance and then wait for another transaction. The table only detects that itself when
+    // `looksAfter` is 0.
     const looksAgain = deadlocks === 'graph' && looksAfter > 0;
     if (deadlocks === 'graph' && !looksAgain && isOpen()) look();
     while (isOpen()) {
@@ -227,7 +248,10 @@ export class TransactionDesk {
     }
   }
 
-  /** A transaction of its own, tried again when it is aborted. An operation's name is a row beside what it writes. */
+  /**
+   * Runs a generic request as its own transaction, and retries it if it is aborted. The idempotency key is inserted as
+   * a row in the same transaction.
+   */
   *ask(
     { op, operation = '', key = operation, value = operation }: ComponentRequest,
     ctx: StoreContext,
@@ -260,7 +284,7 @@ export class TransactionDesk {
 
 const LONGEST_WAIT: Micros = 30_000_000;
 
-/** Of a transaction that this life of the store has begun. */
+/** Returns the number of a transaction, or undefined if it was not started by this incarnation of the store. */
 function numberOf({ life }: TransactionalStoreState, transaction: string): number | undefined {
   const at = transaction.lastIndexOf('/');
   return transaction.slice(0, at) === life ? Number(transaction.slice(at + 1)) : undefined;

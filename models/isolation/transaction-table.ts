@@ -1,11 +1,12 @@
 /**
- * What a transactional store does with each statement, by the rules of its level: pure functions over plain state, without a clock or a network.
+ * Executes statements under the rules of an isolation level. These are pure functions over plain state, with no clock
+ * or network.
  *
- * A statement is done, or waits for a lock, or ends its transaction. One that waits is tried again when somebody has ended, in the order of
- * waiting; what came of it is among the `settled` of the step that let it go on.
+ * A statement either completes, waits for a lock, or aborts its transaction. Waiting statements are retried in arrival
+ * order whenever a transaction ends. Their outcomes appear in the `settled` list of the step that unblocked them.
  *
- * Left out: indexes (a scan waits for every row that somebody else has locked for writing), savepoints, and that InnoDB takes back only the
- * statement, not the transaction, when a lock was not to be had in time.
+ * Not modelled: indexes (a scan waits for every row that another transaction has locked for writing), savepoints, and
+ * InnoDB's rollback of only the statement, not the transaction, after a lock timeout.
  */
 import { assert } from '../../sim/index.ts';
 import { dependenciesOf, endangeredBy, noteCommit } from './dependencies.ts';
@@ -16,31 +17,31 @@ import type { RowPredicate, RowRead, RowStatement } from './statement.ts';
 import { committedValue, isActive, ownOr } from './table-state.ts';
 import type { IsolationState, LockWish, RowVersion, TransactionRecord } from './table-state.ts';
 
-/** Rows as a transaction sees them, by key. */
+/** A list of rows, each as its key and value. */
 export type Rows = readonly (readonly [key: string, value: unknown])[];
 
-/** What came of a statement or a commit. */
+/** The outcome of a statement or a commit. */
 export type StatementOutcome =
-  /** `rows`: what was read, or what was written as it is now; null: the row is not there. */
+  /** The statement completed. `rows` holds the values read or the new values written, with null for a missing row. */
   | { readonly kind: 'done'; readonly rows: Rows }
-  /** For these transactions, by number. */
+  /** The statement is blocked by the transactions with these numbers. */
   | { readonly kind: 'waits'; readonly behind: readonly number[] }
-  /** By this rule. Nothing of the transaction has taken effect. */
+  /** The transaction was aborted for this reason, and has no effect. */
   | { readonly kind: 'aborted'; readonly why: string };
 
-/** Something happened to a transaction that had waited. */
+/** The outcome of a statement that had been waiting. */
 export interface Settled {
-  /** Its number. */
+  /** The number of the transaction. */
   readonly transaction: number;
-  /** Of the statement that it had waited with; never `waits`. */
+  /** The final outcome of the statement. It is never `waits`. */
   readonly outcome: StatementOutcome;
 }
 
-/** What one call has brought about. */
+/** The result of one call to a `TransactionTable`. */
 export interface TableStep {
-  /** Of what was asked. */
+  /** The outcome of the call itself. */
   readonly outcome: StatementOutcome;
-  /** Others that had waited, in order. */
+  /** The waiting statements that the call unblocked or aborted, in order. */
   readonly settled: readonly Settled[];
 }
 
@@ -48,19 +49,22 @@ const NOTHING: StatementOutcome = { kind: 'done', rows: [] };
 const UNKNOWN: StatementOutcome = { kind: 'aborted', why: 'no such transaction' };
 const aborted = (why: string): StatementOutcome => ({ kind: 'aborted', why });
 
-/** Rules applied to a state. Holds no state of its own. */
+/**
+ * The concurrency control of a table: MVCC, locks and validation. It applies isolation rules to an `IsolationState` and
+ * has no state of its own.
+ */
 export class TransactionTable {
   readonly rules: IsolationRules;
-  /** Whether it matters later what was read. */
+  /** Whether the level needs read sets, for validation or SSI. */
   private readonly remembersReads: boolean;
 
-  /** Throws ConfigError, naming `field`, for what is no level. */
+  /** @throws ConfigError for `field` if `rules` are not isolation rules. */
   constructor(rules: IsolationRules, field = 'level') {
     this.rules = checkedRules(rules, field);
     this.remembersReads = rules.watchesDependencies || !rules.writeLocks;
   }
 
-  /** Begins a transaction and returns its number. `age`: the number of its first attempt, when it is tried again. */
+  /** Starts a transaction and returns its number. For a retry, `age` is the number of the first attempt. */
   begin(state: IsolationState, age?: number): number {
     const id = ++state.begun;
     state.transactions.set(id, {
@@ -78,7 +82,10 @@ export class TransactionTable {
     return id;
   }
 
-  /** One statement. Throws ConfigError for a malformed one. */
+  /**
+   * Executes one statement.
+   * @throws ConfigError if the statement is malformed.
+   */
   execute(state: IsolationState, id: number, statement: RowStatement): TableStep {
     checkStatement(statement);
     const settled: Settled[] = [];
@@ -86,15 +93,15 @@ export class TransactionTable {
     if (txn === undefined || !isActive(txn)) return { outcome: this.told(state, txn), settled };
     txn.statementAt = state.commits;
     if (this.rules.snapshotAt === 'first statement') txn.snapshot ??= state.commits;
-    assert(txn.waiting === undefined, 'a transaction that waits can do nothing else');
+    assert(txn.waiting === undefined, 'a waiting transaction cannot run another statement');
     const outcome = this.attempt(state, txn, statement, settled);
     this.goOn(state, settled);
     return { outcome: this.nowOf(id, outcome, settled), settled };
   }
 
   /**
-   * Ends a transaction; `done` carries what it has written. Its number means nothing afterwards. `log` is told what is about to be committed;
-   * when it throws, nothing has changed.
+   * Commits a transaction, after which its number is invalid. A `done` outcome lists its writes. `log` is called with
+   * the writes before they are applied; if it throws, nothing changes.
    */
   commit(state: IsolationState, id: number, log?: (rows: Rows) => void): TableStep {
     const settled: Settled[] = [];
@@ -105,7 +112,7 @@ export class TransactionTable {
     return { outcome, settled };
   }
 
-  /** Takes back what a transaction has done, whether it waits or not. */
+  /** Rolls back a transaction, whether or not it is waiting. */
   abort(state: IsolationState, id: number, why = 'asked for'): TableStep {
     const settled: Settled[] = [];
     const txn = state.transactions.get(id);
@@ -116,7 +123,7 @@ export class TransactionTable {
     return { outcome: aborted(why), settled };
   }
 
-  /** Looks whether a transaction waits in a cycle, and aborts one of those in it. */
+  /** Runs deadlock detection from a transaction, and aborts one victim in each cycle. */
   breakDeadlock(state: IsolationState, id: number): readonly Settled[] {
     const settled: Settled[] = [];
     if (this.rules.deadlocks === 'graph') this.breakCycles(state, id, settled);
@@ -139,14 +146,17 @@ export class TransactionTable {
     return members.reduce((least, txn) => (cost(txn) < cost(least) ? txn : least), finder);
   }
 
-  /** What a client hears whose transaction is no longer under way. */
+  /** Returns the outcome for a transaction that is no longer active, and discards its record. */
   private told(state: IsolationState, txn: TransactionRecord | undefined): StatementOutcome {
     if (txn?.aborted === undefined) return UNKNOWN;
     state.transactions.delete(txn.id);
     return aborted(txn.aborted);
   }
 
-  /** Waiting may have ended within the same step: whoever was in the way was aborted for it. */
+  /**
+   * Returns the current outcome of a statement. Its wait may have ended in the same step, because its blocker was
+   * aborted.
+   */
   private nowOf(id: number, outcome: StatementOutcome, settled: Settled[]): StatementOutcome {
     const at = settled.findIndex(({ transaction }) => transaction === id);
     return at < 0 ? outcome : (settled.splice(at, 1)[0] as Settled).outcome;
@@ -173,7 +183,7 @@ export class TransactionTable {
     return this.wait(state, txn, statement, done, settled);
   }
 
-  /** By age, whoever may not wait or be waited for is aborted. */
+  /** Blocks a statement, or aborts a transaction if wait-die or wound-wait requires it. */
   private wait(
     state: IsolationState,
     txn: TransactionRecord,
@@ -199,7 +209,7 @@ export class TransactionTable {
     return { kind: 'waits', behind };
   }
 
-  /** Tries again those that wait, the first first, until none of them gets further. */
+  /** Retries the waiting statements in arrival order, until none can make progress. */
   private goOn(state: IsolationState, settled: Settled[]): void {
     const moved: number[] = [];
     for (let at = 0; at < state.waiting.length;) {
@@ -212,10 +222,10 @@ export class TransactionTable {
         this.stopWaiting(state, txn);
         settled.push({ transaction: txn.id, outcome });
       } else if (txn.waiting?.wish.key !== wish.key || txn.locked.length > held) moved.push(txn.id);
-      // Whoever is gone may have stood in the way of those before.
+      // A transaction that left the queue may have blocked earlier ones, so start again.
       at = state.waiting.length < before ? 0 : at + 1;
     }
-    // A scan that has got one row further waits for somebody else, which can close a cycle as a new statement can.
+    // A scan that advanced now waits for another transaction, which can close a cycle just as a new statement can.
     if (this.rules.deadlocks === 'graph' && this.rules.looksAfter === 0)
       for (const id of moved) this.breakCycles(state, id, settled);
   }
@@ -226,7 +236,10 @@ export class TransactionTable {
     if (at >= 0) state.waiting.splice(at, 1);
   }
 
-  /** With `settled`, somebody else's doing: if it waits it is told there, else when it asks next. */
+  /**
+   * Aborts a transaction. Pass `settled` if another transaction caused the abort: a waiting victim is notified there,
+   * and any other at its next request.
+   */
   private undo(state: IsolationState, txn: TransactionRecord, why: string, settled: Settled[] | undefined): void {
     if (txn.aborted !== undefined) return;
     const waited = txn.waiting !== undefined;
@@ -240,7 +253,7 @@ export class TransactionTable {
     state.transactions.delete(txn.id);
   }
 
-  /** What was done, the lock that is missing, or the rule by which the transaction ends. */
+  /** Tries a statement. Returns its result, the lock that it must wait for, or the reason to abort the transaction. */
   private perform(state: IsolationState, txn: TransactionRecord, statement: RowStatement): Performed {
     if (statement.op === 'read') return this.read(state, txn, statement);
     const where = statement.op === 'insert' ? undefined : statement.where;
@@ -286,13 +299,13 @@ export class TransactionTable {
     return undefined;
   }
 
-  /** First updater wins. */
+  /** Returns whether the row has changed since the snapshot, under the first-updater-wins rule. */
   private isStale(state: IsolationState, txn: TransactionRecord, key: string): boolean {
     const last = state.rows.get(key)?.at(-1);
     return this.rules.onChanged === 'abort' && last !== undefined && last.at > (txn.snapshot ?? Infinity);
   }
 
-  /** Rows that a write by a predicate is to lock. */
+  /** Returns the keys that a write with a predicate must lock. */
   private found(state: IsolationState, txn: TransactionRecord, where: RowPredicate): string[] {
     const { writesFind, writeLocks, reads } = this.rules;
     const at = reads === 'snapshot' ? txn.snapshot : txn.statementAt;
@@ -312,7 +325,7 @@ export class TransactionTable {
     const { readLocks, reads } = this.rules;
     const mode = this.rules.writeLocks ? (lock ?? (readLocks === 'none' ? undefined : 'shared')) : undefined;
     if (mode === undefined && reads === 'snapshot') txn.snapshot ??= state.commits;
-    // Where the first updater wins, a locking read finds its rows in the snapshot too, and is aborted if one of them has changed since.
+    // Under first-updater-wins, a locking read also uses the snapshot, and aborts if one of its rows has changed since.
     const seesLatest = mode !== undefined && this.rules.onChanged === 'proceed';
     const seen = (name: string): unknown =>
       ownOr(txn, name, () => (seesLatest ? committedValue(state, name) : this.visible(state, txn, name)));
@@ -323,7 +336,7 @@ export class TransactionTable {
       if (mode !== undefined) {
         const wish: LockWish = { key: name, mode };
         const isMeant = where === undefined || satisfies(name, seen(name), where);
-        // A scan must know a row to pass over it.
+        // A scan must wait for an uncommitted write before it can tell whether the row matches.
         if ((isMeant || writerOf(state, name, txn.id) !== undefined) && blockersOf(state, txn, wish).length > 0)
           return wish;
         if (isMeant && lock !== undefined && this.isStale(state, txn, name)) return 'changed since the snapshot';
@@ -342,7 +355,7 @@ export class TransactionTable {
     if (locks && this.rules.predicateLocks) txn.ranges.push({ ...where });
   }
 
-  /** What a read without a lock sees of others. */
+  /** Returns the value that a non-locking read sees, apart from the transaction's own writes. */
   private visible(state: IsolationState, txn: TransactionRecord, key: string): unknown {
     const { reads } = this.rules;
     const writer = reads === 'latest' ? writerOf(state, key, txn.id) : undefined;
@@ -385,7 +398,7 @@ export class TransactionTable {
 
 type Performed = { readonly kind: 'done'; readonly rows: Rows } | LockWish | string;
 
-/** Every row that there is, or that somebody is about to add, in a stable order. */
+/** Returns the keys of all committed rows and uncommitted inserts, in a stable order. */
 function keysOf(state: IsolationState, txn: TransactionRecord): string[] {
   const written = new Set(txn.writes.keys());
   for (const other of state.transactions.values())
@@ -395,7 +408,7 @@ function keysOf(state: IsolationState, txn: TransactionRecord): string[] {
   return keys;
 }
 
-/** Whether nobody has committed a change of what an optimistic transaction has read. */
+/** Validates an optimistic transaction: returns true if no later commit has changed the data that it read. */
 function isStillValid(state: IsolationState, txn: TransactionRecord): boolean {
   const { snapshot = Infinity, read, readBy } = txn;
   const isNew = ({ at }: RowVersion): boolean => at > snapshot;
@@ -409,7 +422,7 @@ function isStillValid(state: IsolationState, txn: TransactionRecord): boolean {
   return true;
 }
 
-/** Drops versions and transactions that no one under way can still meet. */
+/** Garbage-collects the row versions and finished transactions that no active transaction can see. */
 function forget(state: IsolationState, keys: readonly string[]): void {
   let oldest = state.commits;
   for (const txn of state.transactions.values())

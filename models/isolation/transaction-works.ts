@@ -1,4 +1,4 @@
-/** Transactions for clients to do: lists that a checker can judge, counters, and a bank. */
+/** Transactional workloads: list-append for the isolation checks, counters, and bank transfers. */
 import {
   checkOptions,
   ConfigError,
@@ -12,9 +12,15 @@ import type { OpenTransaction } from './open-transaction.ts';
 import type { NextTransaction } from './transaction-client.ts';
 
 export interface ListTransactionsOptions {
-  /** Rows with lists. Default x, y and z. */
+  /**
+   * The keys of the rows that hold the lists.
+   * @defaultValue `['x', 'y', 'z']`
+   */
   readonly keys?: readonly string[];
-  /** Most statements in a transaction, at least 2. Default 4. */
+  /**
+   * The maximum number of statements in a transaction. At least 2.
+   * @defaultValue `4`
+   */
   readonly statements?: number;
 }
 
@@ -22,7 +28,10 @@ const LISTS: OptionFields<ListTransactionsOptions> = { keys: true, statements: t
 
 type Micro = readonly ['r' | 'append', string, unknown];
 
-/** Reads lists and appends to them, as operations `txn` for the isolation checks: `serializable()`, `snapshotIsolation()`, … */
+/**
+ * Creates a list-append workload. Its transactions are recorded as `txn` operations, which isolation checks such as
+ * `serializable()` and `snapshotIsolation()` analyse.
+ */
 export function listTransactions(options: ListTransactionsOptions = {}): NextTransaction {
   checkOptions(options, LISTS, 'listTransactions');
   const { keys = ['x', 'y', 'z'], statements = 4 } = options;
@@ -53,12 +62,15 @@ export function listTransactions(options: ListTransactionsOptions = {}): NextTra
 }
 
 /**
- * How a counter is increased: `read then write` in two statements, the same after a `locking read`, by `compare and set`, or by an `atomic`
- * statement.
+ * The way to increment a counter: a plain read followed by a write, a locking read followed by a write, a
+ * compare-and-set, or one atomic statement.
  */
 export type IncrementBy = 'read then write' | 'locking read' | 'compare and set' | 'atomic';
 
-/** Increases the row `key` by one, as operations `increment`; the output is the new value. */
+/**
+ * Creates a workload that increments the row `key` by one. It records `increment` operations whose output is the new
+ * value.
+ */
 export function increments(by: IncrementBy = 'read then write', key = 'counter'): NextTransaction {
   oneOf(by, ['read then write', 'locking read', 'compare and set', 'atomic'], 'increments.by');
   return () => ({
@@ -71,18 +83,24 @@ export function increments(by: IncrementBy = 'read then write', key = 'counter')
       const next = (typeof value === 'number' ? value : 0) + 1;
       const from = by === 'compare and set' ? { from: value } : {};
       const written = yield* transaction.execute({ op: 'write', key, value: next, ...from });
-      // Only another transaction is sure to see what has changed.
+      // Retry in a new transaction, because this one's snapshot may never show the new value.
       return written.length > 0 ? next : transaction.again('the value has changed');
     },
   });
 }
 
 export interface TransfersOptions {
-  /** Rows that hold money, at least 2. */
+  /** The keys of the account rows. At least 2. */
   readonly accounts: readonly string[];
-  /** Most that is moved at once. Default 10. */
+  /**
+   * The maximum amount of one transfer.
+   * @defaultValue `10`
+   */
   readonly most?: number;
-  /** Share of the transactions that add up all accounts, 0…1. They are as long as the bank is large. Default 0.5. */
+  /**
+   * The fraction of transactions that sum all accounts, from 0 to 1. Their length grows with the number of accounts.
+   * @defaultValue `0.5`
+   */
   readonly reports?: number;
 }
 
@@ -93,8 +111,8 @@ const TRANSFERS: OptionFields<TransfersOptions> = {
 };
 
 /**
- * A bank: some transactions move money between two accounts (`transfer`), the others add up all accounts (`total`). The sum never changes, and
- * whoever reads another one has not seen one state of the bank.
+ * Creates a bank workload, in which `transfer` transactions move money between two accounts and `total` transactions
+ * sum all accounts. The true sum never changes, so any other total reveals an inconsistent read.
  */
 export function transfers(options: TransfersOptions): NextTransaction {
   checkOptions(options, TRANSFERS, 'transfers');

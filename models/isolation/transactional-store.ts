@@ -1,11 +1,13 @@
 /**
- * A database of one node: rows in memory, transactions by the rules of a level, and a log of what was committed.
+ * A single-node database. It keeps rows in memory, isolates transactions by the rules of a level, and logs commits to
+ * disk.
  *
- * A commit is answered when it is on disk together with all that the transaction has read, so that no crash takes back what somebody was told.
- * Locks are given back before that. What was not committed is gone after a crash. A transaction whose client has fallen silent is aborted after
- * `idleTimeout`. Asked as any other part (`ask`), the store does it in a transaction of its own, once for each operation.
+ * A commit is acknowledged once it is durable together with everything that the transaction read, so a crash never
+ * undoes a result that a client has seen. Locks are released before that. A crash discards uncommitted work. A
+ * transaction whose client goes quiet is aborted after `idleTimeout`. A generic `ask` request runs as its own
+ * transaction, once per idempotency key.
  *
- * Left out: the log is never cut, and operations are never forgotten.
+ * Simplifications: the log is never truncated, and idempotency keys never expire.
  */
 import { checkOptions, copyOf, defineActor, oneOf, reject } from '../../sim/index.ts';
 import type { Actor, Flow, OptionFields } from '../../sim/index.ts';
@@ -27,13 +29,26 @@ import {
 export type { TransactionalStoreState } from './store-state.ts';
 
 export interface TransactionalStoreOptions extends TransactionOptions {
-  /** Rows at the beginning. Default none. */
+  /**
+   * The initial rows.
+   * @defaultValue None.
+   */
   readonly rows?: Readonly<Record<string, unknown>>;
-  /** Others can follow what is committed (`changes`), as logical replication lets them. Default false. */
+  /**
+   * Whether to offer a change feed (`changes`) for change data capture (CDC), like logical replication.
+   * @defaultValue `false`
+   */
   readonly changeFeed?: boolean;
-  /** What one record of the log holds. With `row` nothing says where a commit ends, and a crash can keep half of it. Default `commit`. */
+  /**
+   * The contents of one log record. With `row`, the log does not mark where a commit ends, so a crash can leave half a
+   * transaction.
+   * @defaultValue `'commit'`
+   */
   readonly logs?: 'commit' | 'row';
-  /** Default `store`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'store'`
+   */
   readonly role?: string;
 }
 
@@ -47,7 +62,14 @@ const STORE_OPTIONS: OptionFields<TransactionalStoreOptions> = {
 
 const LOG = numberedFile<CommitRecord>('commits');
 
-/** The actor. Counters: committed, aborted, waits, deadlocks, too-many-connections. Throws ConfigError. */
+/**
+ * Creates a single-node transactional database with MVCC or locking, a configurable isolation level and a write-ahead
+ * log (WAL).
+ *
+ * Counters: `committed`, `aborted`, `waits`, `deadlocks`, `too-many-connections`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function transactionalStore(
   options: TransactionalStoreOptions = {},
 ): Actor<TransactionalStoreState, TransactionalStoreProtocol> {
@@ -99,7 +121,7 @@ function localLog({ logs = 'commit' }: TransactionalStoreOptions): CommitLog {
   };
 }
 
-/** What is not on disk yet is told to nobody: a crash could take it back. */
+/** Returns only durable commits, because a crash could undo the others. */
 function* changes(
   { from, most, wait }: FollowedFrom,
   ctx: StoreContext,

@@ -1,26 +1,31 @@
-/** What the controller decides about partitions, and what brokers and controller say to each other. */
+/** Partition metadata, and the protocol between the brokers and the controller. */
 import type { NodeRef } from '../../sim/index.ts';
 
 export interface PartitionMetadata {
-  /** `topic-number`. */
+  /** The name of the partition, in the form `topic-number`. */
   readonly partition: string;
-  /** Brokers that hold it, in the order in which they are preferred as leader. */
+  /** The brokers that hold a replica, in order of preference as leader. */
   readonly replicas: readonly string[];
-  /** '' while there is none. */
+  /** The id of the leader, or '' while there is none. */
   readonly leader: string;
-  /** Counts leaders: each new one, and each new life of the same one, has a higher epoch. */
+  /** The leader epoch. It increases with each new leader, including a restart of the same broker. */
   readonly leaderEpoch: number;
-  /** In-sync replicas: those that a new leader is chosen from. Empty while none of them is alive. */
+  /** The in-sync replicas (ISR), from which a new leader is chosen. Empty while none of them is alive. */
   readonly isr: readonly string[];
-  /** Eligible leader replicas (KIP-966): with too few in sync, those that have everything committed although they are in sync no more. */
+  /**
+   * The eligible leader replicas (KIP-966). While the ISR is too small, these replicas have left it but still have
+   * every committed record.
+   */
   readonly elr: readonly string[];
-  /** `min.insync.replicas`: with fewer in sync, acks = all is refused and nothing is committed. */
+  /**
+   * Kafka's `min.insync.replicas`. With a smaller ISR, writes with `acks=all` are rejected and nothing is committed.
+   */
   readonly minInSync: number;
-  /** Counts changes of any kind: what a change of the in-sync replicas is compared with. */
+  /** The version of this metadata. A request to change the ISR must match it. */
   readonly partitionEpoch: number;
 }
 
-/** Brokers that the controller takes for alive, with their broker epochs. */
+/** The brokers that the controller considers alive, with their broker epochs. */
 export type LiveBrokers = Readonly<Record<string, number>>;
 
 export interface ClusterMetadata {
@@ -30,16 +35,22 @@ export interface ClusterMetadata {
 
 export interface Registration {
   readonly broker: string;
-  /** Drawn at each start: tells a new life from a request that comes twice. */
+  /** A random id generated at each start. It distinguishes a restart from a duplicate request. */
   readonly incarnation: string;
-  /** Whether its logs hold all that its earlier lives had confirmed: after a crash only if it syncs before it confirms. */
+  /**
+   * Whether the broker's logs still hold everything that it confirmed earlier. After a crash, this is only true if it
+   * syncs before it confirms.
+   */
   readonly intact: boolean;
 }
 
 export interface Heartbeat {
   readonly broker: string;
   readonly brokerEpoch: number;
-  /** Whether the one before was answered. Over a connection, as Kafka's, nothing comes from a broker that hears nothing. */
+  /**
+   * Whether the previous heartbeat got a response. This emulates Kafka's TCP connection, over which a broker that
+   * receives nothing cannot keep sending.
+   */
   readonly answered: boolean;
 }
 
@@ -49,29 +60,29 @@ export interface AlterPartition {
   readonly partition: string;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
-  /** The new in-sync replicas with the broker epochs that the leader knows them by. */
+  /** The proposed ISR, with the broker epochs that the leader knows. */
   readonly isr: LiveBrokers;
 }
 
 export interface LogControllerProtocol {
-  /** A new life of a broker begins: it leads nothing any more and is in sync with nothing. */
+  /** Registers a new incarnation of a broker. The broker loses all leaderships and leaves every ISR. */
   register(request: Registration): ClusterMetadata & { readonly brokerEpoch: number };
-  /** Refused with `stale-broker-epoch`: the broker must register again. */
+  /** Renews a broker's session. Rejects with `stale-broker-epoch` if the broker must register again. */
   heartbeat(request: Heartbeat): ClusterMetadata;
   /**
-   * Changes the in-sync replicas. The answer is how the partition stands then; if it had changed before, the request changes nothing.
-   * Refused with `fenced-leader-epoch`, `ineligible-replica`.
+   * Changes the ISR and returns the partition's current metadata. The request has no effect if the metadata has changed
+   * in the meantime. Rejects with `fenced-leader-epoch` or `ineligible-replica`.
    */
   alterPartition(request: AlterPartition): PartitionMetadata;
 }
 
-/** What the controller tells brokers by itself. */
+/** The notifications that the controller pushes to brokers. */
 export interface MetadataListener {
   metadataChanged(news: ClusterMetadata & { readonly brokerEpoch: number }): void;
 }
 
 export type ControllerRef = NodeRef<LogControllerProtocol>;
 
-/** The names of a topic's partitions: `topic-0`, `topic-1`, … */
+/** Returns the names of a topic's partitions: `topic-0`, `topic-1`, … */
 export const partitionsOf = (topic: string, count: number): readonly string[] =>
   Array.from({ length: count }, (_, i) => `${topic}-${i}`);

@@ -1,25 +1,28 @@
-/** What the controller knows: brokers and partitions, and which of it may be told to others because it is on disk. */
+/**
+ * The state of the controller: brokers, partitions, and the durable part of the metadata, which is the only part that
+ * it publishes.
+ */
 import { byName, copyOf, type Context, type DiskView } from '../../sim/index.ts';
 import type { ClusterMetadata, LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
 import { reelected, withoutEligible } from './election.ts';
 
 export interface RegisteredBroker {
-  /** Of its present life; 0: it has never registered, and is expected to. */
+  /** The epoch of the broker's current incarnation, or 0 if it has not registered yet. */
   epoch: number;
   incarnation: string;
   alive: boolean;
-  /** When it was last heard of, on the controller's monotonic clock. */
+  /** The time of the broker's last heartbeat, on the controller's monotonic clock. */
   heardAt: number;
 }
 
 export interface LogControllerState {
   brokers: Record<string, RegisteredBroker>;
   partitions: Record<string, PartitionMetadata>;
-  /** The partitions as they are on disk. */
+  /** The partition metadata that is durable. */
   durable: Record<string, PartitionMetadata>;
-  /** Broker epochs given so far. */
+  /** The number of broker epochs issued so far. */
   brokerEpochs: number;
-  /** Its disk has failed to sync: it decides nothing until it is restarted. */
+  /** Whether an fsync has failed. The controller then makes no decisions until it restarts. */
   broken: boolean;
 }
 
@@ -46,7 +49,7 @@ export function initialState(brokers: readonly string[], partitions: readonly Pa
   };
 }
 
-/** The state that the metadata log tells of. Brokers count as alive until their sessions end. */
+/** Recovers the state from the metadata log. Brokers count as alive until their sessions expire. */
 export function recoveredController(
   first: LogControllerState,
   disk: DiskView,
@@ -69,7 +72,10 @@ export function recoveredController(
   return first;
 }
 
-/** Gives a broker's new life an epoch. Throws CallError when the disk is full. */
+/**
+ * Issues an epoch to a broker's new incarnation.
+ * @throws CallError if the disk is full.
+ */
 export function admit(state: LogControllerState, id: string, incarnation: string, ctx: ControllerContext): void {
   const epoch = state.brokerEpochs + 1;
   ctx.disk.append(METADATA, { kind: 'broker', id, epoch, incarnation } satisfies MetadataRecord);
@@ -77,19 +83,28 @@ export function admit(state: LogControllerState, id: string, incarnation: string
   state.brokers[id] = { epoch, incarnation, alive: true, heardAt: ctx.clock.monotonic };
 }
 
-/** Takes over what was decided about a partition. Throws CallError when the disk is full. */
+/**
+ * Logs and applies new metadata for a partition.
+ * @throws CallError if the disk is full.
+ */
 export function decide(state: LogControllerState, metadata: PartitionMetadata, ctx: ControllerContext): void {
   ctx.disk.append(METADATA, { kind: 'partition', metadata } satisfies MetadataRecord);
   state.partitions[metadata.partition] = metadata;
 }
 
-/** A broker counts as dead: it leaves the in-sync replicas, and what it led gets another leader. Throws CallError when the disk is full. */
+/**
+ * Fences a broker: removes it from every ISR and elects new leaders for its partitions.
+ * @throws CallError if the disk is full.
+ */
 export function fence(state: LogControllerState, id: string, unclean: boolean, ctx: ControllerContext): void {
   electAll(state, (broker) => broker !== id && (state.brokers[broker]?.alive ?? false), unclean, ctx);
   (state.brokers[id] as RegisteredBroker).alive = false;
 }
 
-/** A broker has come back without part of what it had. Throws CallError when the disk is full. */
+/**
+ * Removes a broker that has lost data from the eligible leader replicas.
+ * @throws CallError if the disk is full.
+ */
 export function distrust(state: LogControllerState, id: string, ctx: ControllerContext): void {
   for (const current of Object.values(state.partitions)) {
     const next = withoutEligible(copyOf(current), id);
@@ -97,7 +112,10 @@ export function distrust(state: LogControllerState, id: string, ctx: ControllerC
   }
 }
 
-/** Chooses leaders where one is missing or not alive. True when anything has changed. Throws CallError when the disk is full. */
+/**
+ * Elects leaders for the partitions whose leader is missing or dead, and returns whether anything changed.
+ * @throws CallError if the disk is full.
+ */
 export function electAll(
   state: LogControllerState,
   isAlive: (broker: string) => boolean,
@@ -122,7 +140,7 @@ const liveBrokers = (state: LogControllerState): LiveBrokers =>
     Object.fromEntries(Object.entries(state.brokers).flatMap(([id, { alive, epoch }]) => (alive ? [[id, epoch]] : []))),
   );
 
-/** What may be told: partitions as they are on disk. */
+/** Returns the metadata that may be published, with only durable partition changes. */
 export const toldMetadata = (state: LogControllerState): ClusterMetadata => ({
   partitions: copyOf(Object.values(state.durable)),
   live: liveBrokers(state),

@@ -1,24 +1,30 @@
 /**
- * Subscribers that want some of a topic only: criteria for the content of messages, in the form of Amazon SNS's filter policies. A message fits when
- * each field that is named has one of the values that stand there. Logs keep no account of who wants what, so everything travels to the
- * subscriber, which passes over the rest.
+ * Content-based message filters for subscribers, in the form of Amazon SNS filter policies. A message matches if each
+ * named field has one of the listed values. Brokers know nothing about filters, so the subscriber fetches every message
+ * and skips those that do not match.
  */
 import { ConfigError } from '../../sim/index.ts';
 import type { LogMessage } from './log-record.ts';
 
-/** One thing that a field may be: this value, or what the object says. */
+/**
+ * One condition on a field: an exact value, a prefix, a numeric range, a list of excluded values, or the field's
+ * existence.
+ */
 export type Criterion =
   | string
   | number
   | boolean
   | null
   | { readonly prefix: string }
-  /** Whole numbers and others from `from` on and below `below`. */
+  /** Matches numbers from `from` (inclusive) to `below` (exclusive). */
   | { readonly from?: number; readonly below?: number }
   | { readonly not: readonly (string | number | boolean | null)[] }
   | { readonly exists: boolean };
 
-/** By field of a message's body; `key` is the message's key. */
+/**
+ * A message filter, with the allowed values for each field of the message body. The field `key` refers to the message's
+ * key.
+ */
 export type Criteria = Readonly<Record<string, readonly Criterion[]>>;
 
 type Fits = (message: Pick<LogMessage, 'key' | 'body'>) => boolean;
@@ -26,16 +32,19 @@ type Fits = (message: Pick<LogMessage, 'key' | 'body'>) => boolean;
 const isPlain = (value: unknown): value is string | number | boolean | null =>
   value === null || ['string', 'boolean'].includes(typeof value) || Number.isFinite(value);
 
-/** What each field of a criterion has to be. */
+/** The validation rule for each field of a criterion. */
 const FORMS: Readonly<Record<string, readonly [is: (value: unknown) => boolean, expected: string]>> = {
-  prefix: [(value) => typeof value === 'string', 'a text'],
+  prefix: [(value) => typeof value === 'string', 'a string'],
   from: [Number.isFinite, 'a number'],
   below: [Number.isFinite, 'a number'],
-  not: [(value) => Array.isArray(value) && value.every(isPlain), 'a list of texts, numbers, yes or no, or null'],
+  not: [(value) => Array.isArray(value) && value.every(isPlain), 'a list of strings, numbers, booleans or null'],
   exists: [(value) => typeof value === 'boolean', 'true or false'],
 };
 
-/** The criteria as a question to a message. Throws ConfigError. */
+/**
+ * Compiles a filter to a predicate on messages.
+ * @throws ConfigError if the filter is invalid.
+ */
 export function criteriaOf(criteria: Criteria | undefined, where: string): Fits {
   if (criteria === undefined) return () => true;
   if (typeof criteria !== 'object' || criteria === null || Array.isArray(criteria))
@@ -57,9 +66,9 @@ export function criteriaOf(criteria: Criteria | undefined, where: string): Fits 
 
 function check(value: Criterion, where: string): void {
   if (isPlain(value)) return;
-  if (typeof value !== 'object') throw new ConfigError(where, value, 'texts, numbers, yes or no, null, or objects');
+  if (typeof value !== 'object') throw new ConfigError(where, value, 'strings, numbers, booleans, null or objects');
   const fields = Object.entries(value);
-  // Only the two ends of a range go together: each of the others is a criterion of its own.
+  // Only `from` and `below` can be combined in one criterion.
   const isOne = fields.length === 1 || (fields.length === 2 && 'from' in value && 'below' in value);
   if (!isOne || fields.some(([field]) => !Object.hasOwn(FORMS, field)))
     throw new ConfigError(where, value, `an object with one of ${Object.keys(FORMS).join(', ')}, or from and below`);
@@ -68,10 +77,10 @@ function check(value: Criterion, where: string): void {
     if (!is(given)) throw new ConfigError(`${where}.${field}`, given, expected);
   }
   const { from = -Infinity, below = Infinity } = value as { readonly from?: number; readonly below?: number };
-  if (from >= below) throw new ConfigError(`${where}.below`, below, `a number above ${from}, where it begins`);
+  if (from >= below) throw new ConfigError(`${where}.below`, below, `a number greater than from (${from})`);
 }
 
-/** `given`: undefined when the message has no such field. */
+/** Returns whether a field matches a criterion. `given` is undefined if the message has no such field. */
 function fits(one: Criterion, given: unknown): boolean {
   if (typeof one !== 'object' || one === null) return given === one;
   if ('exists' in one) return one.exists === (given !== undefined);

@@ -1,14 +1,16 @@
 /**
- * Who leads a partition (Kafka's controller). A leader is chosen from the in-sync replicas: all of them have what was acknowledged
- * with acks = all. Nothing is committed while fewer than `min.insync.replicas` are in sync, so those that were the last to fall out
- * still have everything: they are eligible when nobody is in sync any more (KIP-966). When none of them is alive either the partition
- * waits for one, or, with unclean election, takes any replica that is: available, and without whatever that replica had not fetched.
+ * Leader election for a partition, as in Kafka's controller. The leader is chosen from the in-sync replicas (ISR),
+ * which all have every message acknowledged with `acks=all`. Nothing is committed while the ISR is smaller than
+ * `min.insync.replicas`, so the last replicas to leave it still have every committed message. They are eligible once
+ * the ISR is empty (KIP-966); without this rule, a partition could stay leaderless forever. If none of them is alive,
+ * the partition waits. With unclean election it takes any live replica instead, and loses the messages that this
+ * replica had not fetched.
  *
- * Not modelled: moving leadership back to the preferred replica, reassignment.
+ * Not modelled: preferred leader election and partition reassignment.
  */
 import type { PartitionMetadata } from './cluster-metadata.ts';
 
-/** The partition with other in-sync replicas. */
+/** Returns the partition metadata with a new ISR. */
 export function withInSync(current: PartitionMetadata, isr: readonly string[]): PartitionMetadata {
   const { replicas, minInSync, partitionEpoch } = current;
   const had = [...current.isr, ...current.elr];
@@ -16,7 +18,9 @@ export function withInSync(current: PartitionMetadata, isr: readonly string[]): 
   return { ...current, isr, elr, partitionEpoch: partitionEpoch + 1 };
 }
 
-/** How the partition stands when only these brokers are alive; undefined when nothing changes. */
+/**
+ * Returns the partition metadata after removing dead brokers and electing a leader, or undefined if nothing changes.
+ */
 export function reelected(
   current: PartitionMetadata,
   isAlive: (broker: string) => boolean,
@@ -40,7 +44,10 @@ export function reelected(
   return leader === '' ? undefined : { ...changed, leader: '', leaderEpoch: leaderEpoch + 1 };
 }
 
-/** The partition after a replica has lost part of its log: it is not eligible any more, unless nobody else is either. */
+/**
+ * Removes a replica that lost part of its log from the eligible leaders, unless it is the only candidate. Returns
+ * undefined if nothing changes.
+ */
 export function withoutEligible(current: PartitionMetadata, broker: string): PartitionMetadata | undefined {
   const elr = current.elr.filter((id) => id !== broker);
   if (elr.length === current.elr.length || elr.length + current.isr.length === 0) return undefined;

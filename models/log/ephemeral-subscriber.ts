@@ -1,6 +1,7 @@
 /**
- * An ephemeral subscription: a reader of a topic that belongs to no group and commits nothing. It starts with what is published from
- * now on, gets everything while it is connected, and after a crash starts again from then: what came meanwhile it never sees.
+ * An ephemeral subscription: a reader that belongs to no consumer group and commits no offsets. It starts at the end of
+ * each partition and receives every message while it is up. After a crash it starts at the end again, and misses the
+ * messages published in the meantime.
  */
 import {
   CallError,
@@ -30,9 +31,9 @@ import {
 import { commonEnd, heardOf, type ReadPosition } from './read-position.ts';
 
 export interface EphemeralSubscriberState extends KnowsLeaders {
-  /** By partition: the next offset; null until the end of the partition is known. */
+  /** The next offset to read in each partition, or null until the end of the partition is known. */
   positions: Record<string, number | null>;
-  /** By partition: of what was received last. */
+  /** The leader epochs of the last record received from each partition. */
   read: Record<string, ReadPosition>;
   received: number;
 }
@@ -40,9 +41,15 @@ export interface EphemeralSubscriberState extends KnowsLeaders {
 export interface EphemeralSubscriberOptions {
   readonly brokers: Brokers;
   readonly partitions: readonly string[];
-  /** How long one request waits for a message. Default 300 ms. */
+  /**
+   * The maximum time that a fetch waits for a message.
+   * @defaultValue `'300ms'`
+   */
   readonly fetchWait?: Duration;
-  /** What a message has to be like. Default: it gets all. */
+  /**
+   * A filter on the messages.
+   * @defaultValue All messages.
+   */
   readonly criteria?: Criteria;
 }
 
@@ -57,7 +64,12 @@ const EPHEMERAL_SUBSCRIBER_OPTIONS: OptionFields<EphemeralSubscriberOptions> = {
   criteria: true,
 };
 
-/** Records each message as an operation `process` on its own name, with the message's id as input. Throws ConfigError naming the option. */
+/**
+ * Creates a pub/sub subscriber without a consumer group, which only receives the messages published while it is up. It
+ * records each message as a `process` operation, with its own node id as the key and the message id as the input.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function ephemeralSubscriber(
   options: EphemeralSubscriberOptions,
 ): Actor<EphemeralSubscriberState, Record<never, never>> {
@@ -110,7 +122,10 @@ interface Settings {
   readonly fits: ReturnType<typeof criteriaOf>;
 }
 
-/** False when nobody leads the partition. Throws CallError. */
+/**
+ * Fetches and processes one batch. Returns false if the partition has no leader.
+ * @throws CallError if a request fails.
+ */
 function* readOnce(partition: string, { brokers, wait, fits }: Settings, ctx: SubscriberContext): Flow<boolean> {
   const leader = yield* findLeader(partition, brokers, ctx);
   const common = yield* commonEnd(partition, readIn(ctx.state, partition), brokers, ctx);
@@ -123,7 +138,7 @@ function* readOnce(partition: string, { brokers, wait, fits }: Settings, ctx: Su
       state.positions[partition] = common.offset;
       read.epoch = common.epoch;
     });
-  // Nothing is there: the answer says where the end is.
+  // Without a position, fetch beyond the end: the error reports the end offset.
   const offset = ctx.state.positions[partition] ?? Number.MAX_SAFE_INTEGER;
   const leaderEpoch = heardOf(ctx.state, partition, readIn(ctx.state, partition));
   const request = { partition, offset, wait, leaderEpoch };

@@ -1,14 +1,15 @@
 /**
- * The coordinator of consumer groups: who is a member, who reads which partition, and how far the group has come (Kafka's group
- * coordinator; the protocol of KIP-62, with assignment at the coordinator as in KIP-848).
+ * The coordinator of consumer groups. It tracks membership, partition assignment and committed offsets (Kafka's group
+ * coordinator, with the protocol of KIP-62 and server-side assignment as in KIP-848).
  *
- * Promises that in one generation a partition has one owner, and that only members of the present generation commit: a consumer that was
- * away for longer than its session finds its commits refused. It does not promise that the former owner has stopped: paused over a
- * message, it goes on with it when it wakes, while the new owner does it again. Generations and offsets are on disk before they count.
+ * Within a generation each partition has one owner, and only members of the current generation can commit. A consumer
+ * whose session has expired therefore has its commits rejected. The previous owner may still be running, however: if it
+ * was paused while processing a message, it continues when it resumes, while the new owner processes the message again.
+ * Generations and offsets are durable before they take effect.
  *
- * A rebalance is eager: everybody lets go of everything, joins again, and gets an assignment (assignors/). Simplified: one coordinator,
- * with its own disk instead of the replicated topic __consumer_offsets; static membership (KIP-345) and cooperative
- * rebalancing (KIP-429) are left out.
+ * Rebalancing is eager: all members give up their partitions, rejoin and get a new assignment (see assignor.ts).
+ * Simplifications: there is one coordinator, with its own disk instead of the replicated `__consumer_offsets` topic.
+ * Static membership (KIP-345) and cooperative rebalancing (KIP-429) are not modelled.
  */
 import {
   CallError,
@@ -56,46 +57,70 @@ export interface Membership {
 export interface Joined {
   readonly generation: number;
   readonly partitions: readonly string[];
-  /** By partition: the next offset to process. */
+  /** The next offset to process in each partition. */
   readonly committed: Readonly<Record<string, number>>;
-  /** By partition: the leader epoch of what was processed last, 0 for nothing: who leads in an earlier one is not to be read from. */
+  /**
+   * The leader epoch of the last processed record in each partition, or 0 for none. The member must not read from a
+   * leader of an earlier epoch.
+   */
   readonly epochs: Readonly<Record<string, number>>;
 }
 
 export interface GroupCoordinatorProtocol {
-  /** Waits for the next generation. `generation`: the one that the member acted in last, 0 at first. */
+  /**
+   * Joins the group and waits for the next generation. `generation` is the member's previous generation, initially 0.
+   */
   join(request: Membership & { readonly topics: readonly string[] }): Joined;
-  /** Refused with `rebalance-in-progress`, `illegal-generation`, `unknown-member`: join again. */
+  /**
+   * Renews the member's session. Rejects with `rebalance-in-progress`, `illegal-generation` or `unknown-member` if the
+   * member must rejoin.
+   */
   heartbeat(request: Membership): void;
-  /** Refused with `illegal-generation`, `unknown-member`. */
+  /** Commits offsets. Rejects with `illegal-generation` or `unknown-member`. */
   commit(request: Membership & Offsets): void;
-  /** What the group has committed. */
+  /** Returns the group's committed offsets. */
   committed(request: { readonly group: string; readonly partitions: readonly string[] }): Offsets;
-  /** Commits offsets when the transaction is committed. Whoever has begun the latest instance of a transactional id owns what it commits: it need not be a member. Refused with `producer-fenced`. */
+  /**
+   * Adds offsets to a transaction, so that they take effect when it commits. The caller must be the latest instance of
+   * the transactional id, but need not be a group member. Rejects with `producer-fenced`.
+   */
   commitInTransaction(request: TransactionOffsets): void;
-  /** From the transaction coordinator, until it is answered. */
+  /** Reports the outcome of a transaction. The transaction coordinator repeats it until it gets a response. */
   transactionEnded(request: TransactionEnd): void;
-  /** The member is there no more: its partitions go to others at once. One way. */
+  /** Removes a member and reassigns its partitions immediately. This is a one-way message. */
   leave(request: Membership): void;
 }
 
 export type CoordinatorRef = NodeRef<GroupCoordinatorProtocol>;
 
 export interface GroupCoordinatorOptions {
-  /** How many partitions each topic has. */
+  /** The number of partitions of each topic. */
   readonly topics: Readonly<Record<string, number>>;
-  /** Default range, as Kafka's. */
+  /**
+   * The partition assignment strategy.
+   * @defaultValue `rangeAssignor`, as in Kafka.
+   */
   readonly assignor?: Assignor;
-  /** A member that is silent for longer is taken off the group; above 0. Default 1 s (Kafka: 45 s); above the members' heartbeat interval. */
+  /**
+   * The time without a heartbeat after which a member is removed. It must be positive, and should exceed the members'
+   * heartbeat interval.
+   * @defaultValue `'1s'` (Kafka: 45 s)
+   */
   readonly sessionTimeout?: Duration;
-  /** How long members may take to join again, above 0. Default 2 s (Kafka: max.poll.interval.ms, 5 minutes). */
+  /**
+   * The time that members have to rejoin during a rebalance. Must be positive.
+   * @defaultValue `'2s'` (Kafka: `max.poll.interval.ms`, 5 minutes)
+   */
   readonly rebalanceTimeout?: Duration;
-  /** How long an empty group waits for further members. Default 300 ms (Kafka: 3 s). */
+  /**
+   * The time for which a new group waits for more members before its first rebalance.
+   * @defaultValue `'300ms'` (Kafka: 3 s)
+   */
   readonly initialDelay?: Duration;
 }
 
 const GROUP_COORDINATOR_OPTIONS: OptionFields<GroupCoordinatorOptions> = {
-  topics: 'numbers of partitions by topic',
+  topics: 'the number of partitions of each topic',
   assignor: true,
   sessionTimeout: true,
   rebalanceTimeout: true,
@@ -112,13 +137,17 @@ interface Settings {
 
 const changed = (group: string): string => `group/${group}`;
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a consumer group coordinator that tracks members, rebalances partitions and stores committed offsets.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function groupCoordinator(
   options: GroupCoordinatorOptions,
 ): Actor<GroupCoordinatorState, GroupCoordinatorProtocol> {
   checkOptions(options, GROUP_COORDINATOR_OPTIONS, 'groupCoordinator');
   const { topics, assignor = rangeAssignor } = options;
-  withFunctions(assignor, ['assign'], 'groupCoordinator.assignor', 'one such as rangeAssignor');
+  withFunctions(assignor, ['assign'], 'groupCoordinator.assignor', 'an assignor such as rangeAssignor');
   const sessionTimeout = parsePeriod(options.sessionTimeout ?? '1s', 'groupCoordinator.sessionTimeout');
   const rebalanceTimeout = parsePeriod(options.rebalanceTimeout ?? '2s', 'groupCoordinator.rebalanceTimeout');
   const initialDelay = parseDuration(options.initialDelay ?? '300ms', 'groupCoordinator.initialDelay');
@@ -151,7 +180,7 @@ export function groupCoordinator(
     },
     doors: {
       *committed({ group, partitions }, ctx) {
-        // Nobody hears of offsets that a crash could take back.
+        // Only return offsets that a crash cannot undo.
         yield* durable(ctx);
         return offsetsOf(ctx.state.groups[group], partitions);
       },
@@ -180,7 +209,10 @@ function alive(state: GroupCoordinatorState): GroupCoordinatorState {
   return state;
 }
 
-/** Throws CallError when the disk is full. */
+/**
+ * Appends a record to the coordinator's log.
+ * @throws CallError if the disk is full.
+ */
 const write = (record: GroupRecord, ctx: CoordinatorContext): void => ctx.disk.append(GROUPS, record);
 
 function* durable(ctx: CoordinatorContext): Flow {
@@ -200,7 +232,7 @@ function memberIn(
   return { group, own };
 }
 
-/** A connection keeps the order of what it carries; here a commit can come after a later one of its generation, and is passed over. */
+/** Commits offsets. Unlike over a TCP connection, commits can arrive out of order here, so stale ones are ignored. */
 function commit(state: GroupCoordinatorState, request: Membership & Offsets, ctx: CoordinatorContext): void {
   const { group, own } = memberIn(state, request);
   own.heardAt = ctx.clock.monotonic;
@@ -209,7 +241,7 @@ function commit(state: GroupCoordinatorState, request: Membership & Offsets, ctx
   for (const [partition, offset] of Object.entries(request.offsets)) {
     const epoch = request.epochs[partition] ?? 0;
     const known = group.epochs[partition] ?? 0;
-    // After an unclean election the log of a later epoch may go on before what was committed in an earlier one.
+    // After an unclean election, a later epoch can continue below an offset that was committed in an earlier one.
     const isLater = epoch > known || (epoch === known && offset > (group.committed[partition] ?? 0));
     if (!own.assigned.includes(partition) || !isLater) continue;
     offsets[partition] = offset;
@@ -229,7 +261,7 @@ function* join(
   ctx.update((state) => {
     const group = groupIn(alive(state), name);
     const known = group.members[member];
-    // It is in the present generation, and only the answer was lost.
+    // The member is already in the current generation; only the response was lost.
     if (group.phase === 'stable' && known !== undefined && request.generation < group.generation) return;
     const heardAt = ctx.clock.monotonic;
     group.members[member] = { topics: [...request.topics], heardAt, joined: true, assigned: known?.assigned ?? [] };
@@ -255,7 +287,7 @@ function offsetsOf(group: ConsumerGroup | undefined, partitions: readonly string
   return { offsets: theirs(group?.committed), epochs: theirs(group?.epochs) };
 }
 
-/** A rebalance begins, unless one is under way. */
+/** Starts a rebalance, unless one is in progress. */
 function prepare(group: ConsumerGroup, name: string, settings: Settings, ctx: CoordinatorContext): void {
   ctx.signal(changed(name));
   if (group.phase === 'preparing') return;
@@ -284,14 +316,14 @@ function* rebalance(name: string, earliest: number, settings: Settings, ctx: Coo
       group.durableGeneration = Math.max(group.durableGeneration, generation);
     });
   } catch (error) {
-    // A full disk: there is no next generation yet, and the members ask again.
+    // The disk is full, so there is no new generation. The members will retry.
     if (!(error instanceof CallError)) throw error;
     ctx.update((state) => void (groupIn(state, name).phase = 'empty'));
   }
   ctx.signal(changed(name));
 }
 
-/** The next generation, of those that have joined. */
+/** Starts the next generation with the members that have rejoined. */
 function assign(group: ConsumerGroup, name: string, { assignor, topics }: Settings, ctx: CoordinatorContext): number {
   const generation = group.generation + 1;
   write({ kind: 'generation', group: name, generation }, ctx);
@@ -315,19 +347,19 @@ function assign(group: ConsumerGroup, name: string, { assignor, topics }: Settin
   return generation;
 }
 
-/** Those who wait for a generation are not asked for heartbeats. */
+/** Removes members whose session has expired. Members that are waiting for a generation need no heartbeats. */
 function expire(name: string, group: ConsumerGroup, settings: Settings, ctx: CoordinatorContext): void {
   let gone = false;
   for (const [member, { heardAt, joined }] of Object.entries(group.members)) {
     if (joined || ctx.clock.monotonic - heardAt <= settings.sessionTimeout) continue;
-    ctx.note(`${name}: the session of ${member} is over`);
+    ctx.note(`${name}: the session of ${member} expired`);
     delete group.members[member];
     gone = true;
   }
   if (gone) shrunk(name, group, settings, ctx);
 }
 
-/** A member is gone: the others share its partitions. */
+/** Rebalances the group after a member has left. */
 function shrunk(name: string, group: ConsumerGroup, settings: Settings, ctx: CoordinatorContext): void {
   if (Object.keys(group.members).length === 0 && group.phase === 'stable') group.phase = 'empty';
   else prepare(group, name, settings, ctx);

@@ -1,4 +1,4 @@
-/** What makes a node a member of a consumer group: it joins, sends heartbeats, reads what it is given, and commits how far it has come. */
+/** The client side of a consumer group: joining, heartbeats, reading the assigned partitions and committing offsets. */
 import { CallError, byName, s, type Flow, type Micros, type Sampler } from '../../sim/index.ts';
 import type { CoordinatorRef, Joined, Membership } from './group-coordinator.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
@@ -12,7 +12,10 @@ import {
 } from './partition-reader.ts';
 
 const STOPPED = 'reader-stopped';
-/** How long one request to join is waited for: a coordinator that has crashed meanwhile is asked again, one that still waits for others goes on. */
+/**
+ * The timeout for a join request. The member then retries, in case the coordinator has crashed; a rebalance in progress
+ * is not affected.
+ */
 const JOIN_PATIENCE = s(1);
 
 export interface MemberSettings extends ReaderSettings {
@@ -35,7 +38,7 @@ const membership = ({ session, generation }: LogConsumerState, { group }: Member
   generation,
 });
 
-/** Belongs to the group, for ever; each of its partitions is read by a flow of its own. */
+/** Keeps the node in the group indefinitely, and starts one flow for each assigned partition. */
 export function* belonging(settings: MemberSettings, reading: Reading, ctx: ConsumerContext): Flow {
   for (;;) {
     const joined = yield* join(settings, ctx);
@@ -47,7 +50,7 @@ export function* belonging(settings: MemberSettings, reading: Reading, ctx: Cons
       standing = yield* heartbeat(settings, ctx);
     }
     ctx.update((state) => void (state.revoked = true));
-    // A member that has to join again is one until its readers have stopped.
+    // Keep sending heartbeats until all readers have stopped, so that the session does not expire before the rejoin.
     while (ctx.state.readers > 0)
       if (!(yield* stopped(settings, ctx)) && standing !== 'gone') standing = yield* heartbeat(settings, ctx);
     ctx.update((state) => void (state.partitions = {}));
@@ -90,10 +93,12 @@ function enter(
   );
 }
 
-/** Of a member in its group: `rebalancing`, it has to join again; `gone`, the group goes on without it. */
+/** The status of a member. `rebalancing` means that it must rejoin, and `gone` that the group has removed it. */
 type Standing = 'member' | 'rebalancing' | 'gone';
 
-/** What the coordinator says. When it is silent, the consumer reads on. */
+/**
+ * Sends a heartbeat and returns the member's status. If the coordinator does not respond, the consumer keeps reading.
+ */
 function* heartbeat(settings: MemberSettings, ctx: ConsumerContext): Flow<Standing> {
   const { coordinator, maxPollInterval } = settings;
   const own = membership(ctx.state, settings);
@@ -102,7 +107,7 @@ function* heartbeat(settings: MemberSettings, ctx: ConsumerContext): Flow<Standi
     ([, { busySince }]) => busySince !== null && busySince < latest,
   );
   if (stuck !== undefined) {
-    ctx.note(`leaves ${settings.group}: it works on ${stuck[0]} for longer than its poll interval`);
+    ctx.note(`leaves ${settings.group}: processing ${stuck[0]} exceeded its poll interval`);
     ctx.send(coordinator, 'leave', own);
     return 'gone';
   }
@@ -116,7 +121,7 @@ function* heartbeat(settings: MemberSettings, ctx: ConsumerContext): Flow<Standi
   return 'member';
 }
 
-/** False when no reader has stopped before the next heartbeat is due. */
+/** Waits for a reader to stop. Returns false if the next heartbeat is due first. */
 function* stopped({ heartbeatEvery }: MemberSettings, ctx: ConsumerContext): Flow<boolean> {
   try {
     yield* ctx.wait(STOPPED, heartbeatEvery);
@@ -127,7 +132,7 @@ function* stopped({ heartbeatEvery }: MemberSettings, ctx: ConsumerContext): Flo
   }
 }
 
-/** False when the coordinator has refused, or has not answered. */
+/** Commits an offset. Returns false if the coordinator rejects it or does not respond. */
 export function* committed(
   partition: string,
   generation: number,

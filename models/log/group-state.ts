@@ -1,42 +1,42 @@
-/** What a group coordinator knows of its groups, and what of it is on disk. */
+/** The in-memory and on-disk state of a group coordinator. */
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { TransactionName, TransactionOutcome } from './partition-transactions.ts';
 
 export interface GroupMember {
   topics: readonly string[];
-  /** On the coordinator's monotonic clock. */
+  /** The time of the member's last heartbeat, on the coordinator's monotonic clock. */
   heardAt: number;
-  /** It waits for the next generation. */
+  /** Whether the member has rejoined and is waiting for the next generation. */
   joined: boolean;
-  /** Its partitions in the present generation. */
+  /** The member's partitions in the current generation. */
   assigned: string[];
 }
 
 export interface ConsumerGroup {
-  /** Counts assignments. */
+  /** The generation, which increases with every rebalance. */
   generation: number;
-  /** The generation that is on disk: only that is told. */
+  /** The latest durable generation. Members only learn of durable generations. */
   durableGeneration: number;
   phase: 'empty' | 'preparing' | 'stable';
   members: Record<string, GroupMember>;
-  /** By partition: the next offset to process. */
+  /** The next offset to process in each partition. */
   committed: Record<string, number>;
-  /** By partition: the leader epoch of what was processed last (KIP-320). */
+  /** The leader epoch of the last processed record in each partition (KIP-320). */
   epochs: Record<string, number>;
-  /** By transactional id, its latest transaction that had offsets for the group. Absent while there was none. */
+  /** For each transactional id, its latest transaction with offsets for this group. Absent until there is one. */
   transactions?: Record<string, GroupTransaction>;
 }
 
 export interface GroupTransaction {
   readonly epoch: number;
-  /** What is committed with the transaction; null when that is over. */
+  /** The offsets to commit with the transaction, or null once it has ended. */
   readonly held: Offsets | null;
 }
 
 export interface GroupCoordinatorState {
   groups: Record<string, ConsumerGroup>;
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The coordinator then rejects requests until it restarts. */
   broken: boolean;
 }
 
@@ -48,7 +48,7 @@ export type GroupRecord =
   | ({ readonly kind: 'held' } & TransactionOffsets)
   | ({ readonly kind: 'ended' } & TransactionEnd);
 
-/** By partition: the next offset to process, and the leader epoch of what was processed last. */
+/** For each partition, the next offset to process and the leader epoch of the last processed record. */
 export interface Offsets {
   readonly offsets: Readonly<Record<string, number>>;
   readonly epochs: Readonly<Record<string, number>>;
@@ -84,7 +84,7 @@ export function takeOffsets(group: ConsumerGroup, { offsets, epochs }: Offsets):
   Object.assign(group.epochs, epochs);
 }
 
-/** Takes over what a transaction says: offsets, or how it has ended. */
+/** Applies a transaction record: pending offsets, or the transaction's outcome. */
 export function takeTransaction(group: ConsumerGroup, record: GroupRecord & { readonly kind: 'held' | 'ended' }): void {
   const { transactionalId, epoch } = record.transaction;
   const transactions = (group.transactions ??= byName());
@@ -98,7 +98,7 @@ export function takeTransaction(group: ConsumerGroup, record: GroupRecord & { re
   transactions[transactionalId] = { epoch, held: null };
 }
 
-/** Generations and offsets outlive a crash; members do not, and join again. */
+/** Recovers generations and offsets. Membership is not stored, so members must rejoin. */
 export function recoveredGroups(disk: DiskView, ctx: CoordinatorContext): GroupCoordinatorState {
   const state: GroupCoordinatorState = { groups: byName(), broken: false };
   const records = disk.log<GroupRecord>(GROUPS);
@@ -113,5 +113,5 @@ export function recoveredGroups(disk: DiskView, ctx: CoordinatorContext): GroupC
   return state;
 }
 
-/** Everybody that the group knows waits for the next generation. */
+/** Returns whether every known member has rejoined. */
 export const allJoined = ({ members }: ConsumerGroup): boolean => Object.values(members).every(({ joined }) => joined);

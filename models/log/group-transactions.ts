@@ -1,7 +1,8 @@
 /**
- * Offsets that a consumer group is told in a transaction (KIP-98): they count when it is committed.
+ * Consumer offsets that are committed as part of a transaction (KIP-98). They take effect when the transaction commits.
  *
- * As in a partition, what comes after the end is refused: the end would never be told again.
+ * As in a partition, offsets that arrive after the transaction has ended are rejected, because its outcome would never
+ * be sent again.
  */
 import { reject } from '../../sim/index.ts';
 import {
@@ -17,7 +18,10 @@ import {
 } from './group-state.ts';
 import { nameOf, type TransactionName } from './partition-transactions.ts';
 
-/** Throws CallError: `producer-fenced`, or that the disk is full. */
+/**
+ * Stores the pending offsets of a transaction.
+ * @throws CallError `producer-fenced` if the transaction has ended, or `disk-full`.
+ */
 export function holdOffsets(state: GroupCoordinatorState, request: TransactionOffsets, ctx: CoordinatorContext): void {
   const { transaction } = request;
   const latest = groupIn(state, request.group).transactions?.[transaction.transactionalId];
@@ -25,7 +29,10 @@ export function holdOffsets(state: GroupCoordinatorState, request: TransactionOf
   take({ kind: 'held', ...request }, state, ctx);
 }
 
-/** Comes again until it is answered. Throws CallError when the disk is full. */
+/**
+ * Applies the outcome of a transaction, and ignores duplicates.
+ * @throws CallError if the disk is full.
+ */
 export function endOffsets(state: GroupCoordinatorState, request: TransactionEnd, ctx: CoordinatorContext): void {
   const latest = groupIn(state, request.group).transactions?.[request.transaction.transactionalId];
   if (!isOver(latest, request.transaction)) take({ kind: 'ended', ...request }, state, ctx);

@@ -1,16 +1,22 @@
-/** Writes messages to partitions one after the other, each of them once, however often it has to try (KIP-98). */
+/**
+ * An idempotent producer (KIP-98) that writes messages sequentially. Each message is stored once, however often it is
+ * retried.
+ */
 import { byName, CallError, ms, reject, type Context, type Flow, type Micros, type Op } from '../../sim/index.ts';
 import type { LogMessage } from './log-record.ts';
 import { askAllForLeaders, findLeader, RETRY_BACKOFF, type Brokers, type KnowsLeaders } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';
 
-/** Of one try. Above the brokers' `requestTimeout`. */
+/** The timeout for one attempt. It exceeds the brokers' `requestTimeout`. */
 export const DEADLINE: Micros = ms(1_500);
 
-/** To ask again would bring the same answer. */
+/** The error codes that a retry cannot fix. */
 const FINAL = ['producer-fenced', 'invalid-transaction-state', 'out-of-order-sequence', 'duplicate-sequence'];
 
-/** Asks until there is an answer. Throws CallError when that is a final refusal; it is `definite` when no try can have had an effect. */
+/**
+ * Retries a request until it succeeds.
+ * @throws CallError on a non-retryable error. The error is `definite` if no attempt can have had an effect.
+ */
 export function* insist<T>(ask: () => Op<T> | Flow<T>, ctx: Pick<Context, 'sleep'>): Flow<T> {
   for (let definite = true; ; yield* ctx.sleep(RETRY_BACKOFF)) {
     try {
@@ -31,10 +37,10 @@ export class IdempotentWriter<S extends KnowsLeaders> {
   readonly #brokers: Brokers;
   readonly #ctx: Context<S>;
   readonly #transaction: TransactionName | undefined;
-  /** By partition: the sequence of the next message. */
+  /** The next sequence number for each partition. */
   readonly #sequences: Record<string, number> = byName();
 
-  /** `producerId` must be new: the leader takes what has a number that it knows for a repeat. */
+  /** `producerId` must be new, because the leader treats a known id and sequence number as a duplicate. */
   constructor(producerId: string, brokers: Brokers, ctx: Context<S>, transaction?: TransactionName) {
     this.#producerId = producerId;
     this.#brokers = brokers;
@@ -42,7 +48,10 @@ export class IdempotentWriter<S extends KnowsLeaders> {
     this.#transaction = transaction;
   }
 
-  /** Returns when all in-sync replicas have the message. Throws CallError when the partition will never take it. */
+  /**
+   * Writes a message and waits until all in-sync replicas have it.
+   * @throws CallError if the partition permanently rejects it.
+   */
   *write(partition: string, { id, key, body }: NewMessage): Flow {
     const sequence = this.#sequences[partition] ?? 0;
     this.#sequences[partition] = sequence + 1;
@@ -52,14 +61,14 @@ export class IdempotentWriter<S extends KnowsLeaders> {
     yield* insist(() => this.#produce(partition, message), this.#ctx);
   }
 
-  /** Whether it has written there. */
+  /** Returns whether this writer has written to the partition. */
   knows(partition: string): boolean {
     return this.#sequences[partition] !== undefined;
   }
 
   *#produce(partition: string, message: LogMessage): Flow {
     const leader = yield* findLeader(partition, this.#brokers, this.#ctx);
-    if (leader === undefined) throw reject('no-leader', `nobody leads ${partition}`);
+    if (leader === undefined) throw reject('no-leader', `${partition} has no leader`);
     try {
       yield* this.#ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { deadline: DEADLINE });
     } catch (error) {

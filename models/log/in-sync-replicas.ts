@@ -1,10 +1,11 @@
 /**
- * Which replicas are in sync, and what follows from it: the high watermark.
+ * Maintains the in-sync replicas (ISR) of a partition and its high watermark.
  *
- * A follower is in sync while it has had all that the leader had within `replica.lag.time.max`. The controller writes the set down; a
- * leader that asks for a change goes on with the old set, except that a follower to be added already counts for the high watermark
- * (KIP-497's maximal ISR): a leader that the controller may choose has then everything that was acknowledged, whatever became
- * of the request. The high watermark stands still while fewer than `min.insync.replicas` are in sync (KIP-966).
+ * A follower is in sync if it has caught up with the leader within `replica.lag.time.max`. The controller stores the
+ * ISR. While a change is pending, the leader keeps using the old ISR, except that a follower being added already counts
+ * for the high watermark (KIP-497's maximal ISR). Any leader that the controller can elect then has every acknowledged
+ * record, whether or not the change was applied. The high watermark does not advance while the ISR is smaller than
+ * `min.insync.replicas` (KIP-966).
  */
 import { byName, CallError, copyOf, type Flow } from '../../sim/index.ts';
 import type { LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
@@ -19,7 +20,7 @@ import {
 } from './replica-state.ts';
 import type { ReplicaFetch } from './log-protocol.ts';
 
-/** Raises the high watermark to what every in-sync replica has. */
+/** Advances the high watermark to the lowest log end offset in the ISR. */
 export function advance(replica: Replica, settings: BrokerSettings, ctx: BrokerContext): void {
   const { metadata, proposed, followers } = replica;
   if (replica.role !== 'leader' || metadata === null || metadata.isr.length < metadata.minInSync) return;
@@ -33,7 +34,7 @@ export function advance(replica: Replica, settings: BrokerSettings, ctx: BrokerC
   ctx.signal(watermarkOf(replica.partition));
 }
 
-/** Takes note of what a follower has. */
+/** Records a follower's progress from its fetch request. */
 export function noteFetch(replica: Replica, { broker, brokerEpoch, offset }: ReplicaFetch, now: number): void {
   const known = replica.followers[broker];
   const end = replica.log.length;
@@ -41,7 +42,7 @@ export function noteFetch(replica: Replica, { broker, brokerEpoch, offset }: Rep
   const caughtUpAt =
     offset >= end ? now : same !== undefined && offset >= same.endWhenAsked ? same.askedAt : (same?.caughtUpAt ?? 0);
   replica.followers[broker] = {
-    // Requests can come out of order: within an epoch a follower only grows.
+    // Requests can arrive out of order, but a follower's log only grows within an epoch.
     offset: Math.max(offset, same?.offset ?? 0),
     brokerEpoch,
     caughtUpAt: Math.max(caughtUpAt, same?.caughtUpAt ?? 0),
@@ -50,7 +51,9 @@ export function noteFetch(replica: Replica, { broker, brokerEpoch, offset }: Rep
   };
 }
 
-/** The in-sync replicas with a follower that has caught up; undefined when it is one already, or may not be one yet. */
+/**
+ * Returns the ISR with a caught-up follower added, or undefined if the follower is already in it or not eligible yet.
+ */
 export function grown(replica: Replica, broker: string, live: LiveBrokers): readonly string[] | undefined {
   const { metadata, proposed, followers, highWatermark, epochStart } = replica;
   const follower = followers[broker];
@@ -61,7 +64,7 @@ export function grown(replica: Replica, broker: string, live: LiveBrokers): read
   return metadata.replicas.filter((id) => id === broker || metadata.isr.includes(id));
 }
 
-/** The in-sync replicas without those that have fallen behind for too long; undefined when none has. */
+/** Returns the ISR without the followers that have lagged for too long, or undefined if there are none. */
 export function shrunk(
   replica: Replica,
   self: string,
@@ -80,7 +83,7 @@ export function shrunk(
   return isr.length === metadata.isr.length ? undefined : isr;
 }
 
-/** Takes over what the controller has told of a partition in the present epoch, unless something newer is known. */
+/** Applies partition metadata for the current leader epoch, unless the replica already has a newer version. */
 export function adopt(replica: Replica, news: PartitionMetadata, settings: BrokerSettings, ctx: BrokerContext): void {
   const { metadata } = replica;
   if (metadata === null || news.leaderEpoch !== metadata.leaderEpoch || news.partitionEpoch <= metadata.partitionEpoch)
@@ -90,8 +93,9 @@ export function adopt(replica: Replica, news: PartitionMetadata, settings: Broke
 }
 
 /**
- * Asks the controller for other in-sync replicas until it has answered. A follower that the controller does not take must not be
- * forgotten at once: an earlier try may still be on its way. So the present set is asked for instead, and that voids it.
+ * Sends the proposed ISR to the controller until it responds. If the controller rejects a follower, an earlier attempt
+ * may still be in flight, so the leader cannot simply drop the proposal. It proposes the current ISR instead, which
+ * invalidates the earlier attempt.
  */
 export function* changeInSync(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   let withdrawn = false;

@@ -1,5 +1,18 @@
 /**
- * A partitioned, replicated log after Apache Kafka: brokers, producers, consumer groups.
+ * A partitioned, replicated log modelled on Apache Kafka: brokers, a controller, producers, consumer groups and
+ * transactions.
+ *
+ * It covers in-sync replicas, leader epochs, `acks`, idempotent producers, three partition assignors, message filters,
+ * and exactly-once stream processing with `logProcessor`. Any other component can write to the log through
+ * `logPublisher`. The models follow Kreps et al. 2011 and KIP-54, 62, 98, 101, 279, 320, 497, 890 and 966.
+ *
+ * With `acks=all`, at least two in-sync replicas and no unclean election, an acknowledged message survives as long as
+ * the disk of one in-sync replica does. Consumers with `isolation: 'committed'` see all messages of a transaction or
+ * none. As in Kafka, producers only talk to leaders, so a leader that the controller can reach but producers cannot is
+ * never replaced. A slow broker that stays in sync delays every write with `acks=all`.
+ *
+ * There is one controller and one coordinator of each kind, where Kafka replicates them. Not modelled: batching,
+ * segments, retention, compaction, static membership and cooperative rebalancing.
  *
  * @module orrery/models/log
  */

@@ -1,18 +1,21 @@
 /**
- * A broker of a partitioned, replicated log, after Apache Kafka (Kreps, Narkhede and Rao, "Kafka: a distributed messaging system
- * for log processing", NetDB 2011; replication as of KIP-101, KIP-497, KIP-903 and KIP-966,
- * reading as of KIP-320 and KIP-392).
+ * A broker of a partitioned, replicated log, modelled on Apache Kafka (Kreps, Narkhede and Rao, "Kafka: a distributed
+ * messaging system for log processing", NetDB 2011). Replication follows KIP-101, KIP-497, KIP-903 and KIP-966, and
+ * reading follows KIP-320 and KIP-392.
  *
- * Each partition has a leader and followers that fetch from it. A record is committed when all in-sync replicas have it; consumers see no
- * others. With acks = all, `min.insync.replicas` of at least two and no unclean election, an acknowledged message survives any
- * crash, pause, partition and loss that leaves one in-sync replica's disk: the controller chooses leaders from the in-sync replicas
- * only. With acks = 1 the leader's own copy is enough, and goes with it. Within a partition there is one order, that of the offsets.
+ * Each partition has a leader, and followers that fetch from it. A record is committed once all in-sync replicas have
+ * it, and consumers only see committed records. With `acks=all`, `min.insync.replicas` of at least two and no unclean
+ * election, an acknowledged message survives any crash, pause, partition or loss that spares the disk of one in-sync
+ * replica, because the controller only elects in-sync replicas. With `acks=1`, the message can be lost with the leader.
+ * Within a partition, records are totally ordered by offset.
  *
- * A broker that stops (`fsync: always`: Kafka's flush.messages = 1) keeps what it had confirmed. With `fsync: background`, Kafka's
- * default, safety is in the copies alone, and a power failure of all in-sync replicas loses messages.
+ * With `fsync: 'always'` (Kafka's `flush.messages=1`), a broker that crashes keeps everything that it confirmed. With
+ * `fsync: 'background'`, Kafka's default, durability depends on replication alone, and a power failure of all in-sync
+ * replicas loses messages.
  *
- * Simplified: one record a request; logs are kept whole (no segments, retention, compaction); high watermarks are not checkpointed: a
- * restarted broker learns them from its leader. Clients' metadata comes from any broker, as in Kafka.
+ * Simplifications: a request carries one record, and logs have no segments, retention or compaction. High watermarks
+ * are not checkpointed; a restarted broker learns them from its leader. As in Kafka, clients get metadata from any
+ * broker.
  */
 import {
   byName,
@@ -51,26 +54,46 @@ import {
 
 export interface LogBrokerOptions extends Pick<BrokerSettings, 'controller' | 'brokers' | 'partitions'> {
   /**
-   * When the broker counts a record as its own. `always`: when it is on disk. `background`: at once; the disk is synced every
-   * `flushEvery`. Default `always`.
+   * When the broker confirms a record. `always`: once it is on disk. `background`: immediately, and the disk is synced
+   * every `flushEvery`.
+   * @defaultValue `'always'`
    */
   readonly fsync?: 'always' | 'background';
-  /** Default 1 s. */
+  /**
+   * The interval between fsyncs with `fsync: 'background'`.
+   * @defaultValue `'1s'`
+   */
   readonly flushEvery?: Duration;
-  /** `replica.lag.time.max`: a follower that has not caught up for longer leaves the in-sync replicas. Default 500 ms (Kafka: 30 s). */
+  /**
+   * Kafka's `replica.lag.time.max`. A follower that has not caught up for this long leaves the in-sync replicas.
+   * @defaultValue `'500ms'` (Kafka: 30 s)
+   */
   readonly replicaLagMax?: Duration;
-  /** Default 200 ms; well below the controller's session timeout. */
+  /**
+   * The interval between heartbeats to the controller. Keep it well below the controller's session timeout.
+   * @defaultValue `'200ms'`
+   */
   readonly heartbeatEvery?: Duration;
-  /** `replica.fetch.wait.max`: how long a follower waits at its leader for records. Default 200 ms; below `replicaLagMax`. */
+  /**
+   * Kafka's `replica.fetch.wait.max`: how long a follower's fetch waits for records. Must be less than `replicaLagMax`.
+   * @defaultValue `'200ms'`
+   */
   readonly fetchWait?: Duration;
-  /** How long acks = all waits for the in-sync replicas, and a broker for the controller's answers. Default 1 s. */
+  /**
+   * The time that a write with `acks=all` waits for the in-sync replicas, and the timeout for requests to the
+   * controller.
+   * @defaultValue `'1s'`
+   */
   readonly requestTimeout?: Duration;
-  /** Records in one answer, at most. Default 50. */
+  /**
+   * The maximum number of records in a fetch response.
+   * @defaultValue `50`
+   */
   readonly maxRecords?: number;
 }
 
 const LOG_BROKER_OPTIONS: OptionFields<LogBrokerOptions> = {
-  controller: 'the node of a controller',
+  controller: 'a logController node',
   brokers: 'a list of brokers',
   partitions: 'a list of names',
   fsync: true,
@@ -82,7 +105,11 @@ const LOG_BROKER_OPTIONS: OptionFields<LogBrokerOptions> = {
   maxRecords: true,
 };
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a Kafka-style broker that leads or follows the partitions of a replicated log.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogBrokerProtocol> {
   checkOptions(options, LOG_BROKER_OPTIONS, 'logBroker');
   const settings = settingsOf(options);
@@ -103,7 +130,7 @@ export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogB
     },
     on: {
       metadataChanged(state, { brokerEpoch, ...metadata }, ctx) {
-        // What was said to an earlier life must not make a leader of this one.
+        // A message for an earlier incarnation must not make this one a leader.
         if (brokerEpoch === state.brokerEpoch) learn(state, metadata, settings, ctx);
       },
       offsetForLeaderEpoch: (state, request) => endOfEpoch(state, request),
@@ -116,7 +143,7 @@ export function logBroker(options: LogBrokerOptions): Actor<LogBrokerState, LogB
           return yield* produce(request, settings, ctx);
         } catch (error) {
           if (error instanceof CallError && error.code === 'disk-full') ctx.update((state) => void (state.full = true));
-          // With acks = 0 nobody is told.
+          // With acks=0 the producer is not notified of errors.
           if (request.acks === 'none' && error instanceof CallError) return { offset: -1 };
           throw error;
         }
@@ -178,7 +205,7 @@ const stateWith = ({ partitions }: BrokerSettings, replica: (partition: string) 
   broken: false,
 });
 
-/** Registers, then tells the controller again and again that it is there. */
+/** Registers with the controller, then sends periodic heartbeats. */
 function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
   const { controller, heartbeatEvery, requestTimeout, fsync } = settings;
   const intact = fsync === 'always';
@@ -190,7 +217,7 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
     const broker = ctx.self.id;
     try {
       if (ctx.state.full) {
-        // Fails as long as there is no room.
+        // This write fails while the disk is still full.
         ctx.disk.write('probe', 0);
         ctx.update((state) => void (state.full = false));
       }
@@ -207,7 +234,7 @@ function* session(settings: BrokerSettings, ctx: BrokerContext): Flow {
       if (!(error instanceof CallError)) throw error;
       answered &&= error.kind === 'rejected';
       if (error.code === 'stale-broker-epoch') {
-        // A registration of an earlier life has come late and taken its place.
+        // A delayed registration from an earlier incarnation has replaced this one.
         incarnation = ctx.random.uint32().toString(36);
         ctx.update((state) => void (state.brokerEpoch = 0));
         continue;
@@ -225,7 +252,7 @@ function* flushed(ctx: BrokerContext): Flow {
   }
 }
 
-/** Takes over what the controller has decided. */
+/** Applies cluster metadata from the controller. */
 function learn(
   state: LogBrokerState,
   { partitions, live }: ClusterMetadata,
@@ -257,7 +284,7 @@ function enterEpoch(
   replica.followers = {};
   replica.producers = {};
   replica.role = leader === self ? 'leader' : leader === '' || !replicas.includes(self) ? 'offline' : 'follower';
-  // Whoever waits for the old leader's doings must see that it leads no more.
+  // Wake the requests that wait on the old leader, so that they see the change.
   ctx.signal(appendedTo(partition));
   ctx.signal(watermarkOf(partition));
   if (replica.role === 'follower') ctx.spawn(following(partition, leaderEpoch, settings, ctx));
@@ -280,7 +307,7 @@ function enterEpoch(
   ctx.spawn(confirming(partition, leaderEpoch, settings, ctx));
 }
 
-/** A new leader's own log counts when it is on disk. */
+/** Syncs a new leader's own log, which only counts towards the high watermark once it is durable. */
 function* confirming(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   try {
     yield* confirm(partition, epoch, settings, ctx);

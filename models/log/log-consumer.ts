@@ -1,16 +1,18 @@
 /**
- * A member of a consumer group: a durable subscription. The group as a whole gets every message, whoever of it is there.
+ * A member of a consumer group, which is a durable subscription. The group as a whole receives every message, whichever
+ * members are up.
  *
- * When it commits decides what a crash or a lost session does. `after` the work: what was done and not committed is done again by the
- * next owner: at least once. `before` the work: what was committed and not done is done by nobody: at most once. With effects in a
- * shared store that knows the messages (effect-store.ts), and commits after the work, each message has its effect once.
+ * The time of the offset commit determines the effect of a crash or a lost session. Committing `after` processing gives
+ * at-least-once delivery: the next owner repeats uncommitted work. Committing `before` gives at-most-once delivery:
+ * committed but unprocessed messages are lost. Committing afterwards with a shared, deduplicating store
+ * (effect-store.ts) gives exactly-once processing.
  *
- * While it works it sends heartbeats, so that long work alone does not cost it its partitions; who works on one batch for longer than
- * `maxPollInterval` is taken for stuck, and leaves the group by itself (KIP-62). When a partition has a new leader, it makes sure first that the
- * leader has what it has read (read-position.ts).
+ * The consumer sends heartbeats while it processes, so slow work alone does not cost it its partitions. If one batch
+ * takes longer than `maxPollInterval`, it leaves the group (KIP-62). After a leader change, it first checks that the
+ * new leader has the records that it has read (read-position.ts).
  *
- * Simplified: each partition is read by a flow of its own, as if by a thread; Kafka's consumer takes turns. `auto.offset.reset` is `earliest` or
- * `latest`; `none`, which stops the consumer, is left out.
+ * Simplifications: each partition is read by its own flow, like a thread, while Kafka's consumer takes turns.
+ * `auto.offset.reset` is `earliest` or `latest`; `none`, which stops the consumer, is not modelled.
  */
 import {
   CallError,
@@ -38,13 +40,25 @@ import {
 } from './partition-reader.ts';
 
 export interface LogConsumerOptions extends GroupMemberOptions {
-  /** What its node is called in reports, to tell groups apart. Default `consumer`. */
+  /**
+   * The role of the node, which distinguishes groups in reports.
+   * @defaultValue `'consumer'`
+   */
   readonly role?: string;
-  /** When offsets are committed. Default `after`. */
+  /**
+   * When offsets are committed: `before` processing (at-most-once) or `after` it (at-least-once).
+   * @defaultValue `'after'`
+   */
   readonly commit?: 'before' | 'after';
-  /** Where its effects go. Default: nowhere, the work is all. */
+  /**
+   * The `effectStore` that records the side effect of each message.
+   * @defaultValue None, so processing only takes time.
+   */
   readonly store?: NodeRef<EffectStoreProtocol>;
-  /** The store is asked to know messages again. Default false. */
+  /**
+   * Whether the store deduplicates messages by id, which gives exactly-once processing.
+   * @defaultValue `false`
+   */
   readonly idempotent?: boolean;
 }
 
@@ -62,7 +76,12 @@ interface Settings extends MemberSettings {
   readonly idempotent: boolean;
 }
 
-/** Records each effect as an operation `process` on the group's name, with the message's id as input. Throws ConfigError naming the option. */
+/**
+ * Creates a member of a consumer group that processes the messages of its assigned partitions and commits offsets. It
+ * records each side effect as a `process` operation, with the group name as the key and the message id as the input.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function logConsumer(options: LogConsumerOptions): Actor<LogConsumerState, Record<never, never>> {
   checkOptions(options, LOG_CONSUMER_OPTIONS, 'logConsumer');
   const { store, idempotent = false } = options;
@@ -87,7 +106,7 @@ function* reading(partition: string, generation: number, settings: Settings, ctx
     if (commit === 'before' && !(yield* committed(partition, generation, all, settings, ctx))) continue;
     ctx.update((state) => void (cursorIn(state, partition).busySince = ctx.clock.monotonic));
     for (const record of records) {
-      // What is committed is nobody else's: it is dealt with even when the partition has been taken away.
+      // No other member will process committed records, so finish them even if the partition was revoked.
       if (commit === 'after' && !owns(ctx.state, generation)) break;
       if (!passed.includes(record.offset)) yield* handle(partition, record, settings, ctx);
       ctx.update((state) => {
@@ -96,7 +115,7 @@ function* reading(partition: string, generation: number, settings: Settings, ctx
         cursor.epoch = record.epoch;
       });
     }
-    // What could not be committed now is committed with the next batch, or done again.
+    // If this commit fails, the next batch's commit covers it, or the records are processed again.
     const { processed: offset, epoch } = cursorIn(ctx.state, partition);
     if (commit === 'after' && offset > (records[0] as LogRecord).offset)
       yield* committed(partition, generation, { offset, epoch }, settings, ctx);
@@ -119,7 +138,7 @@ function* handle(partition: string, { message: { id } }: LogRecord, settings: Se
       return;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      // Tries that have one effect are one operation; else each try may have had its own.
+      // Idempotent attempts form one operation. Otherwise each attempt may have had its own effect.
       if (!idempotent) ctx.completed(operation, error.definite ? 'fail' : 'info', error.code);
       yield* ctx.sleep(RETRY_BACKOFF);
       if (!idempotent) operation = ctx.invoked({ f: 'process', key: group, input: id, background: true }, partition);

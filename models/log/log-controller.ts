@@ -1,12 +1,14 @@
 /**
- * The controller of a replicated log: it hears from the brokers, and elects a leader for each partition (Kafka's KRaft controller).
+ * The controller of a replicated log. It tracks broker heartbeats and elects a leader for each partition, like Kafka's
+ * KRaft controller.
  *
- * Promises that nobody acts on a decision that a crash of the controller could take back: decisions are told when they are on disk.
- * Leader epochs and partition epochs only grow. A broker that has not been heard of for the session timeout is fenced; it comes
- * back with its next heartbeat, and with a new broker epoch after a restart, in sync with nothing until it has caught up (election.ts).
+ * Decisions are only published once they are durable, so a controller crash never undoes a decision that a broker has
+ * acted on. Leader epochs and partition epochs only increase. A broker that misses its session timeout is fenced until
+ * its next heartbeat. A restarted broker gets a new broker epoch, and is in no ISR until it has caught up
+ * (election.ts).
  *
- * Simplified: one controller instead of a Raft quorum of them. While it is down leaders go on leading, with the in-sync replicas that
- * they have; nobody is elected. Metadata is sent as a whole with each answer instead of being fetched as a log.
+ * Simplifications: there is one controller instead of a Raft quorum. While it is down, leaders keep their current ISR
+ * and no elections happen. Every response carries the full metadata, instead of brokers fetching it as a log.
  */
 import {
   byName,
@@ -53,15 +55,29 @@ import { withInSync } from './election.ts';
 
 export interface LogControllerOptions {
   readonly brokers: readonly NodeRef<MetadataListener>[];
-  /** Names of the partitions (`partitionsOf`). */
+  /** The names of the partitions (see `partitionsOf`). */
   readonly partitions: readonly string[];
-  /** Copies of each partition, at most as many as there are brokers. Default 3, or the number of brokers if that is less. */
+  /**
+   * The number of replicas of each partition, at most the number of brokers.
+   * @defaultValue `3`, or the number of brokers if that is less.
+   */
   readonly replicationFactor?: number;
-  /** `min.insync.replicas`, from 1 to `replicationFactor`: what acks = all waits for at least. Default 1, as Kafka's. */
+  /**
+   * Kafka's `min.insync.replicas`: the minimum number of replicas that a write with `acks=all` needs. From 1 to
+   * `replicationFactor`.
+   * @defaultValue `1`, as in Kafka.
+   */
   readonly minInSync?: number;
-  /** A broker that is silent for longer is fenced. Default 1 s (Kafka: 9 s); above the brokers' heartbeat interval. */
+  /**
+   * The time without a heartbeat after which a broker is fenced. It should exceed the brokers' heartbeat interval.
+   * @defaultValue `'1s'` (Kafka: 9 s)
+   */
   readonly sessionTimeout?: Duration;
-  /** When no in-sync replica is alive, elect any that is: what it has not fetched is lost. Default false, as Kafka's. */
+  /**
+   * Whether to elect any live replica when no in-sync replica is alive. This loses the records that the replica has not
+   * fetched.
+   * @defaultValue `false`, as in Kafka.
+   */
   readonly uncleanElection?: boolean;
 }
 
@@ -80,7 +96,12 @@ interface Settings {
   readonly sessionTimeout: Micros;
 }
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a Kafka-style controller that detects broker failures, maintains the in-sync replicas and runs leader
+ * election for each partition.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function logController(options: LogControllerOptions): Actor<LogControllerState, LogControllerProtocol> {
   checkOptions(options, LOG_CONTROLLER_OPTIONS, 'logController');
   const { brokers, uncleanElection: unclean = false } = options;
@@ -119,7 +140,9 @@ export function logController(options: LogControllerOptions): Actor<LogControlle
   });
 }
 
-/** The leaders are spread over the brokers, and each partition's replicas follow its leader. */
+/**
+ * Spreads the leaders over the brokers in round-robin order, and places each partition's followers on the next brokers.
+ */
 function placement({
   brokers,
   partitions,
@@ -141,11 +164,14 @@ function placement({
 function brokerIn(state: LogControllerState, id: string): RegisteredBroker {
   if (state.broken) throw reject('disk-failed');
   const known = state.brokers[id];
-  if (known === undefined) throw reject('unknown-broker', `${id} is not of this cluster`);
+  if (known === undefined) throw reject('unknown-broker', `${id} is not in this cluster`);
   return known;
 }
 
-/** The comparison with the partition epoch comes first: a request that has been overtaken never takes effect, however late it comes. */
+/**
+ * Applies an ISR change. The partition epoch is compared first, so that a superseded request never takes effect,
+ * however late it arrives.
+ */
 function alter(state: LogControllerState, request: AlterPartition, ctx: ControllerContext): void {
   const { broker, brokerEpoch, partition, leaderEpoch, partitionEpoch, isr } = request;
   const known = brokerIn(state, broker);
@@ -164,7 +190,7 @@ function alter(state: LogControllerState, request: AlterPartition, ctx: Controll
   decide(state, withInSync(copyOf(current), inSync), ctx);
 }
 
-/** Makes everything decided so far durable, and tells the brokers. */
+/** Makes all decisions so far durable, and notifies the brokers. */
 function* settle(settings: Settings, ctx: ControllerContext): Flow<ClusterMetadata> {
   const { partitions } = ctx.state;
   const decided = byName(
@@ -231,7 +257,8 @@ function* heartbeat(
     if (known.epoch !== brokerEpoch) throw reject('stale-broker-epoch', `${broker} is in broker epoch ${known.epoch}`);
     if (!answered) return false;
     known.heardAt = ctx.clock.monotonic;
-    // After a restart of the controller nobody comes back, and a partition may have had no leader before.
+    // After a controller restart all brokers count as alive, so also check for partitions that are still without a
+    // leader.
     const wanted = !known.alive || Object.values(state.partitions).some(({ leader }) => leader === '');
     known.alive = true;
     return (

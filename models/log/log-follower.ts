@@ -1,9 +1,10 @@
 /**
- * What a follower does, from the moment that it knows its leader: cuts off what the leader has not (KIP-101), then fetches.
+ * The behaviour of a follower. Once it knows its leader, it truncates the records that the leader does not have
+ * (KIP-101) and then fetches.
  *
- * It asks where its own last epoch ends in the leader's log, and cuts there; if the leader does not know that epoch, again with
- * the largest epoch that both have (KIP-279). To cut at the high watermark instead, as Kafka once did, loses acknowledged
- * records: a follower learns of the high watermark one fetch late.
+ * It asks where its own last epoch ends in the leader's log, and truncates there. If the leader does not know that
+ * epoch, it repeats this with the highest epoch that both have (KIP-279). Truncating at the high watermark instead, as
+ * Kafka once did, loses acknowledged records, because a follower learns the high watermark one fetch late.
  */
 import { CallError, ms, type Flow } from '../../sim/index.ts';
 import { flush } from './log-leader.ts';
@@ -13,17 +14,17 @@ import type { Fetched, LogBrokerProtocol } from './log-protocol.ts';
 import { playsIn, watermarkOf, type BrokerContext, type BrokerSettings, type Replica } from './replica-state.ts';
 import type { NodeRef } from '../../sim/index.ts';
 
-/** How long an answer may be late before the follower asks again. */
+/** The time beyond `fetchWait` after which a follower retries its fetch. */
 const GRACE = ms(300);
 
-/** Follows the leader of an epoch until there is a later one. */
+/** Replicates from the leader of an epoch until a later epoch begins. */
 export function* following(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   let aligned = false;
   const follows = (): boolean => playsIn(ctx.state, partition, 'follower', epoch);
   while (follows()) {
     try {
       if (!aligned) {
-        // What an earlier epoch has brought counts as had from the first fetch on.
+        // The first fetch confirms all records from earlier epochs, so sync them first.
         yield* flush(partition, settings, ctx);
         if (follows()) yield* align(partition, epoch, settings, ctx);
         aligned = true;
@@ -72,7 +73,7 @@ function* fetchOnce(partition: string, leaderEpoch: number, settings: BrokerSett
 
 function take(replica: Replica, { records, highWatermark }: Fetched, ctx: BrokerContext): void {
   for (const record of records) {
-    // A full disk can have kept the end of an earlier answer out.
+    // A full disk may have dropped the end of an earlier response.
     if (record.offset !== replica.log.length || record.before !== epochAt(replica.log, record.offset - 1)) continue;
     writeRecord(replica, record, ctx);
   }

@@ -1,4 +1,4 @@
-/** What the leader of a partition does: appends what producers send, and gives it to followers and consumers. */
+/** The behaviour of a partition leader: it appends producers' messages, and serves them to followers and consumers. */
 import { CallError, copyOf, reject, type Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { PartitionMetadata } from './cluster-metadata.ts';
@@ -19,7 +19,10 @@ import {
   type Replica,
 } from './replica-state.ts';
 
-/** The replica that this broker leads. Throws `not-leader`. */
+/**
+ * Returns the replica that this broker leads.
+ * @throws CallError `not-leader` if it is not the leader.
+ */
 function led(state: LogBrokerState, partition: string): { readonly replica: Replica; readonly epoch: number } {
   const replica = state.replicas[partition];
   if (
@@ -62,7 +65,7 @@ function append(
   return { offset, epoch };
 }
 
-/** Waits until the leader itself has what it has appended, and counts it. */
+/** Waits until the leader's own appends are durable, and advances the high watermark. */
 export function* confirm(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   yield* flush(partition, settings, ctx);
   ctx.update((state) => {
@@ -70,7 +73,7 @@ export function* confirm(partition: string, epoch: number, settings: BrokerSetti
   });
 }
 
-/** Waits until the log of a partition, as it is now, is on disk, where the broker does so. */
+/** Waits until the current log of a partition is durable, if the broker uses `fsync: 'always'`. */
 export function* flush(partition: string, { fsync }: BrokerSettings, ctx: BrokerContext): Flow {
   if (fsync !== 'always') return;
   const { log } = ctx.state.replicas[partition] as Replica;
@@ -89,7 +92,7 @@ function* replicated(
 ): Flow {
   const deadline = ctx.clock.monotonic + requestTimeout;
   for (;;) {
-    // Whoever leads next may have it or not.
+    // The outcome is indefinite: the next leader may or may not have the record.
     if (!playsIn(ctx.state, partition, 'leader', epoch))
       throw reject('not-leader', `${partition} has another leader now`, undefined, false);
     if ((ctx.state.replicas[partition] as Replica).highWatermark > offset) return;
@@ -103,7 +106,7 @@ function* replicated(
   }
 }
 
-/** False when nobody gave the signal before the deadline. */
+/** Waits for a signal until the deadline. Returns false if the deadline has already passed. */
 function* woken(signal: string, deadline: number, ctx: BrokerContext): Flow<boolean> {
   const left = deadline - ctx.clock.monotonic;
   if (left <= 0) return false;
@@ -115,7 +118,10 @@ function* woken(signal: string, deadline: number, ctx: BrokerContext): Flow<bool
   return true;
 }
 
-/** Also from a follower: what it knows to be committed (KIP-392), for consumers that cannot reach the leader. */
+/**
+ * Serves a consumer's fetch. A follower also serves the records that it knows to be committed (KIP-392), for consumers
+ * that cannot reach the leader.
+ */
 export function* fetch(
   { partition, offset, wait, leaderEpoch, isolation }: FetchRequest,
   { maxRecords }: BrokerSettings,
@@ -149,7 +155,7 @@ export function* fetch(
 function readable({ replicas, broken }: LogBrokerState, partition: string): Replica {
   const replica = replicas[partition];
   if (broken || replica === undefined || replica.role === 'offline')
-    throw reject('not-leader', `this broker has no part in ${partition}`);
+    throw reject('not-leader', `this broker has no active replica of ${partition}`);
   return replica;
 }
 
@@ -182,14 +188,14 @@ function takeFetch(state: LogBrokerState, request: ReplicaFetch, settings: Broke
   advance(replica, settings, ctx);
 }
 
-/** Sets out to change the in-sync replicas. */
+/** Starts a change of the in-sync replicas. */
 export function propose(
   replica: Replica,
   wanted: readonly string[],
   settings: BrokerSettings,
   ctx: BrokerContext,
 ): void {
-  ctx.note(`${replica.partition}: wants in sync ${wanted.join(' ')}`);
+  ctx.note(`${replica.partition}: proposes in-sync replicas ${wanted.join(' ')}`);
   replica.proposed = [...wanted];
   ctx.spawn(changeInSync(replica.partition, replica.metadata?.leaderEpoch ?? 0, settings, ctx));
 }

@@ -1,14 +1,17 @@
 /**
- * A member of a consumer group that answers each message with one of its own, in another topic: it reads, processes and writes, as a task of Kafka Streams.
+ * A stream processor: a consumer group member that writes one output message to another topic for each input message,
+ * like a Kafka Streams task.
  *
- * What it has written and how far it has read are in two places, and a crash in between doubles answers (`commit: 'after'`) or loses them
- * (`before`). With a transaction coordinator both are one transaction (KIP-98): each message has one answer, for readers with isolation `committed`.
+ * Outputs and offsets are stored in different places, so a crash between the two writes duplicates outputs
+ * (`commit: 'after'`) or loses them (`before`). With a transaction coordinator, both are written in one transaction
+ * (KIP-98). Readers with `isolation: 'committed'` then see exactly one output per input.
  *
- * Each partition that it reads has a transactional id of its own, `group/partition`. Its new owner begins as a new instance of that id, and asks only then
- * how far the group has come: by then the transaction of the one before has ended, and whatever that one still sends is refused. So it may be
- * paused for as long as it likes, and wake up in the belief that the partition is still its own.
+ * Each input partition has its own transactional id, `group/partition`. A new owner first starts a new instance of that
+ * id, and only then fetches the committed offset. By that time the previous owner's transaction has ended, and its
+ * further writes are fenced. The previous owner can therefore pause for any length of time without harm.
  *
- * Simplified: one answer a message; a transaction for each batch, where Kafka Streams commits every 100 ms.
+ * Simplifications: there is one output per input, and one transaction per batch, while Kafka Streams commits every 100
+ * ms.
  */
 import {
   CallError,
@@ -41,13 +44,22 @@ import type { TransactionName } from './partition-transactions.ts';
 import type { TransactionCoordinatorRef } from './transaction-coordinator.ts';
 
 export interface LogProcessorOptions extends GroupMemberOptions {
-  /** Where its answers go: partitions of another topic, by the message's key. */
+  /** The partitions of the output topic. The message key selects one. */
   readonly output: readonly string[];
-  /** With it answers and offsets are one transaction. Default: they are written apart. */
+  /**
+   * The `transactionCoordinator` that commits outputs and offsets atomically.
+   * @defaultValue None, so they are written separately.
+   */
   readonly transactions?: TransactionCoordinatorRef;
-  /** Without transactions: whether offsets are committed before the answers are written, or after. Default `after`. */
+  /**
+   * Without transactions, whether offsets are committed before or after the outputs are written.
+   * @defaultValue `'after'`
+   */
   readonly commit?: 'before' | 'after';
-  /** `work` is CPU time of its node, which `slow` faults stretch, instead of a wait. Default false. */
+  /**
+   * Whether `work` is CPU time, which `slow` faults stretch, instead of a plain delay.
+   * @defaultValue `false`
+   */
   readonly usesCpu?: boolean;
 }
 
@@ -65,7 +77,7 @@ interface Settings extends MemberSettings {
   readonly usesCpu: boolean;
 }
 
-/** A partition that it reads in one generation. */
+/** The processing of one partition in one generation. */
 interface Task {
   readonly partition: string;
   readonly generation: number;
@@ -73,13 +85,23 @@ interface Task {
   readonly ctx: ConsumerContext;
 }
 
-/** The body of an answer is the id of the message. Reads with isolation `committed` unless told otherwise. Throws ConfigError naming the option. */
+/**
+ * Creates a consume-transform-produce stream processor, which is exactly-once when it uses transactions. The body of
+ * each output is the id of the input message. It reads with `isolation: 'committed'` by default. It waits for each
+ * output to be acknowledged, so it falls behind while an in-sync broker is slow.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerState, Record<never, never>> {
   checkOptions(options, LOG_PROCESSOR_OPTIONS, 'logProcessor');
   const { output, transactions } = options;
-  if (output.length === 0) throw new ConfigError('logProcessor.output', output, 'a list of one name at least');
+  if (output.length === 0) throw new ConfigError('logProcessor.output', output, 'a non-empty list of partitions');
   if (transactions !== undefined && options.commit !== undefined)
-    throw new ConfigError('logProcessor.commit', options.commit, 'nothing, since transactions commit both at once');
+    throw new ConfigError(
+      'logProcessor.commit',
+      options.commit,
+      'no value, because transactions commit outputs and offsets together',
+    );
   const commit = oneOf(options.commit ?? 'after', ['before', 'after'], 'logProcessor.commit');
   const member = memberSettings({ isolation: 'committed', ...options }, 'logProcessor');
   const settings: Settings = { ...member, output, commit, usesCpu: options.usesCpu ?? false };
@@ -97,20 +119,20 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
   });
 }
 
-/** Begins anew when it is shut out, for as long as the partition is its own. */
+/** Restarts the processing after it is fenced, for as long as the member owns the partition. */
 function* insistent({ partition, generation, ctx }: Task, process: () => Flow): Flow {
   while (owns(ctx.state, generation)) {
     try {
       yield* process();
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      ctx.note(`${partition}: begins anew, ${error.message}`);
+      ctx.note(`${partition}: restarting, ${error.message}`);
       yield* ctx.sleep(RETRY_BACKOFF);
     }
   }
 }
 
-/** The next batch; undefined when the partition is not its own any more. */
+/** Returns the next batch, or undefined once the member no longer owns the partition. */
 function* nextBatch({ partition, generation, settings, ctx }: Task): Flow<Batch | undefined> {
   while (owns(ctx.state, generation)) {
     const batch = yield* poll(partition, settings, ctx);
@@ -121,7 +143,7 @@ function* nextBatch({ partition, generation, settings, ctx }: Task): Flow<Batch 
   return undefined;
 }
 
-/** Where the group stands after a batch. */
+/** Returns the offset and epoch to commit after a batch. */
 function endOf({ records }: Batch): { readonly offset: number; readonly epoch: number } {
   const { offset, epoch } = records.at(-1) as LogRecord;
   return { offset: offset + 1, epoch };
@@ -134,7 +156,7 @@ function done(batch: Batch, { partition, ctx }: Task): void {
   });
 }
 
-/** Works on the messages of a batch, and writes the answers. */
+/** Processes a batch and writes the outputs. */
 function* answer(
   { records, passed }: Batch,
   write: (partition: string, message: NewMessage) => Flow,
@@ -180,7 +202,7 @@ function* together(task: Task, transactions: TransactionCoordinatorRef): Flow {
   }
 }
 
-/** Goes to where the group has come: what it was told when it joined may be out of date. */
+/** Seeks to the group's committed offset, because the one from the join response may be stale. */
 function* placed({ partition, settings, ctx }: Task): Flow {
   const { coordinator, group } = settings;
   const request = { group, partitions: [partition] };

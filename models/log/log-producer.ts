@@ -1,12 +1,13 @@
 /**
- * A producer of a partitioned log (Kafka's): messages with the same key go to the same partition, one after the other.
+ * A producer for a partitioned log, modelled on Kafka's. Messages with the same key go to the same partition, in order.
  *
- * It tries again until a message is acknowledged or its delivery timeout is over, and then it does not know whether the message is in the
- * log. A try whose answer was lost has perhaps been appended: the message is then there twice, and with more than one under way
- * a later message can get before it. An idempotent producer (KIP-98) numbers its messages, and the leader drops what it has
- * and refuses gaps: each once, in order. That lasts as long as the producer does: it says nothing of what it sent before a crash.
+ * It retries a message until it is acknowledged or its delivery timeout expires, in which case the outcome is unknown.
+ * An attempt whose response was lost may have been appended, so a retry can create a duplicate. With several messages
+ * in flight, a retry can also reorder them. An idempotent producer (KIP-98) numbers its messages, and the leader drops
+ * duplicates and rejects gaps, so each message is stored once and in order. This guarantee does not extend across a
+ * producer crash.
  *
- * Simplified: no batches; keys are hashed with MurmurHash3 (Kafka: MurmurHash2).
+ * Simplifications: there is no batching, and keys are hashed with MurmurHash3 (Kafka uses MurmurHash2).
  */
 import {
   byName,
@@ -45,33 +46,58 @@ import {
 import { MOST_UNDER_WAY, newLane, settle, startOver, takeNext, type Lane } from './producer-lanes.ts';
 
 export interface LogProducerState extends KnowsLeaders {
-  /** Names this producer until it crashes. */
+  /** The id of this producer until its next crash. */
   session: string;
   published: number;
   acknowledged: number;
-  /** By partition. */
+  /** The send queue of each partition. */
   lanes: Record<string, Lane>;
 }
 
 export interface LogProducerOptions {
   readonly brokers: Brokers;
-  /** Of one topic. */
+  /** The partitions of the topic to write to. */
   readonly partitions: readonly string[];
-  /** `none`, `leader` and `all` are Kafka's 0, 1 and all. Default `all`, as Kafka's since 3.0. */
+  /**
+   * The acknowledgement level. `none`, `leader` and `all` are Kafka's 0, 1 and all.
+   * @defaultValue `'all'`, as in Kafka since 3.0.
+   */
   readonly acks?: Acks;
-  /** Default true, as Kafka's since 3.0. Needs acks `all`. */
+  /**
+   * Whether the producer is idempotent. This requires `acks: 'all'`.
+   * @defaultValue `true` if `acks` is `all`, as in Kafka since 3.0.
+   */
   readonly idempotent?: boolean;
-  /** Messages to one partition under way at the same time. Default 1; at most 5 when idempotent. */
+  /**
+   * The maximum number of messages in flight per partition. At most 5 for an idempotent producer.
+   * @defaultValue `1`
+   */
   readonly maxInFlight?: number;
-  /** Time between two messages, its mean above 0. Default exponential with mean 50 ms. */
+  /**
+   * The time between messages. Its mean must be positive.
+   * @defaultValue Exponential with a mean of 50 ms.
+   */
   readonly every?: Distribution;
-  /** Different keys. Default 16. */
+  /**
+   * The number of distinct message keys.
+   * @defaultValue `16`
+   */
   readonly keys?: number;
-  /** Deadline of one try. Default 1.5 s; above the brokers' `requestTimeout`. */
+  /**
+   * The timeout for one attempt. It should exceed the brokers' `requestTimeout`.
+   * @defaultValue `'1500ms'`
+   */
   readonly deadline?: Duration;
-  /** `delivery.timeout.ms`: after that a message is given up, or not sent at all if its turn has not come. Default 20 s. */
+  /**
+   * Kafka's `delivery.timeout.ms`. After this time the producer stops retrying a message, or drops it if it is still
+   * queued.
+   * @defaultValue `'20s'`
+   */
   readonly deliveryTimeout?: Duration;
-  /** Nothing is published after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time, on the producer's own clock, after which it publishes nothing more.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
@@ -106,7 +132,12 @@ interface Settings {
   readonly until: Micros;
 }
 
-/** Records each message as an operation `publish` on its partition, with the message's id as input. Throws ConfigError naming the option. */
+/**
+ * Creates a Kafka-style producer that publishes generated messages, with configurable `acks`, retries and idempotence.
+ * It records each message as a `publish` operation, with the partition as the key and the message id as the input.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function logProducer(options: LogProducerOptions): Actor<LogProducerState, Record<never, never>> {
   checkOptions(options, LOG_PRODUCER_OPTIONS, 'logProducer');
   const settings = settingsOf(options);
@@ -199,7 +230,7 @@ function* waiting(signal: string, patience: Duration, ctx: ProducerContext): Flo
   }
 }
 
-/** Tries until it is acknowledged or time is up. */
+/** Retries a message until it is acknowledged or its delivery timeout expires. */
 function* delivered(
   partition: string,
   first: LogMessage,
@@ -227,16 +258,16 @@ function* delivered(
       return { outcome: 'ok' };
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      // An earlier try may have got through, whatever the last one says.
+      // An earlier attempt may have succeeded, whatever the last error says.
       definite &&= error.definite;
-      // Also when this message is given up: those behind it have no time to lose.
+      // Refresh the metadata even if this message has expired, so that the next ones find the leader quickly.
       if (error.code !== 'out-of-order-sequence') yield* askForLeaders(brokers, ctx);
       if (ctx.clock.monotonic >= expires) return { outcome: definite ? 'fail' : 'info', why: error.code };
       if (error.code === 'out-of-order-sequence' && alone && isAlone(ctx.state, partition)) {
         const stamp = ctx.update((state) => startOver(state.lanes[partition] as Lane, state.session));
         message = { ...message, stamp };
       }
-      // What is missing is perhaps under way: its turn is first.
+      // The missing predecessor may still be in flight, so wait for it.
       if (error.code === 'out-of-order-sequence') yield* waiting(settledOf(partition), RETRY_BACKOFF, ctx);
       else yield* ctx.sleep(RETRY_BACKOFF);
     }

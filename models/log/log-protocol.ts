@@ -1,10 +1,11 @@
-/** What brokers answer to producers, consumers and each other. */
+/** The protocol that brokers offer to producers, consumers and each other. */
 import type { MetadataListener, PartitionMetadata } from './cluster-metadata.ts';
 import type { EpochEnd, LogMessage, LogRecord } from './log-record.ts';
 
 /**
- * When a produce request is answered. `none` (acks = 0): nobody waits. `leader` (1): when the leader has it. `all`: when every
- * in-sync replica has it, of which there must be `min.insync.replicas`.
+ * The acknowledgement level of a produce request. With `none` (`acks=0`) the producer does not wait. With `leader`
+ * (`acks=1`) it waits for the leader. With `all` it waits for every in-sync replica, and there must be at least
+ * `min.insync.replicas` of them.
  */
 export type Acks = 'none' | 'leader' | 'all';
 
@@ -17,21 +18,25 @@ export interface ProduceRequest {
 export interface FetchRequest {
   readonly partition: string;
   readonly offset: number;
-  /** How long to wait for a record, µs. */
+  /** The maximum time to wait for a record, in µs. */
   readonly wait: number;
   /**
-   * The highest leader epoch that the reader has heard of (KIP-320). A broker in another one does not answer: it is behind, or the reader has
-   * to make sure of its position first. Default: any.
+   * The highest leader epoch that the reader knows (KIP-320). A broker in a different epoch rejects the fetch: either
+   * the broker is behind, or the reader must validate its position first.
+   * @defaultValue Any epoch.
    */
   readonly leaderEpoch?: number;
-  /** `committed`: only records below the last stable offset, and `aborted` says which of them do not count. Default: all that are replicated. */
+  /**
+   * With `committed`, returns only records below the last stable offset, and lists the aborted ones in `aborted`.
+   * @defaultValue All records below the high watermark.
+   */
   readonly isolation?: 'committed';
 }
 
 export interface ReplicaFetch {
   readonly partition: string;
   readonly leaderEpoch: number;
-  /** The end of the follower's log: it has all below. */
+  /** The follower's log end offset. The follower has all records below it. */
   readonly offset: number;
   readonly broker: string;
   readonly brokerEpoch: number;
@@ -40,27 +45,33 @@ export interface ReplicaFetch {
 export interface Fetched {
   readonly records: readonly LogRecord[];
   readonly highWatermark: number;
-  /** Offsets of those records that belong to aborted transactions; only with `isolation`. */
+  /** The offsets of the returned records that belong to aborted transactions. Only present with `isolation`. */
   readonly aborted?: readonly number[];
 }
 
-/** Requests about a partition are refused with `not-leader` by whoever does not lead it. */
+/** The messages of a broker. A broker rejects requests with `not-leader` for a partition that it does not lead. */
 export interface LogBrokerProtocol extends MetadataListener {
   /**
-   * The offset. Refused with `not-enough-replicas`, `out-of-order-sequence`; with `producer-fenced` when the message's transaction is over; with `request-timed-out` or `not-leader` after the
-   * record has been appended, when nobody knows whether it stays.
+   * Appends a message and returns its offset. Rejects with `not-enough-replicas`, `out-of-order-sequence`, or
+   * `producer-fenced` if the message's transaction has ended. After the append, it can still reject with
+   * `request-timed-out` or `not-leader`, and the outcome is then unknown.
    */
   produce(request: ProduceRequest): { readonly offset: number };
-  /** Records below the high watermark; a follower gives those that it knows of. Refused with `offset-out-of-range` beyond the end of the log; `detail` says where that is; with `unknown-leader-epoch` by a broker that has not heard of the reader's, with `fenced-leader-epoch` by one that has heard of a later one. */
+  /**
+   * Returns records below the high watermark, which a follower serves as far as it knows them. Rejects with
+   * `offset-out-of-range` beyond the end of the log, with the end offset in `detail`. Rejects with
+   * `unknown-leader-epoch` if the reader's epoch is newer than the broker's, and with `fenced-leader-epoch` if it is
+   * older.
+   */
   fetch(request: FetchRequest): Fetched;
-  /** Refused with `fenced-leader-epoch` unless both are in the same epoch. */
+  /** Serves a follower's fetch. Rejects with `fenced-leader-epoch` unless both brokers are in the same epoch. */
   fetchReplica(request: ReplicaFetch): Fetched;
-  /** KIP-101: the largest epoch of the leader's log that is at most `epoch`, and where it ends. */
+  /** Returns the highest epoch in the leader's log that is at most `epoch`, and its end offset (KIP-101). */
   offsetForLeaderEpoch(request: {
     readonly partition: string;
     readonly leaderEpoch: number;
     readonly epoch: number;
   }): EpochEnd;
-  /** What this broker knows of the partitions. */
+  /** Returns this broker's metadata for the partitions. */
   metadata(): readonly PartitionMetadata[];
 }

@@ -1,7 +1,9 @@
 /**
- * The way into a log for any other part: each request but a read becomes a message, and is answered when all in-sync replicas have it.
+ * A gateway through which any component can write to a log. Each request other than a read becomes a message, and is
+ * acknowledged once all in-sync replicas have it.
  *
- * The operation's name is its producer id. So the leader knows a request that comes again, also through another publisher or after a crash of this one.
+ * The request's idempotency key serves as the producer id. The leader therefore detects a retry, even through another
+ * publisher or after this one has crashed.
  */
 import { checkOptions, ConfigError, defineActor, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, OptionFields } from '../../sim/index.ts';
@@ -13,9 +15,12 @@ import { nobodyKnown, type Brokers, type KnowsLeaders } from './partition-leader
 
 export interface LogPublisherOptions {
   readonly brokers: Brokers;
-  /** Of one topic. A request's key chooses among them. */
+  /** The partitions of the topic to write to. The request's key selects one. */
   readonly partitions: readonly string[];
-  /** After that it stops trying, and says that the message may or may not be there. Default 3 s. */
+  /**
+   * The time after which the publisher stops retrying and reports an unknown outcome.
+   * @defaultValue `'3s'`
+   */
   readonly deliveryTimeout?: Duration;
 }
 
@@ -25,7 +30,13 @@ const OPTIONS: OptionFields<LogPublisherOptions> = {
   deliveryTimeout: true,
 };
 
-/** A message has the name of its operation as its id. Counter: published. Throws ConfigError. */
+/**
+ * Creates a gateway that publishes each write request to a partitioned log, with its idempotency key as the message id.
+ *
+ * Counter: `published`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function logPublisher(options: LogPublisherOptions): Actor<KnowsLeaders, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'logPublisher');
   const { brokers, partitions } = options;

@@ -1,4 +1,4 @@
-/** What checks read of a log when a run ends. */
+/** Helpers that let checks read a log at the end of a run. */
 import type { NodeRef, RunView } from '../../sim/index.ts';
 import type { LogBrokerState } from './replica-state.ts';
 import type { LogMessage } from './log-record.ts';
@@ -6,7 +6,7 @@ import { committedMessages } from './partition-transactions.ts';
 
 type Replica = LogBrokerState['replicas'][string];
 
-/** The replica that leads in the highest epoch; undefined when none does. */
+/** Returns the replica that leads a partition in the highest epoch, or undefined if there is no leader. */
 export function leadingReplica(view: RunView, brokers: readonly NodeRef[], partition: string): Replica | undefined {
   let last: Replica | undefined;
   for (const ref of brokers) {
@@ -17,7 +17,10 @@ export function leadingReplica(view: RunView, brokers: readonly NodeRef[], parti
   return last;
 }
 
-/** What a reader with isolation `committed` finds in these partitions; undefined while one of them has no leader. */
+/**
+ * Returns the messages that a reader with `isolation: 'committed'` would find in the partitions, or undefined while one
+ * of them has no leader.
+ */
 export function messagesIn(
   view: RunView,
   brokers: readonly NodeRef[],

@@ -1,17 +1,20 @@
-/** Records of a partition, and what the leader epochs in them tell (KIP-101). A log is an array: a record's place is its offset. */
+/** The records of a partition and their leader epochs (KIP-101). A log is an array indexed by offset. */
 import type { TransactionName, TransactionOutcome } from './partition-transactions.ts';
 
-/** What a producer hands over. */
+/** A message as a producer sends it. */
 export interface LogMessage {
-  /** Given by the producer; unique. */
+  /** A unique id that the producer assigns. */
   readonly id: string;
   readonly key: string;
   readonly body: unknown;
-  /** Of an idempotent producer: who it is and which of its messages to this partition this is, from 0 on. Null otherwise. */
+  /**
+   * For an idempotent producer, its id and the message's sequence number in this partition, counting from 0. Otherwise
+   * null.
+   */
   readonly stamp: ProducerStamp | null;
-  /** The transaction that it belongs to. */
+  /** The transaction that the message belongs to. */
   readonly transaction?: TransactionName;
-  /** Of a control record, which no consumer is given as a message: how the transaction has ended. */
+  /** For a control record, the outcome of the transaction. Consumers never process control records. */
   readonly marker?: TransactionOutcome;
 }
 
@@ -22,9 +25,9 @@ export interface ProducerStamp {
 
 export interface LogRecord {
   readonly offset: number;
-  /** The leader epoch in which it was appended, from 1 on. */
+  /** The leader epoch in which the record was appended, counting from 1. */
   readonly epoch: number;
-  /** The epoch of the record before it; 0 for the first. */
+  /** The epoch of the previous record, or 0 for the first record. */
   readonly before: number;
   readonly message: LogMessage;
 }
@@ -35,13 +38,16 @@ export interface EpochEnd {
   readonly endOffset: number;
 }
 
-/** The epoch of the last record; 0 when there is none. */
+/** Returns the epoch of the last record, or 0 for an empty log. */
 export const lastEpoch = (log: readonly LogRecord[]): number => log.at(-1)?.epoch ?? 0;
 
-/** The epoch of the record at an offset; 0 when there is none. */
+/** Returns the epoch of the record at an offset, or 0 if there is no such record. */
 export const epochAt = (log: readonly LogRecord[], offset: number): number => log[offset]?.epoch ?? 0;
 
-/** The largest epoch of the log that is at most `epoch`, and where it ends; epoch 0 at offset 0 when there is none. O(log n). */
+/**
+ * Returns the highest epoch in the log that is at most `epoch`, and its end offset. Both are 0 if there is none. Takes
+ * O(log n) time.
+ */
 export function epochEnd(log: readonly LogRecord[], epoch: number): EpochEnd {
   let low = 0;
   let high = log.length;

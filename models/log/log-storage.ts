@@ -1,10 +1,13 @@
 /**
- * A replica's log on its broker's disk.
+ * The on-disk log of a replica.
  *
- * Records are only ever appended to the file, also those that replace others: read in their order, each record continues the log at
- * its offset if it follows from what stands before it, else it is passed over. So any subset of the unsynced writes that a crash
- * keeps is a log that this replica may have. What a truncation alone has cut off can come back with a restart, and is cut off
- * again by the leader of the next epoch; it had not been acknowledged.
+ * The file is append-only, even for records that replace others. Recovery reads the records in order. It places each
+ * one at its offset if it chains onto the previous record's epoch, and skips it otherwise. Any subset of unsynced
+ * writes that survives a crash therefore gives a valid log. Records that were truncated but not replaced can reappear
+ * after a restart. They were never acknowledged, and are truncated again in the next epoch.
+ *
+ * This layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `LogFile`
+ * (storage/log-file.ts).
  */
 import type { DiskView } from '../../sim/index.ts';
 import { epochAt, type LogRecord } from './log-record.ts';
@@ -13,28 +16,31 @@ import type { BrokerContext, Replica } from './replica-state.ts';
 
 const fileOf = (partition: string): string => `log-${partition}`;
 
-/** Appends a record that follows from the end of the log. Throws CallError when the disk is full. */
+/**
+ * Appends a record at the end of the log.
+ * @throws CallError if the disk is full.
+ */
 export function writeRecord(replica: Replica, record: LogRecord, ctx: BrokerContext): void {
   ctx.disk.append(fileOf(replica.partition), record);
   replica.log.push(record);
   noteTransaction(replica, record);
 }
 
-/** Cuts the log off at `end`. */
+/** Truncates the log at offset `end`. */
 export function truncate(replica: Replica, end: number, ctx: BrokerContext): void {
   if (end >= replica.log.length) return;
-  ctx.note(`${replica.partition}: cuts its log from ${replica.log.length} to ${end}`);
+  ctx.note(`${replica.partition}: truncates its log from ${replica.log.length} to ${end}`);
   replica.log.length = end;
   replica.synced = Math.min(replica.synced, end);
   replica.highWatermark = Math.min(replica.highWatermark, end);
   rereadTransactions(replica);
 }
 
-/** The log that the disk holds. */
+/** Recovers a partition's log from disk. */
 export function readLog(partition: string, disk: DiskView, ctx: BrokerContext): LogRecord[] {
   const file = fileOf(partition);
   const records = disk.log<LogRecord>(file);
-  // What is appended behind a torn record could not be read again.
+  // Truncate a torn record, because records appended after it would be unreadable.
   ctx.disk.truncate(file, records.length);
   const log: LogRecord[] = [];
   for (const record of records) {

@@ -1,8 +1,8 @@
 /**
- * A transaction as its producer runs it (KIP-98): it writes to partitions, and ends.
+ * The producer side of a transaction (KIP-98): it writes to partitions, then commits or aborts.
  *
- * Whatever goes wrong is tried again, until an answer is final: then the transaction is over, and the producer begins anew as a new instance.
- * Simplified: one message after the other; the producer waits for each.
+ * Every request is retried until it succeeds or fails permanently. A permanent failure ends the transaction, and the
+ * producer must start a new instance. Simplification: the producer waits for each message before it sends the next.
  */
 import type { Context, Flow, MessageOf, Op, Payload, Reply } from '../../sim/index.ts';
 import type { CoordinatorRef } from './group-coordinator.ts';
@@ -17,7 +17,10 @@ export interface TransactionParties {
   readonly transactions: TransactionCoordinatorRef;
 }
 
-/** Begins a new instance of a transactional id, which shuts out those before it; the name of its first transaction. */
+/**
+ * Starts a new instance of a transactional id, which fences all earlier ones. Returns the name of its first
+ * transaction.
+ */
 export function* newInstance(
   transactionalId: string,
   { transactions }: Pick<TransactionParties, 'transactions'>,
@@ -42,21 +45,30 @@ export class LogTransaction<S extends KnowsLeaders> {
     this.#ctx = ctx;
   }
 
-  /** Returns when all in-sync replicas have the message. Throws CallError when the transaction is over. */
+  /**
+   * Writes a message and waits until all in-sync replicas have it.
+   * @throws CallError if the transaction has ended.
+   */
   *write(partition: string, message: NewMessage): Flow {
     if (!this.#writer.knows(partition))
       yield* this.#ask('addToTransaction', { ...this.#name, partitions: [partition] });
     yield* this.#writer.write(partition, message);
   }
 
-  /** Commits how far a consumer group has come when the transaction is committed. Throws CallError when that is over. */
+  /**
+   * Adds a consumer group's offsets to the transaction.
+   * @throws CallError if the transaction has ended.
+   */
   *commitOffsets(request: { readonly group: string } & Offsets, coordinator: CoordinatorRef): Flow {
     yield* this.#ask('addToTransaction', { ...this.#name, groups: [request.group] });
     const all = { ...request, transaction: this.#name };
     yield* insist(() => this.#ctx.call(coordinator, 'commitInTransaction', all, { deadline: DEADLINE }), this.#ctx);
   }
 
-  /** Returns the name of the next transaction when it is certain that this one ends so. Throws CallError when it is over already. */
+  /**
+   * Commits or aborts, and returns the name of the next transaction once the outcome is final.
+   * @throws CallError if the transaction has already ended.
+   */
   *end(outcome: TransactionOutcome): Flow<TransactionName> {
     const { epoch } = yield* this.#ask('endTransaction', { ...this.#name, outcome });
     return { ...this.#name, epoch };

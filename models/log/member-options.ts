@@ -1,4 +1,4 @@
-/** Options that all members of consumer groups have, whatever they do with messages. */
+/** The options that all consumer group members share. */
 import {
   ConfigError,
   ms,
@@ -23,30 +23,51 @@ export interface GroupMemberOptions {
   readonly coordinator: CoordinatorRef;
   readonly group: string;
   readonly topics: readonly string[];
-  /** How long it works on a message. Default exponential with mean 5 ms. */
+  /**
+   * The time to process one message.
+   * @defaultValue Exponential with a mean of 5 ms.
+   */
   readonly work?: Distribution;
-  /** `max.poll.records`: messages between two commits of a partition, at most. Default 20. */
+  /**
+   * Kafka's `max.poll.records`: the maximum number of messages between two commits of a partition.
+   * @defaultValue `20`
+   */
   readonly maxPoll?: number;
-  /** `max.poll.interval.ms`, above 0: who works on one batch for longer leaves the group. Default 5 min. */
+  /**
+   * Kafka's `max.poll.interval.ms`. A member that takes longer for one batch leaves the group. Must be positive.
+   * @defaultValue `'5m'`
+   */
   readonly maxPollInterval?: Duration;
   /**
-   * `auto.offset.reset`: where a partition is read from of which the group has committed nothing, or an offset that is not there. Default
-   * `earliest`, so that a group has every message; Kafka's is `latest`.
+   * Kafka's `auto.offset.reset`: where to start if the group has no committed offset, or the offset is out of range.
+   * @defaultValue `'earliest'`, so that a group gets every message (Kafka: `latest`).
    */
   readonly offsetReset?: 'earliest' | 'latest';
-  /** Above 0. Default 200 ms; well below the coordinator's session timeout. */
+  /**
+   * The interval between heartbeats. It must be positive, and should be well below the coordinator's session timeout.
+   * @defaultValue `'200ms'`
+   */
   readonly heartbeatEvery?: Duration;
-  /** `fetch.max.wait.ms`. Default 300 ms. */
+  /**
+   * Kafka's `fetch.max.wait.ms`: the maximum time that a fetch waits for records.
+   * @defaultValue `'300ms'`
+   */
   readonly fetchWait?: Duration;
-  /** `isolation.level`. `committed`: nothing of a transaction before it is committed, and nothing of aborted ones. Default `uncommitted`, as Kafka's. */
+  /**
+   * Kafka's `isolation.level`. `committed` hides the messages of open and aborted transactions.
+   * @defaultValue `'uncommitted'`, as in Kafka.
+   */
   readonly isolation?: 'uncommitted' | 'committed';
-  /** What a message has to be like for the group to deal with it; the same for all members. Default: it deals with all. */
+  /**
+   * A filter on the messages. All members of a group must use the same one.
+   * @defaultValue All messages.
+   */
   readonly criteria?: Criteria;
 }
 
 export const GROUP_MEMBER_OPTIONS: OptionFields<GroupMemberOptions> = {
   brokers: 'a list of brokers',
-  coordinator: 'the node of a coordinator',
+  coordinator: 'a groupCoordinator node',
   group: 'the name of a group',
   topics: 'a list of names',
   work: true,
@@ -59,7 +80,10 @@ export const GROUP_MEMBER_OPTIONS: OptionFields<GroupMemberOptions> = {
   criteria: true,
 };
 
-/** Throws ConfigError naming `where` and the option. */
+/**
+ * Applies the defaults. `where` names the model in errors.
+ * @throws ConfigError if an option is invalid.
+ */
 export function memberSettings(options: GroupMemberOptions, where: string): MemberSettings {
   const { brokers, coordinator, group, topics } = options;
   if (!Array.isArray(topics)) throw new ConfigError(`${where}.topics`, topics, 'a list of names');

@@ -1,4 +1,4 @@
-/** What a client of the log knows of who leads what, and how it finds out: it asks any broker (Kafka's metadata request). */
+/** A client's cache of partition leaders. The client refreshes it from any broker, like Kafka's metadata request. */
 import { CallError, ms, s, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import type { PartitionMetadata } from './cluster-metadata.ts';
 import type { LogBrokerProtocol } from './log-protocol.ts';
@@ -8,12 +8,12 @@ export interface PartitionLeader {
   readonly leaderEpoch: number;
 }
 
-/** By partition. */
+/** The leader of each partition. */
 export type PartitionLeaders = Record<string, PartitionLeader>;
 
 export interface KnowsLeaders {
   leaders: PartitionLeaders;
-  /** When it last asked, on its own monotonic clock. */
+  /** The time of the last metadata request, on the client's monotonic clock. */
   askedAt: number;
 }
 
@@ -21,7 +21,7 @@ export const nobodyKnown = (): KnowsLeaders => ({ leaders: {}, askedAt: 0 });
 
 export type Brokers = readonly NodeRef<LogBrokerProtocol>[];
 
-/** Pause of a client between two tries: Kafka's retry.backoff.ms. */
+/** The delay between a client's retries (Kafka's `retry.backoff.ms`). */
 export const RETRY_BACKOFF = ms(100);
 
 function leaderIn(
@@ -33,7 +33,10 @@ function leaderIn(
   return brokers.find(({ id }) => id === leader);
 }
 
-/** The leader of a partition, asked for if it is not known; undefined when the broker that was asked does not know one either. */
+/**
+ * Returns the leader of a partition, and requests metadata if it is not cached. Returns undefined if the broker knows
+ * no leader either.
+ */
 export function* findLeader<S extends KnowsLeaders>(
   partition: string,
   brokers: Brokers,
@@ -45,20 +48,26 @@ export function* findLeader<S extends KnowsLeaders>(
   return leaderIn(ctx.state.leaders, partition, brokers);
 }
 
-/** A reader with nothing to read asks again after that: a leader that has been deposed and does not know it has nothing new either. */
+/**
+ * An idle reader refreshes its metadata after this time, because it may be reading from a deposed leader that gets no
+ * new records.
+ */
 const METADATA_MAX_AGE = s(1);
 
-/** Asks again if what it knows is old (Kafka's metadata.max.age.ms). */
+/** Refreshes the metadata if it is stale (Kafka's `metadata.max.age.ms`). */
 export function* refreshLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Context<S>): Flow {
   if (ctx.clock.monotonic - ctx.state.askedAt > METADATA_MAX_AGE) yield* askForLeaders(brokers, ctx);
 }
 
-/** Asks one broker, whichever, and keeps what is newer than what it knew. */
+/** Requests metadata from a random broker, and keeps any newer entries. */
 export function* askForLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Context<S>): Flow {
   yield* askBroker(ctx.random.pick(brokers), ctx);
 }
 
-/** For who has waited long for a leader: asking only one that is gone, or deposed without knowing it, would cost that time again. */
+/**
+ * Requests metadata from every broker. Use it after a long timeout, where one dead or deposed broker would cost that
+ * time again.
+ */
 export function* askAllForLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Context<S>): Flow {
   for (const broker of brokers) yield* askBroker(broker, ctx);
 }

@@ -1,4 +1,6 @@
-/** How the members of a consumer group read a partition: from which broker, from where on, and what counts of what they get. */
+/**
+ * Reads a partition for a consumer group member: chooses the broker and the offset, and filters the fetched records.
+ */
 import { byName, CallError, ms, type Context, type Flow, type Micros } from '../../sim/index.ts';
 import type { LogMessage, LogRecord } from './log-record.ts';
 import {
@@ -13,34 +15,37 @@ import {
 import { commonEnd, heardOf, type ReadPosition } from './read-position.ts';
 
 export interface PartitionCursor extends ReadPosition {
-  /** The next offset to process: all below are done. */
+  /** The next offset to process. All lower offsets are done. */
   processed: number;
-  /** What the coordinator has confirmed. */
+  /** The offset that the coordinator has confirmed as committed. */
   committed: number;
-  /** False until it knows where the partition ends, which is where it starts. */
+  /**
+   * Whether the start offset is known. With `offsetReset: 'latest'`, it is false until the end of the partition is
+   * found.
+   */
   placed: boolean;
-  /** Since when it has been working on a batch, on its monotonic clock; null while it asks for one. */
+  /** The time at which processing of the current batch began, on the monotonic clock, or null while fetching. */
   busySince: number | null;
 }
 
 export interface LogConsumerState extends KnowsLeaders {
-  /** Names this consumer until it crashes: its member id. */
+  /** The member id of this consumer until its next crash. */
   session: string;
-  /** 0: of none. */
+  /** The member's generation, or 0 before it has joined. */
   generation: number;
-  /** It has to join again: readers stop as soon as they can. */
+  /** Whether the partitions were revoked. Readers then stop as soon as possible, and the member rejoins. */
   revoked: boolean;
-  /** The partitions that it owns in its generation. */
+  /** The partitions that the member owns in its generation. */
   partitions: Record<string, PartitionCursor>;
-  /** By partition: the broker that it reads from because the leader does not answer it (KIP-392). */
+  /** For each partition whose leader is unreachable, the follower to read from instead (KIP-392). */
   detours: Record<string, string>;
-  /** Readers that have not stopped yet. */
+  /** The number of partition readers that are still running. */
   readers: number;
-  /** Messages that it has begun to deal with. */
+  /** The number of messages whose processing has started. */
   handled: number;
 }
 
-/** A member that has not joined yet. */
+/** Returns the state of a member that has not joined yet. */
 export const newMember = (session: string): LogConsumerState => ({
   session,
   ...nobodyKnown(),
@@ -52,7 +57,7 @@ export const newMember = (session: string): LogConsumerState => ({
   handled: 0,
 });
 
-/** Where a reader begins that has been told what the group has committed: `epoch` is that of what was processed last. */
+/** Returns a cursor at the group's committed offset. `epoch` is the leader epoch of the last processed record. */
 export const cursorAt = (at: number, epoch: number, { offsetReset }: ReaderSettings): PartitionCursor => ({
   ...{ processed: at, committed: at, epoch, validIn: epoch },
   placed: at > 0 || offsetReset === 'earliest',
@@ -65,13 +70,13 @@ export interface ReaderSettings {
   readonly offsetReset: 'earliest' | 'latest';
   readonly fetchWait: Micros;
   readonly isolation: 'uncommitted' | 'committed';
-  /** Whether it is for this group. */
+  /** Returns whether a message matches the group's filter. */
   readonly fits: (message: LogMessage) => boolean;
 }
 
 export interface Batch {
   readonly records: readonly LogRecord[];
-  /** Offsets of those that are no messages for these consumers: markers, what was aborted, and what their criteria leave out. */
+  /** The offsets to skip: transaction markers, aborted messages, and messages that the filter excludes. */
   readonly passed: readonly number[];
 }
 
@@ -80,7 +85,7 @@ const NOTHING: Batch = { records: [], passed: [] };
 export type ConsumerContext = Context<LogConsumerState>;
 export const PATIENCE = ms(500);
 
-/** Of a partition whose reader is still there. */
+/** Returns the cursor of a partition whose reader is still running. */
 export const cursorIn = ({ partitions }: LogConsumerState, partition: string): PartitionCursor =>
   partitions[partition] as PartitionCursor;
 
@@ -91,7 +96,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
   try {
     if (from !== undefined && (yield* validated(partition, settings, ctx))) {
       const cursor = cursorIn(ctx.state, partition);
-      // Nothing is there: the answer says where the end is.
+      // Without a start offset, fetch beyond the end: the error reports the end offset.
       const offset = cursor.placed ? cursor.processed : Number.MAX_SAFE_INTEGER;
       const leaderEpoch = heardOf(ctx.state, partition, cursor);
       const request = {
@@ -103,7 +108,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
       };
       const { records, aborted = [] } = yield* ctx.call(from, 'fetch', request, { deadline: fetchWait + PATIENCE });
       ctx.update((state) => void (cursorIn(state, partition).validIn = leaderEpoch));
-      // A follower that has nothing more may have been left behind.
+      // A follower with no new records may be lagging, so go back to the leader.
       if (records.length === 0) {
         ctx.update((state) => void delete state.detours[partition]);
         yield* refreshLeaders(brokers, ctx);
@@ -118,7 +123,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
     if (error.code === 'offset-out-of-range') {
       const { end } = error.detail as { readonly end: number };
       ctx.update((state) => reset(cursorIn(state, partition), end, settings));
-      ctx.note(`${partition} ends at ${end}: goes on at ${cursorIn(ctx.state, partition).processed}`);
+      ctx.note(`${partition} ends at ${end}: resuming at ${cursorIn(ctx.state, partition).processed}`);
       return NOTHING;
     }
     ctx.update((state) => {
@@ -131,7 +136,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
   return NOTHING;
 }
 
-/** Makes sure of its position in the log of a new leader; false when nobody leads. */
+/** Validates the read position against a new leader's log. Returns false if the partition has no leader. */
 function* validated(partition: string, { brokers }: ReaderSettings, ctx: ConsumerContext): Flow<boolean> {
   const common = yield* commonEnd(partition, cursorIn(ctx.state, partition), brokers, ctx);
   if (common === undefined || common === 'known') return common === 'known';
@@ -139,14 +144,14 @@ function* validated(partition: string, { brokers }: ReaderSettings, ctx: Consume
     const cursor = cursorIn(state, partition);
     cursor.validIn = common.validIn;
     if (common.offset >= cursor.processed) return;
-    ctx.note(`${partition} has other records from ${common.offset} on: goes back from ${cursor.processed}`);
+    ctx.note(`${partition} diverges at ${common.offset}: rewinding from ${cursor.processed}`);
     cursor.processed = common.offset;
     cursor.epoch = common.epoch;
   });
   return true;
 }
 
-/** Its offset is not there, or it has none. */
+/** Resets an offset that is missing or out of range. */
 function reset(cursor: PartitionCursor, end: number, { offsetReset }: ReaderSettings): void {
   cursor.processed = offsetReset === 'latest' ? end : 0;
   cursor.placed = true;

@@ -1,9 +1,10 @@
 /**
- * What the log of a partition says of transactions (KIP-98): which are open, and which were aborted.
+ * Tracks the open and aborted transactions in a partition's log (KIP-98).
  *
- * A transaction's messages stand between others, and its last record here is a marker that says how it has ended. Each transaction has an epoch of its
- * own (KIP-890), so a message of it that comes behind the marker is refused: it would open the transaction anew, and nobody would ever end it.
- * All of it can be read from the log, so every replica knows it.
+ * A transaction's messages are interleaved with others, and its last record in the partition is a commit or abort
+ * marker. Each transaction has its own epoch (KIP-890), so a message that arrives after the marker is rejected.
+ * Otherwise it would reopen the transaction, which would then hang forever. This state derives from the log, so every
+ * replica has it.
  */
 import { byName, reject } from '../../sim/index.ts';
 import type { LogMessage, LogRecord } from './log-record.ts';
@@ -11,24 +12,27 @@ import type { Replica } from './replica-state.ts';
 
 export interface TransactionName {
   readonly transactionalId: string;
-  /** Counts the transactions of the id, and its instances. */
+  /** The producer epoch. It increases with every transaction and every new instance of the id. */
   readonly epoch: number;
 }
 
 export type TransactionOutcome = 'commit' | 'abort';
 
 export interface PartitionTransactions {
-  /** By transactional id: the latest that has written here, and the offset of its marker; null while it is open. */
+  /**
+   * For each transactional id, the latest transaction that wrote here and the offset of its marker (null while it is
+   * open).
+   */
   latest: Record<string, { readonly epoch: number; readonly end: number | null }>;
-  /** Transactions whose end consumers may not know yet, by their first records. */
+  /** The transactions whose outcome consumers may not know yet, ordered by their first record. */
   unsettled: { readonly name: string; readonly first: number; end: number | null }[];
-  /** Names of those that were aborted. */
+  /** The names of the aborted transactions. */
   aborted: Set<string>;
 }
 
 export const nameOf = ({ transactionalId, epoch }: TransactionName): string => `${transactionalId}/${epoch}`;
 
-/** Takes note of a record that has been appended. */
+/** Updates the transaction state for an appended record. */
 export function noteTransaction(replica: Replica, { offset, message: { transaction, marker } }: LogRecord): void {
   if (transaction === undefined) return;
   const known = (replica.transactions ??= { latest: byName(), unsettled: [], aborted: new Set() });
@@ -42,13 +46,16 @@ export function noteTransaction(replica: Replica, { offset, message: { transacti
   if (marker === undefined && own === undefined) known.unsettled.push({ name, first: offset, end: null });
 }
 
-/** After the log has been cut off or read from disk. */
+/** Rebuilds the transaction state after the log was truncated or recovered. */
 export function rereadTransactions(replica: Replica): void {
   delete replica.transactions;
   for (const record of replica.log) noteTransaction(replica, record);
 }
 
-/** The offset of a marker that is in the log already; undefined when the message may be appended. Refuses what comes after the end. */
+/**
+ * Returns the offset of a duplicate marker, or undefined if the message may be appended. Rejects a message whose
+ * transaction has ended.
+ */
 export function knownEnd({ transactions }: Replica, { transaction, marker }: LogMessage): number | undefined {
   const latest = transaction === undefined ? undefined : transactions?.latest[transaction.transactionalId];
   if (transaction === undefined || latest === undefined || latest.epoch < transaction.epoch) return undefined;
@@ -59,17 +66,17 @@ export function knownEnd({ transactions }: Replica, { transaction, marker }: Log
   throw reject('producer-fenced', `transaction ${nameOf(transaction)} is over`);
 }
 
-/** The last stable offset: below it the end of every transaction is known, and on all in-sync replicas. */
+/** Returns the last stable offset. Every transaction below it has a marker that all in-sync replicas have. */
 export function lastStableOffset({ highWatermark, transactions }: Replica): number {
   const open = transactions?.unsettled.find(({ end }) => end === null || end >= highWatermark);
   return Math.min(highWatermark, open?.first ?? highWatermark);
 }
 
-/** Whether a record belongs to a transaction that was aborted. */
+/** Returns whether a record belongs to an aborted transaction. */
 export const isAborted = ({ transactions }: Replica, { message: { transaction } }: LogRecord): boolean =>
   transaction !== undefined && transactions?.aborted.has(nameOf(transaction)) === true;
 
-/** The messages of a whole log that count: without markers, aborted transactions and open ones. */
+/** Returns the messages of a log, without markers and without the messages of aborted or open transactions. */
 export function committedMessages(log: readonly LogRecord[]): readonly LogMessage[] {
   const committed = new Set<string>();
   for (const { message } of log)

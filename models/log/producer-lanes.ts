@@ -1,8 +1,8 @@
-/** What a producer has yet to send to each partition, and the sequences that it gives there. */
+/** A producer's send queue and sequence numbers for each partition. */
 import { REMEMBERED_SEQUENCES } from './producer-sequences.ts';
 import type { LogMessage, ProducerStamp } from './log-record.ts';
 
-/** A message and until when it may be sent, on the producer's monotonic clock. */
+/** A queued message and its delivery deadline, on the producer's monotonic clock. */
 export interface QueuedSend {
   readonly id: string;
   readonly key: string;
@@ -10,16 +10,19 @@ export interface QueuedSend {
 }
 
 export interface Lane {
-  /** Not under way yet. */
+  /** The messages that have not been sent yet. */
   waiting: QueuedSend[];
-  /** Which of the lane's messages are under way, by their order, oldest first. */
+  /** The indices of the messages in flight, oldest first. */
   underWay: number[];
-  /** Messages that have ever been under way. */
+  /** The number of messages taken from the queue so far. */
   taken: number;
-  /** Idempotence: the producer's present id for this partition, and the next sequence under it. */
+  /** For idempotence, the current producer id for this partition. `sequence` is its next sequence number. */
   producerId: string;
   sequence: number;
-  /** A message has been given up: what follows would be a gap. When nothing is under way any more, a new id begins. */
+  /**
+   * Whether a message has failed, which leaves a sequence gap. The producer then takes a new id once nothing is in
+   * flight.
+   */
   renewing: boolean;
   renewals: number;
 }
@@ -34,12 +37,15 @@ export const newLane = (session: string): Lane => ({
   renewals: 0,
 });
 
-/** From the oldest to the newest that is under way: the leader remembers no more. */
+/**
+ * The maximum span from the oldest to the newest message in flight. The leader remembers no more sequence numbers than
+ * this.
+ */
 export const MOST_UNDER_WAY = REMEMBERED_SEQUENCES;
 
 /**
- * A leader that misses what came before a message that was sent while nothing else was under way has lost it, for that had been
- * acknowledged. The producer starts over with a new id (KIP-360).
+ * Starts over with a new producer id (KIP-360). This is needed when the leader reports a sequence gap although nothing
+ * else is in flight, which means that it lost an acknowledged message.
  */
 export function startOver(lane: Lane, session: string): ProducerStamp {
   renew(lane, session);
@@ -58,7 +64,10 @@ export interface Taken {
   readonly message: LogMessage;
 }
 
-/** The next message, now under way; undefined when there is none that may go. Those whose time is over are dropped: nobody has seen them. */
+/**
+ * Takes the next message and marks it as in flight, or returns undefined if none may be sent. It drops expired
+ * messages, which were never sent.
+ */
 export function takeNext(lane: Lane, session: string, idempotent: boolean, now: number): Taken | undefined {
   while ((lane.waiting[0]?.expires ?? Infinity) <= now) lane.waiting.shift();
   if (lane.renewing) {
@@ -66,7 +75,7 @@ export function takeNext(lane: Lane, session: string, idempotent: boolean, now: 
     renew(lane, session);
   }
   const [oldest = lane.taken] = lane.underWay;
-  // The leader would not know the oldest one again.
+  // The leader could no longer deduplicate the oldest message in flight.
   if (idempotent && lane.taken - oldest >= MOST_UNDER_WAY) return undefined;
   const next = lane.waiting.shift();
   if (next === undefined) return undefined;
@@ -78,7 +87,7 @@ export function takeNext(lane: Lane, session: string, idempotent: boolean, now: 
   return { order, expires, message: { id, key, body: null, stamp } };
 }
 
-/** A message is under way no more: acknowledged, or given up. */
+/** Marks a message as no longer in flight, because it was acknowledged or has failed. */
 export function settle(lane: Lane, order: number): void {
   lane.underWay = lane.underWay.filter((other) => other !== order);
 }

@@ -1,17 +1,23 @@
 /**
- * Which messages of idempotent producers a partition has (KIP-98): the leader refuses a gap, and knows the last few again by their
- * sequence. All of it can be read from the log, so a new leader knows what the old one knew.
+ * Deduplication for idempotent producers (KIP-98). The leader rejects a gap in the sequence numbers, and recognises the
+ * last few as duplicates. This state derives from the log, so a new leader can rebuild it.
  */
 import { reject } from '../../sim/index.ts';
 import type { LogMessage, LogRecord } from './log-record.ts';
 import type { ProducerProgress } from './replica-state.ts';
 
-/** As many as a producer may have under way (Kafka: max.in.flight.requests.per.connection). */
+/**
+ * The number of sequence numbers remembered per producer, which limits its messages in flight (Kafka's
+ * `max.in.flight.requests.per.connection`).
+ */
 export const REMEMBERED_SEQUENCES = 5;
 
 type Producers = Record<string, ProducerProgress>;
 
-/** The offset of a message that is in the log already; undefined when it is new. Refuses one whose predecessor has not come. */
+/**
+ * Returns the offset of a duplicate message, or undefined if the message is new. Rejects a message whose predecessor is
+ * missing.
+ */
 export function knownOffset(producers: Producers, { stamp }: LogMessage): number | undefined {
   if (stamp === null) return undefined;
   const { producerId, sequence } = stamp;
@@ -27,7 +33,7 @@ export function knownOffset(producers: Producers, { stamp }: LogMessage): number
   return offset;
 }
 
-/** Takes note of a record that has been appended. */
+/** Updates the producer's sequence number for an appended record. */
 export function noteSequence(producers: Producers, { offset, message: { stamp } }: LogRecord): void {
   if (stamp === null) return;
   const progress = (producers[stamp.producerId] ??= { sequence: -1, offsets: [] });
@@ -36,7 +42,7 @@ export function noteSequence(producers: Producers, { offset, message: { stamp } 
   if (progress.offsets.length > REMEMBERED_SEQUENCES) progress.offsets.shift();
 }
 
-/** All that a log says of producers. */
+/** Rebuilds the state of all producers from a log. */
 export function sequencesOf(log: readonly LogRecord[]): Producers {
   const producers: Producers = {};
   for (const record of log) noteSequence(producers, record);

@@ -1,34 +1,36 @@
 /**
- * Where a reader stands in a partition, and whether the log of the present leader still has what it has read (KIP-320).
+ * Detects log truncation for readers: checks that the current leader's log still contains the records that a reader has
+ * read (KIP-320).
  *
- * An unclean election can bring in a leader without records that readers have had. Its log grows on past their offsets, and whoever just went
- * on would skip what it has in their place. So a reader that hears of a new leader epoch asks the leader first where the epoch of its
- * last record ends there, and goes back to that when it is before its own position.
+ * An unclean election can choose a leader that lacks records which readers have seen. Its log then reuses their
+ * offsets, and a reader that simply continued would skip the new records. A reader that learns of a new leader epoch
+ * therefore asks the leader where the epoch of its last record ends, and rewinds if that is before its own position.
  */
 import { ms, type Context, type Flow } from '../../sim/index.ts';
 import { findLeader, type Brokers, type KnowsLeaders } from './partition-leaders.ts';
 
 export interface ReadPosition {
-  /** The leader epoch of what was read last; 0: nothing was. */
+  /** The leader epoch of the last record read, or 0 if none was read. */
   epoch: number;
-  /** The latest leader epoch whose log is known to have what was read. */
+  /** The latest leader epoch whose log is known to contain the records read. */
   validIn: number;
 }
 
 const PATIENCE = ms(500);
 
-/** The leader epoch that a reader names to brokers: the highest that it has heard of. */
+/** Returns the highest leader epoch that the reader knows, which it sends with each fetch. */
 export const heardOf = ({ leaders }: KnowsLeaders, partition: string, { validIn }: ReadPosition): number =>
   Math.max(validIn, leaders[partition]?.leaderEpoch ?? 0);
 
-/** The end of what reader and leader have in common, by the leader of epoch `validIn`. */
+/** The end of the log prefix that the reader shares with the leader of epoch `validIn`. */
 export interface CommonEnd extends ReadPosition {
   readonly offset: number;
 }
 
 /**
- * Asks the leader of a new epoch how far it has what was read; `known` when there is nothing to ask, undefined when nobody leads. Throws
- * CallError.
+ * Asks a new leader where its log diverges from the records read. Returns `known` if the position is already valid, and
+ * undefined if there is no leader.
+ * @throws CallError if the request fails.
  */
 export function* commonEnd<S extends KnowsLeaders>(
   partition: string,

@@ -1,4 +1,4 @@
-/** What a broker holds: a replica of each of its partitions. */
+/** The state of a broker, which holds a replica of each of its partitions. */
 import { byName } from '../../sim/index.ts';
 import type { Context, Micros, NodeRef } from '../../sim/index.ts';
 import type { ControllerRef, LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
@@ -8,31 +8,36 @@ import type { PartitionTransactions } from './partition-transactions.ts';
 
 export interface Replica {
   readonly partition: string;
-  /** As the controller has told in this life; null before. */
+  /** The metadata from the controller, or null if none has arrived since the last start. */
   metadata: PartitionMetadata | null;
   role: 'leader' | 'follower' | 'offline';
   log: LogRecord[];
-  /** Records of the log that are on disk. */
+  /** The number of records in the log that are durable. */
   synced: number;
-  /** Records below it are on every in-sync replica, as far as this one knows: only these are given to consumers. */
+  /**
+   * The offset below which every in-sync replica has the records, as far as this replica knows. Consumers only get
+   * records below it.
+   */
   highWatermark: number;
-  /** As leader: where the log ended when the epoch began. */
+  /** On the leader, the log end offset when its epoch began. */
   epochStart: number;
-  /** As leader: the other replicas, by what they have asked for. */
+  /** On the leader, the progress of each follower according to its fetch requests. */
   followers: Record<string, FollowerProgress>;
-  /** As leader: in-sync replicas that it has asked the controller for, until it knows what became of that. */
+  /** On the leader, the ISR that it has proposed to the controller, until it knows the result. */
   proposed: readonly string[] | null;
-  /** As leader: the last sequence of each idempotent producer, with the offsets of the last few. */
+  /** On the leader, the last sequence number of each idempotent producer and the offsets of its last few messages. */
   producers: Record<string, ProducerProgress>;
-  /** Absent while the log has no transactions. */
+  /** The transaction state. Absent while the log contains no transactions. */
   transactions?: PartitionTransactions;
 }
 
 export interface FollowerProgress {
-  /** The next offset that it wants: it has all below, on disk where brokers sync. */
+  /** The follower's next fetch offset. It has all records below it, durably if brokers use fsync. */
   readonly offset: number;
   readonly brokerEpoch: number;
-  /** When it last had all that the leader had, or what the leader had when it asked the time before. */
+  /**
+   * The last time that the follower had caught up with the leader's log end, or with the log end at its previous fetch.
+   */
   readonly caughtUpAt: number;
   readonly askedAt: number;
   readonly endWhenAsked: number;
@@ -40,18 +45,21 @@ export interface FollowerProgress {
 
 export interface ProducerProgress {
   sequence: number;
-  /** Of the last sequences, latest last. */
+  /** The offsets of the most recent sequence numbers, oldest first. */
   offsets: number[];
 }
 
 export interface LogBrokerState {
-  /** Of this life; 0: the controller has not answered yet. */
+  /** The epoch of this incarnation, or 0 until the controller has registered it. */
   brokerEpoch: number;
   live: LiveBrokers;
   replicas: Record<string, Replica>;
-  /** Its disk is full: it says nothing to the controller, so that others lead, until there is room again. */
+  /**
+   * Whether the disk is full. The broker then stops its heartbeats until there is space, so that other brokers take
+   * over.
+   */
   full: boolean;
-  /** Its disk has failed to sync: it takes part in nothing until it is restarted. */
+  /** Whether an fsync has failed. The broker then stays inactive until it restarts. */
   broken: boolean;
 }
 
@@ -83,11 +91,11 @@ export const emptyReplica = (partition: string): Replica => ({
   producers: byName(),
 });
 
-/** Flows that wait for records beyond the end, and for the high watermark to rise. Both wake when the leader changes. */
+/** The signals for new records and for a higher high watermark. Both also fire when the leader changes. */
 export const appendedTo = (partition: string): string => `appended/${partition}`;
 export const watermarkOf = (partition: string): string => `watermark/${partition}`;
 
-/** Whether the broker still plays this role in this epoch. */
+/** Returns whether the broker still has this role in this epoch. */
 export function playsIn(
   { replicas, broken }: LogBrokerState,
   partition: string,
@@ -98,11 +106,11 @@ export function playsIn(
   return !broken && replica?.role === role && replica.metadata?.leaderEpoch === epoch;
 }
 
-/** The end of the part of the log that the replica may answer for. */
+/** Returns the end of the part of the log that the replica may confirm. */
 export const confirmedEnd = ({ log, synced }: Replica, { fsync }: BrokerSettings): number =>
   fsync === 'always' ? synced : log.length;
 
-/** Notes that the log is on disk up to `end`, unless what stood there has been replaced meanwhile. */
+/** Records that the log is durable up to `end`, unless those records were replaced in the meantime. */
 export function syncedUpTo(replica: Replica, end: number, epoch: number): void {
   if (end > replica.synced && end <= replica.log.length && epochAt(replica.log, end - 1) === epoch)
     replica.synced = end;

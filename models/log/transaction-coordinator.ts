@@ -1,16 +1,17 @@
 /**
- * The coordinator of transactions in a partitioned log, after Apache Kafka's (KIP-98): messages to several partitions count all or not at all.
+ * The transaction coordinator of a partitioned log, modelled on Apache Kafka's (KIP-98). It makes writes to several
+ * partitions atomic.
  *
- * A producer names a transactional id. Before it writes to a partition it has the coordinator note that down, and when the producer
- * commits, the decision is on the coordinator's disk before anything else happens: from then on the transaction is committed, whatever crashes.
- * Each of its partitions then gets a marker, and readers with isolation `committed` have waited for that.
+ * A producer has a transactional id, and registers each partition with the coordinator before it writes there. On
+ * commit, the coordinator first makes the decision durable; from then on the transaction is committed, whatever
+ * crashes. It then writes a marker to each partition. Readers with `isolation: 'committed'` wait for that marker.
  *
- * Promises that a transaction of which a marker says `commit` has no marker that says `abort`, and that a new instance of a transactional id
- * starts when what the one before had begun has ended: whatever the old one still sends is refused (*fencing*), since the epoch is another. A
- * producer that has not ended its transaction after `timeout` is taken for dead, and the transaction is aborted: until then readers stand still.
+ * A transaction never has both a commit and an abort marker. A new instance of a transactional id only starts once the
+ * previous instance's transaction has ended, and the old instance is then *fenced* by its stale epoch. A transaction
+ * that is still open after `timeout` is aborted; until then it blocks readers.
  *
- * Each transaction has an epoch of its own (KIP-890). Simplified: one coordinator with its own disk instead of the replicated topic
- * __transaction_state; ids are never forgotten.
+ * Each transaction has its own epoch (KIP-890). Simplifications: there is one coordinator, with its own disk instead of
+ * the replicated `__transaction_state` topic, and ids never expire.
  */
 import {
   CallError,
@@ -46,15 +47,20 @@ export interface TransactionTargets {
 
 export interface TransactionCoordinatorProtocol {
   /**
-   * A new instance of a transactional id begins. The answer comes when the transaction of the one before has ended, and is the epoch of the first
-   * transaction. Refused with `concurrent-transactions` when that takes long: ask again.
+   * Starts a new instance of a transactional id. It waits until the previous instance's transaction has ended, and
+   * returns the epoch of the first transaction. If that takes too long, it rejects with `concurrent-transactions` and
+   * the caller should retry.
    */
   initProducer(request: { readonly transactionalId: string }): { readonly epoch: number };
-  /** Before the first message to a partition, and the first offsets for a group. Refused with `producer-fenced`, `concurrent-transactions`. */
+  /**
+   * Registers partitions or consumer groups with a transaction, before the first write to each. Rejects with
+   * `producer-fenced` or `concurrent-transactions`.
+   */
   addToTransaction(request: TransactionName & TransactionTargets): void;
   /**
-   * The answer comes when the end is certain, and is the epoch of the next transaction. Refused with `producer-fenced`, and with
-   * `invalid-transaction-state` when it has ended the other way.
+   * Commits or aborts a transaction. Once the outcome is durable, it returns the epoch of the next transaction. Rejects
+   * with `producer-fenced`, or with `invalid-transaction-state` if the transaction has already had the opposite
+   * outcome.
    */
   endTransaction(request: TransactionName & { readonly outcome: TransactionOutcome }): { readonly epoch: number };
 }
@@ -62,7 +68,10 @@ export interface TransactionCoordinatorProtocol {
 export type TransactionCoordinatorRef = NodeRef<TransactionCoordinatorProtocol>;
 
 export interface TransactionCoordinatorOptions extends MarkerSettings {
-  /** `transaction.timeout.ms`: a transaction that is open for longer is aborted; above 0. Default 3 s (Kafka: 1 min). */
+  /**
+   * Kafka's `transaction.timeout.ms`. A transaction that stays open for longer is aborted. Must be positive.
+   * @defaultValue `'3s'` (Kafka: 1 minute)
+   */
   readonly timeout?: Duration;
 }
 
@@ -72,10 +81,17 @@ const TRANSACTION_COORDINATOR_OPTIONS: OptionFields<TransactionCoordinatorOption
   timeout: true,
 };
 
-/** How long a request waits for the transaction before it to end. */
+/** The time that a request waits for the previous transaction to end. */
 const END_PATIENCE = ms(500);
 
-/** Counters: committed, aborted. Throws ConfigError naming the option. */
+/**
+ * Creates a Kafka-style transaction coordinator that commits writes to several partitions atomically and fences zombie
+ * producers.
+ *
+ * Counters: `committed`, `aborted`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function transactionCoordinator(
   options: TransactionCoordinatorOptions,
 ): Actor<TransactionCoordinatorState, TransactionCoordinatorProtocol> {
@@ -101,7 +117,7 @@ export function transactionCoordinator(
         if (state.broken) return;
         for (const [id, { phase, begunAt }] of Object.entries(state.ids)) {
           if (phase !== 'open' || ctx.clock.monotonic - begunAt <= timeout) continue;
-          ctx.note(`${id}: its transaction has been open for too long`);
+          ctx.note(`${id}: its transaction timed out`);
           unlessFull(() => decide(state, id, 'abort', options, ctx));
         }
       },
@@ -110,7 +126,7 @@ export function transactionCoordinator(
   });
 }
 
-/** What a full disk keeps from happening is tried again later. */
+/** Runs an action and ignores a full disk. The action is retried later. */
 function unlessFull(act: () => void): void {
   try {
     act();
@@ -133,7 +149,7 @@ function* initProducer(
   });
   yield* ended(id, ctx);
   const epoch = ctx.update((state) => {
-    // The one before may know the present epoch.
+    // Increase the epoch, because the previous instance may know the current one.
     const next = idIn(state, id).epoch + 1;
     change(state, id, { epoch: next, before: 'none' }, ctx);
     return next;
@@ -142,7 +158,7 @@ function* initProducer(
   return { epoch };
 }
 
-/** Waits until the transaction that is ending has all its markers. */
+/** Waits until a transaction that is ending has all its markers. */
 function* ended(id: string, ctx: TransactionContext): Flow {
   if (isEnding(ctx.state, id)) yield* signalWithin(endOf(id), END_PATIENCE, ctx);
   if (idIn(ctx.state, id).phase !== 'none')
@@ -158,7 +174,7 @@ function* add(
     throw new ConfigError(
       'transactionCoordinator.groups',
       coordinator,
-      `the node where ${groups[0]} commits its offsets`,
+      `the groupCoordinator node where ${groups[0]} commits its offsets`,
     );
   if (isEnding(ctx.state, id) && idIn(ctx.state, id).epoch < epoch) yield* ended(id, ctx);
   ctx.update((state) => {
@@ -194,7 +210,8 @@ function* end(
     if (idIn(state, id).epoch === epoch) {
       const { phase } = idIn(state, id);
       if (phase === 'open') decide(state, id, outcome, settings, ctx);
-      // It has no messages. The request may come again when the next transaction has begun.
+      // The transaction is empty. Remember its outcome, because a retry may arrive after the next transaction has
+      // begun.
       if (phase === 'none') change(state, id, { epoch: epoch + 1, before: outcome }, ctx);
     }
     const known = idIn(state, id);

@@ -1,4 +1,7 @@
-/** The end of a transaction: decided once, on disk before anybody hears of it, and then told to every partition and group until each has it. */
+/**
+ * Ends a transaction. The outcome is decided once and made durable, then sent to every partition and group until each
+ * has acknowledged it.
+ */
 import { CallError, ms, type Flow } from '../../sim/index.ts';
 import type { CoordinatorRef } from './group-coordinator.ts';
 import type { LogMessage } from './log-record.ts';
@@ -15,17 +18,23 @@ import {
 
 export interface MarkerSettings {
   readonly brokers: Brokers;
-  /** Where consumer groups commit their offsets. Default: nowhere, and no offsets can be committed in a transaction. */
+  /**
+   * The `groupCoordinator` where consumer groups commit their offsets.
+   * @defaultValue None, so transactions cannot include offsets.
+   */
   readonly groups?: CoordinatorRef;
 }
 
-/** The signal that a transactional id has no transaction any more. */
+/** Returns the signal that fires when the transaction of an id has ended. */
 export const endOf = (id: string): string => `end/${id}`;
 
-/** Above the brokers' `requestTimeout`. */
+/** The timeout for writing a marker. It exceeds the brokers' `requestTimeout`. */
 const DEADLINE = ms(1_500);
 
-/** From now on the transaction ends so, and not otherwise. Throws CallError when the disk is full. */
+/**
+ * Fixes the outcome of a transaction.
+ * @throws CallError if the disk is full.
+ */
 export function decide(
   state: TransactionCoordinatorState,
   id: string,
@@ -37,7 +46,7 @@ export function decide(
   ctx.spawn(ending(id, settings, ctx));
 }
 
-/** Tells everybody, each at its own pace. */
+/** Sends the outcome to all partitions and groups concurrently. */
 export function* ending(id: string, settings: MarkerSettings, ctx: TransactionContext): Flow {
   try {
     yield* durable(ctx);
@@ -101,7 +110,10 @@ function* toldGroup(
   }
 }
 
-/** Somebody knows; with the last one the transaction is over. Throws CallError when the disk is full. */
+/**
+ * Records that a partition or group has the outcome. The transaction ends with the last one.
+ * @throws CallError if the disk is full.
+ */
 function settled(
   state: TransactionCoordinatorState,
   id: string,

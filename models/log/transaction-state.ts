@@ -1,4 +1,4 @@
-/** What a transaction coordinator knows of its transactional ids, and how it keeps that on disk. */
+/** The in-memory and on-disk state of a transaction coordinator. */
 import { byName, reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import { LogFile } from '../storage/log-file.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
@@ -6,29 +6,34 @@ import { nobodyKnown, type KnowsLeaders } from './partition-leaders.ts';
 import type { TransactionOutcome } from './partition-transactions.ts';
 
 export interface TransactionalId {
-  /** Of the transaction that is open or ending, else of the next one. */
+  /** The epoch of the transaction that is open or ending, or else of the next one. */
   epoch: number;
-  /** `commit`, `abort`: that is decided, and not all partitions have their markers. */
+  /**
+   * The phase of the transaction. `commit` and `abort` mean that the outcome is decided but some markers are still
+   * missing.
+   */
   phase: 'none' | 'open' | TransactionOutcome;
-  /** Where its messages are; while it ends, only those that still lack the marker. */
+  /** The partitions in the transaction. While it is ending, only those that still lack a marker. */
   partitions: string[];
-  /** Consumer groups that are told offsets in it; while it ends, only those that do not know. */
+  /**
+   * The consumer groups with offsets in the transaction. While it is ending, only those that still lack the outcome.
+   */
   groups: string[];
-  /** How the transaction before `epoch` has ended: for a producer that has not heard it. */
+  /** The outcome of the previous transaction, for a producer that retries its request. */
   before: TransactionOutcome | 'none';
-  /** When it began, on the coordinator's monotonic clock. */
+  /** The start time of the transaction, on the coordinator's monotonic clock. */
   begunAt: number;
 }
 
 export interface TransactionCoordinatorState extends KnowsLeaders {
   ids: Record<string, TransactionalId>;
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The coordinator then rejects requests until it restarts. */
   broken: boolean;
 }
 
 export type TransactionContext = Context<TransactionCoordinatorState>;
 
-/** All that is known of an id: the last one that a crash has kept is enough. */
+/** A log record with the full state of one id, so recovery only needs the last one that survived. */
 type TransactionRecord = { readonly id: string } & Omit<TransactionalId, 'begunAt'>;
 
 const LOG = new LogFile<TransactionRecord>('transactions');
@@ -39,7 +44,10 @@ const UNUSED: TransactionalId = { epoch: 0, phase: 'none', partitions: [], group
 
 export const idIn = ({ ids }: TransactionCoordinatorState, id: string): Readonly<TransactionalId> => ids[id] ?? UNUSED;
 
-/** Changes what is known of an id. Throws CallError when the disk is full, and changes nothing. */
+/**
+ * Logs and applies a change to the state of an id.
+ * @throws CallError if the disk is full. Nothing has changed then.
+ */
 export function change(
   state: TransactionCoordinatorState,
   id: string,
@@ -61,7 +69,7 @@ export function recoveredTransactions(disk: DiskView, ctx: TransactionContext): 
   return state;
 }
 
-/** Waits until all that was decided is on disk: only then may anybody hear of it. */
+/** Waits until all decisions are durable. They must not be published before that. */
 export function* durable(ctx: TransactionContext): Flow {
   yield* syncOrStop(ctx, (state) => void (state.broken = true));
   if (ctx.state.broken) throw reject('disk-failed', 'the disk of the coordinator has failed', undefined, false);

@@ -1,9 +1,10 @@
 /**
- * A producer whose messages come in transactions (KIP-98): those of one transaction, in whatever partitions, are seen all or not at all by consumers with
- * isolation `committed`.
+ * A producer that writes messages in transactions (KIP-98). Consumers with `isolation: 'committed'` see all messages of
+ * a transaction or none, across partitions.
  *
- * After a crash, and when another instance of its transactional id has shut it out, it begins anew as a new instance; what it had not committed is
- * aborted then. Two nodes with one transactional id shut each other out in turn: give each its own.
+ * After a crash, or after being fenced by another instance of its transactional id, it starts a new instance, which
+ * aborts its uncommitted transaction. Two nodes with the same transactional id keep fencing each other, so give each
+ * its own.
  */
 import {
   CallError,
@@ -31,7 +32,7 @@ import { nobodyKnown, type KnowsLeaders } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';
 
 export interface TransactionalProducerState extends KnowsLeaders {
-  /** Names this producer until it crashes. */
+  /** The id of this producer until its next crash. */
   session: string;
   published: number;
   committed: number;
@@ -40,21 +41,36 @@ export interface TransactionalProducerState extends KnowsLeaders {
 
 export interface TransactionalProducerOptions extends TransactionParties {
   readonly partitions: readonly string[];
-  /** Default: the name of its node. */
+  /**
+   * The transactional id.
+   * @defaultValue The name of the node.
+   */
   readonly transactionalId?: string;
-  /** Messages in a transaction, one after the other to a partition drawn for each. Default 3. */
+  /**
+   * The number of messages per transaction. They are sent sequentially, each to a random partition.
+   * @defaultValue `3`
+   */
   readonly messages?: number;
-  /** Time between two transactions. Default exponential with mean 50 ms. */
+  /**
+   * The time between transactions.
+   * @defaultValue Exponential with a mean of 50 ms.
+   */
   readonly every?: Distribution;
-  /** Share of the transactions that it aborts itself, 0 to 1. Default 0. */
+  /**
+   * The fraction of transactions that the producer aborts deliberately, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly abortShare?: number;
-  /** No transaction begins after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time, on the producer's own clock, after which it starts no new transaction.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
 const TRANSACTIONAL_PRODUCER_OPTIONS: OptionFields<TransactionalProducerOptions> = {
   brokers: 'a list of brokers',
-  transactions: 'the node of a transaction coordinator',
+  transactions: 'a transactionCoordinator node',
   partitions: 'a list of names',
   transactionalId: true,
   messages: true,
@@ -75,8 +91,11 @@ interface Settings extends TransactionParties {
 }
 
 /**
- * Records each message as an operation `publish` on its partition, with the message's id as input: `ok` when its transaction is committed, `fail` when it is
- * aborted. Throws ConfigError naming the option.
+ * Creates a producer that writes messages to several partitions in atomic transactions. It records each message as a
+ * `publish` operation, with the partition as the key and the message id as the input. The operation is `ok` if the
+ * transaction commits and `fail` if it aborts.
+ *
+ * @throws ConfigError if an option is invalid.
  */
 export function transactionalProducer(
   options: TransactionalProducerOptions,
@@ -101,7 +120,8 @@ export function transactionalProducer(
 function settingsOf(options: TransactionalProducerOptions): Settings {
   const { brokers, transactions, partitions, transactionalId, messages = 3, abortShare = 0, until } = options;
   const where = 'transactionalProducer';
-  if (partitions.length === 0) throw new ConfigError(`${where}.partitions`, partitions, 'a list of one name at least');
+  if (partitions.length === 0)
+    throw new ConfigError(`${where}.partitions`, partitions, 'a non-empty list of partitions');
   wholeNumber(messages, `${where}.messages`);
   numberWithin(abortShare, `${where}.abortShare`, { least: 0, most: 1 });
   const every = compile(options.every ?? exponential({ mean: ms(50) }), `${where}.every`);
@@ -123,13 +143,13 @@ function* producing(settings: Settings, ctx: ProducerContext): Flow {
   }
 }
 
-/** One transaction; returns the name of the next, or undefined when this instance is shut out. */
+/** Runs one transaction. Returns the name of the next one, or undefined if this instance was fenced. */
 function* produced(name: TransactionName, settings: Settings, ctx: ProducerContext): Flow<TransactionName | undefined> {
   const { partitions, messages, abortShare } = settings;
   const transaction = new LogTransaction(name, settings, ctx);
   const outcome = ctx.random.chance(abortShare) ? 'abort' : 'commit';
   const operations: number[] = [];
-  // Before it asks for the commit nothing can have been committed.
+  // Until the commit is requested, any failure is definite.
   let asked = false;
   try {
     for (let n = 1; n <= messages; n++) {

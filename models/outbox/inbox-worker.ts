@@ -1,13 +1,14 @@
 /**
- * Has an effect in a database for each event that a queue brings: a bill for an order.
+ * An idempotent consumer that applies a database effect for each event from a queue, such as a bill for an order.
  *
- * Queues bring events again: after a lost acknowledgement, a slow worker, a relay that has died. With an inbox the event's id is a row of the same
- * transaction as the effect, and whoever finds the row has no further effect. Workers that share the database share the inbox. Ids that are thrown
- * away after `keepFor` no longer protect: what comes again later than that counts again.
+ * Queues redeliver events after a lost acknowledgement, a slow worker or a relay crash. With an inbox, the worker
+ * inserts the event's id in the same transaction as the effect, and skips an event whose id already exists. Workers
+ * that share the database share the inbox. Ids expire after `keepFor`, so a later duplicate is processed again.
  *
  * Any producer may publish to the queue. A message that is not an outbox event is identified by its message id.
  *
- * Effects outside of the database, such as a letter or a charge to a card, are not in its transaction: for them the other side has to know a repeat.
+ * Effects outside the database, such as an email or a card charge, are not part of the transaction. Their receiver must
+ * deduplicate them itself.
  */
 import {
   CallError,
@@ -39,31 +40,60 @@ import type { OutboxEvent } from './outbox-event.ts';
 
 export interface InboxWorkerOptions {
   readonly queue: NodeRef<QueueProtocol>;
-  /** The database that has the effects. */
+  /** The database that stores the effects and the inbox. */
   readonly store: DatabaseNodes;
-  /** Knows events that it has had. Default true. */
+  /**
+   * Whether to deduplicate events through an inbox table.
+   * @defaultValue `true`
+   */
   readonly inbox?: boolean;
-  /** How long an id is kept, above 0. It must outlast the latest repeat. Default: for ever. */
+  /**
+   * The time for which an event id stays in the inbox. It must be positive, and should exceed the delay of the latest
+   * duplicate.
+   * @defaultValue No limit.
+   */
   readonly keepFor?: Duration;
-  /** Rows of the effects: `bill/<id>` counts how often the event has had one. Default `bill`. */
+  /**
+   * The key prefix of the effect rows. The row `bill/<id>` counts how often an event took effect.
+   * @defaultValue `'bill'`
+   */
   readonly effect?: string;
-  /** Name of its consumer group. Groups that share a database each have their own inbox. Default: one inbox for the whole database. */
+  /**
+   * The name of the worker's consumer group. Groups that share a database each have their own inbox.
+   * @defaultValue One inbox for the whole database.
+   */
   readonly group?: string;
-  /** Records each message as a background operation `process` with the message id as input. Default false. */
+  /**
+   * Whether to record each message as a background `process` operation with the message id as its input.
+   * @defaultValue `false`
+   */
   readonly record?: boolean;
-  /** What an event takes of the CPU. Default exponential with mean 2 ms. */
+  /**
+   * The CPU time to process one event.
+   * @defaultValue Exponential with a mean of 2 ms.
+   */
   readonly service?: Distribution;
-  /** Events that are worked on at the same time, at least 1. Default 1. */
+  /**
+   * The number of events that are processed concurrently. At least 1.
+   * @defaultValue `1`
+   */
   readonly atOnce?: number;
-  /** How long one request waits for an event, above 0; after a failure the worker pauses for a 25th of it. Default 500 ms. */
+  /**
+   * The long-poll time of a receive request. Must be positive. After a failure, the worker pauses for a 25th of this
+   * time.
+   * @defaultValue `'500ms'`
+   */
   readonly wait?: Duration;
-  /** Of each statement, above 0. Default 200 ms. */
+  /**
+   * The timeout for each statement and acknowledgement. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<InboxWorkerOptions> = {
-  queue: 'the node of a queue',
-  store: 'the node of a transactional store',
+  queue: 'a workQueue node',
+  store: 'a transactionalStore node',
   inbox: true,
   keepFor: true,
   effect: true,
@@ -76,9 +106,9 @@ const OPTIONS: OptionFields<InboxWorkerOptions> = {
 };
 
 export interface InboxWorkerState extends DatabaseClientState {
-  /** Names it until it crashes. */
+  /** The id of this worker until its next crash. */
   session: string;
-  /** Events that have had an effect, and those that it knew. */
+  /** The number of events that took effect. `skipped` counts the duplicates. */
   done: number;
   skipped: number;
 }
@@ -88,7 +118,15 @@ type WorkerContext = Context<InboxWorkerState>;
 /** An outbox event keeps its own id, even if it is published again under another message id. */
 const idOf = ({ id, body }: Delivered): string => (body as Partial<OutboxEvent> | null | undefined)?.id ?? id;
 
-/** Counters: done, skipped, failures. Throws ConfigError. */
+/**
+ * Creates a queue consumer that achieves exactly-once processing by storing each event's idempotency key in an inbox
+ * table, in the same transaction as its effect. The key is the event id, or the message id if the message is not an
+ * outbox event.
+ *
+ * Counters: `done`, `skipped`, `failures`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'inboxWorker');
   const worker = new Inbox(options);
@@ -105,12 +143,12 @@ export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState
   });
 }
 
-/** Holds options only. */
+/** The behaviour of an inbox worker. It holds only options, no state. */
 class Inbox {
   readonly forgets: boolean;
   private readonly options: InboxWorkerOptions;
   private readonly effect: string;
-  /** Prefix of the inbox rows. */
+  /** The key prefix of the inbox rows. */
   private readonly prefix: string;
   private readonly store: DatabaseClient;
   private readonly service: Sampler;
@@ -188,7 +226,7 @@ class Inbox {
     return true;
   }
 
-  /** Throws away ids that are old enough, several times in their lives. */
+  /** Deletes expired ids, four times per `keepFor`. */
   *cleansUp(ctx: WorkerContext): Flow {
     const { prefix } = this;
     for (;;) {

@@ -1,21 +1,21 @@
-/** An event as it stands in the outbox of a database, in the columns that Debezium's event router reads. */
+/** An event in an outbox table, with the columns that Debezium's event router reads. */
 import type { Rows } from '../isolation/transaction-table.ts';
 
 export interface OutboxEvent {
-  /** The same for ever: by it consumers know a repeat. */
+  /** The unique id of the event. Consumers use it to detect duplicates. */
   readonly id: string;
-  /** What kind of thing it is about: `order`. */
+  /** The type of the aggregate that the event is about, such as `order`. */
   readonly aggregatetype: string;
-  /** Which one. Events of one thing are sent in their order. */
+  /** The id of the aggregate. The events of one aggregate are published in order. */
   readonly aggregateid: string;
-  /** What has happened to it. */
+  /** The event type. */
   readonly type: string;
   readonly payload: unknown;
 }
 
-/** Rows of the outbox have keys that begin with it. */
+/** The key prefix of the outbox rows. */
 export const OUTBOX = 'outbox/';
 
-/** The events among rows, in their order. */
+/** Returns the outbox events among some rows, in order. */
 export const eventsIn = (rows: Rows): readonly OutboxEvent[] =>
   rows.flatMap(([key, value]) => (key.startsWith(OUTBOX) && value !== null ? [value as OutboxEvent] : []));

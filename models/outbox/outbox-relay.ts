@@ -1,11 +1,12 @@
 /**
- * Sends the events of an outbox to a queue, each at least once, and those of one thing in their order.
+ * Publishes the events of an outbox to a queue, at least once and in order for each aggregate.
  *
- * `table` asks the database for rows of the outbox every so often, sends them and takes them away. `log` follows what the database commits, as
- * change data capture does, and keeps its place on its own disk; it takes rows away as well, so that the table stays small. A relay that dies between
- * sending and taking away, or keeping its place, sends again: queues and consumers know events by their ids. Two relays at once do no harm but work.
+ * With `table`, the relay polls the outbox, publishes the rows and deletes them. With `log`, it follows the database's
+ * commits (change data capture) and keeps its position on its own disk; it also deletes the rows, to keep the table
+ * small. A relay that crashes after publishing, but before it deletes the rows or saves its position, publishes the
+ * events again. Queues and consumers deduplicate them by id. Two concurrent relays are safe, but duplicate work.
  *
- * An event that the queue refuses holds up all that are found after it.
+ * An event that the queue rejects blocks all events found after it.
  */
 import { CallError, checkOptions, defineActor, ms, oneOf, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -16,22 +17,35 @@ import type { QueueProtocol } from '../queue/work-queue.ts';
 import { eventsIn, OUTBOX, type OutboxEvent } from './outbox-event.ts';
 
 export interface OutboxRelayOptions {
-  /** The database with the outbox. */
+  /** The database that contains the outbox. */
   readonly store: DatabaseNodes;
   readonly queue: NodeRef<QueueProtocol>;
-  /** How it finds events. `log` needs a store with `changeFeed`. Default `table`. */
+  /**
+   * How the relay finds events: by polling the `table`, or by CDC from the `log`, which requires a store with
+   * `changeFeed`.
+   * @defaultValue `'table'`
+   */
   readonly reads?: 'table' | 'log';
-  /** Between two looks, above 0; with `log` how long it waits for a commit. Default 50 ms. */
+  /**
+   * The polling interval, or with `log` the long-poll time. Must be positive.
+   * @defaultValue `'50ms'`
+   */
   readonly interval?: Duration;
-  /** Most events, or commits, of one look, at least 1. Default 100. */
+  /**
+   * The maximum number of events, or with `log` of commits, per poll. At least 1.
+   * @defaultValue `100`
+   */
   readonly batch?: number;
-  /** Of each statement and publication, above 0. Default 200 ms. */
+  /**
+   * The timeout for each statement and publish request. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<OutboxRelayOptions> = {
-  store: 'the node of a transactional store',
-  queue: 'the node of a queue',
+  store: 'a transactionalStore node',
+  queue: 'a workQueue node',
   reads: true,
   interval: true,
   batch: true,
@@ -39,9 +53,9 @@ const OPTIONS: OptionFields<OutboxRelayOptions> = {
 };
 
 export interface OutboxRelayState extends DatabaseClientState {
-  /** Commits that it has dealt with; 0 when it reads the table. */
+  /** The number of commits processed. It stays 0 when the relay polls the table. */
   position: number;
-  /** Events sent in this life. */
+  /** The number of events published since the last start. */
   sent: number;
 }
 
@@ -49,7 +63,14 @@ type RelayContext = Context<OutboxRelayState>;
 
 const POSITION = 'position';
 
-/** Counters: sent, failures. Throws ConfigError. */
+/**
+ * Creates an outbox relay that publishes events to a queue, by polling the outbox table or by change data capture
+ * (CDC).
+ *
+ * Counters: `sent`, `failures`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function outboxRelay(options: OutboxRelayOptions): Actor<OutboxRelayState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'outboxRelay');
   const relay = new Relay(options);
@@ -61,7 +82,7 @@ export function outboxRelay(options: OutboxRelayOptions): Actor<OutboxRelayState
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a relay. It holds only options, no state. */
 class Relay {
   private readonly store: DatabaseClient;
   private readonly queue: NodeRef<QueueProtocol>;
@@ -83,11 +104,11 @@ class Relay {
     for (;;) {
       try {
         if (this.readsLog) {
-          // The store answers when there is something.
+          // The request is a long poll, so no pause is needed.
           yield* this.followLog(ctx);
           continue;
         }
-        // With a full batch there may be more.
+        // After a full batch, poll again immediately.
         if ((yield* this.readTable(ctx)) >= this.batch) continue;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
@@ -142,7 +163,10 @@ class Relay {
     for (const event of events) yield* this.publish(event, ctx);
   }
 
-  /** Until the queue has it. Beginning the whole look anew would bring nothing on its way where one message in twenty is lost. */
+  /**
+   * Retries one event until the queue accepts it. Restarting the whole batch instead would make no progress at 5%
+   * message loss.
+   */
   private *publish(event: OutboxEvent, ctx: RelayContext): Flow {
     const { id, aggregateid: group } = event;
     for (;;) {
@@ -164,7 +188,7 @@ class Relay {
   }
 }
 
-/** Only events of one thing have an order among each other. */
+/** Groups events by aggregate, because only the events of one aggregate must stay in order. */
 function byThing(events: readonly OutboxEvent[]): readonly (readonly OutboxEvent[])[] {
   const things = new Map<string, OutboxEvent[]>();
   for (const event of events) {

@@ -1,11 +1,12 @@
 /**
- * A service that keeps what it is asked to do in its own database, and tells others of it: orders that are to be billed.
+ * When and how a service publishes the event for a database write, such as an order that must be billed.
  *
- * With an `outbox` the event is a row of the same transaction, and a relay (outbox-relay.ts) sends it: there is no event without its commit and no
- * commit without its event. The other two write twice, to the database and to the queue. `after-commit` loses the event of a commit when the service
- * dies between the two, and `before-commit` sends one of a commit that never comes.
+ * With `outbox`, the event is a row in the same transaction, and an `outboxRelay` publishes it. There is then no event
+ * without its commit, and no commit without its event. The other two modes are dual writes to the database and the
+ * queue. `after-commit` loses the event if the service crashes between the two writes. `before-commit` can publish an
+ * event for a transaction that never commits.
  *
- * An operation is done once, however often it is asked for. Asked again it finds its row and says that it is done, and so a lost event stays lost.
+ * Requests are idempotent. A retry finds the existing row and succeeds without publishing, so a lost event stays lost.
  */
 import {
   CallError,
@@ -40,26 +41,47 @@ import { OUTBOX, type OutboxEvent } from './outbox-event.ts';
 export type Announcing = 'outbox' | 'after-commit' | 'before-commit';
 
 export interface AnnouncingServerOptions {
-  /** Its database. */
+  /** The service's database. */
   readonly store: DatabaseNodes;
-  /** When events are sent, and by whom. Default `outbox`. */
+  /**
+   * When and how events are published.
+   * @defaultValue `'outbox'`
+   */
   readonly announce?: Announcing;
-  /** Where they go; a relay takes them there from an outbox. */
+  /**
+   * The queue for dual writes. It is required with `after-commit` and `before-commit`, and not allowed with `outbox`,
+   * where a relay publishes.
+   */
   readonly queue?: NodeRef<QueueProtocol>;
-  /** What is kept: the rows are `order/…`. Default `order`. */
+  /**
+   * The name of the stored entity, which is the key prefix of its rows, as in `order/…`.
+   * @defaultValue `'order'`
+   */
   readonly entity?: string;
-  /** What a request takes of the CPU. Default 1 ms. */
+  /**
+   * The CPU time of one request.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Distribution;
-  /** Requests in progress beyond which new ones are refused as `overloaded`, at least 1. Default: no limit. */
+  /**
+   * The maximum number of requests in progress. Further ones are rejected with `overloaded`. At least 1.
+   * @defaultValue No limit.
+   */
   readonly maxInFlight?: number;
-  /** Of each statement and of a publication, above 0. Default 200 ms. */
+  /**
+   * The timeout for each statement and publish request. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
-  /** Default `server`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'server'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<AnnouncingServerOptions> = {
-  store: 'the node of a transactional store',
+  store: 'a transactionalStore node',
   announce: true,
   queue: true,
   entity: true,
@@ -70,16 +92,23 @@ const OPTIONS: OptionFields<AnnouncingServerOptions> = {
 };
 
 export interface AnnouncingServerState extends DatabaseClientState {
-  /** Requests under way. */
+  /** The number of requests in progress. */
   busy: number;
 }
 
-/** Attempts of a transaction that the store aborts. */
+/** The maximum number of attempts if the store aborts a transaction. */
 const ATTEMPTS = 5;
 
 type ServerContext = Context<AnnouncingServerState>;
 
-/** Counters: done, published. Throws ConfigError. */
+/**
+ * Creates a service that stores each request in its database and publishes an event for it, through a transactional
+ * outbox or a dual write.
+ *
+ * Counters: `done`, `published`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function outboxService(options: AnnouncingServerOptions): Actor<AnnouncingServerState, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'outboxService');
   const announce = options.announce ?? 'outbox';
@@ -88,7 +117,9 @@ export function outboxService(options: AnnouncingServerOptions): Actor<Announcin
     throw new ConfigError(
       'outboxService.queue',
       options.queue,
-      announce === 'outbox' ? 'none: a relay sends what is in an outbox' : `a queue, with announce: '${announce}'`,
+      announce === 'outbox'
+        ? 'no queue, because a relay publishes the events of an outbox'
+        : `a queue, because publish is '${announce}'`,
     );
   const server = new Announcer(options, announce);
   return defineActor<AnnouncingServerState, ComponentProtocol>({
@@ -98,7 +129,7 @@ export function outboxService(options: AnnouncingServerOptions): Actor<Announcin
   });
 }
 
-/** Holds options only. */
+/** The behaviour of the service. It holds only options, no state. */
 class Announcer {
   private readonly options: AnnouncingServerOptions;
   private readonly announce: Announcing;
@@ -154,7 +185,10 @@ class Announcer {
     return { by: ctx.self.id };
   }
 
-  /** What is done has a row of its own, which names it. A write is to the row of its key, and its name is a row beside that. */
+  /**
+   * Stores a request unless it is a duplicate. A command becomes a row named after its idempotency key. A write updates
+   * the row of its key, and records its idempotency key in a separate row.
+   */
   private *keep(transaction: OpenTransaction, event: OutboxEvent, op: ComponentRequest['op']): Flow<boolean> {
     const { id, aggregateid, payload } = event;
     const isWrite = op === 'write';
@@ -171,7 +205,7 @@ class Announcer {
       return yield* this.store.committed(ctx, work, { deadline: this.deadline, attempts: ATTEMPTS });
     } catch (error) {
       if (this.announce !== 'before-commit' || !(error instanceof CallError)) throw error;
-      // The event is out, whatever has become of the row.
+      // The failure is indefinite: the event is already published, whatever happened to the row.
       throw reject(error.code, error.message, undefined, false);
     }
   }

@@ -1,34 +1,41 @@
 /**
- * A database that consumers write their effects to: the place where it shows whether a message has been dealt with twice.
+ * A database that records the side effects of consumers, which shows whether a message was processed twice.
  *
- * With `once` it knows the ids of all messages whose effects it has, under a unique constraint, in the same transaction as the effect: of
- * several consumers that do the same message one has its effect, and the others are told whose it was. That makes them idempotent
- * together, across crashes and slow consumers; what each keeps to itself cannot. Without `once` every request is an effect.
+ * With `once`, it stores the message id under a unique constraint, in the same transaction as the effect. If several
+ * consumers process the same message, only the first takes effect, and the others learn which one that was. This makes
+ * the consumers idempotent as a group, across crashes and redeliveries, which local deduplication cannot do. Without
+ * `once`, every request takes effect.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import { defineActor, reject, type Actor, type Context, type Flow, byName } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface Effect {
-  /** The message's id. */
+  /** The id of the message. */
   readonly id: string;
-  /** Names the attempt to deal with the message; the same when a request is tried again. */
+  /** The id of this processing attempt. A retried request uses the same one. */
   readonly by: string;
-  /** Nothing happens if the message has had its effect. */
+  /** Whether to skip the effect if the message has already had one. */
   readonly once: boolean;
 }
 
 export interface EffectStoreProtocol {
-  /** Durable when it answers. `by`: who was the first. Tried again it is answered in the same way. */
+  /**
+   * Applies an effect durably. Returns the attempt whose effect counts, which with `once` is the first one, also on a
+   * retry.
+   */
   apply(effect: Effect): { readonly by: string };
 }
 
 export interface EffectStoreState {
-  /** By message: the first who had an effect with it. */
+  /** The first attempt that took effect, for each message. */
   first: Record<string, string>;
   effects: number;
-  /** Messages whose effects have happened again. */
+  /** The ids of the messages that took effect more than once. */
   again: string[];
-  /** Its disk has failed to sync: it accepts nothing until it is restarted. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   broken: boolean;
 }
 
@@ -67,7 +74,7 @@ function* apply(effect: Effect, ctx: Context<EffectStoreState>): Flow<{ readonly
     note(state, effect);
     return effect.by;
   });
-  // Also when it was known: what it is known from may not be on disk yet.
+  // Sync even for a duplicate, because the original record may not be durable yet.
   yield* syncOrStop(ctx, (state) => void (state.broken = true));
   return { by };
 }

@@ -1,5 +1,12 @@
 /**
- * A work queue with producers and consumers.
+ * A message queue in the terms of Amazon SQS, with producers, consumers and workers.
+ *
+ * `workQueue` supports visibility timeouts and redelivery, a dead-letter queue, priorities, FIFO message groups and
+ * backpressure. `queueConsumer` processes messages, and `queueWorker` also calls other services for each one.
+ *
+ * Delivery is at-least-once or at-most-once. A visibility timeout can hand a message to a second consumer while the
+ * first is only slow, so both process it. Idempotent consumers that share an `effectStore` achieve exactly-once
+ * processing. There is one broker with one queue, and its journal is never compacted.
  *
  * @module orrery/models/queue
  */

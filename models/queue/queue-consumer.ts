@@ -1,10 +1,13 @@
 /**
- * A consumer: receives a message, works on it, has its effect, acknowledges.
+ * A consumer that receives a message, processes it, applies its side effect and acknowledges it.
  *
- * A crash between effect and acknowledgement brings the message back, and the effect happens twice: at-least-once delivery allows
- * no more. An idempotent consumer writes the message's id together with the effect to its own disk before it acknowledges, and
- * skips what it finds there; consumers that share messages must share that record too, so each keeps to itself here what it
- * has done, and two consumers can still both do what was taken from one of them while it was slow.
+ * A crash between the effect and the acknowledgement causes a redelivery, so under at-least-once delivery the effect
+ * can happen twice. An idempotent consumer writes the message id to its own disk together with the effect, and skips
+ * ids that it finds there. That record is local, so two consumers can still both process a message that was redelivered
+ * while the first was slow. A shared `effectStore` prevents this.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   CallError,
@@ -35,40 +38,63 @@ import type { Delivered } from './queue-state.ts';
 import type { QueueProtocol } from './work-queue.ts';
 
 export interface ConsumerState {
-  /** Names this consumer until it crashes. */
+  /** The id of this consumer until its next crash. */
   session: string;
-  /** Messages that it has begun to work on. */
+  /** The number of effects that it has sent to the store. */
   begun: number;
-  /** Ids of messages whose effect it has had, in order; an id twice is an effect twice. */
+  /** The ids of the messages that took effect, in order. A repeated id is a duplicate effect. */
   effects: string[];
-  /** Ids that it will not work on again; kept on disk. Empty unless idempotent. */
+  /** The ids of the processed messages, which are also stored on disk. Empty unless the consumer is idempotent. */
   done: Set<string>;
-  /** Deliveries that it recognised and skipped. */
+  /** The number of duplicate deliveries that it skipped. */
   skipped: number;
-  /** Its disk has failed to sync: it works no more until it is restarted. */
+  /** Whether an fsync has failed. The consumer then stops until it restarts. */
   broken: boolean;
 }
 
 export interface ConsumerOptions {
   readonly broker: NodeRef<QueueProtocol>;
-  /** How long it works on a message. Default exponential with mean 10 ms. */
+  /**
+   * The time to process one message.
+   * @defaultValue Exponential with a mean of 10 ms.
+   */
   readonly work?: Distribution;
-  /** Keep on disk what has been done, and do not do it again; with a store, let that know the messages. Default false. */
+  /**
+   * Whether to deduplicate messages by id, on the consumer's own disk or in `store` if one is given.
+   * @defaultValue `false`
+   */
   readonly idempotent?: boolean;
-  /** Where its effects go. Default: to its own state. */
+  /**
+   * The `effectStore` that records the side effects.
+   * @defaultValue The consumer's own state.
+   */
   readonly store?: NodeRef<EffectStoreProtocol>;
-  /** While it works it asks for more time so often; below the visibility timeout. Default: never. */
+  /**
+   * The interval at which the consumer extends the visibility timeout while it processes a message. It should be
+   * shorter than that timeout.
+   * @defaultValue Never.
+   */
   readonly extendEvery?: Duration;
-  /** Share of the messages whose work fails each time: poison. 0…1, decided by the message's id. Default 0. */
+  /**
+   * The fraction of poison messages, whose processing always fails, from 0 to 1. The message id decides which ones they
+   * are.
+   * @defaultValue `0`
+   */
   readonly poison?: number;
-  /** How long one request waits for a message. Default 500 ms. */
+  /**
+   * The long-poll time of a receive request.
+   * @defaultValue `'500ms'`
+   */
   readonly wait?: Duration;
-  /** Messages worked on at the same time, at least 1. Default 1. */
+  /**
+   * The number of messages that are processed concurrently. At least 1.
+   * @defaultValue `1`
+   */
   readonly parallel?: number;
 }
 
 const CONSUMER_OPTIONS: OptionFields<ConsumerOptions> = {
-  broker: 'the node of a queue',
+  broker: 'a workQueue node',
   work: true,
   idempotent: true,
   store: true,
@@ -92,7 +118,12 @@ interface Settings {
   readonly extendEvery: Micros;
 }
 
-/** Records each effect as an operation `process` with the message's id as input. */
+/**
+ * Creates a queue consumer that processes and acknowledges messages, optionally as an idempotent consumer. It records
+ * each side effect as a `process` operation with the message id as its input.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function queueConsumer(options: ConsumerOptions): Actor<ConsumerState, Record<never, never>> {
   checkOptions(options, CONSUMER_OPTIONS, 'queueConsumer');
   const settings = settingsOf(options);
@@ -167,7 +198,9 @@ function* working({ id, receipt }: Delivered, { broker, work, extendEvery }: Set
   yield* ctx.sleep(left);
 }
 
-/** The effect, in the store. When that does not answer, the message is not acknowledged, and comes again. */
+/**
+ * Applies the effect in the store. If the store does not respond, the message is not acknowledged and is redelivered.
+ */
 function* hand(
   id: string,
   operation: number,
@@ -187,7 +220,7 @@ function* hand(
   }
 }
 
-/** The effect, on disk together with the mark that it has happened. */
+/** Applies the effect locally. An idempotent consumer also makes the message id durable. */
 function* take(id: string, { idempotent }: Settings, ctx: ConsumerContext): Flow {
   if (idempotent) ctx.disk.append(DONE, id);
   ctx.update((state) => {

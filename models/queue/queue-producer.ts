@@ -1,4 +1,7 @@
-/** A producer: publishes messages with ids of its own, one at a time, and tries again until one is acknowledged or patience ends. */
+/**
+ * A producer that publishes messages with unique ids, one at a time. It retries each until it is acknowledged or the
+ * attempts run out.
+ */
 import {
   CallError,
   ConfigError,
@@ -23,7 +26,7 @@ import { nextLife } from '../base/next-incarnation.ts';
 import type { QueueProtocol } from './work-queue.ts';
 
 export interface ProducerState {
-  /** Names this producer until it crashes. */
+  /** The id of this producer until its next crash. */
   session: string;
   published: number;
   acknowledged: number;
@@ -31,25 +34,41 @@ export interface ProducerState {
 
 export interface ProducerOptions {
   readonly broker: NodeRef<QueueProtocol>;
-  /** Time between two messages. Default exponential with mean 20 ms. */
+  /**
+   * The time between messages.
+   * @defaultValue Exponential with a mean of 20 ms.
+   */
   readonly every?: Distribution;
-  /** Priorities to choose from, all equally likely. Default `[0]`. */
+  /**
+   * The priorities to choose from, with equal probability.
+   * @defaultValue `[0]`
+   */
   readonly priorities?: readonly number[];
   /**
-   * Message groups to choose from, all equally likely; operations `publish` are then on the group. Not with priorities: a group has one
-   * order. Default: no groups.
+   * The FIFO message groups to choose from, with equal probability. The key of each `publish` operation is then its
+   * group. Groups cannot be combined with priorities.
+   * @defaultValue No groups.
    */
   readonly groups?: readonly string[];
-  /** Deadline of one attempt, above 0. Default 200 ms. */
+  /**
+   * The timeout for one attempt. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
-  /** Attempts for one message, 50 ms apart. The broker knows a message again by its id. Default 5. */
+  /**
+   * The maximum number of attempts per message, 50 ms apart. The broker deduplicates them by message id.
+   * @defaultValue `5`
+   */
   readonly attempts?: number;
-  /** Nothing is published after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time, on the producer's own clock, after which it publishes nothing more.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
 const PRODUCER_OPTIONS: OptionFields<ProducerOptions> = {
-  broker: 'the node of a queue',
+  broker: 'a workQueue node',
   every: true,
   priorities: true,
   groups: true,
@@ -58,7 +77,12 @@ const PRODUCER_OPTIONS: OptionFields<ProducerOptions> = {
   until: true,
 };
 
-/** Records each message as an operation `publish` with the message's id as input. Throws ConfigError naming the option. */
+/**
+ * Creates a producer that publishes generated messages to a queue, with retries. It records each message as a `publish`
+ * operation with the message id as its input.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function queueProducer(options: ProducerOptions): Actor<ProducerState, Record<never, never>> {
   checkOptions(options, PRODUCER_OPTIONS, 'queueProducer');
   const { broker, priorities = [0], groups = [], attempts = 5 } = options;
@@ -70,7 +94,7 @@ export function queueProducer(options: ProducerOptions): Actor<ProducerState, Re
     throw new ConfigError('queueProducer.priorities', priorities, 'a list of at least one number');
   if (!Array.isArray(groups)) throw new ConfigError('queueProducer.groups', groups, 'a list of names');
   if (groups.length > 0 && priorities.some((priority) => priority !== 0))
-    throw new ConfigError('queueProducer.priorities', priorities, 'none with groups, each of which has one order');
+    throw new ConfigError('queueProducer.priorities', priorities, 'no priorities, because message groups are FIFO');
 
   function* publish(ctx: Context<ProducerState>): Flow {
     const id = ctx.update((state) => `${state.session}.${++state.published}`);
@@ -86,7 +110,7 @@ export function queueProducer(options: ProducerOptions): Actor<ProducerState, Re
       ctx.update((state) => state.acknowledged++);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      // An earlier attempt may have got through, whatever the last one says.
+      // An earlier attempt may have succeeded, whatever the last error says.
       ctx.completed(operation, definite && error.definite ? 'fail' : 'info', error.code);
     }
   }

@@ -1,68 +1,76 @@
-/** What a work queue is made of: its messages, and what of them is on the disk. */
+/**
+ * The state of a work queue: its messages and its on-disk journal.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import { byName } from '../../sim/index.ts';
 import type { Context, DiskView } from '../../sim/index.ts';
 
 export interface QueuedMessage {
-  /** Given by the producer; unique. */
+  /** A unique id that the producer assigns. */
   readonly id: string;
   readonly body: unknown;
-  /** Higher goes first; 0 in a group. */
+  /** The priority; higher values are delivered first. Always 0 in a message group. */
   readonly priority: number;
-  /** Messages of one group are delivered one after the other; '' for none. */
+  /** The FIFO message group, or '' for none. The messages of a group are delivered one at a time. */
   readonly group: string;
-  /** Order of arrival. */
+  /** The position in arrival order. */
   readonly sequence: number;
-  /** Deliveries so far. */
+  /** The number of deliveries so far. */
   attempts: number;
 }
 
-/** A message that a consumer has and has not acknowledged. */
+/** A message that was delivered and is not acknowledged yet. */
 export interface Delivery {
   readonly message: QueuedMessage;
   readonly consumer: string;
-  /** Names this delivery: an acknowledgement with the receipt of an earlier one is refused. */
+  /** The receipt handle of this delivery. An acknowledgement with the receipt of an earlier delivery is rejected. */
   readonly receipt: number;
-  /** When it is given to somebody else, on the broker's monotonic clock. */
+  /** The time at which the visibility timeout expires, on the broker's monotonic clock. */
   readonly visibleAt: number;
 }
 
-/** What a consumer is given. */
+/** A message as a consumer receives it. */
 export interface Delivered {
   readonly id: string;
   readonly body: unknown;
   readonly receipt: number;
-  /** 1 for the first delivery, as far as the broker remembers. */
+  /** The delivery count, starting at 1. It can be too low after a crash of the broker. */
   readonly attempt: number;
 }
 
-/** The last request of a session, and what it has been answered. */
+/** The last receive request of a session, and its response. */
 export interface LastReceive {
   readonly seq: number;
   readonly answer: Delivered | 'none' | 'waits';
 }
 
 export interface QueueState {
-  /** Waiting, in the order in which they will be delivered. */
+  /** The waiting messages, in delivery order. */
   ready: QueuedMessage[];
-  /** By message id. */
+  /** The unacknowledged deliveries, by message id. */
   inFlight: Record<string, Delivery>;
-  /** By message id: the receipt of the last delivery of a message of no group that is ready again; valid until the next one. */
+  /**
+   * The receipts of ungrouped messages whose visibility timeout has expired, by message id. Each stays valid until the
+   * next delivery.
+   */
   lapsed: Record<string, number>;
-  /** By session: one for each worker of a consumer, until that crashes. */
+  /** The last receive request of each session. Each worker of a consumer has one session until it crashes. */
   sessions: Record<string, LastReceive>;
-  /** Given up after too many deliveries. */
+  /** The dead-letter queue: messages that exceeded `maxAttempts`. */
   dead: QueuedMessage[];
-  /** Ids of all messages that are ready, in flight or dead. */
+  /** The ids of all messages that are ready, in flight or dead-lettered. */
   known: Set<string>;
-  /** Ids of messages acknowledged lately, oldest first: published again they are not queued again. */
+  /** The ids of recently acknowledged messages, oldest first. Publishing one of them again has no effect. */
   finished: Set<string>;
-  /** Messages that have ever been queued, for the order of arrival. */
+  /** The number of messages enqueued so far, which defines the arrival order. */
   arrivals: number;
   receipts: number;
-  /** Journal records written in this life, and how many of them are on disk. */
+  /** The number of journal records written since the last start. `synced` counts those that are durable. */
   written: number;
   synced: number;
-  /** Its disk has failed to sync: it accepts nothing until it is restarted. */
+  /** Whether an fsync has failed. The broker then rejects requests until it restarts. */
   broken: boolean;
 }
 
@@ -90,7 +98,7 @@ export const emptyQueue = (): QueueState => ({
   broken: false,
 });
 
-/** Puts a message in its place: by priority, then by arrival. */
+/** Inserts a message in order of priority, then arrival. */
 export function enqueue(ready: QueuedMessage[], message: QueuedMessage): void {
   let at = ready.length;
   while (at > 0) {
@@ -105,7 +113,7 @@ export function enqueue(ready: QueuedMessage[], message: QueuedMessage): void {
   ready.splice(at, 0, message);
 }
 
-/** The place of the message whose key stands first among `keys`, of those without a group; undefined: there is none. */
+/** Returns the index of the ungrouped message whose key comes first in `keys`, or undefined if there is none. */
 export function mostPreferred(ready: readonly QueuedMessage[], keys: readonly string[]): number | undefined {
   for (const wanted of keys) {
     const at = ready.findIndex(({ group, body }) => group === '' && (body as { key?: string } | null)?.key === wanted);
@@ -114,7 +122,7 @@ export function mostPreferred(ready: readonly QueuedMessage[], keys: readonly st
   return undefined;
 }
 
-/** Remembers a finished message, and forgets the oldest beyond `window`. */
+/** Adds a finished message to the deduplication window, and evicts the oldest ids beyond its size. */
 export function finishedWith(state: QueueState, id: string, window: number): void {
   state.known.delete(id);
   state.finished.add(id);
@@ -124,7 +132,10 @@ export function finishedWith(state: QueueState, id: string, window: number): voi
   }
 }
 
-/** The queue that the journal tells of. Deliveries that were under way are ready again: nobody knows what became of them. */
+/**
+ * Recovers the queue from its journal. Messages that were in flight become ready again, because their outcome is
+ * unknown.
+ */
 export function recoveredQueue(disk: DiskView, window: number, ctx: QueueContext): QueueState {
   const state = emptyQueue();
   const journal = disk.log<JournalRecord>(JOURNAL);
@@ -137,7 +148,7 @@ export function recoveredQueue(disk: DiskView, window: number, ctx: QueueContext
       continue;
     }
     const message = open.get(record.id);
-    // A crash can keep a later record and lose an earlier one; a message that is not there cannot be finished.
+    // A crash can keep a later record and lose an earlier one, so the message may be missing.
     if (record.event === 'finished') finishedWith(state, record.id, window);
     if (message === undefined) continue;
     if (record.event === 'delivered') message.attempts++;

@@ -1,9 +1,13 @@
 /**
- * A worker: takes messages from a queue, or has jobs of its own, works on each on its CPU, and makes the same calls for it as a server does.
+ * A worker that takes messages from a queue or generates its own jobs. It spends CPU time on each, and makes downstream
+ * calls as a server does.
  *
- * A message is acknowledged when all of that has gone well; otherwise it comes again, under the same name, by which whoever is called can know it.
- * With a lock it works on what the lock guards: reads it, works, writes it under the token that it was granted. It looks at its clock between
- * jobs and not within one; a program that did would be no safer, since it can be stopped between the look and the write.
+ * It acknowledges a message only if all of that succeeds. Otherwise the message is redelivered with the same id, which
+ * downstream services can use as an idempotency key.
+ *
+ * With a lock, each job is a read-modify-write of the guarded resource, using the fencing token of the lock. The worker
+ * checks its clock between jobs, not during one. Checking more often would be no safer, because it can be paused
+ * between the check and the write.
  */
 import {
   CallError,
@@ -32,25 +36,55 @@ import { nextLife } from '../base/next-incarnation.ts';
 import type { MessageBody, QueueProtocol } from './work-queue.ts';
 
 export interface QueueWorkerOptions {
-  /** Default: it has jobs of its own, one after the other. */
+  /**
+   * The queue to consume.
+   * @defaultValue None, so the worker generates its own jobs.
+   */
   readonly queue?: NodeRef<QueueProtocol>;
-  /** What a job takes of its node's CPU. Default 1 ms. */
+  /**
+   * The CPU time of one job.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Distribution;
-  /** What is called for each job when it is worked on. Default none. */
+  /**
+   * The downstream calls to make for each job.
+   * @defaultValue None.
+   */
   readonly calls?: readonly DownstreamCall[];
-  /** Jobs that are worked on at the same time, at least 1. Default 1. */
+  /**
+   * The number of jobs that are processed concurrently. At least 1.
+   * @defaultValue `1`
+   */
   readonly atOnce?: number;
-  /** How long one request waits for a message. Default 1 s. */
+  /**
+   * The long-poll time of a receive request.
+   * @defaultValue `'1s'`
+   */
   readonly wait?: Duration;
-  /** Between two jobs of its own, and after a failure. Default exponential with mean 10 ms. */
+  /**
+   * The pause between generated jobs, and after a failure.
+   * @defaultValue Exponential with a mean of 10 ms.
+   */
   readonly pause?: Distribution;
-  /** No job is begun before, on its own clock. Default 0. */
+  /**
+   * The time, on the worker's own clock, at which it starts.
+   * @defaultValue `0`
+   */
   readonly from?: Duration;
-  /** No job is begun after that. Default: goes on for ever. */
+  /**
+   * The time, on the worker's own clock, after which it starts no new job.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
-  /** It works on what this lock guards, under the name of the resource, and on nothing else. Default: none. */
+  /**
+   * A distributed lock to hold for each job. The job then reads and writes only the key of the lock's resource.
+   * @defaultValue No lock.
+   */
   readonly lock?: LockUse;
-  /** Default `worker`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'worker'`
+   */
   readonly role?: string;
 }
 
@@ -68,28 +102,35 @@ const QUEUE_WORKER_OPTIONS: OptionFields<QueueWorkerOptions> = {
 };
 
 export interface WorkerState {
-  /** Names it until it crashes. */
+  /** The id of this worker until its next crash. */
   session: string;
-  /** Jobs that it has begun. */
+  /** The number of jobs that it has generated. */
   begun: number;
-  /** Jobs that have gone well. */
+  /** The number of jobs that succeeded. */
   done: number;
   busy: number;
   guard?: Guard;
 }
 
-/** After its turn with a lock a worker rests so long. */
+/** The pause after a worker releases its lock. */
 const TURN = ms(50);
 
 type WorkerContext = Context<WorkerState>;
 
 interface Job {
-  /** The operation's name. */
+  /** The idempotency key of the job. */
   readonly id: string;
   readonly body: MessageBody;
 }
 
-/** Counters: done, failed. Records each job as an operation `process` with the message's name as input. Throws ConfigError. */
+/**
+ * Creates a background worker that processes jobs from a queue and calls downstream services for each. It records each
+ * job as a `process` operation with the message id as its input.
+ *
+ * Counters: `done`, `failed`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Record<never, never>> {
   checkOptions(options, QUEUE_WORKER_OPTIONS, 'queueWorker');
   const worker = new Worker(options);
@@ -106,7 +147,7 @@ export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Rec
   });
 }
 
-/** Holds options only. */
+/** The behaviour of a worker. It holds only options, no state. */
 class Worker {
   private readonly options: QueueWorkerOptions;
   private readonly service: ReturnType<typeof compile>;
@@ -146,7 +187,7 @@ class Worker {
     }
   }
 
-  /** One; with a lock as many as it can do before it has to give it back. */
+  /** Runs one generated job or, with a lock, as many as fit before the lock must be released. */
   private *ownJobs(lane: number, ctx: WorkerContext): Flow<boolean> {
     const { lock } = this;
     if (lock === undefined) return yield* this.perform(this.ownJob(ctx), undefined, lane, ctx);
@@ -155,7 +196,7 @@ class Worker {
     while (ctx.clock.monotonic < Math.min(held.giveBackAt, this.until))
       if (!(yield* this.perform(this.ownJob(ctx), held, lane, ctx))) break;
     yield* lock.giveBack(held, ctx);
-    // Those who wait look every so often: without a rest it would mostly have the lock again before them.
+    // Other workers poll for the lock, so without a pause this one would usually reacquire it first.
     yield* ctx.sleep(TURN);
     return true;
   }
@@ -228,7 +269,7 @@ class Worker {
     if (calls !== undefined) yield* calls;
   }
 
-  /** Reads what the lock guards, works on it, and writes it back. */
+  /** Performs a read-modify-write of the resource that the lock guards. */
   private *underLock({ token }: HeldLock, job: Job, ctx: WorkerContext): Flow {
     const { resource: key } = this.lock as LockClient;
     yield* this.call({ op: 'read', key, token }, ctx);
@@ -237,7 +278,7 @@ class Worker {
   }
 }
 
-/** Undefined while somebody else has it, or nobody answers. */
+/** Acquires the lock. Returns undefined if another worker holds it or the lock service does not respond. */
 function* taken(lock: LockClient, ctx: WorkerContext): Flow<HeldLock | undefined> {
   try {
     return yield* lock.take(ctx);

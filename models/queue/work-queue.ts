@@ -1,26 +1,30 @@
 /**
- * A work queue: producers publish, consumers pull, work, and acknowledge.
+ * A work queue, in the terms of Amazon SQS. Producers publish messages, and consumers pull, process and acknowledge
+ * them.
  *
- * At least once: a published message that was acknowledged to its producer is delivered until a consumer acknowledges it, or, when it would
- * be delivered more than `maxAttempts` times, set aside in the dead-letter queue. A delivery that is not acknowledged within the visibility
- * timeout goes to whoever asks next: the first consumer may have crashed, or may only be slow, and then both do the work. Until somebody
- * asks, its acknowledgement still counts, except in a group. Consumers that must not do work twice keep the ids of what they have
- * done (queue-consumer.ts). A consumer that needs longer extends its time. Order is
- * by priority, then by arrival; redelivery breaks it. Messages with a group are first in, first out inside it: while one is in
- * flight the next ones of its group wait, and one that comes back comes back before them, so that a message that can never be done
- * blocks its group for good unless it is set aside.
+ * **At-least-once.** An acknowledged publish is delivered until a consumer acknowledges it. After `maxAttempts`
+ * deliveries it moves to the dead-letter queue. A delivery that is not acknowledged within the visibility timeout goes
+ * to the next consumer that asks. The first consumer may only be slow, and then both process the message. Its late
+ * acknowledgement still counts until the redelivery, except in a message group. Consumers can extend the timeout, and
+ * can deduplicate by message id (queue-consumer.ts).
  *
- * At most once: a message is finished when it is delivered. It is never delivered again, and lost with its consumer or its answer.
+ * **Order.** Messages are ordered by priority, then arrival, but redelivery breaks this order. A message group is FIFO:
+ * while one message is in flight the rest of its group waits, and a redelivered message goes first. A poison message
+ * therefore blocks its group until it is dead-lettered.
  *
- * A copy of a request that the network made changes nothing: of a `receive` too, which would otherwise hand out a second message that
- * nobody hears of (as the receive request attempt ids of SQS). The last request of each session is kept in memory only: over a crash
- * of the broker a copy costs a visibility timeout.
+ * **At-most-once.** A message is finished as soon as it is delivered. It is lost if its consumer crashes or the
+ * response is lost.
  *
- * Asked as any other part (`ask`), it takes the operation as a message, under the operation's name, and answers when it has it; workers take
- * it from there (queue-worker.ts).
+ * Duplicated requests have no effect. This includes `receive`, which would otherwise hand out a second message that no
+ * consumer sees (like SQS's receive request attempt ids). The last request of each session is only kept in memory, so a
+ * duplicate after a broker crash costs one visibility timeout.
  *
- * All of that holds across crashes of the broker exactly as far as its journal is on disk before it answers (`fsync`).
- * Simplified: one broker, one queue, a journal without compaction; a crash of the broker ends all deliveries. The terms are those of Amazon SQS.
+ * A generic `ask` request is enqueued with its idempotency key as the message id, for a worker to process
+ * (queue-worker.ts).
+ *
+ * These guarantees hold across broker crashes as far as the journal is synced before each response (`fsync`).
+ * Simplifications: there is one broker with one queue, the journal is never compacted, and a broker crash ends all
+ * deliveries in flight.
  */
 import {
   CallError,
@@ -62,27 +66,36 @@ import {
 
 export interface QueueProtocol extends ComponentProtocol {
   /**
-   * Refused with `queue-full`, and with `group-priority` for a message with both. Publishing an id again is acknowledged and changes
-   * nothing.
+   * Enqueues a message. Publishing the same id again succeeds and has no effect. Rejects with `queue-full`, or with
+   * `group-priority` if the message has both a group and a priority.
    */
   publish(request: PublishRequest): void;
-  /** The next message, waited for up to `wait` µs; undefined when none came. */
+  /** Returns the next message, or undefined if none arrives within `wait` µs. */
   receive(request: ReceiveRequest): Delivered | undefined;
-  /** The work is done. Refused with `expired` when the message has been delivered again since, or, in a group, when it took too long. */
+  /**
+   * Marks a message as processed. Rejects with `expired` if the message was redelivered or, in a message group, if its
+   * visibility timeout has expired.
+   */
   acknowledge(request: { readonly id: string; readonly receipt: number }): void;
-  /** The work takes longer: the visibility timeout begins anew. Too late, it changes nothing. One way. */
+  /** Restarts the visibility timeout of a delivery, unless it has already expired. This is a one-way message. */
   extend(request: { readonly id: string; readonly receipt: number }): void;
 }
 
-/** What of an `ask` is left for the workers. */
+/** The fields of an `ask` request that are passed on to workers. */
 export type MessageBody = Pick<ComponentRequest, 'op' | 'key' | 'value'>;
 
 export interface PublishRequest {
   readonly id: string;
   readonly body: unknown;
-  /** Higher goes first. Default 0. */
+  /**
+   * The priority; higher values are delivered first.
+   * @defaultValue `0`
+   */
   readonly priority?: number;
-  /** First in, first out among messages of the same group. Default: of none. */
+  /**
+   * The message group. Messages of the same group are delivered in FIFO order.
+   * @defaultValue No group.
+   */
   readonly group?: string;
 }
 
@@ -90,38 +103,67 @@ export interface ReceiveRequest {
   readonly consumer: string;
   readonly wait: number;
   /**
-   * Keys of what was asked by `ask` that the consumer would rather have, the first one most. Groups keep their order. Default: whatever is next.
+   * The request keys that the consumer prefers, most preferred first. Message groups keep their order.
+   * @defaultValue No preference.
    */
   readonly prefers?: readonly string[];
   /**
-   * `session`: whoever asks for one message after the other; `seq` rises with each. The same again is answered in the same way, and one
-   * that is older than the last gets nothing. Default: each request is one of its own.
+   * Makes the request idempotent. `session` identifies a sequential receiver, and `seq` increases with each of its
+   * requests. A repeated request gets the same response, and an older one gets no message.
+   * @defaultValue Every request is independent.
    */
   readonly asks?: { readonly session: string; readonly seq: number };
 }
 
 export interface WorkQueueOptions {
-  /** `at-most-once`: a message is finished when it is delivered, before the consumer has it. Default `at-least-once`. */
+  /**
+   * The delivery guarantee. With `at-most-once`, a message is finished before the consumer receives it.
+   * @defaultValue `'at-least-once'`
+   */
   readonly delivery?: 'at-least-once' | 'at-most-once';
   /**
-   * When a publish or an acknowledgement is answered. `always`: when it is on disk, flushing at once. `group`: when it is on disk,
-   * flushing every `groupEvery`: slower answers, fewer flushes. `never`: at once; a crash of the broker loses what the operating
-   * system has not written. Default `always`.
+   * When the broker responds to a publish or an acknowledgement. `always`: after an immediate fsync. `group`: after the
+   * next periodic fsync (see `groupEvery`), which trades latency for fewer fsyncs. `never`: immediately, so a crash
+   * loses unsynced writes.
+   * @defaultValue `'always'`
    */
   readonly fsync?: 'always' | 'group' | 'never';
-  /** Above 0. Default 10 ms. */
+  /**
+   * The interval between fsyncs with `fsync: 'group'`. Must be positive.
+   * @defaultValue `'10ms'`
+   */
   readonly groupEvery?: Duration;
-  /** How long a consumer may take before the message is given to another one, above 0. Default 1 s. */
+  /**
+   * The time that a consumer has to acknowledge a message before it is redelivered. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly visibilityTimeout?: Duration;
-  /** Deliveries before a message is set aside, at least 1; Infinity: never. Default 5. */
+  /**
+   * The number of deliveries after which a message moves to the dead-letter queue. At least 1, or Infinity for never.
+   * @defaultValue `5`
+   */
   readonly maxAttempts?: number;
-  /** Messages waiting or in flight at most, at least 1; beyond it `publish` is held up or refused. Default: no limit. */
+  /**
+   * The maximum number of messages that are waiting or in flight. At least 1. Beyond it, `publish` waits or is rejected
+   * (backpressure).
+   * @defaultValue No limit.
+   */
   readonly capacity?: number;
-  /** How long a publish waits for room in a full queue before it is refused. Below the producers' deadline. Default 0. */
+  /**
+   * The time that a publish waits for space in a full queue before it is rejected. It should be shorter than the
+   * producers' timeout.
+   * @defaultValue `0`
+   */
   readonly fullWait?: Duration;
-  /** Finished messages whose ids are remembered. Default 10,000. */
+  /**
+   * The number of finished message ids that are remembered for deduplication.
+   * @defaultValue `10_000`
+   */
   readonly dedupeWindow?: number;
-  /** CPU work of taking in, handing out or finishing a message. Default none. */
+  /**
+   * The CPU time to enqueue, deliver or acknowledge a message.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
 }
 
@@ -155,10 +197,14 @@ const FLUSHED = 'flushed';
 const ROOM = 'room';
 
 /**
- * The broker. Throws ConfigError naming the option.
+ * Creates a message queue broker with visibility timeouts, a dead-letter queue, priorities, FIFO message groups and
+ * backpressure.
  *
- * Metrics: the counter `queue.enqueued`, the histogram `queue.delay` (µs from enqueue to first delivery), and the gauges `waiting` (the queue
- * length), `queue.undelivered` (messages that were never delivered) and `queue.oldestAt` (when the oldest of those was enqueued, µs).
+ * Metrics: the counter `queue.enqueued`, the histogram `queue.delay` (µs from enqueue to first delivery), and the
+ * gauges `waiting` (the queue length), `queue.undelivered` (messages that were never delivered) and `queue.oldestAt`
+ * (when the oldest of those was enqueued, in µs).
+ *
+ * @throws ConfigError if an option is invalid.
  */
 export function workQueue(options: WorkQueueOptions = {}): Actor<QueueState, QueueProtocol> {
   checkOptions(options, WORK_QUEUE_OPTIONS, 'workQueue');
@@ -225,7 +271,7 @@ function journal(state: QueueState, record: JournalRecord, ctx: QueueContext): v
   state.written++;
 }
 
-/** Waits, as the policy says, until what has been written so far is on disk. */
+/** Waits until all writes so far are durable, if the fsync policy requires it. */
 function* durable({ fsync }: Settings, ctx: QueueContext): Flow {
   if (fsync === 'always') yield* syncOrStop(ctx, stop);
   if (fsync === 'group') {
@@ -235,7 +281,7 @@ function* durable({ fsync }: Settings, ctx: QueueContext): Flow {
   if (ctx.state.broken) throw reject('disk-failed', 'the disk of the broker has failed', undefined, false);
 }
 
-/** Flushes what has been written when it begins; a record that comes later waits for the next one. */
+/** Syncs the records written so far. Records written during the fsync wait for the next one. */
 function* flush(ctx: QueueContext): Flow {
   const { written } = ctx.state;
   try {
@@ -248,7 +294,7 @@ function* flush(ctx: QueueContext): Flow {
   }
 }
 
-/** What a message costs the broker. */
+/** Spends the broker's CPU time for one message. */
 function* handled({ service }: Settings, ctx: QueueContext): Flow {
   if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
 }
@@ -260,7 +306,10 @@ function* publish(request: PublishRequest, settings: Settings, ctx: QueueContext
   ctx.signal(ARRIVED);
 }
 
-/** What only reads leaves no work. The urgent ones come first, where the highest priority is 0 and goes down from there. */
+/**
+ * Enqueues a generic request; a read enqueues nothing. Request priorities are negated, because 0 is the most urgent
+ * request priority while the queue delivers higher values first.
+ */
 function* ask(asked: ComponentRequest, settings: Settings, ctx: QueueContext): Flow<ComponentResponse> {
   const { op, operation = ownName(ctx), key, value, priority = 0 } = asked;
   if (op === 'read') return { by: ctx.self.id };
@@ -273,7 +322,7 @@ function* ask(asked: ComponentRequest, settings: Settings, ctx: QueueContext): F
   return { by: ctx.self.id };
 }
 
-/** Takes a message in, when there is room. */
+/** Enqueues a message, waiting up to `fullWait` for space. */
 function* accepted(request: PublishRequest, settings: Settings, ctx: QueueContext): Flow {
   const deadline = ctx.clock.monotonic + settings.fullWait;
   for (;;) {
@@ -282,7 +331,7 @@ function* accepted(request: PublishRequest, settings: Settings, ctx: QueueContex
   }
 }
 
-/** False when there is no room. */
+/** Enqueues a message unless it is a duplicate. Returns false if the queue is full. */
 function accept(
   state: QueueState,
   { id, body, priority = 0, group = '' }: PublishRequest,
@@ -290,7 +339,8 @@ function accept(
   ctx: QueueContext,
 ): boolean {
   if (state.broken) throw reject('disk-failed');
-  if (group !== '' && priority !== 0) throw reject('group-priority', `${id} is of group ${group}, which has one order`);
+  if (group !== '' && priority !== 0)
+    throw reject('group-priority', `${id} is in the FIFO group ${group}, so it cannot have a priority`);
   if (state.known.has(id) || state.finished.has(id)) return true;
   if (state.ready.length + Object.keys(state.inFlight).length >= capacity) return false;
   const message: QueuedMessage = { id, body, priority, group, sequence: state.arrivals + 1, attempts: 0 };
@@ -303,14 +353,14 @@ function accept(
   return true;
 }
 
-/** Waits for a signal; false when the deadline is over. */
+/** Waits for a signal until the deadline. Returns false if the deadline has already passed. */
 function* woken(signal: string, deadline: Micros, ctx: QueueContext): Flow<boolean> {
   const left = deadline - ctx.clock.monotonic;
   if (left <= 0) return false;
   try {
     yield* ctx.wait(signal, left);
   } catch (error) {
-    // Nothing has come: the next turn says so.
+    // On a timeout, the next call returns false.
     if (!(error instanceof CallError && error.kind === 'timeout')) throw error;
   }
   return true;
@@ -331,7 +381,7 @@ function* receive(request: ReceiveRequest, settings: Settings, ctx: QueueContext
   }
 }
 
-/** What the request has been answered already, or else the next message, if there is one. */
+/** Returns the earlier response to a duplicate request, or else the next message if there is one. */
 function answerNow(
   state: QueueState,
   request: ReceiveRequest,
@@ -353,7 +403,7 @@ function noted<A extends LastReceive['answer']>({ sessions }: QueueState, { asks
   return answer;
 }
 
-/** The first message that may be delivered: not one whose group has another in flight. */
+/** Returns the index of the first message whose group has no message in flight. */
 function firstFree({ ready, inFlight }: QueueState): number {
   if (ready[0] === undefined || ready[0].group === '') return 0;
   const busy = new Set(Object.values(inFlight).map(({ message }) => message.group));
@@ -361,7 +411,7 @@ function firstFree({ ready, inFlight }: QueueState): number {
   return at < 0 ? ready.length : at;
 }
 
-/** Where the next message to deliver is; what has been tried too often is set aside first. */
+/** Returns the index of the next message to deliver, after dead-lettering messages that have used up their attempts. */
 function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly string[], ctx: QueueContext): number {
   for (;;) {
     const at = mostPreferred(state.ready, prefers) ?? firstFree(state);
@@ -393,7 +443,7 @@ function deliver(
     ctx.signal(ROOM);
     return { id: next.id, body: copyOf(next.body), receipt: ++state.receipts, attempt: 1 };
   }
-  // Not waited for: a crash that loses the count only allows one delivery more.
+  // This record is not synced, because losing it in a crash only allows one extra delivery.
   journal(state, { event: 'delivered', id: next.id }, ctx);
   state.ready.splice(at, 1);
   ctx.gauge('waiting', state.ready.length);
@@ -422,7 +472,7 @@ function finish(state: QueueState, id: string, receipt: number, { dedupeWindow }
   delete state.lapsed[id];
   finishedWith(state, id, dedupeWindow);
   ctx.signal(ROOM);
-  // The next one of its group is free now.
+  // The next message of the group can now be delivered.
   if (group !== '' && state.ready.length > 0) ctx.signal(ARRIVED);
 }
 
@@ -437,7 +487,7 @@ function extend(
   state.inFlight[id] = { ...delivery, visibleAt: ctx.clock.monotonic + visibilityTimeout };
 }
 
-/** Takes back what its consumer has had for too long. */
+/** Requeues the messages whose visibility timeout has expired. */
 function redeliver(state: QueueState, ctx: QueueContext): void {
   const now = ctx.clock.monotonic;
   let next = Infinity;
@@ -455,7 +505,10 @@ function redeliver(state: QueueState, ctx: QueueContext): void {
   if (state.ready.length > 0) ctx.signal(ARRIVED);
 }
 
-/** False when the disk is full: the message is then tried once more. */
+/**
+ * Moves a message to the dead-letter queue. Returns false if the disk is full, and the message is then delivered once
+ * more.
+ */
 function setAside(state: QueueState, message: QueuedMessage, ctx: QueueContext): boolean {
   try {
     journal(state, { event: 'dead', id: message.id }, ctx);
@@ -463,7 +516,7 @@ function setAside(state: QueueState, message: QueuedMessage, ctx: QueueContext):
     if (error instanceof CallError) return false;
     throw error;
   }
-  ctx.note(`${message.id} is dead after ${message.attempts} deliveries`);
+  ctx.note(`${message.id} is dead-lettered after ${message.attempts} deliveries`);
   state.dead.push(message);
   return true;
 }

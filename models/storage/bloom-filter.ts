@@ -1,37 +1,47 @@
 /**
- * Bloom filters (B. Bloom, "Space/time trade-offs in hash coding with allowable errors", CACM 1970): a set of keys in a few bits
- * each. It may say "maybe" to a key that was never put in, with probability (1 − e^(−kn/m))^k for n keys, m bits and k hashes; it
- * never says "no" to one that was.
+ * Bloom filters (B. Bloom, "Space/time trade-offs in hash coding with allowable errors", CACM 1970) store a set of keys
+ * in a few bits per key. There are no false negatives. The false positive rate is (1 − e^(−kn/m))^k for n keys, m bits
+ * and k hashes.
  *
- * The k hashes are made of two MurmurHash3. Cassandra and LevelDB add one to the other k times (Kirsch and Mitzenmacher, "Less hashing,
- * same performance", 2006), which is as good for many keys; of 30 keys with 20 bits each it says "maybe" two and a half times as often as
- * the formula. So each sum is stirred here.
+ * The k hashes derive from two MurmurHash3 values. Cassandra and LevelDB add one to the other k times (Kirsch and
+ * Mitzenmacher, "Less hashing, same performance", 2006). That works well for many keys, but with 30 keys and 20 bits
+ * per key it gives 2.5 times the predicted false positive rate. This implementation therefore mixes each sum again.
  */
 import { checkOptions, maths, numberWithin, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { murmur3, stirred } from '../hashing/murmur3.ts';
 
 export interface BloomFilterOptions {
-  /** m/n, bits for each key, above 0. Default 10. */
+  /**
+   * The number of bits per key (m/n). Must be positive.
+   * @defaultValue `10`
+   */
   readonly bitsPerKey?: number;
-  /** k, hashes of a key, from 1 on. Default (m/n) ln 2 rounded, which makes false positives rarest. */
+  /**
+   * The number of hash functions (k). At least 1.
+   * @defaultValue (m/n) ln 2, rounded, which minimises false positives.
+   */
   readonly hashes?: number;
 }
 
 export const BLOOM_FILTER_OPTIONS: OptionFields<BloomFilterOptions> = { bitsPerKey: true, hashes: true };
 
-/** Plain data, so that it can be part of a node's state. */
+/** A Bloom filter as plain data, so that it can be part of a node's state. */
 export interface BloomFilter {
-  /** m. */
+  /** The number of bits (m). */
   readonly size: number;
-  /** k. */
+  /** The number of hash functions (k). */
   readonly hashes: number;
-  /** 32 bits in each. */
+  /** The bits, as 32-bit words. */
   readonly words: readonly number[];
 }
 
 const SECOND_SEED = 0x9747b28c;
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a Bloom filter that contains the given keys.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function bloomFilter(keys: readonly string[], options: BloomFilterOptions = {}): BloomFilter {
   checkOptions(options, BLOOM_FILTER_OPTIONS, 'bloomFilter');
   const { bitsPerKey = 10 } = options;
@@ -46,17 +56,17 @@ export function bloomFilter(keys: readonly string[], options: BloomFilterOptions
   return { size, hashes, words };
 }
 
-/** False: the key is not in the set. True: it may be. */
+/** Returns false if the key is definitely not in the Bloom filter, and true if it may be. */
 export function mayContain({ size, hashes, words }: BloomFilter, key: string): boolean {
   for (const place of placesOf(key, size, hashes))
     if (((words[place >>> 5] as number) & (1 << (place & 31))) === 0) return false;
   return true;
 }
 
-/** k = (m/n) ln 2, rounded. */
+/** Returns the number of hash functions that minimises a Bloom filter's false positive rate: (m/n) ln 2, rounded. */
 export const bestHashes = (bitsPerKey: number): number => Math.max(1, Math.round(bitsPerKey * maths.LN2));
 
-/** (1 − e^(−kn/m))^k. */
+/** Returns the theoretical false positive rate of a Bloom filter: (1 − e^(−kn/m))^k. */
 export const falsePositiveRate = (bitsPerKey: number, hashes: number): number =>
   maths.pow(1 - maths.exp(-hashes / bitsPerKey), hashes);
 

@@ -1,49 +1,51 @@
-/** What a node of a store of versioned cells keeps of them: in memory, in a log, in sorted tables, and for others. */
+/**
+ * The storage state of a node in a Dynamo-style store of versioned cells: its memtable, commit log, SSTables and hints.
+ */
 import { byName } from '../../sim/index.ts';
 import type { Context, Micros } from '../../sim/index.ts';
 import type { Versioning } from '../versioning/versioning.ts';
 import type { SortedTable } from './sorted-table.ts';
 
-/** A key's cell as this node has it. */
+/** This node's version of a key's cell. */
 export interface Entry {
   cell: unknown;
-  /** Number of the commit log's record that it is as of. */
+  /** The number of the commit log record that last changed the cell. */
   record: number;
-  /** The cell as far as it is known to be on disk; null: not at all. */
+  /** The version of the cell that is known to be durable, or null if none is. */
   durable: unknown;
   /**
-   * The name under which this node counts its own updates of the key; '' until it makes one. Each time it comes to hold the
-   * key, or boots, it takes a new one: what it had counted before may be lost, or not known here any more.
+   * The actor id under which this node counts its own updates of the key, or '' before its first update. The node takes
+   * a new id whenever it starts or reacquires the key, because its earlier counter may be lost.
    */
   actor: string;
 }
 
 export type Entries = Record<string, Entry>;
 
-/** A key's cell in a sorted table, which is on disk. */
+/** A key's cell in an SSTable on disk. */
 export type SortedCell = Pick<Entry, 'cell' | 'record' | 'actor'>;
 
-/** Its own cells, and what it keeps for others. */
+/** The node's own cells, and the hints that it holds for other nodes. */
 export interface Tables {
-  /** The memory table, by key: what has been written since it was last flushed. Hides what sorted tables have. */
+  /** The memtable: the cells written since the last flush, by key. It shadows the SSTables. */
   cells: Entries;
-  /** Keys that sorted tables may have and that are gone since, with the number of the commit log's record that says so. */
+  /** Tombstones for keys that SSTables may still contain, each with the number of its commit log record. */
   deleted: Record<string, number>;
-  /** Memory tables that have been flushed, newest first. */
+  /** The SSTables, newest first. */
   sorted: SortedTable<SortedCell>[];
-  /** Numbers of the commit log's first segment and of the one that is written. */
+  /** The numbers of the first and the current segment of the commit log. */
   segments: { readonly first: number; readonly last: number };
-  /** Records in the last segment. */
+  /** The number of records in the current segment. */
   logged: number;
-  /** Serial of the manifest, and of the latest sorted table. */
+  /** The serial numbers of the manifest and of the newest SSTable. */
   serials: { manifest: number; table: number };
-  /** Which copy of the manifest is to be written first. */
+  /** The copy of the manifest to write first. */
   copyFirst: 0 | 1;
-  /** What is kept for nodes that could not be reached: by intended owner and key. */
+  /** The hints for unreachable nodes (hinted handoff), by intended owner and key. */
   hints: Record<string, Entries>;
 }
 
-/** A change that is in the commit log, and not known to be on disk. */
+/** A change that is in the commit log but not known to be durable. */
 export interface Unsynced {
   readonly record: number;
   readonly owner: string;
@@ -51,14 +53,14 @@ export interface Unsynced {
   readonly cell: unknown;
 }
 
-/** The tables of a node that runs, and how far its logs are on disk. */
+/** The tables of a running node, and the durability of its logs. */
 export interface CellState extends Tables {
-  /** Its disk has failed to sync: it serves nobody until it is restarted. */
+  /** Whether an fsync has failed. The node then rejects requests until it restarts. */
   broken: boolean;
-  /** Records of the commit log written in this life, and how many of them are on disk. */
+  /** The number of log records written since the last start. `synced` counts those that are durable. */
   written: number;
   synced: number;
-  /** What a crash now could lose, oldest first; not kept when nothing is ever flushed. */
+  /** The changes that a crash could lose, oldest first. They are not tracked with `fsync: 'never'`. */
   unsynced: Unsynced[];
 }
 
@@ -66,19 +68,22 @@ export type CellContext = Context<CellState>;
 
 export interface CellSettings {
   readonly versioning: Versioning;
-  /** When a change counts: `always` on disk, flushed at once; `group` on disk, flushed every `groupEvery`; `never`: in memory. */
+  /**
+   * When a change is acknowledged. `always`: after an immediate fsync. `group`: after the next fsync, every
+   * `groupEvery`. `never`: immediately.
+   */
   readonly fsync: 'always' | 'group' | 'never';
   readonly groupEvery: Micros;
-  /** Records of the commit log after which the memory table is flushed. */
+  /** The number of commit log records at which the memtable is flushed. */
   readonly memoryRecords: number;
-  /** Sorted tables of about one size that are merged into one. */
+  /** The number of similarly sized SSTables that are compacted into one. */
   readonly compactionFanIn: number;
   readonly bloomBitsPerKey: number;
-  /** Time that it takes to read a key in one sorted table. */
+  /** The time to read a key from one SSTable. */
   readonly tableRead: Micros;
 }
 
-/** What a disk has; broken: it cannot be read. */
+/** The tables recovered from a disk. `broken` means that the disk is unreadable. */
 export type Recovered = Tables & Pick<CellState, 'broken'>;
 
 export const noTables = (): Recovered => ({

@@ -1,17 +1,18 @@
 /**
- * A node's tables: its own cells, and what it keeps for others (hints). The owner '' stands for the node itself.
+ * Reads and writes a node's tables: its own cells, and its hints for other nodes. The owner '' stands for the node
+ * itself.
  *
- * Every change goes to a log first. A node's own cells are then in the memory table, which hides the sorted tables that it is
- * flushed to from time to time (sorted-cells.ts); a new version of a cell is made from the present one, so the newest table that
- * has a key says all there is. A cell is handed over, and then gone from here, only as it was when somebody else acknowledged
- * it: what has come since stays.
+ * Every change is logged first. The node's own cells then go to the memtable, which shadows the SSTables that it is
+ * periodically flushed to (sorted-cells.ts). A new version of a cell derives from the current one, so the newest table
+ * that has a key holds its complete value. A cell is only deleted after a handoff if it has not changed since the other
+ * node acknowledged it.
  */
 import { copyOf, type Flow, byName } from '../../sim/index.ts';
 import { lookUp, mergedRows } from './sorted-table.ts';
 import { cutHints, durable, log } from './commit-log.ts';
 import type { CellSettings, CellContext, CellState, Entry, Tables } from './cell-state.ts';
 
-/** Its own cells. */
+/** The owner name for the node's own cells. */
 export const OWN = '';
 
 export function entryOf(tables: Tables, owner: string, key: string): Entry | undefined {
@@ -22,7 +23,10 @@ export function entryOf(tables: Tables, owner: string, key: string): Entry | und
   return value === null || value === undefined ? undefined : { ...value, durable: value.cell };
 }
 
-/** What sorted tables say together, by their list: tables never change, and a list of them is replaced as a whole. */
+/**
+ * Caches the merged contents of each list of SSTables. This is safe because tables are immutable and a list is replaced
+ * as a whole.
+ */
 const sortedEntries = new WeakMap<Tables['sorted'], ReadonlyMap<string, Entry>>();
 
 function entriesIn(sorted: Tables['sorted']): ReadonlyMap<string, Entry> {
@@ -35,7 +39,7 @@ function entriesIn(sorted: Tables['sorted']): ReadonlyMap<string, Entry> {
   return entries;
 }
 
-/** All of its own cells. */
+/** Returns all of the node's own cells. */
 export function ownEntries({ cells, deleted, sorted }: Tables): ReadonlyMap<string, Entry> {
   const entries = new Map(entriesIn(sorted));
   for (const key in deleted) entries.delete(key);
@@ -43,18 +47,18 @@ export function ownEntries({ cells, deleted, sorted }: Tables): ReadonlyMap<stri
   return entries;
 }
 
-/** Takes the time that it takes to read what sorted tables may have of a key: those whose Bloom filters do not say "no". */
+/** Spends the time to read a key from each SSTable whose Bloom filter matches. */
 export function* consult(key: string, { tableRead }: CellSettings, ctx: CellContext): Flow {
   const { cells, deleted, sorted } = ctx.state;
   if (sorted.length === 0 || cells[key] !== undefined || deleted[key] !== undefined) return;
   const { read } = lookUp(sorted, key);
   if (read === 0) return;
   ctx.count('sorted tables read', read);
-  // Work, not a wait on its clock: a node whose clock stands still reads all the same.
+  // Use CPU work rather than a sleep, so that a node whose clock has stopped can still read.
   yield* ctx.work(read * tableRead);
 }
 
-/** All that this node knows of a key, hints included. */
+/** Returns the node's cell for a key, merged with its hints. */
 export function knownCell(state: CellState, key: string, { versioning }: CellSettings): unknown {
   let known = entryOf(state, OWN, key)?.cell ?? versioning.empty;
   for (const owner in state.hints) {
@@ -64,7 +68,10 @@ export function knownCell(state: CellState, key: string, { versioning }: CellSet
   return known;
 }
 
-/** Merges a cell in. Throws CallError when the disk is full. */
+/**
+ * Merges a cell into the stored one.
+ * @throws CallError if the disk is full.
+ */
 export function keep(
   state: CellState,
   owner: string,
@@ -80,7 +87,10 @@ export function keep(
   replace(state, owner, key, versioning.merge(known, copyOf(cell)), settings, ctx);
 }
 
-/** Merges a cell in, durably. Fails with CallError. */
+/**
+ * Merges a cell and waits until it is durable.
+ * @throws CallError if the disk is full or has failed.
+ */
 export function* keepDurably(
   owner: string,
   { key, cell }: { readonly key: string; readonly cell: unknown },
@@ -89,11 +99,14 @@ export function* keepDurably(
 ): Flow<void> {
   if (owner === OWN) yield* consult(key, settings, ctx);
   ctx.update((state) => keep(state, owner, key, cell, settings, ctx));
-  // Also for what it has already: it may not be on disk yet.
+  // Sync even if nothing changed, because the existing version may not be durable yet.
   yield* durable(settings, ctx);
 }
 
-/** Puts a cell that comes after the present one. Throws CallError when the disk is full. */
+/**
+ * Stores a cell that supersedes the current one.
+ * @throws CallError if the disk is full.
+ */
 export function replace(
   state: CellState,
   owner: string,
@@ -113,7 +126,10 @@ export function replace(
   return entry;
 }
 
-/** Forgets a cell that others have, if it is still as it was in `record`. Throws CallError when the disk is full. */
+/**
+ * Deletes a cell that was handed off, unless it has changed since `record`.
+ * @throws CallError if the disk is full.
+ */
 export function handedOver(
   state: CellState,
   owner: string,
@@ -126,7 +142,7 @@ export function handedOver(
   const last = log(state, { event: 'handed-over', owner, key }, settings, ctx);
   if (owner === OWN) {
     delete state.cells[key];
-    // Sorted tables have it, or the one that is being written.
+    // Keep a tombstone, because an SSTable, or the one being written, may contain the key.
     state.deleted[key] = last;
     return;
   }

@@ -1,10 +1,14 @@
 /**
- * A node's logs: every change of its tables is appended before it is made in memory, and is as durable as the policy says before
- * anybody is told of it. Its own cells go to the commit log, in *segments*: a new one begins whenever the memory table is
- * flushed, and those before it go when the sorted table is on disk (sorted-cells.ts). Hints have a log of their own, which is cut
- * when all have been handed over. Recovery reads the manifest, the sorted tables, the segments that are left, and the hints.
+ * The logs of a node in a Dynamo-style store. Every change is appended before it is applied in memory, and is as
+ * durable as the fsync policy requires before it is acknowledged. The node's own cells go to the commit log. A new
+ * *segment* starts at each memtable flush, and older segments are deleted once the SSTable is durable
+ * (sorted-cells.ts). Hints have their own log, which is truncated when all have been handed off. Recovery reads the
+ * manifest, the SSTables, the remaining segments and the hints.
  *
- * Cells are merged, so any subset of the unsynced records that a crash keeps gives tables that this node may have had.
+ * Cells are merged, so any subset of unsynced records that survives a crash gives a valid state.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use a storage
+ * engine (engines/lsm.ts) or `LogFile` (log-file.ts).
  */
 import { CallError, copyOf, reject, type DiskView, type Flow, byName } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
@@ -19,12 +23,15 @@ export type LogRecord =
 
 const HINTS = 'hints';
 const FLUSHED = 'flushed';
-/** The memory table has as many records as it is to have. */
+/** The signal that the memtable has reached its record limit. */
 export const MEMORY_FULL = 'memory table full';
 
 export const segmentFile = (segment: number): string => `commit-log-${segment}`;
 
-/** Appends a record. Throws CallError when the disk is full; then nothing has changed. */
+/**
+ * Appends a record.
+ * @throws CallError if the disk is full. Nothing has changed then.
+ */
 export function log(state: CellState, record: LogRecord, { memoryRecords }: CellSettings, ctx: CellContext): number {
   const isOwn = record.owner === '';
   ctx.disk.append(isOwn ? segmentFile(state.segments.last) : HINTS, record);
@@ -32,12 +39,15 @@ export function log(state: CellState, record: LogRecord, { memoryRecords }: Cell
   return ++state.written;
 }
 
-/** Cuts the log of hints when there are none. */
+/** Truncates the hint log if no hints remain. */
 export function cutHints({ hints }: CellState, ctx: CellContext): void {
   if (Object.keys(hints).length === 0) ctx.disk.truncate(HINTS, 0);
 }
 
-/** Waits, as the policy says, until what has been written so far is on disk. Throws `disk-failed`. */
+/**
+ * Waits until all writes so far are durable, if the fsync policy requires it.
+ * @throws CallError `disk-failed` if an fsync has failed.
+ */
 export function* durable(settings: CellSettings, ctx: CellContext): Flow {
   const { fsync } = settings;
   if (fsync === 'always') yield* synced(settings, ctx);
@@ -48,12 +58,12 @@ export function* durable(settings: CellSettings, ctx: CellContext): Flow {
   if (ctx.state.broken) throw reject('disk-failed', 'the disk has failed to sync', undefined, false);
 }
 
-/** Flushes what has been written when it begins; a record that comes later waits for the next one. */
+/** Syncs the records written so far. Records written during the fsync wait for the next one. */
 export function* synced({ versioning }: CellSettings, ctx: CellContext): Flow {
   const { written } = ctx.state;
   try {
     yield* syncOrStop(ctx, (state) => void (state.broken = true));
-    // After a failed sync nothing is pending any more, although nothing of it is on disk.
+    // After a failed fsync the disk reports nothing as pending, although the data is not durable.
     if (ctx.state.broken) return;
     ctx.update((state) => {
       state.synced = Math.max(state.synced, written);
@@ -67,7 +77,7 @@ export function* synced({ versioning }: CellSettings, ctx: CellContext): Flow {
   }
 }
 
-/** The timer of a node that flushes every now and then. */
+/** Returns the timer for periodic group commits. */
 export const groupFlush = (settings: CellSettings) => ({
   flush(_state: unknown, ctx: CellContext): void {
     ctx.setTimer('flush', settings.groupEvery);
@@ -80,7 +90,7 @@ function nowDurable(state: CellState, { owner, key, cell }: Unsynced, versioning
   if (entry !== undefined) entry.durable = entry.durable === null ? cell : versioning.merge(entry.durable, cell);
 }
 
-/** The tables that the disk holds. */
+/** Recovers the tables from disk. */
 export function recoveredTables(
   disk: DiskView,
   { versioning, ...settings }: CellSettings,
@@ -115,7 +125,7 @@ export function recoveredTables(
 
 function recordsOf(file: string, disk: DiskView, ctx: CellContext): readonly LogRecord[] {
   const records = disk.log<LogRecord>(file);
-  // What is appended behind a torn record could not be read again.
+  // Truncate a torn record, because records appended after it would be unreadable.
   ctx.disk.truncate(file, records.length);
   return records;
 }

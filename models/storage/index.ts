@@ -1,5 +1,16 @@
 /**
- * What lies below a store: a key-value store on one disk, sorted tables, Bloom filters, syncs that fail.
+ * A durable single-node key-value store (`kvStore`) and building blocks for storage: SSTables, Bloom filters, a
+ * write-ahead journal and fsync error handling.
+ *
+ * With `fsync: 'always'`, every acknowledged operation survives every crash and the store is linearizable. A store logs
+ * each change before applying it, and responds once the record is durable. A failed fsync stops it until a restart, as
+ * in PostgreSQL since 2018. The SSTables follow Bigtable (2006) and O'Neil et al. 1996, and the filters follow Bloom
+ * 1970.
+ *
+ * `Journal`, `transactionalStore`, `eventStore` and the backup models share one single-file log format, whose recovery
+ * stops at the first damaged or missing record. `kvStore`, Raft, Paxos, the Dynamo-style store and the other models of
+ * release 0.1.0 keep their own frozen layouts, so that stored repros still replay. For segmented logs and recovery
+ * modes, see `orrery/models/engines`.
  *
  * @module orrery/models/storage
  */

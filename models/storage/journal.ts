@@ -1,8 +1,9 @@
 /**
- * State that is what its records make of it: each change is a record in a log on the node's disk, and a restart reads them again. One function applies
- * a record, when it is written and when it is read.
+ * State that is derived from a write-ahead log. Each change is a record on the node's disk, and a restart replays the
+ * records. The same function applies a record when it is written and when it is replayed.
  *
- * What is damaged or missing ends the log: what stands behind it is cut off. After a failed sync nothing is written any more until a restart (sync-or-stop.ts).
+ * Recovery stops at the first damaged or missing record, and truncates the rest. After a failed fsync, the journal
+ * rejects writes until a restart (base/sync-or-stop.ts).
  */
 import { reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import type { LogFile } from './log-file.ts';
@@ -10,9 +11,9 @@ import { numberedFile } from './numbered-log.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface JournalledState {
-  /** Its disk has failed to sync: it accepts nothing until it is restarted. */
+  /** Whether an fsync has failed. The node then rejects requests until it restarts. */
   broken: boolean;
-  /** Records in its journal; absent before the first. */
+  /** The number of records in the journal. Absent before the first one. */
   journalled?: number;
 }
 
@@ -27,7 +28,7 @@ export class Journal<S extends JournalledState, R> {
     this.apply = apply;
   }
 
-  /** For an actor's `recover`. */
+  /** Replays the journal. Use it as an actor's `recover`. */
   readonly recover = (disk: DiskView, ctx: Pick<Context<S>, 'disk'>): S => {
     const state = this.initial();
     const records = this.log.recovered(disk);
@@ -37,7 +38,7 @@ export class Journal<S extends JournalledState, R> {
     return state;
   };
 
-  /** In a step. Refused as `disk-failed` when the journal is broken. */
+  /** Appends and applies records, inside a handler or `ctx.update`. Rejects with `disk-failed` after a failed fsync. */
   write(state: S, ctx: Pick<Context<S>, 'disk'>, ...records: readonly R[]): void {
     if (state.broken) throw reject('disk-failed');
     for (const record of records) {
@@ -48,14 +49,14 @@ export class Journal<S extends JournalledState, R> {
     }
   }
 
-  /** Until everything that was written is on disk, by whomever: an answer may rest on it. */
+  /** Waits until all records are durable, including those of other requests, because a response may depend on them. */
   *sync(ctx: Context<S>): Flow {
     yield* syncOrStop(ctx, (state) => void (state.broken = true));
-    // Somebody else's sync may have failed with what this answer rests on.
+    // Another request's fsync may have failed and lost data that this response depends on.
     if (ctx.state.broken) throw reject('disk-failed', 'disk-failed', undefined, false);
   }
 
-  /** Writes what `decide` says, undefined being nothing, and waits until that is on disk. */
+  /** Writes the record that `decide` returns, if any, and waits until the journal is durable. */
   *perform(ctx: Context<S>, decide: (state: S) => R | undefined): Flow {
     ctx.update((state) => {
       if (state.broken) throw reject('disk-failed');

@@ -1,20 +1,23 @@
-/** The protocol of key-value stores: what clients, caches, limiters and balancers in front of one speak. */
+/**
+ * The protocol of key-value stores. Clients use it, and so do caches, rate limiters and load balancers in front of a
+ * store.
+ */
 
-/** Values are any JSON value; the models compare them by their canonical text. */
+/** Any JSON value. The models compare values by their canonical JSON. */
 export type KvValue = unknown;
 
 export interface KvFound {
   readonly found: boolean;
-  /** Absent when not found. */
+  /** The value. Absent if the key was not found. */
   readonly value?: KvValue;
 }
 
 export interface KvProtocol {
   get(payload: { readonly key: string }): KvFound;
   put(payload: { readonly key: string; readonly value: KvValue }): Record<never, never>;
-  /** Writes `to` if the value is `from`; `from` null also matches an absent key. */
+  /** Compare-and-set: writes `to` if the current value is `from`. A `from` of null also matches a missing key. */
   cas(payload: { readonly key: string; readonly from: KvValue; readonly to: KvValue }): { readonly swapped: boolean };
-  /** Adds to a number; an absent key counts as 0. */
+  /** Adds to a number. A missing key counts as 0. */
   add(payload: { readonly key: string; readonly by: number }): { readonly value: number };
   remove(payload: { readonly key: string }): Record<never, never>;
   health(payload: Record<never, never>): { readonly ok: true };

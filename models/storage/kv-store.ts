@@ -1,21 +1,24 @@
 /**
- * A key-value store on one node: a table in memory, a log on disk.
+ * A single-node key-value store with an in-memory table and a write-ahead log.
  *
- * With `fsync: 'always'` an answer is given once everything that it rests on is durable: a write waits for its own record, a read
- * for the writes that it has seen (otherwise a crash could take back what a reader was told). So every acknowledged operation
- * survives every crash, and the store is linearizable. With `'never'` answers come at once and a crash loses what the operating
- * system had not written yet.
+ * With `fsync: 'always'`, the store only responds once the data behind the response is durable. A write waits for its
+ * own record, and a read waits for the writes that it has seen. Every acknowledged operation therefore survives every
+ * crash, and the store is linearizable. With `'never'`, it responds immediately, and a crash loses unsynced writes.
  *
- * After a failed fsync nobody knows what reached the disk, and a second fsync would not tell ("fsyncgate"): the store refuses
- * everything until it is restarted and has read its log, as PostgreSQL does since 2018.
+ * After a failed fsync the contents of the disk are unknown, and a second fsync would not report the loss
+ * ("fsyncgate"). The store therefore rejects all requests until it has restarted and replayed its log, as PostgreSQL
+ * has done since 2018.
  *
- * The log is rewritten when it has grown: a new generation begins with a copy of the table and a mark with its size, in the other
- * one of two files; recovery takes the newest generation whose mark is right. A record lost out of the middle of what was not
- * synced is harmless: nobody was told of it.
+ * The log is compacted when it grows. Generations alternate between two files, and each starts with a copy of the table
+ * and a marker that holds its size. Recovery uses the newest generation with a valid marker. Losing an unsynced record
+ * from the middle of the log is harmless, because it was never acknowledged.
  *
- * Asked as any other part (`ask`), it knows the names of the last operations that wrote, on disk together with what they wrote: a retry
- * that comes late does not undo what was written since. With `fencing` it refuses writes under a lock whose token is below the highest
- * that the key has seen.
+ * For generic `ask` requests, the store logs recent idempotency keys together with their writes, so that a late retry
+ * cannot overwrite newer data. With `fencing`, it rejects a write whose fencing token is lower than the highest seen
+ * for that key.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (journal.ts) or `LogFile` (log-file.ts).
  */
 import {
   CallError,
@@ -35,15 +38,30 @@ import { isNew, memoryFrom, noteAsked, recordOf, type Memory, type MemoryRecord 
 import type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
 
 export interface KvStoreOptions {
-  /** When acknowledged writes are durable. Default `always`. */
+  /**
+   * Whether the store syncs its log before it responds. With `never`, a crash can lose acknowledged writes.
+   * @defaultValue `'always'`
+   */
   readonly fsync?: 'always' | 'never';
-  /** CPU work of one operation. Default none. */
+  /**
+   * The CPU time of one operation.
+   * @defaultValue No CPU time.
+   */
   readonly service?: Distribution;
-  /** Log records beyond the number of keys after which the log is rewritten, at least 1. Default 10,000. */
+  /**
+   * The log is compacted when its records exceed the number of keys by this many. At least 1.
+   * @defaultValue `10_000`
+   */
   readonly compactAfter?: number;
-  /** Refuses what is asked under the lock of an earlier holder. Default false. */
+  /**
+   * Whether to reject writes that carry the fencing token of an earlier lock holder.
+   * @defaultValue `false`
+   */
   readonly fencing?: boolean;
-  /** Default `store`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'store'`
+   */
   readonly role?: string;
 }
 
@@ -59,28 +77,28 @@ export interface KvStoreProtocol extends KvProtocol, ComponentProtocol {}
 
 export interface KvStoreState {
   values: Map<string, KvValue>;
-  /** How often the log has been rewritten; its parity names the file. */
+  /** The number of log compactions so far. Its parity selects the log file. */
   generation: number;
-  /** The other file is not gone for good yet. */
+  /** Whether the previous log file has not been durably deleted yet. */
   compacting: boolean;
-  /** Records in it. */
+  /** The number of records in the current log file. */
   records: number;
-  /** An fsync has failed: nothing is answered until a restart. */
+  /** Whether an fsync has failed. The store then rejects requests until it restarts. */
   failed: boolean;
-  /** Operations that have been asked by name, and tokens. Absent until there is one. */
+  /** The idempotency keys and fencing tokens seen so far. Absent until there is one. */
   memory?: Memory;
 }
 
-/** Value absent: the key was removed. */
+/** A log record. An absent value means that the key was deleted. */
 interface LogRecord {
   readonly key: string;
   readonly value?: KvValue;
-  /** The operation that wrote it, and under which lock. */
+  /** The idempotency key of the write. `token` is its fencing token. */
   readonly operation?: string;
   readonly token?: number;
 }
 
-/** Ends the copy of the table at the head of a generation. */
+/** The marker that ends the copy of the table at the start of a generation. */
 interface Mark {
   readonly generation: number;
   readonly copied: number;
@@ -89,7 +107,13 @@ interface Mark {
 
 type StoreContext = Context<KvStoreState>;
 
-/** The actor. Counters: get, put, cas, add, remove. */
+/**
+ * Creates a single-node key-value store with a write-ahead log (WAL), idempotency keys and optional fencing.
+ *
+ * Counters: `get`, `put`, `cas`, `add`, `remove`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function kvStore(options: KvStoreOptions = {}): Actor<KvStoreState, KvStoreProtocol> {
   checkOptions(options, KV_STORE_OPTIONS, 'store');
   const store = new KvTable(options);
@@ -98,7 +122,7 @@ export function kvStore(options: KvStoreOptions = {}): Actor<KvStoreState, KvSto
     init: () => ({ values: new Map(), generation: 0, compacting: false, records: 0, failed: false }),
     recover: (disk) => recovered(disk),
     start(state, ctx) {
-      // A torn record would hide what is appended after it.
+      // Truncate a torn record, because it would hide the records appended after it.
       if (ctx.disk.damage().length > 0)
         for (const name of [logName(0), logName(1)]) ctx.disk.truncate(name, ctx.disk.log(name).length);
       if (state.compacting) ctx.spawn(dropOther(ctx, state.generation));
@@ -137,7 +161,7 @@ export function kvStore(options: KvStoreOptions = {}): Actor<KvStoreState, KvSto
 const found = (state: KvStoreState, key: string): KvFound =>
   state.values.has(key) ? { found: true, value: copyOf(state.values.get(key)) } : { found: false };
 
-/** What a store does. Holds options only. */
+/** The behaviour of a store. It holds only options, no state. */
 class KvTable {
   private readonly durable: boolean;
   private readonly service: Sampler | undefined;
@@ -154,7 +178,7 @@ class KvTable {
     this.fencing = options.fencing ?? false;
   }
 
-  /** What takes effect leaves its name under its key. */
+  /** Handles a generic component request. A write logs its idempotency key together with its value. */
   *ask(asked: ComponentRequest, ctx: StoreContext): Flow<ComponentResponse> {
     const { op, operation = '', token } = asked;
     const { key = operation, value = operation } = asked;
@@ -189,7 +213,10 @@ class KvTable {
     }
   }
 
-  /** Logs first: when the disk is full, nothing has changed. `value` undefined removes the key. */
+  /**
+   * Logs a write before applying it, so that a full disk leaves the state unchanged. An undefined `value` deletes the
+   * key.
+   */
   write(
     state: KvStoreState,
     ctx: StoreContext,
@@ -207,7 +234,7 @@ class KvTable {
   }
 }
 
-/** Names and tokens are remembered as soon as the record is there, on disk or read from it. */
+/** Remembers the idempotency key and fencing token of a record that was just written or replayed. */
 function remember(state: Pick<KvStoreState, 'memory'>, record: LogRecord): void {
   if (record.operation === undefined && record.token === undefined) return;
   noteAsked((state.memory ??= memoryFrom()), record);
@@ -230,21 +257,24 @@ function compact(state: KvStoreState, ctx: StoreContext): void {
   ctx.spawn(dropOther(ctx, state.generation));
 }
 
-/** The former generation goes only when the new one is durable, and its file is used again only when it is gone for good. */
+/**
+ * Deletes the previous generation once the new one is durable. Its file is only reused once the deletion is durable
+ * too.
+ */
 function* dropOther(ctx: StoreContext, generation: number): Flow {
   try {
     yield* ctx.disk.fsync();
     ctx.disk.remove(logName(generation + 1));
     yield* ctx.disk.fsync();
   } catch {
-    return; // both files stay, and the next recovery chooses
+    return; // Both files remain, and the next recovery picks one.
   }
   ctx.update((state) => (state.compacting = false));
 }
 
 function recovered(disk: DiskView): KvStoreState {
   const logs = [disk.log<LogRecord | Mark>(logName(0)), disk.log<LogRecord | Mark>(logName(1))] as const;
-  // Generation 0 has no mark; it is there as long as no other is complete.
+  // Generation 0 has no marker. It is used unless a later generation is complete.
   let best: readonly (LogRecord | Mark)[] = logs[0];
   let generation = 0;
   for (const log of logs) {

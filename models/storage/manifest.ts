@@ -1,4 +1,4 @@
-/** What a node's disk has besides the logs: the sorted tables, and the manifest that names those that count. */
+/** The on-disk SSTables of a Dynamo-style node, and the manifest that lists the live ones. */
 import type { DiskView } from '../../sim/index.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from './twin-record.ts';
 import { sortedTable, type SortedTable } from './sorted-table.ts';
@@ -11,17 +11,17 @@ import {
   type Tables,
 } from './cell-state.ts';
 
-/** What counts, of what is on the disk; replaced as a whole. */
+/** The list of the live files on disk. It is replaced as a whole. */
 interface Manifest {
   readonly serial: number;
-  /** Serials of the sorted tables, newest first. */
+  /** The serial numbers of the SSTables, newest first. */
   readonly sorted: readonly number[];
   readonly segments: Tables['segments'];
-  /** The latest serial that a sorted table has had. */
+  /** The highest SSTable serial number used so far. */
   readonly table: number;
 }
 
-/** A row of a sorted table's file; without a cell, the key is gone. */
+/** A row in an SSTable file. A null value is a tombstone. */
 interface Row {
   readonly key: string;
   readonly value: { readonly cell: unknown } | null;
@@ -31,7 +31,10 @@ const MANIFEST: Copies = ['manifest-a', 'manifest-b'];
 
 export const tableFile = (serial: number): string => `sorted-${serial}`;
 
-/** Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Writes the manifest, which is durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function writeManifest(
   sorted: readonly { readonly serial: number }[],
   segments: Tables['segments'],
@@ -47,15 +50,18 @@ export function writeManifest(
   writeTwin(ctx, MANIFEST, manifest, copyFirst);
 }
 
-/** Durable after the next fsync. Throws CallError when the disk is full. */
+/**
+ * Writes an SSTable, which is durable after the next fsync.
+ * @throws CallError if the disk is full.
+ */
 export function writeTable({ serial, keys, values }: SortedTable<SortedCell>, ctx: CellContext): void {
   const rows = keys.map((key, i): Row => ({ key, value: values[i] ? { cell: values[i].cell } : null }));
   ctx.disk.write(tableFile(serial), rows);
 }
 
 /**
- * The sorted tables that the manifest names. One that cannot be read is left out, and counted: what it had is with the other
- * owners, and comes back with anti-entropy. Without a manifest nothing can be told, and the node is broken.
+ * Loads the SSTables that the manifest lists. An unreadable table is skipped and counted; anti-entropy restores its
+ * data from other replicas. If the manifest is unreadable, the node is broken.
  */
 export function recoveredSorted(
   disk: DiskView,

@@ -1,24 +1,24 @@
-/** What a store remembers of those who ask it by name: the last operations, and the highest token of each key. */
+/** A store's memory of recent idempotency keys and of the highest fencing token for each key. */
 import { reject } from '../../sim/index.ts';
 import type { Context } from '../../sim/index.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 
 export interface Memory {
-  /** Names of operations that have written, the oldest first. */
+  /** The idempotency keys of the applied writes, oldest first. */
   operations: Set<string>;
-  /** By key. */
+  /** The highest fencing token seen for each key. */
   tokens: Map<string, number>;
-  /** Writes that were let through although a later holder of their lock had written. */
+  /** The number of writes that were accepted although a later lock holder had already written. */
   overtaken: number;
 }
 
-/** The same on a disk. */
+/** The on-disk form of the idempotency keys and tokens. */
 export interface MemoryRecord {
   readonly operations: readonly string[];
   readonly tokens: readonly (readonly [string, number])[];
 }
 
-/** Operations that are known again. A retry comes within seconds. */
+/** The number of idempotency keys to remember. This is enough because retries arrive within seconds. */
 const MOST = 10_000;
 
 export const memoryFrom = ({ operations, tokens }: MemoryRecord = { operations: [], tokens: [] }): Memory => ({
@@ -46,7 +46,10 @@ export function noteAsked(
   memory.tokens.set(key, Math.max(highest, token));
 }
 
-/** False for an operation that has written already. With `fencing` it refuses what comes under an earlier holder's lock. */
+/**
+ * Returns false if a write with this idempotency key was already applied. With `fencing`, it rejects a stale fencing
+ * token.
+ */
 export function isNew(
   memory: Memory | undefined,
   { operation, token }: ComponentRequest,
@@ -58,6 +61,6 @@ export function isNew(
   const highest = memory.tokens.get(key) ?? 0;
   if (token === undefined || token >= highest) return true;
   if (fencing) throw reject('stale-token', `token ${token} is below ${highest}`);
-  ctx.note(`lets token ${token} write after ${highest}`);
+  ctx.note(`accepts a write with stale token ${token} after ${highest}`);
   return true;
 }

@@ -1,11 +1,11 @@
 /**
- * Where a node's own cells go in the end (Dynamo keeps them in an engine of the reader's choice; this is Bigtable's and
- * Cassandra's): a memory table that has taken its records is flushed to a sorted table, and sorted tables of about one size are
- * merged into one. Both go on in the background, one at a time.
+ * Memtable flushes and compaction for a Dynamo-style node. Dynamo has a pluggable storage engine; this one follows
+ * Bigtable and Cassandra. A full memtable is flushed to an SSTable, and SSTables of similar size are compacted into
+ * one. Both run in the background, one at a time.
  *
- * A step is never begun before what it relies on is on disk: a new segment of the commit log when the manifest names it, a
- * manifest with a new table when the table is there, the end of old segments and tables when no manifest names them. So a crash
- * at any instant leaves tables and segments that have all there was.
+ * Each step waits until its prerequisites are durable. A new commit log segment starts once the manifest lists it, the
+ * manifest lists a new table once that table is durable, and old segments and tables are deleted once no manifest lists
+ * them. After a crash at any point, the tables and segments therefore hold all durable data.
  */
 import { CallError, ms, reject, type Flow } from '../../sim/index.ts';
 import { mergedRows, runToMerge, sortedTable, type SortedTable } from './sorted-table.ts';
@@ -13,10 +13,10 @@ import { MEMORY_FULL, segmentFile, synced } from './commit-log.ts';
 import type { CellSettings, CellContext, CellState, SortedCell } from './cell-state.ts';
 import { tableFile, writeManifest, writeTable } from './manifest.ts';
 
-/** When the disk was full. */
+/** The delay before a retry after the disk was full. */
 const AGAIN = ms(500);
 
-/** Flushes and merges, for as long as the node lives. */
+/** Runs flushes and compactions while the node is up. */
 export function* keepSorted(settings: CellSettings, ctx: CellContext): Flow {
   for (;;) {
     try {
@@ -31,7 +31,7 @@ export function* keepSorted(settings: CellSettings, ctx: CellContext): Flow {
   }
 }
 
-/** What is written to the commit log from here on is in a segment of its own: what is in the memory table now can be flushed. */
+/** Starts a new commit log segment, then flushes the current contents of the memtable. */
 function* flushMemory(settings: CellSettings, ctx: CellContext): Flow {
   const { sorted, segments } = ctx.state;
   const { first } = segments;
@@ -56,7 +56,7 @@ function* flushMemory(settings: CellSettings, ctx: CellContext): Flow {
       forget(state, upTo);
     });
   } catch (error) {
-    // It is to be flushed all the same.
+    // Restore the count, so that the flush is retried.
     ctx.update((state) => void (state.logged += logged));
     throw error;
   }
@@ -64,7 +64,7 @@ function* flushMemory(settings: CellSettings, ctx: CellContext): Flow {
   ctx.count('memory tables flushed');
 }
 
-/** The memory table's rows. Where there is nothing older, nothing has to be hidden. */
+/** Returns the rows of the memtable. Tombstones are omitted if there is no older table. */
 function memoryRows({ cells, deleted, sorted }: CellState): ReadonlyMap<string, SortedCell | null> {
   const rows = new Map<string, SortedCell | null>();
   for (const [key, { cell, record, actor }] of Object.entries(cells)) rows.set(key, { cell, record, actor });
@@ -72,13 +72,13 @@ function memoryRows({ cells, deleted, sorted }: CellState): ReadonlyMap<string, 
   return rows;
 }
 
-/** Takes what has not changed since a record out of the memory table. */
+/** Removes the entries from the memtable that have not changed since record `upTo`. */
 function forget({ cells, deleted }: CellState, upTo: number): void {
   for (const [key, { record }] of Object.entries(cells)) if (record <= upTo) delete cells[key];
   for (const [key, record] of Object.entries(deleted)) if (record <= upTo) delete deleted[key];
 }
 
-/** Merges some neighbours of one tier. False when there are none. */
+/** Compacts adjacent tables of one size tier. Returns false if there are none to compact. */
 function* mergeSome(settings: CellSettings, ctx: CellContext): Flow<boolean> {
   const { sorted, segments } = ctx.state;
   const run = runToMerge(
@@ -97,7 +97,7 @@ function* mergeSome(settings: CellSettings, ctx: CellContext): Flow<boolean> {
   return true;
 }
 
-/** A sorted table, on disk. */
+/** Writes an SSTable and waits until it is durable. */
 function* newTable(
   rows: ReadonlyMap<string, SortedCell | null>,
   settings: CellSettings,
@@ -110,7 +110,10 @@ function* newTable(
   return table;
 }
 
-/** Throws `disk-failed`. */
+/**
+ * Syncs the disk.
+ * @throws CallError `disk-failed` if the fsync fails.
+ */
 function* onDisk(settings: CellSettings, ctx: CellContext): Flow {
   yield* synced(settings, ctx);
   if (ctx.state.broken) throw reject('disk-failed');

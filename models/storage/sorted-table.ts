@@ -1,8 +1,7 @@
 /**
- * Sorted tables (SSTables: Chang et al., "Bigtable", OSDI 2006, section 5.3; O'Neil et al., "The log-structured merge-tree",
- * 1996): what a memory table was when it was flushed, sorted by key, never changed. Newer tables hide what older ones say of a
- * key; a *tombstone* says that there is nothing. Tables of about one size, next to each other in age, are merged into one
- * (size-tiered compaction).
+ * SSTables (Chang et al., "Bigtable", OSDI 2006, section 5.3; O'Neil et al., "The log-structured merge-tree", 1996). An
+ * SSTable is an immutable, sorted copy of a flushed memtable. Newer tables shadow older ones, and a *tombstone* marks a
+ * deleted key. Tables of similar size and adjacent age are merged into one (size-tiered compaction).
  */
 import { checkOptions } from '../../sim/index.ts';
 import {
@@ -13,18 +12,18 @@ import {
   type BloomFilterOptions,
 } from './bloom-filter.ts';
 
-/** Plain data. */
+/** An SSTable, as plain data. */
 export interface SortedTable<V> {
-  /** Names it. */
+  /** The serial number that identifies the table. */
   readonly serial: number;
-  /** In ascending order of their UTF-16 code units. */
+  /** The keys, in ascending order of their UTF-16 code units. */
   readonly keys: readonly string[];
-  /** Of each key; null: a tombstone. */
+  /** The value of each key. Null is a tombstone. */
   readonly values: readonly (V | null)[];
   readonly filter: BloomFilter;
 }
 
-/** `rows`: each key once; null: it is gone. */
+/** Creates an SSTable with a Bloom filter. Each key must occur once in `rows`, and a null value is a tombstone. */
 export function sortedTable<V>(
   serial: number,
   rows: Iterable<readonly [key: string, value: V | null]>,
@@ -36,7 +35,7 @@ export function sortedTable<V>(
   return { serial, keys, values: sorted.map(([, value]) => value), filter: bloomFilter(keys, options) };
 }
 
-/** What the table says of a key: null: it is gone; undefined: nothing. */
+/** Looks a key up in one SSTable. Returns null for a tombstone, and undefined if the table does not contain the key. */
 export function valueIn<V>({ keys, values }: SortedTable<V>, key: string): V | null | undefined {
   let low = 0;
   let high = keys.length;
@@ -49,13 +48,13 @@ export function valueIn<V>({ keys, values }: SortedTable<V>, key: string): V | n
 }
 
 export interface LookUp<V> {
-  /** As of `valueIn`. */
+  /** The value, null for a tombstone, or undefined if no table contains the key. */
   readonly value: V | null | undefined;
-  /** Tables whose filter said "maybe", which have to be read. */
+  /** The number of tables that were read because their Bloom filter matched. */
   readonly read: number;
 }
 
-/** What some tables, newest first, say of a key: the first that has it counts. */
+/** Looks a key up in SSTables that are given newest first. The first table that contains the key wins. */
 export function lookUp<V>(tables: readonly SortedTable<V>[], key: string): LookUp<V> {
   let read = 0;
   for (const table of tables) {
@@ -67,7 +66,10 @@ export function lookUp<V>(tables: readonly SortedTable<V>[], key: string): LookU
   return { value: undefined, read };
 }
 
-/** The rows of some tables, newest first, as one; `oldest`: there is no older table, so that tombstones have done their work. */
+/**
+ * Merges SSTables that are given newest first. Set `oldest` if no older table exists, so that tombstones can be
+ * dropped.
+ */
 export function mergedRows<V>(tables: readonly SortedTable<V>[], oldest: boolean): ReadonlyMap<string, V | null> {
   const rows = new Map<string, V | null>();
   for (const { keys, values } of tables.toReversed()) keys.forEach((key, i) => rows.set(key, values[i] as V | null));
@@ -76,18 +78,18 @@ export function mergedRows<V>(tables: readonly SortedTable<V>[], oldest: boolean
 }
 
 export interface Run {
-  /** Index of the first of them. */
+  /** The index of the first table. */
   readonly from: number;
-  /** One behind the last. */
+  /** The index after the last table. */
   readonly to: number;
 }
 
-/** A table belongs to a tier when it has at most this many times the rows of the tier's first, and at least 1 / so many. */
+/** A table belongs to a tier if its row count is within this factor of the tier's first table. */
 const SAME_TIER = 2;
 
 /**
- * The tables to merge next, of `rows` in each, newest first: the longest run of at least `fanIn` neighbours of one tier, of
- * several the newest. Undefined: none.
+ * Picks the next size-tiered compaction: the longest run of at least `fanIn` adjacent tables in one tier, or the newest
+ * of equally long runs. `rows` lists the size of each table, newest first. Returns undefined if there is no such run.
  */
 export function runToMerge(rows: readonly number[], fanIn: number): Run | undefined {
   let best: Run | undefined;

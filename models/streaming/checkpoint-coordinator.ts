@@ -1,7 +1,8 @@
 /**
- * Begins checkpoints: puts the barrier of the next one into the log of each source, and of none before all have the last.
+ * Triggers checkpoints by inserting a barrier into the log of each source. It only starts a checkpoint once all sources
+ * have the previous barrier.
  *
- * It keeps nothing. After a crash it asks the sources for the highest barrier, and goes on from there.
+ * It has no durable state. After a crash, it continues from the highest barrier in the sources.
  */
 import { CallError, checkOptions, ConfigError, defineActor, ms, parsePeriod } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -9,18 +10,28 @@ import type { EventSourceProtocol } from './stream-protocol.ts';
 
 export interface CheckpointCoordinatorOptions {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
-  /** From one checkpoint to the next, above 0. Default 500 ms. */
+  /**
+   * The interval between checkpoints. Must be positive.
+   * @defaultValue `'500ms'`
+   */
   readonly every?: Duration;
 }
 
 const OPTIONS: OptionFields<CheckpointCoordinatorOptions> = { sources: 'a list of event sources', every: true };
 
 export interface CheckpointCoordinatorState {
-  /** The last one whose barriers are in all sources. */
+  /** The last checkpoint whose barrier is in all sources. */
   checkpoint: number;
 }
 
-/** Counter: failures. Throws ConfigError. */
+/**
+ * Creates a checkpoint coordinator that periodically inserts barriers into the sources of a stream (asynchronous
+ * barrier snapshotting).
+ *
+ * Counter: `failures`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function checkpointCoordinator(
   options: CheckpointCoordinatorOptions,
 ): Actor<CheckpointCoordinatorState, Record<never, never>> {

@@ -1,28 +1,30 @@
 /**
- * Finds several events of one key that follow each other: a small payment and then a large one, within a minute.
+ * Complex event processing (CEP): finds a sequence of events with the same key, such as a small payment followed by a
+ * large one within a minute.
  *
- * Events arrive out of order, and are kept until the watermark says that nothing older will come: then they are looked at in the order in which they happened
- * (those of one instant by their ids). Others may lie between those that fit; each step takes the first event that fits it ("skip till next match", Agrawal et
- * al. 2008), and each event that fits the first step begins a match of its own. An event that is older than the watermark is missed.
+ * Events arrive out of order, so they are buffered until the watermark passes them. They are then matched in event-time
+ * order, with ties broken by id. Other events may occur between the matching ones. Each step takes the first event that
+ * satisfies it ("skip till next match", Agrawal et al. 2008), and every event that satisfies the first step starts its
+ * own match. An event older than the watermark is dropped.
  *
- * An event costs as much as there are matches of its key that have begun and not run out.
+ * The cost of an event is proportional to the number of unexpired partial matches for its key.
  */
 import { checkOptions, ConfigError, parsePeriod } from '../../sim/index.ts';
 import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
 import type { TimedEvent } from './timed-event.ts';
 
-/** Whether an event fits, given those that fitted the steps before. */
+/** Returns whether an event satisfies a step, given the events that matched the earlier steps. */
 export type PatternStep = (event: TimedEvent, before: readonly TimedEvent[]) => boolean;
 
 export interface EventPatternOptions {
-  /** At least one. */
+  /** The conditions that the events must satisfy, in order. At least one. */
   readonly steps: readonly PatternStep[];
-  /** From the first event to the last at most, above 0. */
+  /** The maximum time from the first event of a match to the last. Must be positive. */
   readonly within: Duration;
 }
 
 const OPTIONS: OptionFields<EventPatternOptions> = {
-  steps: 'a list of functions that say whether an event fits',
+  steps: 'a list of functions that test whether an event matches',
   within: 'a duration above 0',
 };
 
@@ -33,19 +35,23 @@ export interface EventPattern {
 
 export interface PatternMatch {
   readonly key: string;
-  /** One for each step. */
+  /** The matching event for each step. */
   readonly events: readonly TimedEvent[];
 }
 
 export interface PatternState {
   watermark: Micros;
-  /** Events of each key that older ones may still precede. */
+  /** The buffered events of each key that the watermark has not passed yet. */
   waiting: Map<string, TimedEvent[]>;
-  /** What has fitted so far, for each match that has begun. */
+  /** The partial matches of each key. */
   begun: Map<string, TimedEvent[][]>;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a pattern for complex event processing (CEP): a sequence of events with the same key within a time limit.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function eventPattern(options: EventPatternOptions): EventPattern {
   checkOptions(options, OPTIONS, 'eventPattern');
   const { steps, within } = options;
@@ -55,7 +61,7 @@ export function eventPattern(options: EventPatternOptions): EventPattern {
 
 export const nothingBegun = (): PatternState => ({ watermark: 0, waiting: new Map(), begun: new Map() });
 
-/** Returns whether the event is in time. */
+/** Buffers an event for pattern matching. Returns false if the event is older than the watermark and was dropped. */
 export function takeForPattern(state: PatternState, event: TimedEvent): boolean {
   if (event.time < state.watermark) return false;
   const waiting = state.waiting.get(event.key);
@@ -64,7 +70,10 @@ export function takeForPattern(state: PatternState, event: TimedEvent): boolean 
   return true;
 }
 
-/** Returns the matches that are complete now, key by key, in the order of their last events. A watermark never goes back. */
+/**
+ * Advances the watermark and returns the newly completed matches, grouped by key and ordered by their last event. A
+ * lower watermark is ignored.
+ */
 export function matchPattern(pattern: EventPattern, state: PatternState, watermark: Micros): PatternMatch[] {
   if (watermark <= state.watermark) return [];
   state.watermark = watermark;
@@ -97,7 +106,7 @@ function follow({ steps, within }: EventPattern, state: PatternState, event: Tim
   return matches;
 }
 
-/** Keeps what began at `oldest` or later: the rest can no longer be completed. */
+/** Keeps the partial matches that began at `oldest` or later. The others can no longer complete. */
 function keep({ begun }: PatternState, key: string, all: readonly TimedEvent[][], oldest: Micros): void {
   const left = all.filter(([first]) => first !== undefined && first.time >= oldest);
   if (left.length === 0) begun.delete(key);

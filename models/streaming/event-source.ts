@@ -1,8 +1,9 @@
 /**
- * A source of events: a log that can be read again from any place, and that says how far time has come.
+ * A replayable source of events: a durable log that also contains watermarks.
  *
- * Its watermark stays behind the newest event by `outOfOrder`: what arrives later than that may be missed. A source without events says nothing, and holds
- * back whoever waits for the slowest of several. With `idleAfter` its watermark follows its clock when there has been no event for so long.
+ * The watermark trails the newest event by `outOfOrder`, and events that arrive later than that may be dropped. An idle
+ * source emits no watermarks, which stalls every worker that reads it. With `idleAfter`, the watermark of an idle
+ * source follows its clock.
  */
 import {
   CallError,
@@ -22,11 +23,21 @@ import type { EventSourceProtocol, StreamEntry } from './stream-protocol.ts';
 import type { TimedEvent } from './timed-event.ts';
 
 export interface EventSourceOptions {
-  /** How much older than the newest event one may be that arrives now. Default 100 ms. */
+  /**
+   * The time by which the watermark trails the newest event, which bounds how late an event may arrive.
+   * @defaultValue `'100ms'`
+   */
   readonly outOfOrder?: Duration;
-  /** Default: never, and the watermark waits for the next event. */
+  /**
+   * The time without events after which the watermark follows the source's clock. A clock that is ahead then makes
+   * events late.
+   * @defaultValue Never, so an idle source holds back all windows.
+   */
   readonly idleAfter?: Duration;
-  /** From one watermark to the next, above 0. Default 50 ms. */
+  /**
+   * The interval between watermarks. Must be positive.
+   * @defaultValue `'50ms'`
+   */
   readonly watermarkEvery?: Duration;
 }
 
@@ -34,19 +45,25 @@ const OPTIONS: OptionFields<EventSourceOptions> = { outOfOrder: true, idleAfter:
 
 export interface EventSourceState extends JournalledState {
   log: StreamEntry[];
-  /** Ids of all events. */
+  /** The ids of all events, for deduplication. */
   known: Set<string>;
-  /** When the newest event happened, and when the last one arrived on the monotonic clock. */
+  /** The event time of the newest event. `arrived` is the arrival time of the last event, on the monotonic clock. */
   newest: Micros;
   arrived: Micros;
-  /** The last ones. */
+  /** The latest watermark. `barrier` is the latest checkpoint barrier. */
   watermark: Micros;
   barrier: number;
 }
 
 type SourceContext = Context<EventSourceState>;
 
-/** Counters: events, failures. Throws ConfigError. */
+/**
+ * Creates a durable, replayable event source that emits watermarks for stream processing.
+ *
+ * Counters: `events`, `failures`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function eventSource(options: EventSourceOptions = {}): Actor<EventSourceState, EventSourceProtocol> {
   checkOptions(options, OPTIONS, 'eventSource');
   const { idleAfter } = options;
@@ -81,7 +98,7 @@ const JOURNAL = new Journal<EventSourceState, StreamEntry>(
 );
 
 function* record(event: TimedEvent, ctx: SourceContext): Flow {
-  // One such time would stop the watermark for good.
+  // A single non-finite time would stall the watermark permanently.
   for (const field of ['time', 'value'] as const)
     if (!Number.isFinite(event[field]))
       throw reject('bad-event', `${field} of event ${event.id}: got ${event[field]}, expected a number`);
@@ -93,7 +110,7 @@ function* record(event: TimedEvent, ctx: SourceContext): Flow {
   });
 }
 
-/** Each request but a read is an event of value 1, which happens when it arrives. */
+/** Records each request other than a read as an event with value 1 and the arrival time as its event time. */
 function* ask(asked: ComponentRequest, ctx: SourceContext): Flow<ComponentResponse> {
   if (asked.op === 'read') return { by: ctx.self.id };
   const { operation: id = ownName(ctx), key = '' } = asked;
@@ -101,7 +118,7 @@ function* ask(asked: ComponentRequest, ctx: SourceContext): Flow<ComponentRespon
   return { by: ctx.self.id };
 }
 
-/** Nobody reads what a crash could still take back: he would be ahead of the log. */
+/** Returns only durable entries. Otherwise a reader could be ahead of the log after a crash. */
 function* read(
   { from, most }: { readonly from: number; readonly most: number },
   ctx: SourceContext,

@@ -1,5 +1,15 @@
 /**
- * Stream processing: windows over the times at which events happened, and what becomes of those that arrive late.
+ * Stream processing with event time: tumbling, sliding and session windows, watermarks, allowed lateness, checkpoints
+ * and pattern matching.
+ *
+ * A pipeline consists of `eventSource`, `windowWorker`, `resultSink` and `checkpointCoordinator` nodes. The windows and
+ * `eventPattern` are also available as plain functions. `windowResults` computes the reference result in a batch, and
+ * `windowsAddUp` checks a pipeline against it. The models follow the Dataflow model (Akidau et al. 2015), asynchronous
+ * barrier snapshotting (Carbone et al. 2015), and Agrawal et al. 2008 for patterns.
+ *
+ * The final result of each window aggregates all events that arrived in time for it. With checkpoints, processing is
+ * exactly-once across crashes of any node. There is one operator between the sources and the sink, and the number of
+ * workers is fixed. A crashed worker rolls back alone, because sources are replayable.
  *
  * @module orrery/models/streaming
  */

@@ -1,12 +1,14 @@
 /**
- * Results of windows over events that arrive out of order, for each key apart.
+ * Event-time window aggregation over out-of-order events, separately for each key.
  *
- * A watermark says that nothing older is expected. A window is answered when the watermark reaches its end, and is kept for `lateness` more: a late event
- * changes the answer, and the new one names what it stands in place of (accumulating and retracting panes of the Dataflow model, Akidau et al. 2015).
- * What comes later still is missed. So the last answer of each window is what all events make that were not missed, in whatever order they came.
+ * A watermark states that no older events are expected. A window fires when the watermark reaches its end, and is kept
+ * for a further `lateness`. A late event in that time fires the window again with a retraction of the previous result
+ * (accumulating and retracting panes in the Dataflow model, Akidau et al. 2015). Later events are dropped. The final
+ * result of a window therefore aggregates all events that were not dropped, in any arrival order.
  *
- * An event of a session is missed when it is older than the watermark by more than `lateness`, also where the session is still open: it could otherwise
- * have belonged to a session that nobody remembers. A step of the watermark costs as much as there are open windows.
+ * A session event is dropped if it is more than `lateness` behind the watermark, even if its session is still open,
+ * because it might belong to a session that was already discarded. Advancing the watermark takes time proportional to
+ * the number of open windows.
  */
 import type { Micros } from '../../sim/index.ts';
 import type { TimedEvent } from './timed-event.ts';
@@ -17,15 +19,15 @@ export type Aggregate = 'count' | 'sum' | 'min' | 'max';
 export interface WindowRule {
   readonly windowing: Windowing;
   readonly aggregate: Aggregate;
-  /** How long a window is kept after its first answer. */
+  /** The allowed lateness: how long a window is kept after it first fires. */
   readonly lateness: Micros;
 }
 
 export interface WindowAnswer extends TimeWindow {
   readonly key: string;
-  /** Absent: there is no such window any more, since its session has become part of a longer one. */
+  /** The aggregate. It is absent in a pure retraction, when a session has merged into a longer one. */
   readonly value?: number;
-  /** What was answered before, which no longer counts; absent in the first answer. */
+  /** The previous result, which this one retracts. It is absent when the window first fires. */
   readonly before?: number;
 }
 
@@ -39,7 +41,10 @@ export interface KeyedWindows {
   open: Map<string, OpenWindow[]>;
 }
 
-/** What an event has changed: answers that were given already, and windows that it came too late for. */
+/**
+ * The effect of one event: updates to results that were already emitted, and the windows for which the event was too
+ * late.
+ */
 export interface Taken {
   readonly answers: readonly WindowAnswer[];
   readonly missed: readonly TimeWindow[];
@@ -71,7 +76,10 @@ export function takeEvent(rule: WindowRule, state: KeyedWindows, event: TimedEve
   return { answers, missed };
 }
 
-/** Returns the answers of the windows that are complete now, and forgets those that nothing can change any more. A watermark never goes back. */
+/**
+ * Advances the watermark, returns the results of the windows that fire, and discards windows that can no longer change.
+ * A lower watermark is ignored.
+ */
 export function advanceWatermark({ lateness }: WindowRule, state: KeyedWindows, watermark: Micros): WindowAnswer[] {
   if (watermark <= state.watermark) return [];
   state.watermark = watermark;
@@ -92,7 +100,9 @@ function answer(key: string, window: OpenWindow): WindowAnswer {
   return { key, start, end, value, ...(answered === undefined ? {} : { before: answered }) };
 }
 
-/** Adds a part to the window that it belongs to. Withdraws, in `answers`, those of sessions that it makes longer or joins. */
+/**
+ * Merges a partial aggregate into its window. Adds retractions to `answers` for the sessions that it extends or joins.
+ */
 function join(
   { windowing, aggregate }: WindowRule,
   state: KeyedWindows,

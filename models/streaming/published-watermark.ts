@@ -1,4 +1,4 @@
-/** How far the table of results is complete when a run ends. */
+/** Determines how far the result table is complete at the end of a run. */
 import type { Micros, NodeRef, RunView } from '../../sim/index.ts';
 import type { EventSourceState } from './event-source.ts';
 import type { ResultSinkState } from './result-sink.ts';
@@ -20,10 +20,13 @@ export function publishedWatermark(view: RunView, { sources, workers, sink }: Pi
   return Math.min(...watermarks);
 }
 
-/** Workers that publish with their checkpoints deliver under their own name alone; the others add their incarnation. */
+/** Workers that publish with their checkpoints deliver under their name alone; the others add their incarnation. */
 const publishesAtOnce = ({ had }: ResultSinkState): boolean => [...had.keys()].some((sender) => !sender.endsWith(' '));
 
-/** Returns the earliest time of a logged event that the sink cannot know of yet. A late event is earlier than the published watermark. */
+/**
+ * Returns the earliest time of a logged event that the sink cannot have seen yet. For a late event, this is before the
+ * published watermark.
+ */
 export function earliestUnpublished(view: RunView, { sources, workers, sink }: Pipeline): Micros {
   const table = view.state<ResultSinkState>(sink);
   if (table === undefined) return 0;
@@ -45,7 +48,7 @@ function deliveredBy(worker: WindowWorkerState | undefined): Micros {
   return worker.answers.reduce((until, { end }) => Math.min(until, end - 1), worker.windows.watermark);
 }
 
-/** The last watermark that a source logged before the barrier of a checkpoint. */
+/** Returns the last watermark that a source logged before the barrier of a checkpoint. */
 function watermarkAt(checkpoint: number, source: EventSourceState | undefined): Micros {
   let watermark = 0;
   for (const entry of checkpoint === 0 ? [] : (source?.log ?? [])) {

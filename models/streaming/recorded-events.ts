@@ -1,13 +1,19 @@
-/** What devices do that record events: each happened some time before it is sent. */
+/** A workload of devices that record events and send each after a delay. */
 import { checkOptions, compile, exponential, ms, type Distribution, type OptionFields } from '../../sim/index.ts';
 import type { ClientOptions, RequestOf } from '../client/client.ts';
 import { namesOfKeys } from '../client/kv-operations.ts';
 import type { EventSourceProtocol } from './stream-protocol.ts';
 
 export interface RecordedEventsOptions {
-  /** Names of the keys, or how many (`k1`, `k2`, …). Default 1. */
+  /**
+   * The names of the keys, or their number (for `k1`, `k2`, …).
+   * @defaultValue `1`
+   */
   readonly keys?: number | readonly string[];
-  /** From when it happened until it is sent, by the sender's clock. Default exponential with mean 20 ms. */
+  /**
+   * The time from an event until it is sent, on the sender's clock.
+   * @defaultValue Exponential with a mean of 20 ms.
+   */
   readonly delay?: Distribution;
 }
 
@@ -15,7 +21,12 @@ const OPTIONS: OptionFields<RecordedEventsOptions> = { keys: true, delay: true }
 
 export type RecordedEvents = Required<Pick<ClientOptions<EventSourceProtocol>, 'operation'>>;
 
-/** `client({ ...recordedEvents({ keys: 5 }), target, workload })`. Values are 1 to 9. Throws ConfigError. */
+/**
+ * Creates client operations that send delayed, timestamped events with values from 1 to 9. Use it as
+ * `client({ ...recordedEvents({ keys: 5 }), target, workload })`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function recordedEvents(options: RecordedEventsOptions = {}): RecordedEvents {
   checkOptions(options, OPTIONS, 'recordedEvents');
   const keys = namesOfKeys(options.keys ?? 1, 'recordedEvents.keys');

@@ -1,9 +1,9 @@
 /**
- * The table of results. What belongs to a checkpoint is in it when all workers have delivered it: whoever reads the table sees what the events before
- * one cut through all sources make, and never more of one worker than of another.
+ * The result table of a stream. The results of a checkpoint become visible once all workers have delivered them, so a
+ * reader always sees a consistent cut through all sources.
  *
- * It adds what a window's answer says and takes off what it stands in place of, as an account does: an answer that comes twice counts twice, unless it is
- * part of a delivery that is known by its number.
+ * The sink adds each result and subtracts the one that it retracts, like a ledger. A duplicate result therefore counts
+ * twice, unless the sink recognises its batch number.
  */
 import { checkOptions, copyOf, defineActor, wholeNumber } from '../../sim/index.ts';
 import type { Actor, OptionFields } from '../../sim/index.ts';
@@ -13,7 +13,10 @@ import type { WindowDelivery, MissedEvent, ResultSinkProtocol } from './stream-p
 import type { WindowResult } from './window-results.ts';
 
 export interface ResultSinkOptions {
-  /** How many workers deliver here, at least 1. Default 1. */
+  /**
+   * The number of workers that deliver to this sink. At least 1.
+   * @defaultValue `1`
+   */
   readonly workers?: number;
 }
 
@@ -21,22 +24,28 @@ const OPTIONS: OptionFields<ResultSinkOptions> = { workers: true };
 
 export interface ResultRow extends WindowResult {
   value: number;
-  /** Answers that count now: more than one is a repeat. */
+  /** The number of results that currently count for this window. More than one indicates a duplicate. */
   answers: number;
 }
 
 export interface ResultSinkState extends JournalledState {
   rows: Map<string, ResultRow>;
   missed: MissedEvent[];
-  /** The last checkpoint that is in the table. */
+  /** The last checkpoint that the table includes. */
   checkpoint: number;
-  /** Deliveries of checkpoints that not all workers have delivered. */
+  /** The deliveries of checkpoints that some workers have not delivered yet. */
   held: Map<number, WindowDelivery[]>;
-  /** The last batch of each worker, or of each of its lives. */
+  /** The last batch number from each worker, or from each of its incarnations. */
   had: Map<string, number>;
 }
 
-/** Counter: deliveries. Throws ConfigError. */
+/**
+ * Creates a transactional sink that stores window results and commits them per checkpoint.
+ *
+ * Counter: `deliveries`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function resultSink(options: ResultSinkOptions = {}): Actor<ResultSinkState, ResultSinkProtocol> {
   checkOptions(options, OPTIONS, 'resultSink');
   const workers = wholeNumber(options.workers ?? 1, 'resultSink.workers');

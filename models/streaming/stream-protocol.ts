@@ -1,12 +1,12 @@
-/** What sources, workers and sink of a stream say to each other. */
+/** The messages between the sources, workers and sink of a stream. */
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { WindowAnswer } from './keyed-windows.ts';
 import type { TimedEvent } from './timed-event.ts';
 
 /**
- * What stands in the log of a source: events, and between them what holds for this place of it. A watermark says that nothing older is expected behind it. A
- * barrier belongs to the checkpoint of its number: what stands before it is in that checkpoint, and nothing else.
+ * An entry in a source's log: an event, a watermark or a barrier. A watermark states that no older events are expected
+ * after it. A barrier ends the checkpoint with its number, which contains exactly the entries before it.
  */
 export type StreamEntry =
   | { readonly kind: 'event'; readonly event: TimedEvent }
@@ -14,15 +14,15 @@ export type StreamEntry =
   | { readonly kind: 'barrier'; readonly checkpoint: number };
 
 export interface EventSourceProtocol extends ComponentProtocol {
-  /** An answer means that the source has it for good. An event that comes again is known by its id. */
+  /** Appends an event durably. Duplicates are detected by id. */
   record(event: TimedEvent): void;
-  /** At most `most` entries from place `from` on. */
+  /** Returns up to `most` entries, starting at index `from`. */
   read(request: { readonly from: number; readonly most: number }): readonly StreamEntry[];
-  /** Puts a barrier into the log, unless there is one with this number or a higher one. Returns the highest. */
+  /** Appends a barrier, unless one with this number or a higher one exists. Returns the highest barrier number. */
   barrier(request: { readonly checkpoint: number }): number;
 }
 
-/** An event that came too late for the window that begins at `start`. */
+/** An event that arrived too late for the window that begins at `start`. */
 export interface MissedEvent {
   readonly id: string;
   readonly start: Micros;
@@ -30,15 +30,21 @@ export interface MissedEvent {
 
 export interface WindowDelivery {
   readonly worker: string;
-  /** Rises by 1. With checkpoints it is the number of the checkpoint that these answers belong to. */
+  /**
+   * The sequence number of the delivery. With checkpoints, it is the number of the checkpoint that the results belong
+   * to.
+   */
   readonly batch: number;
-  /** Of a worker that waits for no checkpoint: its life, since it begins to count anew in each. */
+  /**
+   * The incarnation of a worker that emits without waiting for checkpoints, because its batch numbers restart after a
+   * crash.
+   */
   readonly life?: string;
   readonly answers: readonly WindowAnswer[];
   readonly missed: readonly MissedEvent[];
 }
 
 export interface ResultSinkProtocol {
-  /** An answer means that the sink has it for good. */
+  /** Stores a batch of results durably. */
   deliver(delivery: WindowDelivery): void;
 }

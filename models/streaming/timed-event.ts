@@ -1,11 +1,11 @@
 import type { Micros } from '../../sim/index.ts';
 
-/** Something that has happened, as it comes out of a stream. */
+/** An event in a stream. */
 export interface TimedEvent {
-  /** Names it for ever. */
+  /** The unique id of the event. */
   readonly id: string;
   readonly key: string;
-  /** When it happened, which may be long before it arrives. */
+  /** The event time, which may be long before the event arrives. */
   readonly time: Micros;
   readonly value: number;
 }

@@ -1,4 +1,4 @@
-/** What somebody says who has seen all events before he begins: the yardstick for whoever answers while they arrive. */
+/** A batch computation of window results over all events, which serves as the reference for stream processors. */
 import type { Aggregate } from './keyed-windows.ts';
 import type { TimedEvent } from './timed-event.ts';
 import { windowsAt, type TimeWindow, type Windowing } from './windowing.ts';
@@ -9,8 +9,8 @@ export interface WindowResult extends TimeWindow {
 }
 
 /**
- * The result of each window that has an event, by key and start. `counts` leaves out an event in one of its windows, such as one that it came too late
- * for. O(n log n) in the events.
+ * Computes the result of every non-empty window, ordered by key and start time. `counts` can exclude an event from one
+ * of its windows, for example because it arrived too late. Takes O(n log n) time for n events.
  */
 export function windowResults(
   { windowing, aggregate }: { readonly windowing: Windowing; readonly aggregate: Aggregate },

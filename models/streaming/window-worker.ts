@@ -1,13 +1,16 @@
 /**
- * Reads several sources, and answers for each window of each of its keys; or, with a `pattern`, for each time that events have followed each other so.
+ * A stream operator that reads several sources and emits a result for each window of each of its keys, or for each
+ * match of a `pattern`.
  *
- * Its watermark is the lowest of its sources. Checkpoints are aligned (Carbone et al. 2015): a source whose barrier has come is not read on until the barriers
- * of all others have. Then the state holds exactly what stands before the barriers, and is written to disk with the places in the sources. Since the logs of
- * sources can be read again, a worker that has crashed goes back to its own last checkpoint, and nobody else has to.
+ * Its watermark is the lowest among its sources. Checkpoints are aligned (Carbone et al. 2015): after a source's
+ * barrier, the worker stops reading that source until all other barriers have arrived. The state then reflects exactly
+ * the entries before the barriers, and is written to disk with the source positions. Sources are replayable, so a
+ * crashed worker rolls back to its own last checkpoint without affecting other nodes.
  *
- * `answers: 'with-checkpoint'` keeps answers back until the checkpoint that they are part of is on disk, and delivers them under its number: after a crash they
- * are the same, and the sink knows them. `at-once` is quicker, and says again after a crash what it had said since the last checkpoint. With `positions: 'apart'`
- * the places in the sources are written whenever they change, and the state is not: a crash loses what the state had taken in since its checkpoint.
+ * `emit: 'with-checkpoint'` holds results back until their checkpoint is durable, and delivers them under its number.
+ * After a crash they are identical, so the sink can deduplicate them. `at-once` has lower latency, but repeats the
+ * results since the last checkpoint after a crash. With `positions: 'apart'`, the source positions are written whenever
+ * they change but the state is not, so a crash loses the events since the last checkpoint.
  */
 import {
   CallError,
@@ -55,30 +58,54 @@ import type { Windowing } from './windowing.ts';
 export interface WindowWorkerOptions {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
   readonly sink: NodeRef<ResultSinkProtocol>;
-  /** Needed unless there is a pattern. */
+  /** The windows to aggregate over. Required unless `pattern` is given. */
   readonly windowing?: Windowing;
-  /** What is looked for instead: an answer is a match, from its first event to its last, and its value 1. */
+  /**
+   * A pattern to detect instead of aggregating. Each match is a result with value 1 that spans its first to its last
+   * event.
+   */
   readonly pattern?: EventPattern;
-  /** Default `sum`. */
+  /**
+   * The aggregate function.
+   * @defaultValue `'sum'`
+   */
   readonly aggregate?: Aggregate;
-  /** How long after its end a window takes late events. Default 0. */
+  /**
+   * The allowed lateness: how long after its end a window still accepts events.
+   * @defaultValue `0`
+   */
   readonly lateness?: Duration;
-  /** Which part of the keys is its own, from 1 to `parts`. Default 1 of 1: all. */
+  /**
+   * The hash partition of the keys that this worker handles, from 1 to `parts`.
+   * @defaultValue `1`
+   */
   readonly part?: number;
   readonly parts?: number;
-  /** Default `with-checkpoint`. */
+  /**
+   * When results are emitted: with each checkpoint (exactly-once), or at once (at-least-once).
+   * @defaultValue `'with-checkpoint'`
+   */
   readonly answers?: 'with-checkpoint' | 'at-once';
-  /** Where it is in the sources: written with the state, or apart from it. Default `with-state`. */
+  /**
+   * Whether the source positions are saved atomically with the state, or separately, which loses events in a crash.
+   * @defaultValue `'with-state'`
+   */
   readonly positions?: 'with-state' | 'apart';
-  /** The pause after the sources had nothing new, above 0. Default 20 ms. */
+  /**
+   * The pause after a poll in which no source had new entries. Must be positive.
+   * @defaultValue `'20ms'`
+   */
   readonly pollEvery?: Duration;
-  /** What an entry takes of the CPU. Default constant 20 µs. */
+  /**
+   * The CPU time to process one entry.
+   * @defaultValue `'20us'`
+   */
   readonly service?: Distribution;
 }
 
 const OPTIONS: OptionFields<WindowWorkerOptions> = {
   sources: 'a list of event sources',
-  sink: 'the node of a result sink',
+  sink: 'a resultSink node',
   windowing: true,
   pattern: true,
   aggregate: true,
@@ -92,21 +119,21 @@ const OPTIONS: OptionFields<WindowWorkerOptions> = {
 };
 
 interface Input {
-  /** The next entry to read. */
+  /** The index of the next entry to read. */
   position: number;
   watermark: Micros;
-  /** The last barrier that has come. */
+  /** The number of the last barrier received. */
   barrier: number;
 }
 
 export interface WindowWorkerState {
   inputs: Input[];
   windows: KeyedWindows;
-  /** Where there is a pattern. */
+  /** The pattern matching state. Only present with a pattern. */
   matching?: PatternState;
-  /** The last one that it has taken. */
+  /** The number of the last checkpoint taken. */
   checkpoint: number;
-  /** What the sink has not been told yet. */
+  /** The results that have not been delivered to the sink yet. */
   answers: WindowAnswer[];
   missed: MissedEvent[];
 }
@@ -114,11 +141,18 @@ export interface WindowWorkerState {
 type WorkerContext = Context<WindowWorkerState>;
 
 const POSITIONS = 'positions';
-/** Entries of one request. */
+/** The maximum number of entries per request. */
 const MOST = 500;
 const PAUSE = ms(20);
 
-/** Counters: events, missed, failures. Throws ConfigError. */
+/**
+ * Creates a stream processor that aggregates event-time windows or matches patterns, with exactly-once results through
+ * aligned checkpoints.
+ *
+ * Counters: `events`, `missed`, `failures`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function windowWorker(options: WindowWorkerOptions): Actor<WindowWorkerState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'windowWorker');
   const worker = new Worker(options);
@@ -130,11 +164,11 @@ export function windowWorker(options: WindowWorkerOptions): Actor<WindowWorkerSt
   });
 }
 
-/** What becomes of events and of the watermark. */
+/** The processing of events and watermarks: window aggregation or pattern matching. */
 interface StreamOperator {
   fresh(): Pick<WindowWorkerState, 'matching'>;
   take(state: WindowWorkerState, event: TimedEvent): Taken;
-  /** What can be answered now. */
+  /** Advances the watermark and returns the results that are now due. */
   advance(state: WindowWorkerState, watermark: Micros): readonly WindowAnswer[];
 }
 
@@ -143,7 +177,7 @@ function windowOperator({ windowing, aggregate = 'sum', lateness = 0 }: WindowWo
     throw new ConfigError(
       'windowWorker.windowing',
       windowing,
-      'what tumblingWindows, slidingWindows or sessionWindows return',
+      'the result of tumblingWindows, slidingWindows or sessionWindows',
     );
   oneOf(aggregate, ['count', 'sum', 'min', 'max'], 'windowWorker.aggregate');
   const rule: WindowRule = { windowing, aggregate, lateness: parseDuration(lateness, 'windowWorker.lateness') };
@@ -167,7 +201,7 @@ const patternOperator = (pattern: EventPattern): StreamOperator => ({
     }),
 });
 
-/** Holds options only. */
+/** The behaviour of a worker. It holds only options, no state. */
 class Worker {
   private readonly options: WindowWorkerOptions;
   private readonly operator: StreamOperator;
@@ -207,7 +241,7 @@ class Worker {
 
   *works(ctx: WorkerContext): Flow {
     const life = this.isAtOnce ? nextLife(ctx) : undefined;
-    // The last checkpoint may have come to disk, and its answers not to the sink.
+    // The last checkpoint may be durable although its results never reached the sink.
     if (life === undefined && ctx.state.checkpoint > 0) yield* this.deliver(ctx.state.checkpoint, life, ctx);
     for (let batch = 1; ;) {
       let read = 0;
@@ -223,7 +257,7 @@ class Worker {
     }
   }
 
-  /** Takes in what a source has, up to its next barrier. Returns how many entries. */
+  /** Processes a source's entries up to its next barrier, and returns their number. */
   private *advance(i: number, ctx: WorkerContext): Flow<number> {
     const { position, barrier } = ctx.state.inputs[i] as Input;
     if (barrier > ctx.state.checkpoint) return 0;
@@ -264,7 +298,7 @@ class Worker {
     }
   }
 
-  /** Writes one record until it is on disk: a flush that has failed may have lost it. */
+  /** Writes a record and retries until it is durable, because a failed fsync may have lost it. */
   private *keep(file: string, what: (state: WindowWorkerState) => unknown, ctx: WorkerContext): Flow {
     for (;;) {
       try {
@@ -278,7 +312,7 @@ class Worker {
     }
   }
 
-  /** Tells the sink until it answers. */
+  /** Delivers the pending results, and retries until the sink acknowledges them. */
   private *deliver(batch: number, life: string | undefined, ctx: WorkerContext): Flow {
     const { answers, missed } = copyOf({ answers: ctx.state.answers, missed: ctx.state.missed });
     const delivery = { worker: ctx.self.id, batch, answers, missed, ...(life === undefined ? {} : { life }) };
@@ -299,5 +333,5 @@ class Worker {
   }
 }
 
-/** Two in turn: a crash can tear the one that is being written, and leaves the other. */
+/** Checkpoints alternate between two files, so a crash that tears one leaves the other intact. */
 const fileOf = (checkpoint: number): string => `checkpoint-${checkpoint % 2}`;

@@ -1,46 +1,58 @@
-/** Which windows an event belongs to, by the time at which it happened. */
+/** Assigns events to windows by their event time. */
 import { ConfigError, parsePeriod, type Duration, type Micros } from '../../sim/index.ts';
 
-/** Half-open: what happens at `end` belongs to the next one. */
+/** A half-open time range: an event at `end` belongs to the next window. */
 export interface TimeWindow {
   readonly start: Micros;
   readonly end: Micros;
 }
 
-/** Plain data, made by the functions below. */
+/** A window definition, as returned by `tumblingWindows`, `slidingWindows` or `sessionWindows`. */
 export interface Windowing {
   readonly size: Micros;
-  /** From one start to the next. */
+  /** The time between the starts of consecutive windows. */
   readonly every: Micros;
-  /** Each event opens a window of its own, and those that overlap become one. */
+  /** Whether each event opens its own window and overlapping windows merge, as in sessions. */
   readonly merges: boolean;
 }
 
-/** One after the other, without gaps: each event is in one window. `size` is above 0. */
+/**
+ * Defines tumbling windows, which are adjacent and do not overlap, so each event is in exactly one. `size` must be
+ * positive.
+ */
 export function tumblingWindows(size: Duration): Windowing {
   const period = parsePeriod(size, 'tumblingWindows.size');
   return { size: period, every: period, merges: false };
 }
 
-/** A window of `size` begins `every` so often, at most `size` apart: an event is in size / every of them. */
+/**
+ * Defines sliding windows of length `size` that start at intervals of `every`, so each event is in `size / every` of
+ * them. `every` must not exceed `size`.
+ */
 export function slidingWindows(size: Duration, every: Duration): Windowing {
   const [length, step] = [parsePeriod(size, 'slidingWindows.size'), parsePeriod(every, 'slidingWindows.every')];
   if (step > length)
     throw new ConfigError(
       'slidingWindows.every',
       every,
-      'at most the size: events between two windows would be in none',
+      'at most the size, or events between two windows would be in neither',
     );
   return { size: length, every: step, merges: false };
 }
 
-/** What a key does without a pause of `gap`, above 0. A session ends `gap` after its last event. */
+/**
+ * Defines session windows, which group a key's events until there is a pause of `gap`. A session ends `gap` after its
+ * last event. `gap` must be positive.
+ */
 export function sessionWindows(gap: Duration): Windowing {
   const size = parsePeriod(gap, 'sessionWindows.gap');
   return { size, every: size, merges: true };
 }
 
-/** The windows of an event at `time`, the first one first; of a session, the part that this event makes. */
+/**
+ * Returns the windows that contain an event at `time`, earliest first. For sessions, it returns the window of this
+ * event alone.
+ */
 export function windowsAt({ size, every, merges }: Windowing, time: Micros): TimeWindow[] {
   if (merges) return [{ start: time, end: time + size }];
   const windows: TimeWindow[] = [];

@@ -1,4 +1,4 @@
-/** That the table of results says, when the run ends, what somebody says who has seen all events. */
+/** Checks that the result table at the end of a run matches a batch computation over all events. */
 import { checkOptions, oneOf, parseDuration, s, viewIsFold, withPending } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NodeRef, OptionFields, RunView } from '../../sim/index.ts';
 import type { EventSourceState } from './event-source.ts';
@@ -12,36 +12,48 @@ export interface WindowsAddUpOptions {
   readonly name: string;
   readonly sources: readonly NodeRef[];
   readonly sink: NodeRef;
-  /** As the workers have it. */
+  /** The window definition that the workers use. */
   readonly windowing: Windowing;
   /**
-   * The nodes of the window workers. With them, the events of windows that are still open or not yet published at the end are pending.
-   * @defaultValue such windows count as missing
+   * The nodes of the window workers. With them, the events of windows that are still open or unpublished at the end
+   * count as pending.
+   * @defaultValue Such windows count as missing.
    */
   readonly workers?: readonly NodeRef[];
   /**
    * The `lateness` of the workers.
-   * @defaultValue 0
+   * @defaultValue `0`
    */
   readonly lateness?: Duration;
-  /** As the workers have it. Default `sum`. */
+  /**
+   * The aggregate function that the workers use.
+   * @defaultValue `'sum'`
+   */
   readonly aggregate?: Aggregate;
-  /** What an event is that came too late for its window, as the workers have reported. Default `excused`. */
+  /**
+   * Whether an event that the workers reported as too late is `excused` or counts as `missing`.
+   * @defaultValue `'excused'`
+   */
   readonly late?: 'excused' | 'missing';
 }
 
 const OPTIONS: OptionFields<WindowsAddUpOptions> = {
   name: 'the name of the check',
   sources: 'a list of event sources',
-  sink: 'the node of a result sink',
-  windowing: 'what tumblingWindows, slidingWindows or sessionWindows return',
+  sink: 'a resultSink node',
+  windowing: 'the result of tumblingWindows, slidingWindows or sessionWindows',
   workers: true,
   lateness: true,
   aggregate: true,
   late: true,
 };
 
-/** Throws ConfigError. */
+/**
+ * Checks exactly-once stream processing: every window result in the sink must equal the aggregate of the events in the
+ * sources.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function windowsAddUp(options: WindowsAddUpOptions): Check {
   checkOptions(options, OPTIONS, 'windowsAddUp');
   oneOf(options.late ?? 'excused', ['excused', 'missing'], 'windowsAddUp.late');

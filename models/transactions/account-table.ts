@@ -1,16 +1,17 @@
 /**
- * The resource that transactions change: accounts with balances that never go below zero, and an exclusive lock on each while a transaction
- * is between vote and decision. A lock that is taken is not waited for: the vote is no, and so nothing can deadlock.
+ * The resource that transactions change: accounts whose balances never go below zero. A transaction holds an exclusive
+ * lock on each of its accounts from its vote until the decision. A participant votes no instead of waiting for a lock,
+ * so there are no deadlocks.
  */
 import type { AccountChange } from './commit-protocol.ts';
 
 export interface AccountTable {
   balances: Record<string, number>;
-  /** By account: the transaction that has it locked. */
+  /** The transaction that holds the lock on each account. */
   locks: Record<string, string>;
 }
 
-/** Why it cannot be promised that the changes will be made; undefined when it can. */
+/** Returns the reason why the changes cannot be prepared, or undefined if they can. */
 export function obstacle({ balances, locks }: AccountTable, changes: readonly AccountChange[]): string | undefined {
   for (const { account, by } of changes) {
     const balance = balances[account];

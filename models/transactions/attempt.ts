@@ -1,7 +1,7 @@
-/** A call whose failure is an answer too. */
+/** Makes a call whose failure is an expected outcome. */
 import { CallError, type Flow, type Op } from '../../sim/index.ts';
 
-/** What was answered, or undefined. */
+/** Returns the response, or undefined if the call fails. */
 export function* attempt<T>(call: Op<T>): Flow<T | undefined> {
   try {
     return yield* call;

@@ -1,4 +1,7 @@
-/** What participants of two and of three phases have in common; how each finds out an outcome that it was not told is its own. */
+/**
+ * The parts that participants of two-phase and three-phase commit share. Each protocol has its own termination
+ * protocol.
+ */
 import type { Actor, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import {
   checkedBalances,
@@ -10,25 +13,29 @@ import {
 } from './participant-state.ts';
 
 export interface CommitParticipantOptions<P> {
-  /** All participants, this one included, to be asked when the coordinator does not answer. */
+  /** All participants, including this one. They are queried when the coordinator does not respond. */
   readonly participants: readonly NodeRef<P>[];
-  /** Balances at the beginning, by account; at least 0. */
+  /** The initial balance of each account. At least 0. */
   readonly balances: Readonly<Record<string, number>>;
-  /** Default `participant`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'participant'`
+   */
   readonly role?: string;
 }
 
 export const COMMIT_PARTICIPANT_OPTIONS: OptionFields<CommitParticipantOptions<never>> = {
   participants: 'a list of participants',
-  balances: 'balances by account',
+  balances: 'the initial balance of each account',
   role: true,
 };
 
 type Shared = Pick<Actor<CommitParticipantState, unknown>, 'role' | 'init' | 'recover' | 'phase'>;
 
 /**
- * Phases: `participant`, `in-doubt` (it has voted yes and knows no more), `blocked`, `broken`.
- * Throws ConfigError; `field` names the caller.
+ * Returns the shared fields of a participant actor. Its phases are `participant`, `in-doubt` (it voted yes and does not
+ * know the outcome), `blocked` and `broken`. `field` names the caller in errors.
+ * @throws ConfigError if a balance is invalid.
  */
 export function commitParticipant<P>(options: CommitParticipantOptions<P>, field: string): Shared {
   const balances = checkedBalances(options.balances, `${field}.balances`);
@@ -40,7 +47,10 @@ export function commitParticipant<P>(options: CommitParticipantOptions<P>, field
   };
 }
 
-/** Goes after each transaction that it has heard nothing of for `patience`; after those from before a crash at once. */
+/**
+ * Starts resolving each transaction that has been in doubt for `patience`, and immediately each one that was recovered
+ * after a crash.
+ */
 export function pursue(
   state: CommitParticipantState,
   patience: Micros,
@@ -55,7 +65,7 @@ export function pursue(
   }
 }
 
-/** The other participants with these names. */
+/** Returns the other participants with these names. */
 export const othersOf = <P>(
   names: readonly string[],
   participants: readonly NodeRef<P>[],

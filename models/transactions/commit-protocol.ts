@@ -1,23 +1,23 @@
-/** What clients, coordinators and participants of atomic commitment say to each other. */
+/** The messages between the clients, coordinators and participants of atomic commit. */
 import type { NodeRef } from '../../sim/index.ts';
 
 export type CommitOutcome = 'committed' | 'aborted';
 
-/** A change of a balance; accounts never go below zero. */
+/** A change of an account's balance. Balances never go below zero. */
 export interface AccountChange {
-  /** The participant that keeps the account. */
+  /** The participant that owns the account. */
   readonly at: string;
   readonly account: string;
   readonly by: number;
 }
 
-/** What a participant is asked to vote on. */
+/** A transaction that a participant is asked to vote on. */
 export interface Proposal {
   readonly id: string;
   readonly coordinator: NodeRef;
-  /** Names of all participants, in order. */
+  /** The names of all participants, sorted. */
   readonly participants: readonly string[];
-  /** Those of the asked participant. */
+  /** The changes for the participant that receives the proposal. */
   readonly changes: readonly AccountChange[];
 }
 
@@ -25,41 +25,50 @@ export interface Committed {
   readonly id: string;
 }
 
-/** What clients say to a coordinator. */
+/** The messages that clients send to a coordinator. */
 export interface TransactionProtocol {
-  /** All the changes or none. Refused definitely with `aborted`, and with `recovering` or `disk-failed`. */
+  /** Applies all changes atomically. It rejects with a definite `aborted`, or with `recovering` or `disk-failed`. */
   transact(request: { readonly changes: readonly AccountChange[] }): Committed;
 }
 
-/** What participants ask a coordinator. */
+/** The messages that participants send to a coordinator. */
 export interface InquiryProtocol {
-  /** `undecided`: votes are still out. */
+  /** Returns the outcome of a transaction, or `undecided` while votes are outstanding. */
   inquire(request: { readonly id: string; readonly participants: readonly string[] }): CommitOutcome | 'undecided';
 }
 
 export type CoordinatorProtocol = TransactionProtocol & InquiryProtocol;
 
-/** What a participant answers, in two phases and in three. */
+/** The messages that a participant handles in both two-phase and three-phase commit. */
 export interface VoterProtocol {
-  /** A vote of `yes` is on disk: it can then commit whatever happens, and in two phases does not abort by itself. */
+  /**
+   * Requests a vote. A `yes` is durable: the participant can then always commit, and in two-phase commit it never
+   * aborts unilaterally.
+   */
   prepare(proposal: Proposal): 'yes' | 'no';
-  /** Answered when it is on disk. */
+  /** Commits a transaction, and responds once that is durable. */
   commit(request: { readonly id: string }): void;
-  /** One way. */
+  /** Aborts a transaction. This is a one-way message. */
   abort(request: { readonly id: string }): void;
 }
 
-/** What a participant of two-phase commit answers. */
+/** The messages that a participant of two-phase commit handles. */
 export interface ParticipantProtocol extends VoterProtocol {
-  /** Asked by another participant in doubt; who has not voted will never vote yes after that. */
+  /**
+   * Returns the outcome to another participant that is in doubt. A participant that has not voted yet will never vote
+   * yes afterwards.
+   */
   outcomeOf(request: { readonly id: string }): CommitOutcome | 'uncertain';
 }
 
-/** Where a process stands in a transaction of three phases. */
+/** The state of a process in a three-phase commit transaction. */
 export interface Standing {
-  /** `uncertain`: it has voted yes, or not yet, and does not know how others voted. `precommitted`: it knows that all voted yes. */
+  /**
+   * The process's knowledge. `uncertain`: it has voted yes or not at all, and does not know the other votes.
+   * `precommitted`: it knows that all voted yes.
+   */
   readonly knows: CommitOutcome | 'uncertain' | 'precommitted';
-  /** It has been down since: others may have decided without it. */
+  /** Whether the process has crashed since, so that others may have decided without it. */
   readonly recovered: boolean;
 }
 
@@ -67,9 +76,9 @@ export interface StandingProtocol {
   stateOf(request: { readonly id: string }): Standing;
 }
 
-/** What a participant of three-phase commit answers. */
+/** The messages that a participant of three-phase commit handles. */
 export interface ThreePhaseProtocol extends VoterProtocol, StandingProtocol {
-  /** Answered when it is on disk. Refused with `recovering` and `aborted`. */
+  /** Precommits a transaction, and responds once that is durable. Rejects with `recovering` or `aborted`. */
   precommit(request: { readonly id: string }): void;
 }
 

@@ -1,4 +1,9 @@
-/** What a coordinator of atomic commitment keeps, in memory and on disk; two and three phases alike. */
+/**
+ * The in-memory and on-disk state of a coordinator of two-phase or three-phase commit.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import {
   copyOf,
   reject,
@@ -20,15 +25,24 @@ export interface Coordination {
 }
 
 export interface CommitCoordinatorState {
-  /** Which life this is: part of each transaction's id, so that no id is given twice. 0 until it is on disk. */
+  /**
+   * The incarnation number, which is part of each transaction id so that ids are never reused. It is 0 until it is
+   * durable.
+   */
   epoch: number;
   begun: number;
-  /** In progress: until the decision, and where the decision is to commit until all have acknowledged it. */
+  /**
+   * The transactions in progress. A transaction stays here until the decision or, if it commits, until all participants
+   * have acknowledged that.
+   */
   transactions: Map<string, Coordination>;
-  /** Of two phases those that are committed everywhere, and those aborted or presumed so in this life; of three phases all. */
+  /**
+   * The known outcomes. Three-phase commit keeps all of them. Two-phase commit keeps those committed everywhere, and
+   * those aborted or presumed aborted since the last start.
+   */
   outcomes: Map<string, { readonly outcome: CommitOutcome; readonly participants: readonly string[] }>;
   lately: Lately[];
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The coordinator then rejects requests until it restarts. */
   broken: boolean;
 }
 
@@ -54,18 +68,18 @@ export const stopCoordinator = (state: CommitCoordinatorState): void => {
   state.broken = true;
 };
 
-/** The log, cut where it is damaged. */
+/** Reads the log, and truncates it at the first damaged record. */
 export function coordinatorLog(disk: DiskView, ctx: CoordinatorContext): readonly CoordinatorRecord[] {
   const log = disk.log<CoordinatorRecord>(COORDINATOR_LOG);
   ctx.disk.truncate(COORDINATOR_LOG, log.length);
   return log;
 }
 
-/** Writes a record; false when the disk is full. */
+/** Appends a record. Returns false if the disk is full. */
 export const written = (record: CoordinatorRecord, ctx: CoordinatorContext): boolean =>
   unlessDiskFull(() => ctx.disk.append(COORDINATOR_LOG, record));
 
-/** A new life begins once its number is on disk. */
+/** Starts a new incarnation once its number is durable. */
 export function* openEpoch(ctx: CoordinatorContext): Flow {
   const last = ctx.disk
     .log<CoordinatorRecord>(COORDINATOR_LOG)
@@ -79,25 +93,25 @@ export function* openEpoch(ctx: CoordinatorContext): Flow {
 
 export interface Begun {
   readonly id: string;
-  /** Names, in order. */
+  /** The names of the participants, sorted. */
   readonly participants: readonly string[];
 }
 
-/** Takes a transaction on. */
+/** Starts a transaction. */
 export function beginTransaction(
   state: CommitCoordinatorState,
   changes: readonly AccountChange[],
   ctx: CoordinatorContext,
 ): Begun {
   if (state.broken) throw reject('disk-failed');
-  if (state.epoch === 0) throw reject('recovering', `${ctx.self.id} reads its log`);
+  if (state.epoch === 0) throw reject('recovering', `${ctx.self.id} is recovering from its log`);
   const id = `${ctx.self.id}.${state.epoch}.${++state.begun}`;
   const participants = [...new Set(changes.map(({ at }) => at))].toSorted();
   state.transactions.set(id, { participants: copyOf(participants), stage: 'voting' });
   return { id, participants };
 }
 
-/** Ends a transaction: it is no longer in progress, and its outcome is kept for those who ask. */
+/** Ends a transaction, and keeps its outcome for later inquiries. */
 export function keepOutcome(
   state: CommitCoordinatorState,
   id: string,
@@ -113,7 +127,10 @@ export function keepOutcome(
 export const coordinatorPhase = ({ broken, epoch }: CommitCoordinatorState): string =>
   broken ? 'broken' : epoch === 0 ? 'recovering' : 'coordinator';
 
-/** For `atomicCommitInvariants`: what is in progress, and the last few that were decided. */
+/**
+ * Returns a coordinator's state for `atomicCommitInvariants`: its transactions in progress and its most recent
+ * decisions.
+ */
 export function coordinatorView({ transactions, outcomes, lately }: CommitCoordinatorState): CommitView {
   const coordinates: [string, Coordinated][] = [];
   for (const [id, { participants, stage }] of transactions)

@@ -1,14 +1,17 @@
-/** Phase one, and the end of what is aborted, as coordinators of two and of three phases do it. */
+/** The voting phase and the abort path, which the coordinators of two-phase and three-phase commit share. */
 import { reject, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import { attempt } from './attempt.ts';
 import type { AccountChange, VoterProtocol } from './commit-protocol.ts';
 import type { Begun, CoordinatorContext } from './coordinator-state.ts';
 
-/** The participants with these names; those that the coordinator does not know are missing. */
+/** Returns the participants with these names, omitting any that the coordinator does not know. */
 export const refsOf = <P>(names: readonly string[], participants: readonly NodeRef<P>[]): NodeRef<P>[] =>
   participants.filter(({ id }) => names.includes(id));
 
-/** Whether all vote yes. Who is not known, or has not answered after `deadline`, votes no. */
+/**
+ * Returns whether all participants vote yes. An unknown participant, or one that does not respond in time, counts as a
+ * no.
+ */
 export function* allVoteYes(
   { id, participants }: Begun,
   changes: readonly AccountChange[],
@@ -26,7 +29,7 @@ export function* allVoteYes(
   return asked.length === participants.length && votes.every((vote) => vote === 'yes');
 }
 
-/** Tells those who were asked, once, and refuses the client. */
+/** Sends one abort message to each participant, and rejects the client's request. */
 export function refuse(id: string, asked: readonly NodeRef<VoterProtocol>[], ctx: CoordinatorContext): never {
   for (const ref of asked) ctx.send(ref, 'abort', { id });
   throw reject('aborted', `${id} was aborted`);

@@ -1,8 +1,11 @@
-/** What has ended lately, for those who watch: the last few, and all of the present instant, so that none ends unseen. */
+/**
+ * Tracks recently finished transactions for invariant checks. It keeps the last few, and all from the current instant,
+ * so that a check sees every one.
+ */
 
 export interface Lately {
   readonly id: string;
-  /** On the node's monotonic clock. */
+  /** The time at which the transaction ended, on the node's monotonic clock. */
   readonly at: number;
 }
 

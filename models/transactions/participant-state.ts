@@ -1,4 +1,9 @@
-/** What a participant of atomic commitment keeps, in memory and on disk; two and three phases alike. */
+/**
+ * The in-memory and on-disk state of a participant of two-phase or three-phase commit.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
+ */
 import {
   reject,
   wholeNumber,
@@ -14,35 +19,35 @@ import { apply, lock, obstacle, unlock, type AccountTable } from './account-tabl
 import { noteLately, type Lately } from './lately.ts';
 import type { AccountChange, CommitOutcome, Proposal } from './commit-protocol.ts';
 
-/** `…ing`: the record is written and not yet on disk. */
+/** The stage of a transaction. In the stages that end in `ing`, the log record is written but not durable yet. */
 export type Stage = 'preparing' | 'prepared' | 'precommitting' | 'precommitted' | 'committing' | 'aborting';
 
-/** A transaction that this participant has a part in and does not know the outcome of. */
+/** A transaction that this participant takes part in and that has not ended here yet. */
 export interface Pending {
   readonly coordinator: NodeRef;
   readonly participants: readonly string[];
   readonly changes: readonly AccountChange[];
   stage: Stage;
-  /** What others may know of it: what is on disk. */
+  /** The durable state of the transaction, which is the only state that checks see. */
   shown: ParticipantState;
-  /** When it came to this stage, or when this participant came back, on its monotonic clock. */
+  /** The time at which the transaction reached this stage or the participant restarted, on its monotonic clock. */
   since: number;
-  /** It was read from the disk: others may have decided without this participant. */
+  /** Whether the transaction was recovered from disk, so that others may have decided without this participant. */
   recovered: boolean;
-  /** Nobody who could be asked knew the outcome. */
+  /** Whether no reachable node knew the outcome. */
   blocked: boolean;
 }
 
 export interface CommitParticipantState extends AccountTable {
   pending: Map<string, Pending>;
-  /** Of all transactions that have ended here. */
+  /** The outcomes of all transactions that have ended here. */
   outcomes: Map<string, CommitOutcome>;
   lately: Lately[];
-  /** Decisions that it took for all, as backup coordinator of three-phase commit. */
+  /** The decisions that this participant made as the backup coordinator of three-phase commit. */
   decided: Map<string, { readonly outcome: CommitOutcome; readonly participants: readonly string[] }>;
-  /** How often nobody who could be asked knew the outcome. */
+  /** The number of times that no reachable node knew an outcome. */
   timesBlocked: number;
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The participant then rejects requests until it restarts. */
   broken: boolean;
 }
 
@@ -65,7 +70,10 @@ export const emptyParticipant = (balances: Readonly<Record<string, number>>): Co
   broken: false,
 });
 
-/** Throws ConfigError naming the account. */
+/**
+ * Validates the initial balances.
+ * @throws ConfigError if a balance is invalid.
+ */
 export function checkedBalances(
   balances: Readonly<Record<string, number>>,
   field: string,
@@ -89,7 +97,7 @@ export const mustWork = ({ broken }: CommitParticipantState): void => {
   if (broken) throw reject('disk-failed', 'its disk has failed', undefined, false);
 };
 
-/** Votes: locks the accounts and writes the record when it can promise the changes. False: no. */
+/** Decides the vote. For a yes, it locks the accounts, logs the prepare record and returns true. */
 export function admit(state: CommitParticipantState, proposal: Proposal, ctx: ParticipantContext): boolean {
   mustWork(state);
   const { id, coordinator, participants, changes } = proposal;
@@ -109,7 +117,7 @@ export function admit(state: CommitParticipantState, proposal: Proposal, ctx: Pa
   return true;
 }
 
-/** A record is on disk: the transaction moves on, unless it has moved elsewhere meanwhile. */
+/** Advances a transaction once its record is durable, unless it has moved to another stage in the meantime. */
 export function reached(
   state: CommitParticipantState,
   id: string,
@@ -124,7 +132,7 @@ export function reached(
   return true;
 }
 
-/** The outcome is on disk: the changes are made, or not, and the locks are let go. */
+/** Applies a durable outcome: makes the changes on commit, and releases the locks. */
 export function finish(state: CommitParticipantState, id: string, outcome: CommitOutcome, at: number): void {
   const own = state.pending.get(id);
   if (own === undefined) return;
@@ -139,7 +147,7 @@ export function noteOutcome(state: CommitParticipantState, id: string, outcome: 
   noteLately(state.lately, id, at);
 }
 
-/** All that the log tells: who is prepared keeps its locks. */
+/** Recovers the state from the log. Prepared transactions keep their locks. */
 export function recoveredParticipant(
   balances: Readonly<Record<string, number>>,
   disk: DiskView,
@@ -166,16 +174,19 @@ export function recoveredParticipant(
 
 export const DECISIONS = { committed: 'commit', aborted: 'abort' } as const;
 
-/** Nobody in reach knows the outcome. */
+/** Marks a transaction as blocked, because no reachable node knows its outcome. */
 export function block(state: CommitParticipantState, id: string, ctx: ParticipantContext): void {
   const own = state.pending.get(id);
   if (own === undefined) return;
-  if (!own.blocked) ctx.note(`is blocked: nobody in reach knows the outcome of ${id}`);
+  if (!own.blocked) ctx.note(`is blocked: no reachable node knows the outcome of ${id}`);
   own.blocked = true;
   state.timesBlocked++;
 }
 
-/** For `atomicCommitInvariants`: what a participant has told, and the last few transactions that ended. */
+/**
+ * Returns a participant's state for `atomicCommitInvariants`: the durable state of its pending transactions, and its
+ * most recent outcomes.
+ */
 export function participantView({ pending, outcomes, lately, decided }: CommitParticipantState): CommitView {
   const takesPart: [string, ParticipantState][] = [];
   for (const [id, { shown }] of pending) takesPart.push([id, shown]);

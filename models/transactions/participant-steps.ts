@@ -1,4 +1,7 @@
-/** Voting and ending, as participants of two and of three phases do it: what is told is on disk before it is told. */
+/**
+ * Voting and finishing, which the participants of two-phase and three-phase commit share. Every response is durable
+ * before it is sent.
+ */
 import { copyOf, type Flow } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { CommitOutcome, Proposal } from './commit-protocol.ts';
@@ -18,7 +21,7 @@ export const stopParticipant = (state: CommitParticipantState): void => {
   state.broken = true;
 };
 
-/** The vote. Asked again, it is the same, unless the transaction has been aborted meanwhile. */
+/** Votes on a proposal. A repeated request gets the same vote, unless the transaction has been aborted since. */
 export function* vote(proposal: Proposal, ctx: ParticipantContext): Flow<'yes' | 'no'> {
   const { id } = proposal;
   if (!ctx.update((state) => admit(state, proposal, ctx))) return 'no';
@@ -30,8 +33,8 @@ export function* vote(proposal: Proposal, ctx: ParticipantContext): Flow<'yes' |
 }
 
 /**
- * Ends a transaction: the record is on disk before the changes are made and the locks let go. `forAll`: it is a decision that this
- * participant takes for all of them.
+ * Ends a transaction. The record is durable before the changes are applied and the locks released. `forAll` means that
+ * this participant decides for all participants.
  */
 export function* conclude(id: string, outcome: CommitOutcome, ctx: ParticipantContext, forAll = false): Flow {
   const ends = ctx.update((state) => {
@@ -54,7 +57,7 @@ export function* conclude(id: string, outcome: CommitOutcome, ctx: ParticipantCo
   });
 }
 
-/** The outcome here. One that it has never voted on is aborted for good, so that no vote of yes can follow. */
+/** Returns the local outcome. A transaction without a vote is aborted permanently, so that no yes vote can follow. */
 export function* refuseForEver(id: string, ctx: ParticipantContext): Flow<CommitOutcome> {
   ctx.update((state) => {
     mustWork(state);

@@ -1,16 +1,20 @@
 /**
- * An orchestrated saga (Garcia-Molina and Salem, "Sagas", SIGMOD 1987): a long transaction made of steps at several services, without locks
- * between them. It promises that a saga ends with all its steps done once, or with every step that was done undone once, last first;
- * not that nobody sees it half done.
+ * An orchestrated saga (Garcia-Molina and Salem, "Sagas", SIGMOD 1987): a long-running transaction made of steps at
+ * several services, with no locks between them. A saga ends with every step performed once, or with every performed
+ * step compensated once, in reverse order. It provides no isolation.
  *
- * Steps before the *pivot* can be compensated: when one is refused, or does not answer for too long, those before it are undone. The
- * pivot decides; it and what comes after it is tried until it succeeds (a pivot may still be refused, what follows may not).
+ * Steps before the *pivot* are compensatable: if one is rejected or keeps timing out, it and the earlier steps are
+ * compensated. The pivot is the point of no return. It and all later steps are retried until they succeed; the pivot
+ * may still be rejected, but later steps may not.
  *
- * The orchestrator keeps a log, and waits for the disk three times: a saga has begun before its first step is asked for, a step is known to
- * be done before the next one is asked for, and the client is told of the end when that is written. Else a crash would make it forget sagas; or
- * begin again at a step before those that are done, give up there, and leave the later ones standing; or end otherwise than it has
- * said. That it has turned back need not be waited for: the step where it did is cancelled first, and will be refused when it is asked for
- * again. `log: 'none'` keeps nothing: a crash leaves sagas half done, and nobody knows of them.
+ * The orchestrator syncs its log at three points. The start of a saga is durable before the first step, or a crash
+ * would forget the saga. Each step is durable before the next, or recovery could resume at an earlier step, give up
+ * there and leave later steps uncompensated. The outcome is durable before the client's response, or recovery could
+ * reach a different one. The decision to compensate needs no sync, because the failed step is cancelled first and is
+ * rejected if it is retried. With `log: 'none'`, a crash leaves sagas half done and forgotten.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   ConfigError,
@@ -42,12 +46,12 @@ export interface SagaStep {
 export type SagaOutcome = 'completed' | 'compensated';
 
 export interface SagaProtocol {
-  /** Answered when the saga has ended. The id is the client's: asked again, it is the same saga. */
+  /** Runs a saga and responds when it has ended. The client chooses the id, which is its idempotency key. */
   order(request: { readonly id: string }): SagaOutcome;
 }
 
 export interface SagaProgress {
-  /** Steps that are known to be done; while compensating, those that may still have to be undone. */
+  /** The number of steps known to be done or, during compensation, of steps that may still need compensating. */
   done: number;
   way: 'forward' | 'back';
   outcome: SagaOutcome | 'running';
@@ -55,20 +59,32 @@ export interface SagaProgress {
 
 export interface SagaOrchestratorState {
   sagas: Map<string, SagaProgress>;
-  /** Its disk has failed to sync: it begins and ends nothing until it is restarted. */
+  /** Whether an fsync has failed. The orchestrator then starts and ends no sagas until it restarts. */
   broken: boolean;
 }
 
 export interface SagaOrchestratorOptions {
-  /** In the order in which they are done; at least one. */
+  /** The steps, in execution order. At least one. */
   readonly steps: readonly SagaStep[];
-  /** The name of the step that decides. Default: the last one. */
+  /**
+   * The name of the pivot step, after which the saga can no longer be compensated.
+   * @defaultValue The last step.
+   */
   readonly pivot?: string;
-  /** Default `durable`. */
+  /**
+   * Whether the orchestrator keeps a durable saga log. With `none`, a crash leaves sagas half done.
+   * @defaultValue `'durable'`
+   */
   readonly log?: 'durable' | 'none';
-  /** How long one attempt at a step may take. Default 100 ms. */
+  /**
+   * The timeout for one attempt at a step.
+   * @defaultValue `'100ms'`
+   */
   readonly deadline?: Duration;
-  /** Attempts at a step that can be compensated, before the saga turns back; at least 1. Default 3. */
+  /**
+   * The number of attempts at a step before the pivot, after which the saga is compensated. At least 1.
+   * @defaultValue `3`
+   */
   readonly attempts?: number;
 }
 
@@ -82,7 +98,7 @@ const SAGA_ORCHESTRATOR_OPTIONS: OptionFields<SagaOrchestratorOptions> = {
 
 interface Settings {
   readonly steps: readonly SagaStep[];
-  /** Index of the pivot. */
+  /** The index of the pivot step. */
   readonly pivot: number;
   readonly durable: boolean;
   readonly deadline: Micros;
@@ -98,7 +114,12 @@ const LOG = 'sagas';
 const PAUSE = ms(50);
 const endOf = (id: string): string => `end of ${id}`;
 
-/** Throws ConfigError. */
+/**
+ * Creates a saga orchestrator that runs steps at several services in order, and compensates the completed ones if a
+ * step fails.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function sagaOrchestrator(options: SagaOrchestratorOptions): Actor<SagaOrchestratorState, SagaProtocol> {
   checkOptions(options, SAGA_ORCHESTRATOR_OPTIONS, 'sagaOrchestrator');
   const settings = settingsOf(options);
@@ -124,7 +145,7 @@ function settingsOf(options: SagaOrchestratorOptions): Settings {
   const { steps, attempts = 3, log = 'durable' } = options;
   const names = steps.map(({ name }) => name);
   if (steps.length === 0 || new Set(names).size < names.length)
-    throw new ConfigError('sagaOrchestrator.steps', names, 'at least one step, each with a name of its own');
+    throw new ConfigError('sagaOrchestrator.steps', names, 'at least one step, each with a unique name');
   const pivot = options.pivot === undefined ? steps.length - 1 : names.indexOf(options.pivot);
   if (pivot < 0) throw new ConfigError('sagaOrchestrator.pivot', options.pivot, `a step: ${names.join(', ')}`);
   wholeNumber(attempts, 'sagaOrchestrator.attempts');
@@ -148,7 +169,10 @@ function replay({ sagas }: SagaOrchestratorState, record: SagaRecord): void {
   } else if (record.event !== 'begun') saga.outcome = record.event;
 }
 
-/** Changes what is known of a saga, and writes it, once the disk has room; `forced`: and waits until that is on disk. */
+/**
+ * Logs and applies a saga record, waiting while the disk is full. With `forced`, it also waits until the record is
+ * durable.
+ */
 function* keep(record: SagaRecord, forced: boolean, { durable }: Settings, ctx: OrchestratorContext): Flow {
   if (durable) {
     while (!unlessDiskFull(() => ctx.disk.append(LOG, record))) yield* ctx.sleep(PAUSE);
@@ -160,7 +184,7 @@ function* keep(record: SagaRecord, forced: boolean, { durable }: Settings, ctx: 
 function* order(id: string, settings: Settings, ctx: OrchestratorContext): Flow<SagaOutcome> {
   if (ctx.state.broken) throw reject('disk-failed');
   if (!ctx.state.sagas.has(id)) {
-    // It is known from here on, so that a request that the network has doubled begins nothing.
+    // Register the saga immediately, so that a duplicated request does not start it twice.
     ctx.update(({ sagas }) => void sagas.set(id, { done: 0, way: 'forward', outcome: 'running' }));
     yield* keep({ event: 'begun', id }, true, settings, ctx);
     ctx.spawn(drive(id, settings, ctx));
@@ -172,7 +196,7 @@ function* order(id: string, settings: Settings, ctx: OrchestratorContext): Flow<
   }
 }
 
-/** Brings a saga to its end, from wherever it is. */
+/** Runs a saga from its current position to its end. */
 function* drive(id: string, settings: Settings, ctx: OrchestratorContext): Flow {
   const { steps } = settings;
   const at = (): SagaProgress => ctx.state.sagas.get(id) as SagaProgress;
@@ -181,8 +205,8 @@ function* drive(id: string, settings: Settings, ctx: OrchestratorContext): Flow 
     if (yield* performed(id, done, settings, ctx))
       yield* keep({ event: 'step', id, done: done + 1 }, true, settings, ctx);
     else {
-      ctx.note(`${id} turns back at ${steps[done]?.name}`);
-      // The step that failed may have been done all the same.
+      ctx.note(`${id} starts compensating at ${steps[done]?.name}`);
+      // The failed step may still have taken effect, so compensate it too.
       yield* keep({ event: 'turned', id, done: done + 1 }, false, settings, ctx);
     }
   }
@@ -192,7 +216,7 @@ function* drive(id: string, settings: Settings, ctx: OrchestratorContext): Flow 
   ctx.signal(endOf(id));
 }
 
-/** Whether the step is done. Gives up, if it may, after some attempts. */
+/** Performs a step and returns whether it succeeded. It only gives up after `attempts` on a step before the pivot. */
 function* performed(id: string, index: number, settings: Settings, ctx: OrchestratorContext): Flow<boolean> {
   const { steps, pivot, attempts, deadline } = settings;
   const { name, at } = steps[index] as SagaStep;
@@ -205,7 +229,7 @@ function* performed(id: string, index: number, settings: Settings, ctx: Orchestr
   }
 }
 
-/** Undoes what may have been done, last first, each until it is acknowledged. */
+/** Compensates every step that may have been performed, in reverse order. Each is retried until it is acknowledged. */
 function* undoAll(id: string, settings: Settings, ctx: OrchestratorContext): Flow {
   const { steps, deadline } = settings;
   for (let index = (ctx.state.sagas.get(id)?.done ?? 0) - 1; index >= 0; index--) {

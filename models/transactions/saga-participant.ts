@@ -1,9 +1,13 @@
 /**
- * A service that takes part in sagas: it does steps and undoes them, each at once and for good as far as the service is concerned.
+ * A service that performs and compensates saga steps, each as a local transaction.
  *
- * An orchestrator that gets no answer asks again, so both are idempotent, by saga and step, across crashes: what was done or undone is on disk,
- * with its effect, before it is told. A step may also be undone before it was done, since the request to do it may still be on its way:
- * it is then *cancelled*, and refused when it comes. Each step takes one piece of a stock; when there is none it is refused.
+ * The orchestrator retries, so both operations are idempotent by saga and step, even across crashes: the result and its
+ * effect are durable before the response. A compensation can arrive before its step, whose request may still be in
+ * flight. The step is then *cancelled*, and rejected when it arrives. Each step takes one item from a stock, and is
+ * rejected if the stock is empty.
+ *
+ * This log layout is frozen: stored repros from release 0.1.0 depend on its digests. New models should use `Journal`
+ * (storage/journal.ts) or `LogFile` (storage/log-file.ts).
  */
 import {
   checkOptions,
@@ -18,9 +22,9 @@ import {
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface SagaStepProtocol {
-  /** `refused`: it has not been done, and will not be. */
+  /** Performs a step. `refused` means that it was not performed and never will be. */
   perform(request: { readonly saga: string; readonly step: string }): 'done' | 'refused';
-  /** Whatever it did before, it is not done now and will not be. */
+  /** Compensates a step. Afterwards the step is not in effect and never will be. */
   compensate(request: { readonly saga: string; readonly step: string }): 'undone';
 }
 
@@ -28,18 +32,24 @@ export type StepFate = 'done' | 'undone' | 'refused' | 'cancelled';
 
 export interface SagaParticipantState {
   stock: number;
-  /** By saga and step. */
+  /** The status of each step, keyed by saga and step. */
   fates: Map<string, StepFate>;
-  /** What was done and undone, in order; `at` on its monotonic clock. */
+  /** The performed and compensated steps, in order. `at` is on the node's monotonic clock. */
   effects: { readonly saga: string; readonly step: string; readonly kind: 'done' | 'undone'; readonly at: number }[];
-  /** Its disk has failed to sync: it answers nothing until it is restarted. */
+  /** Whether an fsync has failed. The service then rejects requests until it restarts. */
   broken: boolean;
 }
 
 export interface SagaParticipantOptions {
-  /** Pieces at the beginning, at least 0. Default: no end of them. */
+  /**
+   * The initial number of items in stock. At least 0.
+   * @defaultValue No limit.
+   */
   readonly stock?: number;
-  /** Default `service`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'service'`
+   */
   readonly role?: string;
 }
 
@@ -55,7 +65,11 @@ interface StepRecord {
 const LOG = 'steps';
 type ParticipantContext = Context<SagaParticipantState>;
 
-/** Throws ConfigError. */
+/**
+ * Creates a saga participant: a service with idempotent steps and compensations that reserve and release stock.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function sagaParticipant(options: SagaParticipantOptions = {}): Actor<SagaParticipantState, SagaStepProtocol> {
   checkOptions(options, SAGA_PARTICIPANT_OPTIONS, 'sagaParticipant');
   const { stock = Infinity, role = 'service' } = options;

@@ -1,10 +1,10 @@
 /**
- * The coordinator of three-phase commit (Skeen, 1981): prepare, precommit, commit; 6 messages per participant.
+ * The coordinator of three-phase commit (Skeen, 1981): prepare, precommit and commit, with 6 messages per participant.
  *
- * It decides when every participant has acknowledged that it knows that all have voted yes; one that does not answer is taken for down, and
- * will ask when it is back. Its outcomes are on disk before anybody is told, and kept: a coordinator that was down asks nobody and
- * tells what it knows, the participants end by themselves what it had not decided (three-phase-participant.ts, also for what that is
- * worth under partitions: nothing).
+ * It commits once every participant has acknowledged the precommit. It treats a participant that does not respond as
+ * crashed; that participant asks for the outcome when it restarts. Outcomes are durable before they are sent, and are
+ * kept. After a crash, the coordinator only reports what it knows, and the participants terminate undecided
+ * transactions themselves. See three-phase-participant.ts, which also explains why this is unsafe under partitions.
  */
 import {
   checkOptions,
@@ -45,7 +45,10 @@ import { allVoteYes, refsOf, refuse } from './coordinator-steps.ts';
 
 export interface ThreePhaseCoordinatorOptions {
   readonly participants: readonly NodeRef<ThreePhaseProtocol>[];
-  /** Who has not answered after that is taken for down. Default 80 ms. */
+  /**
+   * The time after which a participant that has not responded is treated as crashed.
+   * @defaultValue `'80ms'`
+   */
   readonly deadline?: Duration;
 }
 
@@ -59,7 +62,12 @@ interface Settings {
   readonly deadline: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates the coordinator of three-phase commit (3PC), which does not block on crashes but is not atomic under network
+ * partitions.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function threePhaseCoordinator(
   options: ThreePhaseCoordinatorOptions,
 ): Actor<CommitCoordinatorState, ThreePhaseCoordinatorProtocol> {
@@ -116,10 +124,11 @@ function* transact(
   return { id };
 }
 
-/** The outcome is on disk before anybody is told. */
+/** Makes the outcome durable before it is sent. */
 function* decide({ id, participants }: Begun, outcome: CommitOutcome, ctx: CoordinatorContext): Flow {
   if (!written({ event: outcome, id, participants }, ctx)) {
-    // The disk is full. From here on it stands as if it had been down meanwhile: the participants end it among themselves.
+    // The disk is full. Behave as if the coordinator had crashed, so that the participants terminate the transaction
+    // themselves.
     ctx.update(({ transactions }) => void transactions.delete(id));
     throw reject('undecided', `${ctx.self.id} could not write the outcome of ${id}`, undefined, false);
   }

@@ -1,16 +1,18 @@
 /**
- * A participant of three-phase commit (Skeen, "Nonblocking commit protocols", SIGMOD 1981), with the termination protocol of Bernstein,
- * Hadzilacos and Goodman (1987, §7.5).
+ * A participant of three-phase commit (Skeen, "Nonblocking commit protocols", SIGMOD 1981), with the termination
+ * protocol of Bernstein, Hadzilacos and Goodman (1987, §7.5).
  *
- * Between the vote and the commit stands a third phase: `precommitted`, "all have voted yes". Nobody commits while somebody who is up is
- * uncertain, so those who are up can always end a transaction among themselves, whatever they know: *nonblocking*. When a
- * participant has heard nothing for `timeout` it asks all others; the first of those that have been up throughout becomes backup
- * coordinator. It takes over an outcome that somebody knows; else, if somebody is precommitted, it has the others precommit and
- * commits; else it aborts. One that was down meanwhile only asks, since others may have decided without it, unless all were down.
+ * A `precommitted` phase, meaning that all have voted yes, lies between the vote and the commit. No process commits
+ * while a live process is uncertain, so the live processes can always terminate a transaction: the protocol is
+ * *nonblocking*. A participant that hears nothing for `timeout` queries all others, and the first one that has never
+ * crashed becomes the backup coordinator. It adopts any known outcome. Otherwise, if a process is precommitted, it
+ * precommits the others and commits; if not, it aborts. A participant that has crashed only asks, because others may
+ * have decided without it, unless all have crashed.
  *
- * All of that rests on telling the dead from the slow: a process that does not answer within the deadline *is* down. Where that is
- * wrong (a partition, a lost message, a pause, a slow machine) the two sides of a split each end the transaction in their own
- * way, and atomicity is gone. Two-phase commit would have waited. Claimed: crashes, with messages that arrive within the deadline.
+ * This assumes a perfect failure detector: a process that does not respond within `requestTimeout` *is* down. A
+ * partition, a lost message, a pause or a slow machine breaks that assumption. Each side can then decide differently,
+ * which violates atomicity where two-phase commit would have blocked. The guarantee only covers crashes, with all
+ * messages arriving in time.
  */
 import {
   ConfigError,
@@ -48,9 +50,16 @@ import {
 import { conclude, refuseForEver, stopParticipant, vote } from './participant-steps.ts';
 
 export interface ThreePhaseParticipantOptions extends CommitParticipantOptions<ThreePhaseProtocol> {
-  /** How long it waits for the coordinator; well above two of the coordinator's deadlines. Default 300 ms. */
+  /**
+   * The time to wait for the coordinator before the termination protocol starts. It should be well above twice the
+   * coordinator's `timeout`.
+   * @defaultValue `'300ms'`
+   */
   readonly timeout?: Duration;
-  /** Who has not answered after that is taken for down. Default 60 ms. */
+  /**
+   * The time after which a node that has not responded is treated as crashed.
+   * @defaultValue `'60ms'`
+   */
   readonly deadline?: Duration;
 }
 
@@ -66,7 +75,12 @@ interface Settings {
   readonly deadline: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a participant of three-phase commit (3PC) that holds accounts and can terminate a transaction without the
+ * coordinator.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function threePhaseParticipant(
   options: ThreePhaseParticipantOptions,
 ): Actor<CommitParticipantState, ThreePhaseProtocol> {
@@ -85,7 +99,8 @@ export function threePhaseParticipant(
     flows: {
       prepare: (proposal, ctx) => vote(proposal, ctx),
       *precommit({ id }, ctx) {
-        if (ctx.state.pending.get(id)?.recovered === true) throw reject('recovering', `${ctx.self.id} has been down`);
+        if (ctx.state.pending.get(id)?.recovered === true)
+          throw reject('recovering', `${ctx.self.id} has restarted since its vote`);
         yield* precommit(id, ctx);
         if (ctx.state.outcomes.get(id) === 'aborted') throw reject('aborted', `${id} was aborted`);
       },
@@ -129,7 +144,7 @@ interface Answer {
   readonly standing: Standing | undefined;
 }
 
-/** The termination protocol, in a participant that has not been told the outcome. */
+/** Runs the termination protocol for a transaction whose outcome has not arrived. */
 function* terminate(id: string, settings: Settings, ctx: ParticipantContext): Flow {
   const own = ctx.state.pending.get(id);
   if (own === undefined) return;
@@ -145,7 +160,9 @@ function* terminate(id: string, settings: Settings, ctx: ParticipantContext): Fl
   yield* backUp(id, up, others, settings, ctx);
 }
 
-/** Everybody was down, and is here now: what all of them know together is all that there is to know. */
+/**
+ * Handles a total failure. Once every process has recovered, their combined state is complete, so a decision is safe.
+ */
 function* afterTotalFailure(id: string, answers: readonly Answer[], ctx: ParticipantContext): Flow {
   if (!answers.every(({ standing }) => standing?.recovered === true)) {
     ctx.update((state) => block(state, id, ctx));
@@ -154,11 +171,11 @@ function* afterTotalFailure(id: string, answers: readonly Answer[], ctx: Partici
   yield* conclude(id, isPrecommitted(id, answers, ctx) ? 'committed' : 'aborted', ctx, true);
 }
 
-/** Whether one of those who answered, or this participant, knows that all have voted yes. */
+/** Returns whether this participant or any that responded knows that all have voted yes. */
 const isPrecommitted = (id: string, answers: readonly Answer[], { state }: ParticipantContext): boolean =>
   state.pending.get(id)?.stage === 'precommitted' || answers.some(({ standing }) => standing?.knows === 'precommitted');
 
-/** This participant ends the transaction for all that are up. */
+/** Acts as the backup coordinator, and ends the transaction for all live participants. */
 function* backUp(
   id: string,
   up: readonly Answer[],

@@ -1,15 +1,15 @@
 /**
- * The coordinator of two-phase commit, with presumed abort (Mohan, Lindsay and Obermarck, "Transaction management in the R*
- * distributed database management system", TODS 1986).
+ * The coordinator of two-phase commit, with presumed abort (Mohan, Lindsay and Obermarck, "Transaction management in
+ * the R* distributed database management system", TODS 1986).
  *
- * Phase one asks all participants to prepare; phase two tells them to commit if all have voted yes, else to abort. It promises
- * atomicity under crashes of anybody, lost, doubled, late and reordered messages, partitions and wrong clocks. It does not promise
- * to end: participants that have voted yes wait for as long as the coordinator is away.
+ * Phase one asks all participants to prepare. Phase two commits if all have voted yes, and otherwise aborts. Atomicity
+ * holds under any crashes, lost, duplicated, delayed or reordered messages, partitions and clock skew. Termination is
+ * not guaranteed: participants that have voted yes block while the coordinator is down.
  *
- * What decides is the one forced write: the record `committed` is on disk before anybody is told. Nothing is written about a transaction before, or when
- * it aborts: who asks about one that the coordinator does not know is told that it was aborted. Therefore the decision to commit is told until
- * every participant has acknowledged it, and transactions carry the number of the coordinator's life, so that
- * a request that the network has doubled never brings one back that has been presumed aborted. Each commit costs 4 messages per participant.
+ * The commit point is the only forced write: the `committed` record is durable before any node is notified. Nothing is
+ * logged earlier or on abort, and an inquiry about an unknown transaction gets `aborted`. A commit is therefore resent
+ * until every participant has acknowledged it. Transaction ids include the coordinator's incarnation, so a duplicated
+ * request never revives a transaction that was presumed aborted. A commit costs 4 messages per participant.
  */
 import {
   CallError,
@@ -46,11 +46,15 @@ import { allVoteYes, refsOf, refuse } from './coordinator-steps.ts';
 export interface TwoPhaseCoordinatorOptions {
   readonly participants: readonly NodeRef<ParticipantProtocol>[];
   /**
-   * `forced`: a decision to commit is on disk before anybody is told. `lazy`: it is written, and told at once; a crash may lose what
-   * others have acted on. Default `forced`.
+   * How the commit decision is logged. `forced` makes it durable before it is sent. `lazy` sends it immediately, so a
+   * crash can lose a decision that participants have acted on.
+   * @defaultValue `'forced'`
    */
   readonly decision?: 'forced' | 'lazy';
-  /** How long a vote is waited for, and the acknowledgement of a decision before it is sent again. Default 150 ms. */
+  /**
+   * The timeout for a vote, and for the acknowledgement of a commit before it is resent.
+   * @defaultValue `'150ms'`
+   */
   readonly deadline?: Duration;
 }
 
@@ -66,7 +70,11 @@ interface Settings {
   readonly deadline: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates the coordinator of two-phase commit (2PC) with presumed abort.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function twoPhaseCoordinator(
   options: TwoPhaseCoordinatorOptions,
 ): Actor<CommitCoordinatorState, CoordinatorProtocol> {
@@ -126,7 +134,7 @@ function* transact(
   return { id };
 }
 
-/** The commit point. False when the disk is full: nothing has been written then. */
+/** The commit point. Returns false if the disk is full, in which case nothing was written. */
 function* decideToCommit({ id, participants }: Begun, forced: boolean, ctx: CoordinatorContext): Flow<boolean> {
   if (!written({ event: 'committed', id, participants }, ctx)) return false;
   if (forced) yield* syncOrStop(ctx, stopCoordinator);
@@ -137,7 +145,7 @@ function* decideToCommit({ id, participants }: Begun, forced: boolean, ctx: Coor
   return true;
 }
 
-/** Tells all participants to commit until each has acknowledged it; only then may the transaction be forgotten. */
+/** Resends the commit until every participant has acknowledged it. Only then may the transaction be forgotten. */
 function* spread(
   id: string,
   participants: readonly NodeRef<ParticipantProtocol>[],
@@ -145,12 +153,12 @@ function* spread(
   ctx: CoordinatorContext,
 ): Flow {
   yield* ctx.all(participants.map((ref) => tell(ref, id, deadline, ctx)));
-  // Neither forced nor insisted on: without it the decision is only told once more after a crash.
+  // This record is optional and not synced: without it, the commit is merely resent after a crash.
   written({ event: 'end', id }, ctx);
   ctx.update((state) => ended(state, id, ctx));
 }
 
-/** Everybody has committed: nobody has to be told again. It is kept for questions that were long on their way. */
+/** Marks a transaction as committed everywhere. Its outcome is kept for delayed inquiries. */
 function ended(state: CommitCoordinatorState, id: string, ctx: CoordinatorContext): void {
   const own = state.transactions.get(id);
   if (own !== undefined) keepOutcome(state, id, 'committed', own.participants, ctx.clock.monotonic);

@@ -1,13 +1,15 @@
 /**
  * A participant of two-phase commit (Gray, "Notes on data base operating systems", 1978).
  *
- * It votes yes once it can commit whatever happens: the accounts are locked and the changes are on disk. From then on it is *in doubt*:
- * it may neither commit nor abort by itself, and keeps its locks, crashes included, until it learns the decision. When none
- * comes it asks the coordinator, and when that does not answer the other participants (the cooperative termination protocol: Bernstein,
- * Hadzilacos and Goodman, 1987, §7.4): one that knows the outcome tells it, and one that has not voted aborts, for good. If all
- * of them are in doubt they are blocked until the coordinator is back; that is what two-phase commit cannot avoid.
+ * It votes yes once it can always commit: the accounts are locked and the changes are durable. From then on it is *in
+ * doubt*. It may neither commit nor abort unilaterally, and keeps its locks, even across crashes, until it learns the
+ * decision. If none arrives, it asks the coordinator and then the other participants (the cooperative termination
+ * protocol: Bernstein, Hadzilacos and Goodman, 1987, §7.4). A participant that knows the outcome reports it, and one
+ * that has not voted aborts permanently. If all are in doubt, they block until the coordinator returns, which two-phase
+ * commit cannot avoid.
  *
- * Simplified: votes bring the changes with them, a taken lock is a vote of no, and the log is never cut.
+ * Simplifications: the prepare request carries the changes, a held lock causes a no vote, and the log is never
+ * truncated.
  */
 import {
   CallError,
@@ -35,9 +37,15 @@ import { block, mustWork, type CommitParticipantState, type ParticipantContext }
 import { conclude, refuseForEver, vote } from './participant-steps.ts';
 
 export interface TwoPhaseParticipantOptions extends CommitParticipantOptions<ParticipantProtocol> {
-  /** How long in doubt before it asks, and between two questions. Default 250 ms. */
+  /**
+   * The time in doubt before the participant asks for the outcome, and the interval between further inquiries.
+   * @defaultValue `'250ms'`
+   */
   readonly askAfter?: Duration;
-  /** Deadline of one question. Default 100 ms. */
+  /**
+   * The timeout for one inquiry.
+   * @defaultValue `'100ms'`
+   */
   readonly deadline?: Duration;
 }
 
@@ -53,7 +61,11 @@ interface Settings {
   readonly deadline: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a participant of two-phase commit (2PC) that holds accounts and uses the cooperative termination protocol.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function twoPhaseParticipant(
   options: TwoPhaseParticipantOptions,
 ): Actor<CommitParticipantState, ParticipantProtocol> {
@@ -87,7 +99,9 @@ export function twoPhaseParticipant(
   });
 }
 
-/** Asks for the outcome of a transaction in doubt: the coordinator, and if that does not answer the other participants. */
+/**
+ * Asks the coordinator for the outcome of an in-doubt transaction, and the other participants if it does not respond.
+ */
 function* resolve(id: string, settings: Settings, ctx: ParticipantContext): Flow {
   const own = ctx.state.pending.get(id);
   if (own?.stage !== 'prepared') return;
@@ -104,7 +118,7 @@ function* resolve(id: string, settings: Settings, ctx: ParticipantContext): Flow
   else if (answer === undefined) ctx.update((state) => block(state, id, ctx));
 }
 
-/** The outcome if one of the others knows it. */
+/** Returns the outcome if another participant knows it. */
 function* askParticipants(
   id: string,
   names: readonly string[],

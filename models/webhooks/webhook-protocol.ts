@@ -1,18 +1,24 @@
-/** What a sender of webhooks says to an endpoint. */
+/** A webhook request from a sender to an endpoint. */
 import type { ComponentProtocol } from '../base/component-request.ts';
 
 export interface WebhookCall {
-  /** The same in every attempt: by it the receiver knows a repeat. */
+  /** The id of the event. It is the same in every attempt, so the receiver uses it as an idempotency key. */
   readonly id: string;
-  /** What the event is about. */
+  /** The key of the entity that the event is about. */
   readonly key: string;
   readonly body: unknown;
-  /** When this attempt was signed, by the sender's wall clock: an old call that somebody has kept is refused. */
+  /**
+   * The time at which this attempt was signed, on the sender's wall clock. The receiver rejects old requests to prevent
+   * replays.
+   */
   readonly signedAt: number;
 }
 
-/** What is asked by `ask` is an event under the operation's name, and signed when it comes. */
+/**
+ * The messages of a webhook endpoint. A generic `ask` request counts as an event with its idempotency key as the id,
+ * signed on arrival.
+ */
 export interface WebhookProtocol extends ComponentProtocol {
-  /** An answer means that the receiver has it. Refused as `too-old`. */
+  /** Delivers an event. A response acknowledges it. Rejects with `too-old` if the signature has expired. */
   deliver(call: WebhookCall): void;
 }

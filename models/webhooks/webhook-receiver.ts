@@ -1,8 +1,9 @@
 /**
- * An endpoint that others call when something has happened.
+ * A webhook endpoint.
  *
- * `stores: 'before-answering'` has the event on disk when it answers: what was answered is never lost, and what comes again is known by its id.
- * `after-answering` answers at once and works on it later, as many do to be quick: a crash in between loses what the sender will not send again.
+ * With `stores: 'before-answering'`, an event is durable before it is acknowledged, so it is never lost, and duplicates
+ * are detected by id. With `after-answering`, the endpoint acknowledges first and processes later, as many do to
+ * respond quickly. A crash in between loses the event, because the sender will not retry it.
  */
 import { checkOptions, compile, constant, defineActor, ms, oneOf, parsePeriod, reject, s } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
@@ -11,13 +12,25 @@ import { Journal } from '../storage/journal.ts';
 import type { WebhookCall, WebhookProtocol } from './webhook-protocol.ts';
 
 export interface WebhookReceiverOptions {
-  /** Default `before-answering`. */
+  /**
+   * Whether an event is stored before or after it is acknowledged. Storing it afterwards can lose it in a crash.
+   * @defaultValue `'before-answering'`
+   */
   readonly stores?: 'before-answering' | 'after-answering';
-  /** Has no second effect for an id that it knows. Default true. */
+  /**
+   * Whether to deduplicate events by id.
+   * @defaultValue `true`
+   */
   readonly idempotent?: boolean;
-  /** What an event takes of the CPU. Default constant 1 ms. */
+  /**
+   * The CPU time to process one event.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Distribution;
-  /** Calls that were signed longer ago are refused, above 0. Default 5 minutes. */
+  /**
+   * The maximum age of a request's signature. Older requests are rejected. Must be positive.
+   * @defaultValue `'5m'`
+   */
   readonly tolerance?: Duration;
 }
 
@@ -29,7 +42,7 @@ const OPTIONS: OptionFields<WebhookReceiverOptions> = {
 };
 
 export interface WebhookReceiverState {
-  /** Ids of the events that have had an effect, in their order; an id twice is an effect twice. */
+  /** The ids of the events that took effect, in order. A repeated id is a duplicate effect. */
   effects: string[];
   known: Set<string>;
   /** Ids of the events that were acknowledged but not stored yet. Absent while there are none. */
@@ -48,7 +61,13 @@ const JOURNAL = new Journal<WebhookReceiverState, string>(
   },
 );
 
-/** Counters: effects, repeats. Throws ConfigError. */
+/**
+ * Creates a webhook endpoint that uses each event's id as an idempotency key and rejects expired signatures.
+ *
+ * Counters: `effects`, `repeats`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function webhookReceiver(options: WebhookReceiverOptions = {}): Actor<WebhookReceiverState, WebhookProtocol> {
   checkOptions(options, OPTIONS, 'webhookReceiver');
   const receiver = new Receiver(options);
@@ -66,7 +85,7 @@ export function webhookReceiver(options: WebhookReceiverOptions = {}): Actor<Web
   });
 }
 
-/** Holds options only. */
+/** The behaviour of an endpoint. It holds only options, no state. */
 class Receiver {
   private readonly answersFirst: boolean;
   private readonly idempotent: boolean;

@@ -1,12 +1,15 @@
 /**
- * Tells an endpoint of others what has happened: accepts an event (202 Accepted), and calls until somebody answers.
+ * A webhook sender. It accepts an event (202 Accepted), and calls a third party's endpoint until that responds.
  *
- * An accepted event is on disk, and is delivered at least once unless it is given up after the attempts of `retry`. They are spread by a back-off, so that an endpoint
- * that is away for long is not asked for ever at the same pace. With `ordered` the next event of a key waits for the one before it.
+ * An accepted event is durable, and is delivered at least once unless the attempts of `retry` run out. Retries use
+ * backoff, so that an endpoint with a long outage is called less and less often. With `ordered`, an event waits for the
+ * previous event with the same key.
  *
- * Any part can be told, by `ask`, in the place of an endpoint. One with several addresses is called at the next one after a failure.
+ * With `useAsk`, any component can be the endpoint. If the endpoint has several addresses, the sender moves to the next
+ * one after a failure.
  *
- * After `offAfter` failures in a row the endpoint is switched off, and one call every `lookAgain` finds out whether it is back: nothing is given up meanwhile.
+ * After `disableAfter` consecutive failures, the endpoint is disabled. The sender then probes it with one call every
+ * `probeEvery`, and drops no events in the meantime.
  */
 import {
   CallError,
@@ -28,24 +31,42 @@ import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { WebhookProtocol } from './webhook-protocol.ts';
 
 export interface WebhookSenderOptions {
-  /** Its node, or one for each of its addresses. */
+  /** The endpoint's node, or one node for each of its addresses. */
   readonly endpoint: NodeRef<WebhookProtocol> | readonly NodeRef<WebhookProtocol>[];
-  /** Tells events by `ask`, which every part understands. Default false. */
+  /**
+   * Whether to deliver events as generic `ask` requests, which every component accepts.
+   * @defaultValue `false`
+   */
   readonly asks?: boolean;
-  /** When an event is tried again, and when given up. Default 16 attempts in about nine hours: `equalJitter` from 1 s to 1 h. */
+  /**
+   * The retry policy, which sets the backoff and the number of attempts.
+   * @defaultValue 16 attempts over about nine hours: `equalJitter` from 1 s to 1 h.
+   */
   readonly retry?: RetryPolicy;
-  /** How long the endpoint may take, above 0. Default 5 s. */
+  /**
+   * The timeout for a call to the endpoint. Must be positive.
+   * @defaultValue `'5s'`
+   */
   readonly deadline?: Duration;
-  /** Events of one key arrive in their order. Default false. */
+  /**
+   * Whether the events of one key are delivered in order.
+   * @defaultValue `false`
+   */
   readonly ordered?: boolean;
-  /** Failures in a row after which the endpoint is switched off, at least 1; Infinity: never. Default Infinity. */
+  /**
+   * The number of consecutive failures after which the endpoint is disabled. At least 1.
+   * @defaultValue `Infinity`
+   */
   readonly offAfter?: number;
-  /** How often one that is switched off is tried, above 0. Default 1 minute. */
+  /**
+   * The interval between probes of a disabled endpoint. Must be positive.
+   * @defaultValue `'1m'`
+   */
   readonly lookAgain?: Duration;
 }
 
 const OPTIONS: OptionFields<WebhookSenderOptions> = {
-  endpoint: 'the node of a webhook receiver, or a list of nodes',
+  endpoint: 'a webhookReceiver node or a list of nodes',
   asks: true,
   retry: true,
   deadline: true,
@@ -58,23 +79,23 @@ interface PendingEvent {
   readonly id: string;
   readonly key: string;
   readonly body: unknown;
-  /** Calls that have failed in this life, and the pause after the last one. */
+  /** The number of failed calls since the last start. `pause` is the backoff after the last one. */
   failed: number;
   pause: Micros;
-  /** No call before, on the monotonic clock. */
+  /** The earliest time of the next call, on the monotonic clock. */
   due: Micros;
 }
 
 export interface WebhookSenderState {
-  /** Accepted and not delivered, in their order. */
+  /** The events that are accepted but not delivered, in order. */
   pending: Map<string, PendingEvent>;
-  /** Names of all that were ever accepted: a request that comes again adds nothing. */
+  /** The ids of all accepted events, for deduplicating requests. */
   accepted: Set<string>;
-  /** Names of events that it will not try again. */
+  /** The ids of the events whose attempts ran out. */
   givenUp: string[];
-  /** Calls that have failed since the last one that went well. */
+  /** The number of consecutive failed calls. */
   failures: number;
-  /** Place of the address that is called, among several; absent before the first failure. */
+  /** The index of the address in use. Absent before the first failure. */
   address?: number;
   broken: boolean;
 }
@@ -85,10 +106,17 @@ type LogRecord =
 
 type SenderContext = Context<WebhookSenderState>;
 
-/** Calls under way at the same time. */
+/** The maximum number of concurrent calls. */
 const AT_ONCE = 8;
 
-/** Counters: delivered, failures, given-up. Throws ConfigError. */
+/**
+ * Creates a webhook sender that stores events durably and delivers them at least once, with retries and exponential
+ * backoff.
+ *
+ * Counters: `delivered`, `failures`, `given-up`.
+ *
+ * @throws ConfigError if an option is invalid.
+ */
 export function webhookSender(options: WebhookSenderOptions): Actor<WebhookSenderState, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'webhookSender');
   const sender = new Sender(options);
@@ -126,7 +154,7 @@ function note(state: WebhookSenderState, record: LogRecord): void {
 
 const JOURNAL = new Journal<WebhookSenderState, LogRecord>('events', nothingPending, note);
 
-/** Holds options only. */
+/** The behaviour of a sender. It holds only options, no state. */
 class Sender {
   private readonly addresses: readonly NodeRef<WebhookProtocol>[];
   private readonly asks: boolean;
@@ -174,14 +202,17 @@ class Sender {
     }
   }
 
-  /** Events that can be sent now. In order: none while an earlier one of its key is pending. */
+  /**
+   * Returns the next event that can be sent, if any. With `ordered`, an event waits while an earlier one with its key
+   * is pending.
+   */
   private ready({ pending, failures }: WebhookSenderState, underWay: ReadonlySet<string>, now: Micros): PendingEvent[] {
     const found: PendingEvent[] = [];
     const isOff = this.isOff(failures);
     if (isOff && underWay.size > 0) return found;
     const held = new Set<string>();
     for (const event of pending.values()) {
-      // What has come since it was switched off has no instant of its own: it goes after the one that finds out.
+      // Events accepted while the endpoint is disabled have no due time, and wait for a successful probe.
       const isDue = event.due <= now && !(isOff && event.due === 0);
       const isFree = !underWay.has(event.id) && isDue && !(this.ordered && held.has(event.key));
       held.add(event.key);
@@ -204,7 +235,7 @@ class Sender {
       ctx.count('delivered');
       ctx.update((state) => {
         if (state.broken) return;
-        // It is back: whoever waited for that goes now.
+        // The endpoint has recovered, so all waiting events are due.
         if (this.isOff(state.failures)) for (const other of state.pending.values()) other.due = 0;
         state.failures = 0;
         JOURNAL.write(state, ctx, { kind: 'delivered', id });
@@ -213,7 +244,7 @@ class Sender {
       if (!(error instanceof CallError)) throw error;
       ctx.count('failures');
       ctx.update((state) => {
-        // Others that failed there may have gone on already.
+        // A concurrent failure may already have moved to the next address.
         if (this.addresses.length > 1 && (state.address ?? 0) === address)
           state.address = (address + 1) % this.addresses.length;
         if (!state.broken) this.failed(state, id, ctx);
@@ -229,7 +260,7 @@ class Sender {
     state.failures++;
     if (this.isOff(state.failures)) {
       event.due = ctx.clock.monotonic + this.lookAgain;
-      // One call finds out; the others wait for what comes of it.
+      // One call probes the endpoint, and the other events wait for its result.
       for (const other of state.pending.values()) other.due = Math.max(other.due, event.due);
       return;
     }

@@ -1,36 +1,36 @@
-/** How the partitions of topics are shared out among the members of a group (Kafka: partition.assignment.strategy). */
+/** Partition assignment strategies for consumer groups (Kafka's `partition.assignment.strategy`). */
 import { byName } from '../../../sim/index.ts';
 import { partitionsOf } from '../cluster-metadata.ts';
 
 export interface MemberSubscription {
   readonly member: string;
   readonly topics: readonly string[];
-  /** The partitions that it has now. */
+  /** The partitions that the member currently owns. */
   readonly owned: readonly string[];
 }
 
-/** Partitions by member. */
+/** The partitions assigned to each member. */
 export type Assignment = Record<string, string[]>;
 
 export interface Assignor {
   readonly name: string;
   /**
-   * Each partition of a topic that somebody subscribes to goes to exactly one of its subscribers. `topics`: how many partitions
-   * each topic has. The order of `members` does not matter.
+   * Assigns each partition of a subscribed topic to exactly one of its subscribers. `topics` gives the partition count
+   * of each topic. The order of `members` does not matter.
    */
   assign(members: readonly MemberSubscription[], topics: Readonly<Record<string, number>>): Assignment;
 }
 
 const byText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** By name, so that everybody works out the same. */
+/** Sorts members by name, so that the assignment is deterministic. */
 export const sortedMembers = (members: readonly MemberSubscription[]): readonly MemberSubscription[] =>
   members.toSorted((a, b) => byText(a.member, b.member));
 
 export const sortedTopics = (topics: Readonly<Record<string, number>>): readonly (readonly [string, number])[] =>
   Object.entries(topics).toSorted(([a], [b]) => byText(a, b));
 
-/** Every partition with its topic, by topic and number. */
+/** Lists every partition with its topic, sorted by topic and number. */
 export const everyPartition = (
   topics: Readonly<Record<string, number>>,
 ): readonly { readonly topic: string; readonly partition: string }[] =>

@@ -1,7 +1,8 @@
 /**
- * Kafka's RangeAssignor: of each topic, every subscriber gets a run of neighbouring partitions, the first ones one more when it does
- * not come out even. Partitions of the same number of several topics land on one member, and so does the surplus of each topic:
- * with many topics the first members have up to one partition a topic more than the last.
+ * Kafka's RangeAssignor, which gives each subscriber a contiguous range of each topic's partitions. The first
+ * subscribers get one extra partition if the count does not divide evenly. Partitions with the same number in different
+ * topics go to the same member. So do the extras, so the first members can have one more partition per topic than the
+ * last.
  */
 import { partitionsOf } from '../cluster-metadata.ts';
 import { emptyAssignment, sortedMembers, sortedTopics, type Assignor } from './assignor.ts';

@@ -1,6 +1,7 @@
 /**
- * Kafka's RoundRobinAssignor: all partitions of all topics, dealt out in turn; who does not subscribe to a topic is passed over. Even
- * to within one partition when all subscribe to the same. When a member comes or goes, most partitions change hands.
+ * Kafka's RoundRobinAssignor, which assigns the partitions of all topics to members in turn, skipping members that do
+ * not subscribe to the topic. With identical subscriptions, the counts differ by at most one. Most partitions move when
+ * a member joins or leaves.
  */
 import { emptyAssignment, everyPartition, sortedMembers, type Assignor } from './assignor.ts';
 

@@ -1,11 +1,12 @@
 /**
- * Kafka's StickyAssignor (KIP-54): as even as can be, and of all that is as even, what moves few partitions.
+ * Kafka's StickyAssignor (KIP-54), which balances partitions as evenly as possible while moving few of them.
  *
- * Everybody keeps what it has and may have; what nobody has goes to whoever has least; then partitions move one at a time from a
- * member to one that has at least two fewer, until none can. When all subscribe to the same topics that is even to within one, a
- * member that leaves moves only its own partitions, and one that comes gets no more than its share.
+ * Members keep the partitions that they own and still subscribe to. Unowned partitions go to the least loaded
+ * subscriber. Partitions then move one at a time to a member with at least two fewer, until no move is possible. With
+ * identical subscriptions, the counts differ by at most one, only a leaving member's partitions move, and a joining
+ * member gets no more than its share.
  *
- * Simplified: Kafka also tries to give a partition back to its owner before last.
+ * Simplification: Kafka also tries to return a partition to its previous owner.
  */
 import {
   emptyAssignment,
@@ -27,7 +28,7 @@ export const stickyAssignor: Assignor = {
     for (const { member, topics: subscribed, owned } of ring) {
       for (const partition of owned) {
         const topic = topicOf.get(partition);
-        // Two members can both believe that they have it: the first one keeps it.
+        // If two members both claim the partition, the first one keeps it.
         if (topic === undefined || !subscribed.includes(topic) || taken.has(partition)) continue;
         taken.add(partition);
         assignment[member]?.push(partition);
@@ -45,7 +46,7 @@ export const stickyAssignor: Assignor = {
 
 const loadOf = (assignment: Assignment, member: string): number => assignment[member]?.length ?? 0;
 
-/** The subscriber with the fewest partitions, the first by name of several. */
+/** Returns the subscriber with the fewest partitions. Ties go to the first by name. */
 function leastLoaded(ring: readonly MemberSubscription[], assignment: Assignment, topic: string): string | undefined {
   let least: string | undefined;
   for (const { member, topics } of ring) {
@@ -55,7 +56,10 @@ function leastLoaded(ring: readonly MemberSubscription[], assignment: Assignment
   return least;
 }
 
-/** Moves partitions from the fullest member that can give one away; each move makes the sum of squares smaller, so it ends. */
+/**
+ * Repeatedly moves a partition from the most loaded member that can give one up. Each move reduces the sum of squared
+ * loads, so the loop terminates.
+ */
 function balance(
   ring: readonly MemberSubscription[],
   assignment: Assignment,
@@ -74,7 +78,7 @@ function moveOne(
   topicOf: ReadonlyMap<string, string>,
 ): boolean {
   const own = assignment[from] ?? [];
-  // What it got last goes first.
+  // Move the most recently assigned partition first.
   for (let i = own.length - 1; i >= 0; i--) {
     const partition = own[i] as string;
     const to = leastLoaded(ring, assignment, topicOf.get(partition) as string);
