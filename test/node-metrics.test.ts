@@ -13,7 +13,7 @@ import {
   type RunResult,
 } from '../sim/index.ts';
 import { metricsCsv } from '../reports/index.ts';
-import { partsOf } from '../reports/html/sections.ts';
+import { renderSections } from '../reports/html/sections.ts';
 import { textReport } from '../reports/formats/text.ts';
 
 interface Ticks {
@@ -79,7 +79,7 @@ describe('figures of a node', () => {
     const result = runWith(both, true);
     const text = textReport([{ result, replayCommand: 'none' }]);
     expect(text).toContain('\n    <clock>  in this life unknown · ticks, of all 0.004\n');
-    const { measures } = partsOf(result);
+    const { measures } = renderSections(result);
     expect(measures).toContain('&lt;clock&gt;');
     expect(measures).toMatch(/ticks, of all.*0\.004/s);
     expect(metricsCsv([result])).toContain('ticking,figures,<clock>,"ticks, of all",figure,last,,0.004\r\n');

@@ -12,7 +12,7 @@ import {
   type Damage,
   type WeakPointsOptions,
 } from '../../sim/index.ts';
-import { isSinglePoint, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
+import { isSinglePointOfFailure, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { deliver, experimentJson, outletsOf } from '../experiment/output.ts';
 import { commandText } from '../experiment/plan.ts';
@@ -91,7 +91,7 @@ export async function findWeakPoints(
     },
     terminal,
   );
-  return damages.some(isSinglePoint) ? ExitCode.violated : ExitCode.asExpected;
+  return damages.some(isSinglePointOfFailure) ? ExitCode.violated : ExitCode.asExpected;
 }
 
 /** `certificate=lb1,lb2`. */

@@ -29,7 +29,7 @@ import {
   searchPage,
   seedReport,
   suiteIndex,
-  worthRecording,
+  chooseRecordingWindow,
   type OrderEntry,
   type PageAssets,
   type ReportEntry,
@@ -88,7 +88,7 @@ export function runForPage({ scenario }: LoadedScenario, options: RunOptions, ki
 function recordingOf(result: RunResult): TraceOptions {
   if (result.engine.events <= WHOLE_RUN_EVENTS) return WHOLE;
   const span = Math.max(s(1), Math.round((result.engine.reached * WINDOW_EVENTS) / result.engine.events));
-  return { ...worthRecording(result, span), maxRows: MOST_ROWS };
+  return { ...chooseRecordingWindow(result, span), maxRows: MOST_ROWS };
 }
 
 interface Found {

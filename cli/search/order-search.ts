@@ -4,7 +4,7 @@
  */
 import type { FaultSchedule, OrderRules, SearchSummary } from '../../sim/index.ts';
 import { scheduleJson } from '../../sim/index.ts';
-import type { ProgressOfSearch } from '../../reports/index.ts';
+import type { SearchProgressInfo } from '../../reports/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Interruptible } from './interruptible.ts';
@@ -61,7 +61,7 @@ export class OrderSearch implements Interruptible {
     );
   }
 
-  get progress(): Omit<ProgressOfSearch, 'elapsedMs'> {
+  get progress(): Omit<SearchProgressInfo, 'elapsedMs'> {
     const [runs = 0, virtualTime = 0, findings = 0] = this.counters;
     return { schedules: runs, virtualTime, findings, unit: 'order' };
   }

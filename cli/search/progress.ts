@@ -1,5 +1,5 @@
 /** Progress of a search on stderr: a line that is renewed every second on a terminal, else one every ten seconds and with each finding. */
-import { searchProgress, type ProgressOfSearch } from '../../reports/index.ts';
+import { searchProgress, type SearchProgressInfo } from '../../reports/index.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 const EVERY_MS = 1_000;
@@ -7,7 +7,7 @@ const EVERY_MS = 1_000;
 const QUIET = 10;
 
 export interface InProgress {
-  readonly progress: Omit<ProgressOfSearch, 'elapsedMs'>;
+  readonly progress: Omit<SearchProgressInfo, 'elapsedMs'>;
 }
 
 /** Begins to report; what it returns ends it, with a last line that stays. */

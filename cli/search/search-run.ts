@@ -16,7 +16,7 @@ import {
 import { Findings, type Wanted } from '../../sim/search/findings.ts';
 import { emptySummary, Tally } from '../../sim/search/tally.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import type { ProgressOfSearch } from '../../reports/index.ts';
+import type { SearchProgressInfo } from '../../reports/index.ts';
 import type { Interruptible } from './interruptible.ts';
 import { lostSchedule, unexplained } from './lost-schedule.ts';
 import { SearchPool } from './search-pool.ts';
@@ -143,7 +143,7 @@ export class SearchRun implements Interruptible {
     return Object.values(this.empty.reach).some((families) => families.length > 0);
   }
 
-  get progress(): Omit<ProgressOfSearch, 'elapsedMs'> {
+  get progress(): Omit<SearchProgressInfo, 'elapsedMs'> {
     const { schedules, virtualTime } = this.tally;
     return { schedules, virtualTime, findings: this.findings.found.length };
   }

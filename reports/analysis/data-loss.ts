@@ -4,8 +4,8 @@ import type { LossCause } from '../../sim/check/core/loss.ts';
 import type { Verdict } from '../../sim/check/core/verdict.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import { askedText } from './operation-text.ts';
-import { remembered } from '../base/memoize.ts';
+import { formatRequest } from './operation-text.ts';
+import { memoize } from '../base/memoize.ts';
 import { readerOf } from './trace-reader.ts';
 
 export interface Loss {
@@ -20,7 +20,7 @@ export interface Loss {
 }
 
 /** For each verdict that reports lost operations, returns the cause of the first loss, if it is known. */
-export const lossesOf = remembered(
+export const lossesOf = memoize(
   (result: RunResult): ReadonlyMap<Verdict, Loss> =>
     new Map(
       result.verdicts.flatMap((verdict) => {
@@ -33,7 +33,7 @@ export const lossesOf = remembered(
 
 function lossOf(result: RunResult, lost: Operation, cause: LossCause): Loss {
   const { at, node } = cause;
-  const among = `including ${askedText(lost)}`;
+  const among = `including ${formatRequest(lost)}`;
   if (cause.kind === 'failover') {
     const { was, became } = cause;
     const text = `${node} becomes ${became} (was ${was}) and discards its unreplicated data, ${among}`;

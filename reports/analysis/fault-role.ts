@@ -1,9 +1,9 @@
 /** Describes the role of a fault in a failure. */
-import { inForceAtFailure, type Headline } from './headline.ts';
+import { isActiveAtFailure, type Headline } from './headline.ts';
 import type { FaultOutcome } from '../../sim/run/result.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 
-export interface FaultPart {
+export interface FaultRole {
   readonly inForce: boolean;
   /**
    * One of `active`, `caused the loss`, `ended` or `not started`. Empty if the run did not fail or the fault had no
@@ -12,10 +12,10 @@ export interface FaultPart {
   readonly text: string;
 }
 
-export function faultPart(fault: FaultOutcome, told: Headline): FaultPart {
+export function faultRole(fault: FaultOutcome, told: Headline): FaultRole {
   const { at, loss } = told;
   if (at === undefined) return { inForce: false, text: '' };
-  if (inForceAtFailure(fault, told))
+  if (isActiveAtFailure(fault, told))
     return { inForce: true, text: loss?.fault === fault.id ? 'caused the loss' : 'active' };
   return { inForce: false, text: fault.at > at ? 'not started' : fault.effects === 0 ? '' : 'ended' };
 }
@@ -24,7 +24,7 @@ export function faultPart(fault: FaultOutcome, told: Headline): FaultPart {
  * Returns the heading of the fault table, given the outcome of the run without each fault. If such a run was undecided,
  * the fault may or may not be needed.
  */
-export function neededTitle(withoutEach: readonly NecessityRow['without'][]): string {
+export function necessityTitle(withoutEach: readonly NecessityRow['without'][]): string {
   const needed = withoutEach.filter((became) => became === 'passes' || became === 'other failure').length;
   const undecided = withoutEach.filter((became) => became === 'undecided').length;
   if (needed === 0 && undecided > 0)
@@ -34,5 +34,5 @@ export function neededTitle(withoutEach: readonly NecessityRow['without'][]): st
 }
 
 /** Returns the heading of the role column. For data loss, any fault after the acknowledgement may have contributed. */
-export const partTitle = ({ acknowledged, loss }: Headline): string =>
+export const roleTitle = ({ acknowledged, loss }: Headline): string =>
   acknowledged === undefined ? 'at the failure' : `from acknowledgement to ${loss === undefined ? 'the end' : 'loss'}`;

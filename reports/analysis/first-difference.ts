@@ -4,7 +4,7 @@ import type { TraceData } from '../../sim/trace/trace.ts';
 import { rowText } from './row-text.ts';
 import { TraceReader, type TraceRow } from './trace-reader.ts';
 
-export interface Parting {
+export interface RunDifference {
   /** The diverging event in each run. Absent if that run, or its recording, had already ended. */
   readonly first?: { readonly row: number; readonly at: Micros; readonly text: string };
   readonly second?: { readonly row: number; readonly at: Micros; readonly text: string };
@@ -16,7 +16,7 @@ export interface Parting {
 const isPlanned = ({ kind }: TraceRow): boolean => kind === 'fault-begin' || kind === 'fault-end';
 
 /** Returns undefined if all events are identical. */
-export function firstDifference(first: TraceData, second: TraceData): Parting | undefined {
+export function firstDifference(first: TraceData, second: TraceData): RunDifference | undefined {
   const [a, b] = [new TraceReader(first), new TraceReader(second)];
   let [i, j, same] = [1, 1, 0];
   for (;;) {
@@ -45,4 +45,4 @@ const isSame = (a: TraceRow, b: TraceRow): boolean =>
   a.label === b.label &&
   a.detail === b.detail;
 
-const told = (row: TraceRow): NonNullable<Parting['first']> => ({ row: row.row, at: row.at, text: rowText(row) });
+const told = (row: TraceRow): NonNullable<RunDifference['first']> => ({ row: row.row, at: row.at, text: rowText(row) });

@@ -5,7 +5,7 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { lossesOf, type Loss } from './data-loss.ts';
 import { counted, instant, length } from '../base/quantity.ts';
-import { remembered } from '../base/memoize.ts';
+import { memoize } from '../base/memoize.ts';
 
 export interface Headline {
   readonly status: Status;
@@ -43,7 +43,7 @@ export function leadingVerdict(result: RunResult): Verdict | undefined {
   )[0];
 }
 
-export const headline = remembered((result: RunResult): Headline => {
+export const headline = memoize((result: RunResult): Headline => {
   const verdict = leadingVerdict(result);
   if (verdict === undefined) {
     const { met, text } = result.expectation;
@@ -88,7 +88,7 @@ export const failureText = (told: Headline): string =>
  * Returns true if the fault was active at the time of the failure. For data loss, any time counts from the
  * acknowledgement to the loss, or to the end of the run if the time of the loss is unknown.
  */
-export function inForceAtFailure(fault: FaultOutcome, { at, acknowledged, loss }: Headline): boolean {
+export function isActiveAtFailure(fault: FaultOutcome, { at, acknowledged, loss }: Headline): boolean {
   if (at === undefined || fault.effects === 0) return false;
   const to = acknowledged === undefined ? at : (loss?.at ?? NEVER);
   return fault.at <= to && (fault.until ?? NEVER) >= (acknowledged?.completedAt ?? at);
@@ -102,7 +102,7 @@ function heldSentence(result: RunResult): string {
 }
 
 /** Summarises the verdicts in one line, such as `violated: linearizable` or `3 checks held`. */
-export function caughtText(result: RunResult): string {
+export function verdictSummary(result: RunResult): string {
   const names = (status: Status): string[] => result.verdicts.filter((v) => v.status === status).map((v) => v.check);
   const violated = names('violated');
   const undecided = names('undecided');

@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
-import { contradiction, hostOf, inForceAt, type Step } from './steps.ts';
+import { witnessOperations, hostOf, isActiveAt, type Step } from './steps.ts';
 import { leadingVerdict } from './headline.ts';
 
 export interface Lane {
@@ -41,7 +41,7 @@ function byName(a: string, b: string): number {
 /** Returns a function that gives 0 for the nodes isolated by the partition active at `at`, and 1 for the others. */
 function sideOf(result: RunResult, at: Micros): (node: string) => number {
   const cutting = result.faults.filter((fault) => fault.effects > 0 && isCut(fault, result));
-  const fault = cutting.find((cut) => inForceAt(cut, at)) ?? cutting.findLast((cut) => cut.at <= at);
+  const fault = cutting.find((cut) => isActiveAt(cut, at)) ?? cutting.findLast((cut) => cut.at <= at);
   const apart = new Set(fault === undefined ? [] : smallestSide(fault, result));
   return (node) => (apart.has(node) ? 0 : 1);
 }
@@ -83,7 +83,7 @@ function shown(result: RunResult, steps: readonly Step[]): RunResult['nodes'] {
   const concerned = [
     ...steps.map((step) => step.node ?? ''),
     ...(verdict?.witness?.nodes ?? []),
-    ...contradiction(verdict, result.operations).flatMap((op) => [hostOf(op.client), op.node ?? '']),
+    ...witnessOperations(verdict, result.operations).flatMap((op) => [hostOf(op.client), op.node ?? '']),
     ...result.faults.flatMap((fault) => (fault.effects > 0 ? fault.nodes : [])),
     ...result.nodes.map((node) => node.id),
   ];

@@ -3,7 +3,7 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { ClockTurn } from '../../sim/world/node-clock.ts';
 import { instant, length } from '../base/quantity.ts';
 
-export interface OwnClock {
+export interface LocalClock {
   /** The monotonic clock, which timers and leases use, in µs. */
   readonly monotonic: number;
   readonly wall: number;
@@ -12,7 +12,7 @@ export interface OwnClock {
 }
 
 /** Returns the clock readings at `at`. `turns` is undefined for a clock that always showed true time. */
-export function ownClock(turns: readonly ClockTurn[] | undefined, at: Micros): OwnClock {
+export function localClock(turns: readonly ClockTurn[] | undefined, at: Micros): LocalClock {
   const turn = turns?.findLast(([since]) => since <= at);
   if (turn === undefined) return { monotonic: at, wall: at, rate: 1 };
   const [since, monotonic, wall, rate, wallRate] = turn;
@@ -29,7 +29,7 @@ const skewText = (reading: number, at: Micros): string => {
 };
 
 /** Returns one line for each skewed clock, such as `3.2037 s, 1.0873 s behind, rate ×0.7`. */
-export function clockLines(clock: OwnClock, at: Micros): readonly (readonly [name: string, text: string])[] {
+export function clockLines(clock: LocalClock, at: Micros): readonly (readonly [name: string, text: string])[] {
   const { monotonic, wall, rate } = clock;
   const lines: [string, string][] = [];
   const speed = rate === 1 ? '' : rate === 0 ? ', stopped' : `, rate ×${Number(rate.toPrecision(4))}`;
@@ -46,7 +46,7 @@ const IS_INSTANT = /(At|Since|Until|Deadline|Expiry|Expires|^due|^until)$/;
 const IS_LEASE = /(Until|expiresAt|Deadline|Expiry|Expires|^until)$/;
 
 /** Formats a state field as a time, with the remaining time if it is a lease. Returns undefined for other fields. */
-export function instantField(name: string, text: string, { monotonic }: OwnClock): string | undefined {
+export function instantField(name: string, text: string, { monotonic }: LocalClock): string | undefined {
   const value = Number(text);
   if (!IS_INSTANT.test(name) || !Number.isFinite(value) || value < 1_000) return undefined;
   if (!IS_LEASE.test(name)) return instant(value);

@@ -2,13 +2,13 @@
 import type { RunResult } from '../../sim/run/result.ts';
 import { grouped } from '../base/quantity.ts';
 
-export interface NodeFigures {
+export interface NodeMetricRows {
   readonly node: string;
   /** The node's metrics, sorted by name. */
   readonly figures: readonly (readonly [name: string, value: string])[];
 }
 
-export function nodeFigures({ metrics }: Pick<RunResult, 'metrics'>): readonly NodeFigures[] {
+export function nodeMetricRows({ metrics }: Pick<RunResult, 'metrics'>): readonly NodeMetricRows[] {
   const nodes = new Map<string, [string, string][]>();
   for (const { scope, name, value } of metrics.figures ?? []) {
     const figures = nodes.get(scope) ?? [];

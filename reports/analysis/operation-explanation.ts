@@ -10,21 +10,21 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { lossesOf } from './data-loss.ts';
-import { answerText, askedText } from './operation-text.ts';
+import { formatResponse, formatRequest } from './operation-text.ts';
 import { valueText } from '../base/value-text.ts';
 import { counted, grouped, instant, length, withUnits } from '../base/quantity.ts';
-import { remembered } from '../base/memoize.ts';
-import { contradiction, hostOf } from './steps.ts';
+import { memoize } from '../base/memoize.ts';
+import { witnessOperations, hostOf } from './steps.ts';
 
 /**
  * The role of an operation in an explanation: `legal` is in the valid prefix, `illegal` cannot follow that prefix,
  * `evidence` contradicts the illegal operation, and `beside` was in progress around the time of the failure.
  */
-export type Standing = 'legal' | 'evidence' | 'illegal' | 'beside';
+export type OperationRole = 'legal' | 'evidence' | 'illegal' | 'beside';
 
-export interface StoryBar {
+export interface ExplainedOperation {
   readonly op: Operation;
-  readonly standing: Standing;
+  readonly standing: OperationRole;
   /** True if the operation definitely took effect. */
   readonly certain: boolean;
   /** The position in the valid order. `point` is a time at which the operation could have taken effect. */
@@ -32,10 +32,10 @@ export interface StoryBar {
   readonly point?: Micros;
 }
 
-export interface OperationStory {
+export interface OperationExplanation {
   readonly check: string;
   /** The operations, in order of invocation. */
-  readonly bars: readonly StoryBar[];
+  readonly bars: readonly ExplainedOperation[];
   /** The client sessions, starting with those involved in the violation. */
   readonly clients: readonly string[];
   /** The labelled lines of text shown next to the chart. */
@@ -43,12 +43,12 @@ export interface OperationStory {
   /** The time of the failure, as far as these operations show it. */
   readonly at: Micros;
   /** The legend text for each role. */
-  readonly words: Readonly<Record<Standing, string>>;
+  readonly words: Readonly<Record<OperationRole, string>>;
   /** The number of the check's operations that are not shown. */
   readonly omitted: number;
 }
 
-const WORDS: OperationStory['words'] = {
+const WORDS: OperationExplanation['words'] = {
   legal: 'valid',
   evidence: 'conflicts with it',
   illegal: 'first invalid operation',
@@ -59,7 +59,7 @@ const MOST_BARS = 24;
 const MOST_STORIES = 3;
 
 /** Returns an explanation for each violated check that involves operations, starting with the leading verdict. */
-export const operationStories = remembered((result: RunResult): readonly OperationStory[] => {
+export const explainOperations = memoize((result: RunResult): readonly OperationExplanation[] => {
   const leading = headline(result).verdict;
   const others = result.verdicts.filter(
     (one) => one !== leading && one.status === 'violated' && one.kind === 'history',
@@ -68,10 +68,10 @@ export const operationStories = remembered((result: RunResult): readonly Operati
   return verdicts.flatMap((verdict) => storyOf(result, verdict) ?? []).slice(0, MOST_STORIES);
 });
 
-function storyOf(result: RunResult, verdict: Verdict): OperationStory | undefined {
+function storyOf(result: RunResult, verdict: Verdict): OperationExplanation | undefined {
   const { witness } = verdict;
   if (witness === undefined || verdict.status === 'held') return undefined;
-  const named = contradiction(verdict, result.operations);
+  const named = witnessOperations(verdict, result.operations);
   if (named.length === 0) return aroundStory(result, verdict, witness);
   const culprit = result.operations[Number(witness.facts?.['culprit'] ?? -1)];
   if (witness.explained !== undefined && culprit !== undefined)
@@ -90,7 +90,7 @@ function explainedStory(
   witness: Witness,
   culprit: Operation,
   named: readonly Operation[],
-): OperationStory {
+): OperationExplanation {
   const { order = [], operations: legal = 0 } = witness.explained ?? {};
   const points = pointsOf(order, operations);
   const certain = certainty(witness);
@@ -99,7 +99,7 @@ function explainedStory(
   // Fill the remaining space with the valid operations closest to the violation.
   const others = order.map((id) => operations[id] as Operation).filter((op) => !told.has(op));
   const shown = others.slice(Math.min(others.length, Math.max(0, others.length - MOST_BARS + named.length)));
-  const bar = (op: Operation, standing: Standing): StoryBar => {
+  const bar = (op: Operation, standing: OperationRole): ExplainedOperation => {
     const place = order.indexOf(op.id);
     const placed = place < 0 ? {} : { place, point: points[place] as Micros };
     return { op, standing, certain: certain(op) || (standing === 'legal' && op.outcome === 'ok'), ...placed };
@@ -156,11 +156,11 @@ function indefiniteLines({ facts }: Witness): [string, string][] {
  * All these operations lie entirely within one time window. The limit is therefore exceeded as soon as `allowed + 1` of
  * them have completed, whatever the order in which they took effect.
  */
-function limitStory(verdict: Verdict, witness: Witness, named: readonly Operation[]): OperationStory {
+function limitStory(verdict: Verdict, witness: Witness, named: readonly Operation[]): OperationExplanation {
   const { allowed, from, to } = witness.facts as { allowed: number; from?: number; to?: number };
   const first = named[allowed];
   const start = Math.max(0, allowed - MOST_BARS / 2);
-  const bars = named.slice(start, start + MOST_BARS).map((op, i): StoryBar => ({
+  const bars = named.slice(start, start + MOST_BARS).map((op, i): ExplainedOperation => ({
     op,
     standing: start + i < allowed ? 'legal' : op === first ? 'illegal' : 'evidence',
     certain: true,
@@ -188,9 +188,9 @@ function namedStory(
   witness: Witness,
   named: readonly Operation[],
   culprit: Operation | undefined,
-): OperationStory {
+): OperationExplanation {
   const certain = certainty(witness);
-  const bars = named.slice(-MOST_BARS).map((op): StoryBar => ({
+  const bars = named.slice(-MOST_BARS).map((op): ExplainedOperation => ({
     op,
     standing: op === culprit ? 'illegal' : 'evidence',
     certain: certain(op),
@@ -199,10 +199,10 @@ function namedStory(
 }
 
 /** Explains operations that were acknowledged but are missing at the end of the run. */
-function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: Lost): OperationStory {
-  const bars = contradiction(verdict, result.operations)
+function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: Lost): OperationExplanation {
+  const bars = witnessOperations(verdict, result.operations)
     .slice(0, MOST_BARS)
-    .map((op): StoryBar => ({ op, standing: 'illegal', certain: true }));
+    .map((op): ExplainedOperation => ({ op, standing: 'illegal', certain: true }));
   const loss = lossesOf(result).get(verdict);
   const lines = [
     [
@@ -222,7 +222,7 @@ function lossStory(result: RunResult, verdict: Verdict, witness: Witness, lost: 
  * An invariant's witness has no operations, so this shows what the clients of the affected nodes were doing at the
  * time.
  */
-function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witness): OperationStory | undefined {
+function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witness): OperationExplanation | undefined {
   const { at, nodes = [] } = witness;
   if (verdict.kind !== 'always') return undefined;
   const concerns = ({ client, node }: Operation): boolean =>
@@ -233,7 +233,7 @@ function aroundStory({ operations }: RunResult, verdict: Verdict, witness: Witne
     .toSorted((a, b) => distance(a) - distance(b) || a.id - b.id)
     .slice(0, Math.floor(MOST_BARS / 2));
   if (near.length === 0) return undefined;
-  const bars = near.map((op): StoryBar => ({ op, standing: 'beside', certain: op.outcome === 'ok' }));
+  const bars = near.map((op): ExplainedOperation => ({ op, standing: 'beside', certain: op.outcome === 'ok' }));
   return story(verdict, witness, bars, 0, [
     ['note', 'this check examines node state, not client operations; these operations ran closest to the violation'],
     ['because', withUnits(witness.sentence)],
@@ -249,17 +249,18 @@ function certainty({ mandatory, operations }: Witness): (op: Operation) => boole
 export function operationLine(op: Operation): string {
   const end = op.completedAt >= NEVER ? 'never completed' : `to ${instant(op.completedAt)}`;
   const by = op.node === undefined ? '' : `, from ${op.node}`;
-  return `${op.client} ${askedText(op)} → ${answerText(op)}, ${instant(op.invokedAt)} ${end}${by}`;
+  return `${op.client} ${formatRequest(op)} → ${formatResponse(op)}, ${instant(op.invokedAt)} ${end}${by}`;
 }
 
 function story(
   verdict: Verdict,
   witness: Witness,
-  bars: readonly StoryBar[],
+  bars: readonly ExplainedOperation[],
   omitted: number,
-  lines: OperationStory['lines'],
-): OperationStory {
-  const rank = ({ standing }: StoryBar): number => ['illegal', 'evidence', 'beside', 'legal'].indexOf(standing);
+  lines: OperationExplanation['lines'],
+): OperationExplanation {
+  const rank = ({ standing }: ExplainedOperation): number =>
+    ['illegal', 'evidence', 'beside', 'legal'].indexOf(standing);
   const clients = [
     ...new Set(bars.toSorted((a, b) => rank(a) - rank(b) || a.op.invoked - b.op.invoked).map(({ op }) => op.client)),
   ];

@@ -9,14 +9,14 @@ const READS: ReadonlySet<string> = new Set(['read', 'get']);
 export const isRead = (operation: Operation): boolean => operation.input === undefined || READS.has(operation.f);
 
 /** Formats the request: `write k1 = 895`, `read k1`, `cas k1 [1,2]`. */
-export function askedText({ f, key, input }: Operation): string {
+export function formatRequest({ f, key, input }: Operation): string {
   const object = key === '' ? f : `${f} ${key}`;
   if (input === undefined || input === null) return object;
   return `${object}${f === 'write' || f === 'put' || f === 'set' ? ' =' : ''} ${valueText(input)}`;
 }
 
 /** Formats the response: `887`, `acknowledged`, `rejected: stale`, `no response`. */
-export function answerText(operation: Operation): string {
+export function formatResponse(operation: Operation): string {
   switch (operation.outcome) {
     case 'ok':
       return operation.output === undefined && !isRead(operation) ? 'acknowledged' : valueText(operation.output);
@@ -30,5 +30,5 @@ export function answerText(operation: Operation): string {
 }
 
 /** Returns true if the client received a definite result. */
-export const isAnswered = (operation: Operation): boolean =>
+export const hasResponse = (operation: Operation): boolean =>
   operation.completedAt < NEVER && (operation.outcome === 'ok' || operation.outcome === 'fail');

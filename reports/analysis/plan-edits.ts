@@ -47,7 +47,7 @@ const isEditable = (value: unknown): boolean =>
   typeof value === 'number' || typeof value === 'boolean' || (typeof value === 'string' && DURATION.test(value));
 
 /** Parses user input as the same type as the previous value. A duration without a unit is in seconds. */
-export function typed(text: string, before: unknown): unknown {
+export function parseFieldInput(text: string, before: unknown): unknown {
   const word = text.trim();
   const number = word === '' ? NaN : Number(word);
   if (typeof before === 'string') return Number.isFinite(number) ? `${word}s` : word;
@@ -63,7 +63,7 @@ const shown = (value: unknown): string =>
  * Describes the differences between two plans: `without F1`, `F2 at 5s → 6s`, `seed a → b`. `durations` names the
  * parameters that are durations in µs.
  */
-export function editTexts(from: Plan, to: Plan, durations: readonly string[] = []): readonly string[] {
+export function describeEdits(from: Plan, to: Plan, durations: readonly string[] = []): readonly string[] {
   const kept = new Map(faultsOf(to).map((fault) => [fault.id, fault]));
   const faults = faultsOf(from).flatMap((fault) => {
     const now = kept.get(fault.id);

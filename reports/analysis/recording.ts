@@ -2,13 +2,13 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
-import { firstUnanswered } from './failed-operations.ts';
+import { firstFailedOperation } from './failed-operations.ts';
 
 /**
  * Returns the recorded time window, or undefined if there is no trace or it covers the whole run. The trace says
  * nothing about events outside the window.
  */
-export function partlyRecorded({ trace, engine }: RunResult): readonly [from: Micros, to: Micros] | undefined {
+export function recordedWindowOf({ trace, engine }: RunResult): readonly [from: Micros, to: Micros] | undefined {
   if (trace === undefined || (trace.from <= 0 && trace.to >= engine.reached)) return undefined;
   return [trace.from, Math.min(trace.to, engine.reached)];
 }
@@ -24,7 +24,7 @@ export const isRecorded = ({ trace }: RunResult, at: Micros): boolean =>
  * operation. For data loss, the window covers the time after the acknowledgement. For other failures, it covers the
  * time leading up to the failure.
  */
-export function worthRecording(result: RunResult, span: Micros): { readonly from: Micros; readonly to: Micros } {
+export function chooseRecordingWindow(result: RunResult, span: Micros): { readonly from: Micros; readonly to: Micros } {
   const { verdict, at, acknowledged, loss } = headline(result);
   const trigger = result.faults.find((fault) => fault.effects > 0)?.at;
   const around = (centre: Micros, before: number): { from: Micros; to: Micros } => {
@@ -33,7 +33,7 @@ export function worthRecording(result: RunResult, span: Micros): { readonly from
   };
   if ((verdict === undefined || verdict.kind === 'slo') && trigger !== undefined) {
     const window = around(trigger, 0.1);
-    const first = firstUnanswered(result.operations, trigger, result.engine.reached);
+    const first = firstFailedOperation(result.operations, trigger, result.engine.reached);
     return { from: window.from, to: Math.max(window.to, (first?.completedAt ?? 0) + Math.round(span * 0.05)) };
   }
   if (acknowledged !== undefined) {

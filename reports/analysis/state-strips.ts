@@ -10,7 +10,7 @@ import { length } from '../base/quantity.ts';
 /**
  * The severity of a state: `calm` is normal operation, `bad` rejects or isolates something, and `wary` is in between.
  */
-export type Gravity = 'calm' | 'wary' | 'bad' | 'other';
+export type Severity = 'calm' | 'wary' | 'bad' | 'other';
 
 export interface StripSpan {
   readonly from: Micros;
@@ -43,11 +43,11 @@ const WARY =
   /^(half-?open|limiting|refusing|probing|suspect|lining up|queueing|slow-?start|draining|warming|recovering|degraded|trial)$/i;
 const BAD = /^(open|failing.*|shedding|rejecting|tripped|down|ejected|isolated|overloaded|unhealthy|forced-open)$/i;
 
-export const gravityOf = (state: string): Gravity =>
+export const severityOf = (state: string): Severity =>
   CALM.test(state) ? 'calm' : WARY.test(state) ? 'wary' : BAD.test(state) ? 'bad' : 'other';
 
-const GRAVEST: readonly Gravity[] = ['calm', 'other', 'wary', 'bad'];
-const rank = (state: string): number => GRAVEST.indexOf(gravityOf(state));
+const GRAVEST: readonly Severity[] = ['calm', 'other', 'wary', 'bad'];
+const rank = (state: string): number => GRAVEST.indexOf(severityOf(state));
 
 /** The counters of a rate limiter and the state that each implies, most severe first. */
 const LIMITER: readonly Counted[] = [

@@ -9,14 +9,14 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { headline } from './headline.ts';
 import { faultLine, type Loss } from './data-loss.ts';
-import { answerText, askedText, isAnswered, isRead } from './operation-text.ts';
+import { formatResponse, formatRequest, hasResponse, isRead } from './operation-text.ts';
 import { isActivity, phaseRank } from '../../sim/base/phases.ts';
 import { counted, grouped } from '../base/quantity.ts';
 import { queueGrowth } from './queue-growth.ts';
 import { isRecorded } from './recording.ts';
-import { remembered } from '../base/memoize.ts';
+import { memoize } from '../base/memoize.ts';
 import { readerOf, type TraceReader, type TraceRow } from './trace-reader.ts';
-import { unansweredIn } from './failed-operations.ts';
+import { failedOperationsIn } from './failed-operations.ts';
 
 export type StepKind = 'fault' | 'heal' | 'phase' | 'operation' | 'answer' | 'note' | 'violation' | 'end';
 
@@ -54,7 +54,7 @@ interface Candidate {
   readonly weight: number;
 }
 
-interface Told {
+interface StepContext {
   readonly result: RunResult;
   readonly reader: TraceReader | undefined;
   /** The time of the failure, or the end of the run. */
@@ -69,17 +69,17 @@ interface Told {
  * Returns true if events after the failure can be relevant. A history is checked as a whole, but an invariant is
  * checked immediately.
  */
-const looksBack = ({ verdict, loss }: Told): boolean =>
+const looksBack = ({ verdict, loss }: StepContext): boolean =>
   loss === undefined && (verdict === undefined || verdict.kind === 'history');
 
 /** The order of simultaneous steps, with causes first. */
 const ORDER: readonly StepKind[] = ['fault', 'heal', 'phase', 'note', 'operation', 'answer', 'violation', 'end'];
 
-export const stepsOf = remembered((result: RunResult): readonly Step[] => {
+export const stepsOf = memoize((result: RunResult): readonly Step[] => {
   const { verdict, at, acknowledged, loss } = headline(result);
   const until = at ?? result.engine.reached;
   const reader = result.trace === undefined ? undefined : readerOf(result.trace);
-  const told: Told = { result, reader, until, verdict, acknowledged, loss };
+  const told: StepContext = { result, reader, until, verdict, acknowledged, loss };
   const faults = faultSteps(told);
   const since = Math.min(...faults.map((fault) => fault.at), until);
   const candidates = [
@@ -110,7 +110,7 @@ function chosen(candidates: readonly Candidate[]): Candidate[] {
 }
 
 /** Appends the number of omitted faults to the last fault step. */
-function withOtherFaults(kept: readonly Candidate[], { result, until }: Told): Candidate[] {
+function withOtherFaults(kept: readonly Candidate[], { result, until }: StepContext): Candidate[] {
   const named = new Set(kept.map((candidate) => candidate.fault));
   const others = result.faults.filter((fault) => fault.effects > 0 && !named.has(fault.id));
   const last = kept.filter((candidate) => candidate.kind === 'fault').toSorted((a, b) => b.at - a.at)[0];
@@ -129,32 +129,32 @@ function numbered(candidates: readonly Candidate[]): Step[] {
 
 // ── Faults ────────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-export const inForceAt = (fault: FaultOutcome, at: Micros): boolean =>
+export const isActiveAt = (fault: FaultOutcome, at: Micros): boolean =>
   fault.at <= at && (fault.until === undefined || fault.until >= at);
 
 /**
  * Returns up to three faults: those active at the failure first, then the most recent. The first fault after the
  * failure gets a lower weight, because a later crash can lose an acknowledged message.
  */
-function faultSteps(told: Told): Candidate[] {
+function faultSteps(told: StepContext): Candidate[] {
   const { result, until } = told;
   // The loss step already names the fault that caused it.
   const effective = result.faults.filter((fault) => fault.effects > 0 && fault.id !== told.loss?.fault);
   const byRelevance = effective
     .filter((fault) => fault.at <= until)
-    .toSorted((a, b) => Number(inForceAt(b, until)) - Number(inForceAt(a, until)) || b.at - a.at);
+    .toSorted((a, b) => Number(isActiveAt(b, until)) - Number(isActiveAt(a, until)) || b.at - a.at);
   const next = looksBack(told)
     ? effective.filter((fault) => fault.at > until).toSorted((a, b) => a.at - b.at)[0]
     : undefined;
   return [
     ...byRelevance
       .slice(0, 3)
-      .map((fault, i) => faultStep(told, fault, 92 - i * 10 - (inForceAt(fault, until) ? 0 : 15))),
+      .map((fault, i) => faultStep(told, fault, 92 - i * 10 - (isActiveAt(fault, until) ? 0 : 15))),
     ...(next === undefined ? [] : [faultStep(told, next, 60)]),
   ];
 }
 
-const faultStep = ({ reader }: Told, fault: FaultOutcome, weight: number): Candidate => ({
+const faultStep = ({ reader }: StepContext, fault: FaultOutcome, weight: number): Candidate => ({
   at: fault.at,
   kind: 'fault',
   text: faultLine(fault),
@@ -171,7 +171,7 @@ function faultRow(reader: TraceReader, fault: FaultOutcome): number {
   return reader.firstAt(fault.at);
 }
 
-function healSteps(told: Told): Candidate[] {
+function healSteps(told: StepContext): Candidate[] {
   const { result, reader, until } = told;
   const at = result.healedAt;
   if (at === undefined || at === 0 || !result.faults.some((fault) => fault.effects > 0)) return [];
@@ -192,7 +192,7 @@ function healSteps(told: Told): Candidate[] {
  * Returns the phase changes after the first reported fault, such as a node becoming leader or stepping down. Changes
  * after the failure get a lower weight, because a later leader change can lose an acknowledged write.
  */
-function phaseSteps(told: Told, since: Micros): Candidate[] {
+function phaseSteps(told: StepContext, since: Micros): Candidate[] {
   const { reader, until, result } = told;
   if (reader === undefined) return [];
   const roles = new Set(result.nodes.map((node) => node.role));
@@ -239,16 +239,19 @@ export function hostOf(client: string): string {
  * Returns the witness's operations in order of completion. The last has the wrong response, and the others contradict
  * it.
  */
-export function contradiction(verdict: Verdict | undefined, operations: readonly Operation[]): readonly Operation[] {
+export function witnessOperations(
+  verdict: Verdict | undefined,
+  operations: readonly Operation[],
+): readonly Operation[] {
   const named = (verdict?.witness?.operations ?? []).map((id) => operations[id]).filter((op) => op !== undefined);
   return named.toSorted((a, b) => a.completedAt - b.completedAt || a.completed - b.completed || a.id - b.id);
 }
 
-function witnessSteps(told: Told): Candidate[] {
+function witnessSteps(told: StepContext): Candidate[] {
   const { result, verdict, until } = told;
   if (verdict === undefined) return [];
   if (told.acknowledged !== undefined) return lossSteps(told, verdict, told.acknowledged);
-  const all = contradiction(verdict, result.operations);
+  const all = witnessOperations(verdict, result.operations);
   const operations = all.filter((op) => op.invokedAt <= until);
   const last =
     operations.findLast((op) => op.completedAt === until) ??
@@ -268,7 +271,7 @@ function witnessSteps(told: Told): Candidate[] {
 }
 
 /** Returns the acknowledgement and the cause of the loss, or only the acknowledgement if the cause is unknown. */
-function lossSteps(told: Told, { check, witness }: Verdict, acknowledged: Operation): Candidate[] {
+function lossSteps(told: StepContext, { check, witness }: Verdict, acknowledged: Operation): Candidate[] {
   const { loss } = told;
   const step = operationStep(told, acknowledged, loss === undefined ? 100 : 95);
   const violated = `“${check}” is violated`;
@@ -282,12 +285,12 @@ function lossSteps(told: Told, { check, witness }: Verdict, acknowledged: Operat
   ];
 }
 
-function operationStep({ reader, until }: Told, op: Operation, weight: number): Candidate {
-  const answered = isAnswered(op) && op.completedAt <= until;
+function operationStep({ reader, until }: StepContext, op: Operation, weight: number): Candidate {
+  const answered = hasResponse(op) && op.completedAt <= until;
   return {
     at: answered ? op.completedAt : op.invokedAt,
     kind: 'operation',
-    text: answered ? answeredText(op) : `${op.client} starts ${askedText(op)}`,
+    text: answered ? answeredText(op) : `${op.client} starts ${formatRequest(op)}`,
     node: hostOf(op.client),
     row: reader?.operation(op.id, answered ? 'complete' : 'invoke') ?? 0,
     operation: op.id,
@@ -297,18 +300,18 @@ function operationStep({ reader, until }: Told, op: Operation, weight: number): 
 
 function answeredText(op: Operation): string {
   const by = op.node === undefined ? '' : ` from ${op.node}`;
-  if (op.outcome === 'fail') return `${op.client}'s ${askedText(op)} is ${answerText(op)}`;
-  if (isRead(op)) return `${op.client} gets ${answerText(op)} for ${askedText(op)}${by}`;
+  if (op.outcome === 'fail') return `${op.client}'s ${formatRequest(op)} is ${formatResponse(op)}`;
+  if (isRead(op)) return `${op.client} gets ${formatResponse(op)} for ${formatRequest(op)}${by}`;
   if (op.output === undefined) {
     return op.node === undefined
-      ? `${op.client}'s ${askedText(op)} is acknowledged`
-      : `${op.node} acknowledges ${askedText(op)} to ${op.client}`;
+      ? `${op.client}'s ${formatRequest(op)} is acknowledged`
+      : `${op.node} acknowledges ${formatRequest(op)} to ${op.client}`;
   }
-  return `${op.client} gets ${answerText(op)} for ${askedText(op)}${by}`;
+  return `${op.client} gets ${formatResponse(op)} for ${formatRequest(op)}${by}`;
 }
 
 /** Returns the step in which the server sends the wrong response, because that is where the wrong decision was made. */
-function answerSteps({ reader }: Told, op: Operation): Candidate[] {
+function answerSteps({ reader }: StepContext, op: Operation): Candidate[] {
   const complete = reader?.operation(op.id, 'complete') ?? 0;
   if (reader === undefined || complete === 0 || (op.output === undefined && !isRead(op))) return [];
   const host = hostOf(op.client);
@@ -317,7 +320,7 @@ function answerSteps({ reader }: Told, op: Operation): Candidate[] {
     .map((row) => reader.row(row))
     .find((row) => row.kind === 'send' && row.peer === host);
   if (sending === undefined || sending.node === host) return [];
-  const text = `${sending.node} responds to ${askedText(op)} with ${answerText(op)}`;
+  const text = `${sending.node} responds to ${formatRequest(op)} with ${formatResponse(op)}`;
   return [{ at: sending.at, kind: 'answer', text, node: sending.node, row: sending.row, operation: op.id, weight: 86 }];
 }
 
@@ -331,7 +334,7 @@ function rowOn(reader: TraceReader | undefined, at: Micros, nodes: readonly stri
   return found;
 }
 
-function violationStep({ reader, until }: Told, verdict: Verdict, last: Operation | undefined): Candidate {
+function violationStep({ reader, until }: StepContext, verdict: Verdict, last: Operation | undefined): Candidate {
   const { witness } = verdict;
   const atOperation = last !== undefined && last.completedAt === until;
   const node = atOperation ? hostOf(last.client) : witness?.nodes?.[0];
@@ -357,9 +360,9 @@ function violationStep({ reader, until }: Told, verdict: Verdict, last: Operatio
 // ──────────────────────────────────────────────────────────────────────────────────────────────────
 
 /** Returns the last notes that actors logged before the failure on the nodes in the witness. */
-function noteSteps({ reader, until, verdict, result }: Told, since: Micros): Candidate[] {
+function noteSteps({ reader, until, verdict, result }: StepContext, since: Micros): Candidate[] {
   if (reader === undefined || verdict === undefined) return [];
-  const operations = contradiction(verdict, result.operations);
+  const operations = witnessOperations(verdict, result.operations);
   const concerned = new Set([...(verdict.witness?.nodes ?? []), ...operations.map((op) => op.node ?? '')]);
   const notes = [...reader.of('note')].filter(
     (note) => note.at >= since && note.at <= until && concerned.has(note.node),
@@ -375,12 +378,12 @@ function noteSteps({ reader, until, verdict, result }: Told, since: Micros): Can
 }
 
 /** Returns the first operation that failed or timed out after the faults started. */
-function unansweredStep({ result, reader, until, verdict }: Told, since: Micros): Candidate[] {
-  const gaveUp = unansweredIn(result.operations, since, until);
+function unansweredStep({ result, reader, until, verdict }: StepContext, since: Micros): Candidate[] {
+  const gaveUp = failedOperationsIn(result.operations, since, until);
   const first = gaveUp[0];
   if (first === undefined) return [];
   const others = gaveUp.length === 1 ? '' : `, the first of ${counted(gaveUp.length, 'failed operation')}`;
-  const text = `${first.client}'s ${askedText(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${answerText(first)}${others}`;
+  const text = `${first.client}'s ${formatRequest(first)} ${first.outcome === 'fail' ? 'is' : 'gets'} ${formatResponse(first)}${others}`;
   const row = reader?.operation(first.id, 'complete') ?? 0;
   // For an SLO, this is the first symptom.
   const weight = verdict?.kind === 'slo' ? 65 : 47;
@@ -388,7 +391,7 @@ function unansweredStep({ result, reader, until, verdict }: Told, since: Micros)
 }
 
 /** SLO violations are usually caused by a queue, so this reports when one grew far beyond its earlier length. */
-function queueStep({ result, reader, verdict }: Told, since: Micros): Candidate[] {
+function queueStep({ result, reader, verdict }: StepContext, since: Micros): Candidate[] {
   const growth = verdict?.kind === 'slo' ? queueGrowth(result, since) : undefined;
   if (growth === undefined) return [];
   const { node, ...told } = growth;
@@ -396,7 +399,7 @@ function queueStep({ result, reader, verdict }: Told, since: Micros): Candidate[
   return [{ ...told, kind: 'note', row, weight: 72, ...(node === '' ? {} : { node }) }];
 }
 
-function endStep({ result, verdict, reader }: Told): Candidate {
+function endStep({ result, verdict, reader }: StepContext): Candidate {
   const ok = result.operations.filter((op) => op.outcome === 'ok').length;
   return {
     at: result.engine.reached,

@@ -1,7 +1,7 @@
 /** Reads a recorded trace row by row. Row numbers start at 1. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { TraceData, TraceKind } from '../../sim/trace/trace.ts';
-import { remembered } from '../base/memoize.ts';
+import { memoize } from '../base/memoize.ts';
 
 export interface TraceRow {
   readonly row: number;
@@ -102,4 +102,4 @@ export class TraceReader {
 }
 
 /** Returns a cached reader, which all sections of a report share. */
-export const readerOf = remembered((trace: TraceData) => new TraceReader(trace));
+export const readerOf = memoize((trace: TraceData) => new TraceReader(trace));

@@ -8,16 +8,16 @@ const SHORTEST_PART = 60;
 /** An object with more fields than this is truncated as a whole. */
 const MOST_FIELDS = 12;
 
-export function shortText(value: unknown, longest = LONGEST): string {
+export function abbreviate(value: unknown, longest = LONGEST): string {
   if (value === undefined) return '–';
   if (Array.isArray(value) && value.length > LAST_ITEMS + 1) {
-    const end = value.slice(-LAST_ITEMS).map((item) => shortText(item, longest / LAST_ITEMS));
+    const end = value.slice(-LAST_ITEMS).map((item) => abbreviate(item, longest / LAST_ITEMS));
     return `${value.length} items: … ${end.join(', ')}`;
   }
   if (value instanceof Map && value.size > LAST_ITEMS + 1) {
     const end = [...value]
       .slice(-LAST_ITEMS)
-      .map(([key, item]) => `${plain(key)}: ${shortText(item, longest / LAST_ITEMS)}`);
+      .map(([key, item]) => `${plain(key)}: ${abbreviate(item, longest / LAST_ITEMS)}`);
     return `${value.size} entries: … ${end.join(', ')}`;
   }
   if (value instanceof Set && value.size > LAST_ITEMS + 1) {
@@ -33,7 +33,7 @@ export function shortText(value: unknown, longest = LONGEST): string {
     // Abbreviate each field, so that a nested log shows its end rather than its start.
     const entries = Object.entries(value).filter(([, part]) => part !== undefined);
     const room = Math.max(SHORTEST_PART / 2, longest / Math.max(1, entries.length));
-    const parts = entries.map(([key, part]) => `${JSON.stringify(key)}:${shortText(part, room)}`);
+    const parts = entries.map(([key, part]) => `${JSON.stringify(key)}:${abbreviate(part, room)}`);
     return cut(`{${parts.join(',')}}`, longest * 1.5);
   }
   return cut(text, longest);

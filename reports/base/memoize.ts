@@ -1,7 +1,7 @@
 /** Memoization for values that several sections of a report need. */
 
 /** Caches the result for each argument object. The object must not be modified afterwards. */
-export function remembered<K extends object, R>(find: (key: K) => R): (key: K) => R {
+export function memoize<K extends object, R>(find: (key: K) => R): (key: K) => R {
   const known = new WeakMap<K, { readonly answer: R }>();
   return (key) => {
     let found = known.get(key);
@@ -11,7 +11,7 @@ export function remembered<K extends object, R>(find: (key: K) => R): (key: K) =
 }
 
 /** Caches only the most recent result. This suits values that stay the same from one report to the next. */
-export function rememberingLast<A extends readonly unknown[], R>(find: (...asked: A) => R): (...asked: A) => R {
+export function memoizeLast<A extends readonly unknown[], R>(find: (...asked: A) => R): (...asked: A) => R {
   let last: { readonly asked: A; readonly answer: R } | undefined;
   return (...asked) => {
     if (last === undefined || last.asked.some((value, i) => value !== asked[i]))

@@ -1,13 +1,13 @@
 /** Formats a capacity search for the terminal: all probes in order of load, followed by the result. */
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
-import { figureText } from './metric-text.ts';
+import { formatMetric } from './metric-text.ts';
 import { capacityCells, loadText } from './rows.ts';
-import { narrowText } from './narrow-text.ts';
+import { narrowIntervalWarning } from './narrow-text.ts';
 import { textTable } from './text-table.ts';
 
 export function capacityText(load: string, probes: readonly Probe[], answer: Capacity): string {
   const { head, rows } = capacityCells(load, probes);
-  const narrow = narrowText(
+  const narrow = narrowIntervalWarning(
     probes,
     probes.map((probe) => `${load}=${loadText(probe)}`),
   );
@@ -15,7 +15,7 @@ export function capacityText(load: string, probes: readonly Probe[], answer: Cap
     textTable(head, rows, 0),
     ...(narrow === undefined ? [] : [narrow]),
     ...violatedChecksWarning(probes.find((probe) => probe.load === answer.highest)),
-    capacityAnswer(load, probes, answer),
+    capacityConclusion(load, probes, answer),
   ].join('\n\n');
 }
 
@@ -27,9 +27,13 @@ function violatedChecksWarning(probe: Probe | undefined): readonly string[] {
   return [`warning: at ${loadText(probe)} the objectives are met, but ${runs} violate a check of the scenario`];
 }
 
-export function capacityAnswer(load: string, probes: readonly Probe[], { highest, lowestMissed }: Capacity): string {
+export function capacityConclusion(
+  load: string,
+  probes: readonly Probe[],
+  { highest, lowestMissed }: Capacity,
+): string {
   const shown = (amount: number): string =>
-    probes.find((one) => one.load === amount)?.value ?? figureText(amount, false);
+    probes.find((one) => one.load === amount)?.value ?? formatMetric(amount, false);
   if (highest === undefined) return `the objectives are missed even at ${load} = ${shown(lowestMissed ?? NaN)}`;
   if (lowestMissed === undefined) return `capacity: at least ${load} = ${shown(highest)}, the highest load tested`;
   return `capacity: ${load} = ${shown(highest)} (missed at ${shown(lowestMissed)})`;

@@ -3,7 +3,7 @@
  * `exponential 5ms`.
  */
 import { parseDuration } from '../../sim/base/time.ts';
-import { figureText } from './metric-text.ts';
+import { formatMetric } from './metric-text.ts';
 
 export interface ChartAxis {
   positionOf(value: unknown): number;
@@ -30,6 +30,6 @@ export function chartAxis(values: readonly unknown[]): ChartAxis | undefined {
       const [, amount, unit] = partsOf(value);
       return Number(amount) * (isDuration ? parseDuration(`1${unit}`, 'unit') : 1);
     },
-    labelAt: (position) => `${figureText(position, isDuration)}${isDuration ? '' : firstUnit}`,
+    labelAt: (position) => `${formatMetric(position, isDuration)}${isDuration ? '' : firstUnit}`,
   };
 }

@@ -1,15 +1,15 @@
 /** Formats a comparison of two designs that ran with the same seeds. */
 import type { Comparison } from '../../sim/experiment/compare.ts';
-import { answersText } from './metric-text.ts';
+import { formatVerdictCounts } from './metric-text.ts';
 import { comparisonCells } from './rows.ts';
-import { narrowText } from './narrow-text.ts';
+import { narrowIntervalWarning } from './narrow-text.ts';
 import { textTable } from './text-table.ts';
 
 /** Formats a comparison as a table with one row for each metric. `names` are the names of the two designs. */
 export function comparisonText(comparison: Comparison, names: readonly [string, string]): string {
   const { head, rows } = comparisonCells(comparison, names);
   const { first, second } = comparison;
-  const answers = ['verdicts', answersText(first.answers), answersText(second.answers), '', ''];
-  const narrow = narrowText([first, second], names);
+  const answers = ['verdicts', formatVerdictCounts(first.answers), formatVerdictCounts(second.answers), '', ''];
+  const narrow = narrowIntervalWarning([first, second], names);
   return `${textTable(head, [...rows, answers], 1)}${narrow === undefined ? '' : `\n\n${narrow}`}`;
 }

@@ -11,15 +11,15 @@ import type { PageAssets } from '../html/report.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
 import { table } from '../html/table.ts';
-import { capacityAnswer } from './capacity-text.ts';
+import { capacityConclusion } from './capacity-text.ts';
 import { chartAxis, type ChartAxis } from './chart-axis.ts';
-import { answersText, figureText, paramText } from './metric-text.ts';
+import { formatVerdictCounts, formatMetric, paramText } from './metric-text.ts';
 import { intervalChart, type ChartLine } from './interval-chart.ts';
-import { narrowText } from './narrow-text.ts';
+import { narrowIntervalWarning } from './narrow-text.ts';
 import { pairsPart, sideBySide } from './side-by-side.ts';
-import { capacityCells, comparisonCells, loadText, placeText, sweepCells } from './rows.ts';
+import { capacityCells, comparisonCells, loadText, formatConfiguration, sweepCells } from './rows.ts';
 
-export interface ExperimentHead {
+export interface ExperimentHeader {
   /** The title of the experiment, such as `sweep retry-storm`. */
   readonly title: string;
   readonly question: string;
@@ -32,7 +32,7 @@ export interface ExperimentHead {
 
 type Style = Pick<PageAssets, 'style'>;
 
-function page(head: ExperimentHead, sentence: string, main: Markup, { style }: Style, narrow?: string): string {
+function page(head: ExperimentHeader, sentence: string, main: Markup, { style }: Style, narrow?: string): string {
   const body = html`<header class="verdict is-held">
       <h1><span class="scenario">${isolated(head.title)}</span></h1>
       <p class="sentence">${sentence}</p>
@@ -48,7 +48,7 @@ function page(head: ExperimentHead, sentence: string, main: Markup, { style }: S
   return documentOf({ title: printable(head.title), body, assets: { style } });
 }
 
-export function sweepPage(head: ExperimentHead, places: readonly SweepPlace[], style: Style): string {
+export function sweepPage(head: ExperimentHeader, places: readonly SweepPlace[], style: Style): string {
   const varied = Object.keys(places[0]?.at ?? {});
   const figures = Object.keys(places[0]?.figures ?? {});
   const { head: heads, rows } = sweepCells(places);
@@ -57,7 +57,13 @@ export function sweepPage(head: ExperimentHead, places: readonly SweepPlace[], s
       ${table(heads, rows)}
     </section>
     ${chartsOf(places, varied, figures)}`;
-  return page(head, counted(places.length, 'configuration'), main, style, narrowText(places, places.map(placeText)));
+  return page(
+    head,
+    counted(places.length, 'configuration'),
+    main,
+    style,
+    narrowIntervalWarning(places, places.map(formatConfiguration)),
+  );
 }
 
 /**
@@ -92,7 +98,7 @@ function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figu
     }));
   const drawings = figures.map((figure) =>
     intervalChart(`${figure} by ${axis}`, linesFor(figure), labelAt, (y) =>
-      figureText(y, first.durations.includes(figure)),
+      formatMetric(y, first.durations.includes(figure)),
     ),
   );
   return html`<section aria-labelledby="charts">
@@ -105,7 +111,7 @@ const meanOf = ({ figures }: Replicated, name: string): { mean: number; halfWidt
   figures[name] ?? { mean: NaN, halfWidth: NaN };
 
 export function comparisonPage(
-  head: ExperimentHead,
+  head: ExperimentHeader,
   comparison: Comparison,
   names: readonly [string, string],
   style: Style,
@@ -118,7 +124,7 @@ export function comparisonPage(
     Object.entries(one.params)
       .map(([name, value]) => `${name} ${paramText(name, value, one)}`)
       .join(', '),
-    answersText(one.answers),
+    formatVerdictCounts(one.answers),
   ]);
   const main = html`${sideBySide(comparison, names)}
     <section aria-labelledby="table">
@@ -133,13 +139,14 @@ export function comparisonPage(
       <h2 id="designs">Designs</h2>
       ${table(['design', 'parameters', 'verdicts'], params)}
     </section>`;
-  const told = ({ answers }: Replicated, name: string | undefined): string => `${name}: ${answersText(answers)}`;
+  const told = ({ answers }: Replicated, name: string | undefined): string =>
+    `${name}: ${formatVerdictCounts(answers)}`;
   const sentence = `${told(first, names[0])}; ${told(second, names[1])}. ${differing} of ${counted(figures.length, 'metric')} ${differing === 1 ? 'differs' : 'differ'} significantly.`;
-  return page(head, sentence, main, style, narrowText([first, second], names));
+  return page(head, sentence, main, style, narrowIntervalWarning([first, second], names));
 }
 
 export function capacityPage(
-  head: ExperimentHead,
+  head: ExperimentHeader,
   load: string,
   probes: readonly Probe[],
   answer: Capacity,
@@ -153,8 +160,8 @@ export function capacityPage(
     intervalChart(
       `${figure} by ${load}`,
       [{ name: figure, points: sorted.map((probe) => ({ x: probe.load, ...meanOf(probe, figure) })) }],
-      (x) => (answer.unit === 'us' ? figureText(x, true) : `${figureText(x, false)}${answer.unit ?? ''}`),
-      (y) => figureText(y, first?.durations.includes(figure) ?? false),
+      (x) => (answer.unit === 'us' ? formatMetric(x, true) : `${formatMetric(x, false)}${answer.unit ?? ''}`),
+      (y) => formatMetric(y, first?.durations.includes(figure) ?? false),
     ),
   );
   const main = html`<section aria-labelledby="table">
@@ -165,9 +172,9 @@ export function capacityPage(
       <h2 id="charts">By ${load}</h2>
       ${drawings}
     </section>`;
-  const narrow = narrowText(
+  const narrow = narrowIntervalWarning(
     probes,
     probes.map((probe) => `${load}=${loadText(probe)}`),
   );
-  return page(head, capacityAnswer(load, probes, answer), main, style, narrow);
+  return page(head, capacityConclusion(load, probes, answer), main, style, narrow);
 }

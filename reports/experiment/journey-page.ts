@@ -3,20 +3,27 @@ import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
 import type { PageAssets } from '../html/report.ts';
 import { frameOf } from '../map/frame.ts';
-import { mapFigure } from '../map/svg.ts';
+import { mapSvg } from '../map/svg.ts';
 import type { MapData } from '../map/map-data.ts';
 import { escapeMarkup, html, isolated, Markup, printable } from '../base/markup.ts';
 import { wordChanges } from '../base/word-diff.ts';
-import type { ExperimentHead } from './experiment-page.ts';
-import { costsOf, judged, type Fault, type JourneyStep, type Judged, type Outcome } from './journey-steps.ts';
+import type { ExperimentHeader } from './experiment-page.ts';
+import {
+  costsOf,
+  evaluateSteps,
+  type Fault,
+  type JourneyStep,
+  type EvaluatedStep,
+  type Outcome,
+} from './journey-steps.ts';
 import { changesOf, journeyCells, journeySentence, p99Text } from './journey-text.ts';
 
 export function journeyPage(
-  { title, question, seed, command }: Omit<ExperimentHead, 'replications'>,
+  { title, question, seed, command }: Omit<ExperimentHeader, 'replications'>,
   steps: readonly JourneyStep[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
-  const all = judged(steps);
+  const all = evaluateSteps(steps);
   const { head, rows } = journeyCells(all);
   const body = html`<header class="verdict is-held">
       <h1><span class="scenario">${isolated(title)}</span></h1>
@@ -51,7 +58,7 @@ const MARKS: Readonly<Record<Outcome, readonly [mark: string, tone: string]>> = 
 };
 
 /** Renders a table with one row for each step and one column for each fault. */
-function faultsPart(all: readonly Judged[]): Markup {
+function faultsPart(all: readonly EvaluatedStep[]): Markup {
   const names = [...new Set(all.flatMap(({ faults }) => faults.map(({ name }) => name)))];
   const rows = all.map(({ step, faults }) => [
     step.name,
@@ -86,7 +93,7 @@ function outcomeText(outcome: Outcome, trial: Fault['trial']): string {
   return costs.filter((cost) => cost !== '').join(', ');
 }
 
-function stepPart(one: Judged, nth: number, before: JourneyStep | undefined): Markup {
+function stepPart(one: EvaluatedStep, nth: number, before: JourneyStep | undefined): Markup {
   const { name, question, map, text } = one.step;
   const id = `step-${nth}`;
   return html`<section aria-labelledby="${id}" class="step">
@@ -105,7 +112,7 @@ const maps = (map: MapData): Markup =>
   html`${([1_160, 340] as const).map(
     (width) =>
       html`<div class="map-figure table-frame ${width > 400 ? 'wide' : 'narrow'}">
-        ${mapFigure(map, frameOf(map, width), Math.round(map.end / 2))}
+        ${mapSvg(map, frameOf(map, width), Math.round(map.end / 2))}
       </div>`,
   )}`;
 

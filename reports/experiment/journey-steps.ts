@@ -67,7 +67,7 @@ function unseen({ trials }: JourneyStep): readonly Fault[] {
 
 const survives = ({ outcome }: Fault): boolean => outcome === 'unharmed' || outcome === 'hurt';
 
-export interface Judged {
+export interface EvaluatedStep {
   readonly step: JourneyStep;
   readonly faults: readonly Fault[];
   /** The faults that this step survives and the previous step did not. */
@@ -94,10 +94,10 @@ export interface Judged {
 /** The smallest difference in availability that counts: about one second per year. */
 const SECOND_OF_A_YEAR = 3e-8;
 
-export function judged(steps: readonly JourneyStep[]): readonly Judged[] {
+export function evaluateSteps(steps: readonly JourneyStep[]): readonly EvaluatedStep[] {
   const isWatched = steps.some(({ trials }) => trials.some(({ counted }) => (counted['alerts'] ?? 0) > 0));
   const faultsIn = (step: JourneyStep): readonly Fault[] => [...faultsOf(step), ...(isWatched ? unseen(step) : [])];
-  return steps.map((step, i): Judged => {
+  return steps.map((step, i): EvaluatedStep => {
     const before = steps[i - 1];
     const faults = faultsIn(step);
     const earlier = before === undefined ? [] : faultsIn(before);

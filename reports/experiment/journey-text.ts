@@ -1,7 +1,7 @@
 /** Formats a journey for the terminal and as table cells. */
 import { csvLine } from '../base/csv.ts';
 import { grouped, length } from '../base/quantity.ts';
-import { judged, type Fault, type JourneyStep, type Judged } from './journey-steps.ts';
+import { evaluateSteps, type Fault, type JourneyStep, type EvaluatedStep } from './journey-steps.ts';
 import type { Cells } from './rows.ts';
 import { textTable } from './text-table.ts';
 
@@ -15,7 +15,7 @@ const rateText = (rate: number | undefined): string =>
 /** Formats the p99 latency, which is undefined if no request succeeded. */
 export const p99Text = ({ p99 }: JourneyStep): string => (Number.isNaN(p99) ? '–' : length(p99));
 
-export const journeyCells = (all: readonly Judged[]): Cells => ({
+export const journeyCells = (all: readonly EvaluatedStep[]): Cells => ({
   head: ['step', 'availability', 'downtime per year', 'p99', 'cost', 'saturates at', 'for this load'],
   rows: all.map(({ step, fullAt, isNeededByLoad }, i) => [
     step.name,
@@ -31,7 +31,7 @@ export const journeyCells = (all: readonly Judged[]): Cells => ({
 const namesOf = (faults: readonly Fault[]): string => faults.map(({ name }) => name).join(', ');
 
 /** Returns short phrases that describe what a step changes. */
-export function changesOf({ gained, open, added, undone, spared, isWorse }: Judged): readonly string[] {
+export function changesOf({ gained, open, added, undone, spared, isWorse }: EvaluatedStep): readonly string[] {
   const old = open.filter((fault) => !added.includes(fault) && !undone.includes(fault));
   const costs = [...new Set(spared.map(({ cost }) => cost))];
   return [
@@ -51,7 +51,7 @@ const told = (what: string, faults: readonly Fault[]): readonly string[] =>
   faults.length === 0 ? [] : [`${what}: ${namesOf(faults)}`];
 
 /** Returns the conclusion of the journey in a sentence or two. */
-export function journeySentence(all: readonly Judged[]): string {
+export function journeySentence(all: readonly EvaluatedStep[]): string {
   const [first] = all;
   if (first === undefined) return 'no steps';
   const worse = all.filter(({ isWorse }) => isWorse).map(({ step }) => step.name);
@@ -68,7 +68,7 @@ export function journeySentence(all: readonly Judged[]): string {
 }
 
 export function journeyText(steps: readonly JourneyStep[]): string {
-  const all = judged(steps);
+  const all = evaluateSteps(steps);
   const { head, rows } = journeyCells(all);
   const changes = all.map((one) => [one.step.name, changesOf(one).join('; ')]);
   return `${textTable(head, rows, 1)}\n\n${textTable(['step', 'faults'], changes, 2)}\n\n${journeySentence(all)}`;
@@ -88,7 +88,7 @@ export const journeyCsv = (steps: readonly JourneyStep[]): string =>
       'survived',
       'not_survived',
     ]),
-    ...judged(steps).map(({ step, faults, fullAt, isNeededByLoad, open }) =>
+    ...evaluateSteps(steps).map(({ step, faults, fullAt, isNeededByLoad, open }) =>
       csvLine([
         step.name,
         step.availability,

@@ -7,7 +7,7 @@ import { valueText } from '../base/value-text.ts';
 import { length } from '../base/quantity.ts';
 
 /** Formats a value: `1235`, `0.9987`, `12.4 ms`, or `–` for NaN. */
-export function figureText(value: number, isDuration: boolean): string {
+export function formatMetric(value: number, isDuration: boolean): string {
   if (Number.isNaN(value)) return '–';
   if (isDuration) return value < 0 ? `−${length(Math.round(-value))}` : length(Math.round(value));
   const size = Math.abs(value);
@@ -17,8 +17,8 @@ export function figureText(value: number, isDuration: boolean): string {
 
 /** Formats a mean with its confidence interval: `12.4 ms ± 0.3 ms`. A single replication has no interval. */
 export function estimateText({ n, mean, halfWidth }: Estimate, isDuration: boolean): string {
-  const middle = figureText(mean, isDuration);
-  return n < 2 ? middle : `${middle} ± ${figureText(halfWidth, isDuration)}`;
+  const middle = formatMetric(mean, isDuration);
+  return n < 2 ? middle : `${middle} ± ${formatMetric(halfWidth, isDuration)}`;
 }
 
 /** Formats the value of a parameter, with a unit if it is a duration. */
@@ -26,7 +26,7 @@ export const paramText = (name: string, value: unknown, { durations }: Pick<Repl
   durations.includes(name) ? length(value as number) : valueText(value);
 
 /** Formats the counts of verdicts: `5 held`, `3 held, 2 violated`. */
-export const answersText = (answers: Replicated['answers']): string =>
+export const formatVerdictCounts = (answers: Replicated['answers']): string =>
   Object.entries(answers)
     .filter(([, count]) => count > 0)
     .map(([answer, count]) => `${count} ${answer}`)

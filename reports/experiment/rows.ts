@@ -3,7 +3,7 @@ import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import type { SweepPlace } from '../../sim/experiment/sweep.ts';
-import { answersText, estimateText, figureText, paramText } from './metric-text.ts';
+import { formatVerdictCounts, estimateText, formatMetric, paramText } from './metric-text.ts';
 
 export interface Cells {
   readonly head: readonly string[];
@@ -21,13 +21,13 @@ export function sweepCells(places: readonly SweepPlace[]): Cells {
     rows: places.map((place) => [
       ...varied.map((name) => paramText(name, place.at[name], place)),
       ...figureCells(place),
-      answersText(place.answers),
+      formatVerdictCounts(place.answers),
     ]),
   };
 }
 
 /** Formats a parameter combination: `rate=100, on=true`. */
-export const placeText = (place: SweepPlace): string =>
+export const formatConfiguration = (place: SweepPlace): string =>
   Object.entries(place.at)
     .map(([name, value]) => `${name}=${paramText(name, value, place)}`)
     .join(', ');
@@ -45,7 +45,7 @@ export function comparisonCells({ first, figures }: Comparison, names: readonly 
 }
 
 /** Formats the load of a probe, with its unit if it has one. */
-export const loadText = ({ value, load }: Probe): string => value ?? figureText(load, false);
+export const loadText = ({ value, load }: Probe): string => value ?? formatMetric(load, false);
 
 /** Returns one row for each probe, in order of load. */
 export function capacityCells(load: string, probes: readonly Probe[]): Cells {

@@ -5,7 +5,7 @@ import type { Replicated } from '../../sim/experiment/replications.ts';
 import { escapeMarkup, html, isolated, Markup } from '../base/markup.ts';
 import { FAULT_HUES } from '../html/page-data.ts';
 import { instant, length } from '../base/quantity.ts';
-import { answersText, figureText, paramText } from './metric-text.ts';
+import { formatVerdictCounts, formatMetric, paramText } from './metric-text.ts';
 
 const WIDTH = 560;
 const HEIGHT = 170;
@@ -62,7 +62,9 @@ export function sideBySide({ first, second }: Comparison, names: readonly [strin
 function answersMark({ answers }: Replicated): Markup {
   const status = answers.violated > 0 ? 'violated' : answers.undecided > 0 ? 'undecided' : 'held';
   const sign = { violated: '✗', undecided: '?', held: '✓' }[status];
-  return html`<span class="mark ${status}"><span aria-hidden="true">${sign}</span> ${answersText(answers)}</span>`;
+  return html`<span class="mark ${status}"
+    ><span aria-hidden="true">${sign}</span> ${formatVerdictCounts(answers)}</span
+  >`;
 }
 
 /** Formats the parameters in which this design differs from the other. */
@@ -166,13 +168,13 @@ function pairFigure({ name, secondIs, difference }: ComparedFigure, first: Repli
     Math.round((bottom - ((value - low) / (high - low || 1)) * (bottom - top)) * 10) / 10;
   const path = pairs.map(([a, b]) => `M${left} ${y(a)}L${right} ${y(b)}`).join('');
   const duration = first.durations.includes(name);
-  const label = `${name}: ${secondIs}, by ${figureText(difference.mean, duration)} on average over ${pairs.length} pairs`;
+  const label = `${name}: ${secondIs}, by ${formatMetric(difference.mean, duration)} on average over ${pairs.length} pairs`;
   return html`<figure>
     <figcaption>${isolated(name)} <span class="quiet">${secondIs}</span></figcaption>
     <svg viewBox="0 0 ${width} ${height}" class="pair" role="img" aria-label="${label}">
       ${new Markup(`<path d="${path}"/>`)}
-      <text x="${left}" y="${height - 4}">${figureText(low, duration)}</text>
-      <text x="${right}" y="${height - 4}" text-anchor="end">to ${figureText(high, duration)}</text>
+      <text x="${left}" y="${height - 4}">${formatMetric(low, duration)}</text>
+      <text x="${right}" y="${height - 4}" text-anchor="end">to ${formatMetric(high, duration)}</text>
     </svg>
   </figure>`;
 }

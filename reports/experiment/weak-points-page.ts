@@ -5,25 +5,25 @@ import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
 import type { PageAssets } from '../html/report.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
-import type { ExperimentHead } from './experiment-page.ts';
+import type { ExperimentHeader } from './experiment-page.ts';
 import {
-  backText,
+  recoveryText,
   isHarmful,
-  isSinglePoint,
+  isSinglePointOfFailure,
   lostText,
-  partText,
+  componentText,
   serviceText,
-  weakSentence,
+  weakPointsConclusion,
 } from './weak-points-text.ts';
 
 export function weakPointsPage(
-  { title, question, seed, command }: Omit<ExperimentHead, 'replications'>,
+  { title, question, seed, command }: Omit<ExperimentHeader, 'replications'>,
   damages: readonly Damage[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
-  const body = html`<header class="verdict ${damages.some(isSinglePoint) ? 'is-violated' : 'is-held'}">
+  const body = html`<header class="verdict ${damages.some(isSinglePointOfFailure) ? 'is-violated' : 'is-held'}">
       <h1><span class="scenario">${isolated(title)}</span></h1>
-      <p class="sentence">${isolated(weakSentence(damages))}</p>
+      <p class="sentence">${isolated(weakPointsConclusion(damages))}</p>
       <p class="quiet">${isolated(question)}</p>
       <p class="quiet">
         seed <span class="mono">${isolated(seed)}</span>; one run for each fault, compared with a baseline run without
@@ -50,7 +50,8 @@ const COLUMNS: Readonly<Record<BlowKind, string>> = {
 /** Renders one row for each component, ordered by its worst fault. */
 function grid(damages: readonly Damage[]): Markup {
   const byPart = new Map<string, Damage[]>();
-  for (const damage of damages) byPart.set(partText(damage), [...(byPart.get(partText(damage)) ?? []), damage]);
+  for (const damage of damages)
+    byPart.set(componentText(damage), [...(byPart.get(componentText(damage)) ?? []), damage]);
   const rows = [...byPart].map(([part, own]) => [
     part,
     ...Object.keys(COLUMNS).map((column) => cell(own.find(({ kind }) => kind === column))),
@@ -64,6 +65,6 @@ function cell(damage: Damage | undefined): Markup {
   const service = damage.takesDown
     ? html`<strong class="bad">${serviceText(damage).replace('DOWN', 'down')}</strong>`
     : html`<span class="warn">degraded</span>`;
-  return html`${service}, ${lostText(damage)} lost, recovery: ${backText(damage)}
+  return html`${service}, ${lostText(damage)} lost, recovery: ${recoveryText(damage)}
   ${damage.broke.map((check) => html`<div class="quiet">✗ ${isolated(check)}</div>`)}`;
 }

@@ -14,9 +14,10 @@ const isAvoidable = ({ shared }: Damage): boolean => !['role', 'network', 'disks
 const isPair = ({ nodes, shared }: Damage): boolean => nodes.length > 1 && shared === undefined;
 
 /** Returns true if the failure of one component, location or named dependency is enough to take the service down. */
-export const isSinglePoint = (damage: Damage): boolean => damage.takesDown && isAvoidable(damage) && !isPair(damage);
+export const isSinglePointOfFailure = (damage: Damage): boolean =>
+  damage.takesDown && isAvoidable(damage) && !isPair(damage);
 
-export function partText({ shared, nodes }: Damage): string {
+export function componentText({ shared, nodes }: Damage): string {
   if (shared === undefined) return nodes.join(' + ');
   if (!('name' in shared)) return `the ${shared.is}`;
   return shared.is === 'named' ? shared.name : `${shared.is === 'role' ? 'every' : shared.is} ${shared.name}`;
@@ -24,7 +25,7 @@ export function partText({ shared, nodes }: Damage): string {
 
 export const lostText = ({ lost, of }: Damage): string => shareText(lost / Math.max(1, of));
 
-export const backText = ({ backAfter }: Damage): string =>
+export const recoveryText = ({ backAfter }: Damage): string =>
   typeof backAfter === 'string' ? backAfter : backAfter === 0 ? 'immediate' : length(backAfter);
 
 const shareText = (share: number): string =>
@@ -40,20 +41,20 @@ export const serviceText = ({ takesDown, downFor }: Damage): string =>
 const weakCells = (damages: readonly Damage[]): Cells => ({
   head: ['component', 'fault', 'service', 'violated', 'responses lost', 'recovery'],
   rows: damages.map((damage) => [
-    partText(damage),
+    componentText(damage),
     damage.kind,
     serviceText(damage),
     damage.broke.join(', '),
     lostText(damage),
-    backText(damage),
+    recoveryText(damage),
   ]),
 });
 
 /** Returns the conclusion of the scan in one sentence. */
-export function weakSentence(damages: readonly Damage[]): string {
+export function weakPointsConclusion(damages: readonly Damage[]): string {
   const down = damages.filter((damage) => damage.takesDown && isAvoidable(damage));
-  const named = (some: readonly Damage[]): string[] => [...new Set(some.map(partText))];
-  const alone = named(down.filter(isSinglePoint));
+  const named = (some: readonly Damage[]): string[] => [...new Set(some.map(componentText))];
+  const alone = named(down.filter(isSinglePointOfFailure));
   if (alone.length > 0)
     return `${alone.length === 1 ? 'single point of failure' : 'single points of failure'}: ${alone.join(', ')}`;
   const isTried = damages.some(isPair);
@@ -68,7 +69,7 @@ export function weakPointsText(damages: readonly Damage[]): string {
   const quiet = damages.length - told.length;
   const rest = quiet === 0 ? '' : `\n\n${counted(quiet, 'other fault')} lost at most 1 % of the responses`;
   const table = told.length === 0 ? '' : `${textTable(head, rows, 4)}${rest}\n\n`;
-  return `${table}${weakSentence(damages)}`;
+  return `${table}${weakPointsConclusion(damages)}`;
 }
 
 /** Exports the results of the scan as CSV with one line for each fault. Durations are in µs. */
@@ -77,7 +78,7 @@ export const weakPointsCsv = (damages: readonly Damage[]): string =>
     csvLine(['part', 'blow', 'takes_down', 'answers_lost', 'answers_without', 'back_after_us', 'broke']),
     ...damages.map((damage) =>
       csvLine([
-        partText(damage),
+        componentText(damage),
         damage.kind,
         String(damage.takesDown),
         damage.lost,

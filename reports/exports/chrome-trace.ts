@@ -7,7 +7,7 @@
  */
 import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER } from '../../sim/base/time.ts';
-import { answerText, askedText } from '../analysis/operation-text.ts';
+import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { recordedTrace } from './recorded-trace.ts';
 import { TraceReader, type TraceRow } from '../analysis/trace-reader.ts';
 
@@ -69,10 +69,16 @@ function* tracks(result: RunResult): Generator<TraceEvent> {
 function* operationEvents({ operations, engine }: RunResult): Generator<TraceEvent> {
   for (const operation of operations) {
     const { id, client, invokedAt, completedAt } = operation;
-    const common = { name: askedText(operation), cat: `operation of ${client}`, pid: PROCESS.operations, tid: 0, id };
+    const common = {
+      name: formatRequest(operation),
+      cat: `operation of ${client}`,
+      pid: PROCESS.operations,
+      tid: 0,
+      id,
+    };
     const end = completedAt === NEVER ? engine.reached : completedAt;
     yield { ...common, ph: 'b', ts: invokedAt, args: { client, input: operation.input } };
-    yield { ...common, ph: 'e', ts: end, args: { outcome: operation.outcome, answer: answerText(operation) } };
+    yield { ...common, ph: 'e', ts: end, args: { outcome: operation.outcome, answer: formatResponse(operation) } };
   }
 }
 

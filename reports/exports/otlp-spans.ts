@@ -12,7 +12,7 @@ import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { RunResult } from '../../sim/run/result.ts';
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { askedText, answerText } from '../analysis/operation-text.ts';
+import { formatRequest, formatResponse } from '../analysis/operation-text.ts';
 import { TraceReader } from '../analysis/trace-reader.ts';
 import { recordedTrace } from './recorded-trace.ts';
 
@@ -130,11 +130,11 @@ class SpanCollection {
     const known = { ok: STATUS.ok, fail: STATUS.error, info: STATUS.unset, pending: STATUS.unset }[outcome];
     this.add(client, {
       ...(this.operationPlace(id) as Required<Place>),
-      name: askedText(operation),
+      name: formatRequest(operation),
       kind: KIND.client,
       ...interval(invokedAt, completedAt === NEVER ? this.result.engine.reached : completedAt),
       attributes: [text('orrery.f', f), text('orrery.key', key), text('orrery.outcome', outcome)],
-      status: { code: known, message: answerText(operation) },
+      status: { code: known, message: formatResponse(operation) },
     });
   }
 

@@ -16,7 +16,7 @@ const PIECE = 2 ** 24;
  * Yields the text of `JSON.stringify(value, replacer, indent)` in chunks. Values nested deeper than `depth` levels are
  * not split, and any 32 of them must fit into one string.
  */
-export function* jsonParts(value: unknown, form: Form, depth: number): Generator<string, void, void> {
+export function* jsonChunks(value: unknown, form: Form, depth: number): Generator<string, void, void> {
   let piece: string[] = [];
   let size = 0;
   for (const text of textsOf(value, form, depth, '')) {

@@ -1,5 +1,5 @@
 /** Writes one JSON document for all runs of a command. */
-import { jsonParts } from './json-chunks.ts';
+import { jsonChunks } from './json-chunks.ts';
 import { isAsExpected, isBroken, type ReportEntry } from './entry.ts';
 import { outcomeOf } from '../analysis/outcome.ts';
 import { summariseRun } from '../summary/run-summary.ts';
@@ -54,7 +54,7 @@ export function jsonReportParts(
     errors: entries.filter(isBroken).length,
   };
   const form = { replacer: plainValue, indent };
-  return jsonParts({ schemaVersion: JSON_SCHEMA_VERSION, summary, runs }, form, LEVELS);
+  return jsonChunks({ schemaVersion: JSON_SCHEMA_VERSION, summary, runs }, form, LEVELS);
 }
 
 /** Converts Maps, Sets and bigints, which are valid simulation data but not valid JSON. */

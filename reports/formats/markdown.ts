@@ -1,15 +1,15 @@
 /** Writes the Markdown report of one run: the verdict, the steps, the faults and the events around the failure. */
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunEntry } from './entry.ts';
-import { failureInstants, headline, inForceAtFailure } from '../analysis/headline.ts';
-import { operationStories } from '../analysis/operation-explanation.ts';
-import { answerText, askedText } from '../analysis/operation-text.ts';
+import { failureInstants, headline, isActiveAtFailure } from '../analysis/headline.ts';
+import { explainOperations } from '../analysis/operation-explanation.ts';
+import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { printable } from '../base/markup.ts';
 import { formatOutcome, outcomeOf } from '../analysis/outcome.ts';
 import { counted, instant, length, window } from '../base/quantity.ts';
 import { md } from '../base/markdown-text.ts';
-import { isRecorded, partlyRecorded } from '../analysis/recording.ts';
-import { contradiction, stepsOf } from '../analysis/steps.ts';
+import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
+import { witnessOperations, stepsOf } from '../analysis/steps.ts';
 import { rowText } from '../analysis/row-text.ts';
 import { checkFacts } from '../summary/tables.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
@@ -71,7 +71,7 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
   const last = (text: string): string => (without.size === 0 ? '' : ` ${text} |`);
   const rows = result.faults.map((fault) => {
     const effect = fault.effects === 0 ? 'had no effect' : counted(fault.effects, 'effect');
-    const force = told.loss?.fault === fault.id ? 'caused the loss' : inForceAtFailure(fault, told) ? 'active' : '';
+    const force = told.loss?.fault === fault.id ? 'caused the loss' : isActiveAtFailure(fault, told) ? 'active' : '';
     const cells = `${md(fault.id)} | ${md(fault.text)} | ${window(fault.at, fault.until)} | ${effect} | ${force}`;
     return `| ${cells} |${last(without.get(fault.id) ?? 'not tested')}`;
   });
@@ -87,12 +87,12 @@ function faultsPart(result: RunResult, necessity: RunEntry['necessity'] = []): s
 
 function operationsPart(result: RunResult): string {
   const { verdict } = headline(result);
-  const operations = contradiction(verdict, result.operations);
+  const operations = witnessOperations(verdict, result.operations);
   if (operations.length === 0) return '';
-  const story = operationStories(result).find(({ check }) => check === verdict?.check);
+  const story = explainOperations(result).find(({ check }) => check === verdict?.check);
   const rows = operations.map(
     (op) =>
-      `| ${md(op.client)} | ${md(askedText(op))} | ${md(answerText(op))} | ${instant(op.invokedAt)} | ${instant(op.completedAt)} |`,
+      `| ${md(op.client)} | ${md(formatRequest(op))} | ${md(formatResponse(op))} | ${instant(op.invokedAt)} | ${instant(op.completedAt)} |`,
   );
   return [
     '## Operations in the violation',
@@ -119,7 +119,7 @@ function eventsPart(result: RunResult): string {
     lines.push(`    ${instant(reader.row(row).at).padStart(12)}  ${rowText(reader.row(row))}`);
   const omitted =
     trace.omitted === 0 ? '' : `\n\n**The trace is truncated: ${counted(trace.omitted, 'event')} did not fit.**`;
-  const partly = partlyRecorded(result) === undefined ? '' : ' **Only this window was recorded.**';
+  const partly = recordedWindowOf(result) === undefined ? '' : ' **Only this window was recorded.**';
   const title =
     result.status === 'held' ? 'at the end' : isRecorded(result, at) ? 'at the failure' : 'nearest to the failure';
   const range = `Events ${from} to ${to} of ${reader.rows}; recorded from ${length(trace.from)} to ${length(trace.to)}.${partly}`;

@@ -5,7 +5,7 @@
 import { printable } from '../base/markup.ts';
 import { type BrokenEntry, isAsExpected, isBroken, nameOf, type ReportEntry, type RunEntry } from './entry.ts';
 import { failureText, headline } from '../analysis/headline.ts';
-import { nodeFigures } from '../analysis/node-metrics-table.ts';
+import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { outcomeDetail, outcomeOf } from '../analysis/outcome.ts';
 import { PLAIN, type Paint } from '../base/paint.ts';
 import { counted, grouped, instant, length, window } from '../base/quantity.ts';
@@ -86,7 +86,7 @@ const rowLine = ([label, text]: Row, paint: Paint): string => `    ${paint.dim(l
 
 /** Returns the final metrics of each node, which are shown for every outcome. */
 const figureRows = ({ result }: RunEntry): Row[] =>
-  nodeFigures(result).map(({ node, figures }) => [
+  nodeMetricRows(result).map(({ node, figures }) => [
     printable(node),
     figures.map(([name, value]) => `${printable(name)} ${value}`).join(' · '),
   ]);

@@ -1,7 +1,7 @@
 import { contentSecurityPolicy } from './csp.ts';
 import type { PageAssets } from './report.ts';
 import { escapeMarkup, type Markup } from '../base/markup.ts';
-import { rememberingLast } from '../base/memoize.ts';
+import { memoizeLast } from '../base/memoize.ts';
 import { bytesBlock, type Compress, utf8 } from './packed-block.ts';
 
 export interface DocumentParts {
@@ -21,7 +21,7 @@ export function documentOf({ title, body, assets, worker = false, compress }: Do
 }
 
 /** Builds the scripts and the policy. They are the same for every report in a suite, so the result is cached. */
-const ownScripts = rememberingLast(
+const ownScripts = memoizeLast(
   (script: string | undefined, style: string, loader: string | undefined, worker: boolean, compress: Compress) => {
     const { admitted, ...scripts } = script === undefined ? { admitted: [] } : scriptOf(script, loader, compress);
     return { ...scripts, policy: contentSecurityPolicy(admitted, [style], { worker }) };

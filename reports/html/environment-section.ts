@@ -3,7 +3,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { sessionCount } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { counted, grouped, instant, length } from '../base/quantity.ts';
-import { partlyRecorded } from '../analysis/recording.ts';
+import { recordedWindowOf } from '../analysis/recording.ts';
 import { valueText } from '../base/value-text.ts';
 
 /** The limitations of the simulator that affect how results should be read. */
@@ -94,7 +94,7 @@ function nodeTable({ nodes }: RunResult): Markup {
 
 function leftOut(result: RunResult): Markup {
   const { trace, engine } = result;
-  const partly = partlyRecorded(result);
+  const partly = recordedWindowOf(result);
   const items: Markup[] = [];
   if (trace === undefined)
     items.push(html`<li><strong>No trace was recorded</strong>, so there is no diagram or event list.</li>`);

@@ -1,8 +1,8 @@
 /** The report section that lists the scheduled faults, their time windows and their effects. */
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
-import { faultPart, neededTitle, partTitle } from '../analysis/fault-role.ts';
+import { faultRole, necessityTitle, roleTitle } from '../analysis/fault-role.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
-import { headline, inForceAtFailure, type Headline } from '../analysis/headline.ts';
+import { headline, isActiveAtFailure, type Headline } from '../analysis/headline.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { grouped, window } from '../base/quantity.ts';
@@ -19,7 +19,7 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
   }
   const known: Known | undefined =
     necessity.length === 0 ? undefined : new Map(necessity.map(({ id, without }) => [id, without]));
-  const failure = told.at === undefined ? '' : html`<th scope="col">${partTitle(told)}</th>`;
+  const failure = told.at === undefined ? '' : html`<th scope="col">${roleTitle(told)}</th>`;
   return html`<section id="faults" aria-labelledby="faults-title">
     <h2 id="faults-title">${title(result, told, necessity)}</h2>
     <div class="table-frame">
@@ -41,13 +41,13 @@ export function faultsSection(result: RunResult, necessity: readonly NecessityRo
 }
 
 function title(result: RunResult, told: Headline, necessity: readonly NecessityRow[]): string {
-  if (necessity.length === result.faults.length) return neededTitle(necessity.map(({ without }) => without));
+  if (necessity.length === result.faults.length) return necessityTitle(necessity.map(({ without }) => without));
   const idle = result.faults.filter((fault) => fault.effects === 0).length;
   const effective = result.faults.length - idle;
   const count = `of ${result.faults.length}`;
   if (told.at === undefined) return `Faults: ${effective} ${count} had an effect`;
-  const inForce = result.faults.filter((fault) => inForceAtFailure(fault, told)).length;
-  return `Faults: ${inForce} ${count} active ${partTitle(told)}`;
+  const inForce = result.faults.filter((fault) => isActiveAtFailure(fault, told)).length;
+  return `Faults: ${inForce} ${count} active ${roleTitle(told)}`;
 }
 
 type Without = NecessityRow['without'];
@@ -62,7 +62,7 @@ function withoutMark(without: Without | undefined): Markup {
 
 function faultRow(fault: FaultOutcome, i: number, told: Headline, known: Known | undefined): Markup {
   const idle = fault.effects === 0;
-  const { inForce, text } = faultPart(fault, told);
+  const { inForce, text } = faultRole(fault, told);
   const part = inForce
     ? html`<span aria-hidden="true">●</span> ${told.loss?.fault === fault.id ? html`<strong>${text}</strong>` : text}`
     : html`<span class="quiet">${text}</span>`;

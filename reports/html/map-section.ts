@@ -5,9 +5,9 @@
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { frameOf } from '../map/frame.ts';
-import { mapFigure } from '../map/svg.ts';
+import { mapSvg } from '../map/svg.ts';
 import { hasMap, type MapData, mapOf } from '../map/map-data.ts';
-import { mapTable, mapWords } from '../map/description.ts';
+import { mapTable, describeMap } from '../map/description.ts';
 import { instant } from '../base/quantity.ts';
 
 /** Above this number of nodes, a map is easier to read than a space-time diagram. */
@@ -33,7 +33,7 @@ export function mapSection(result: RunResult, drawn: boolean): Markup | '' {
   return html`<section id="map" aria-labelledby="map-title" class="${isMapFirst(result) ? 'large' : 'small'}">
     <div class="bar">
       <h2 id="map-title">Map</h2>
-      <p id="map-words">${map === undefined ? '' : mapWords(map, opening)}</p>
+      <p id="map-words">${map === undefined ? '' : describeMap(map, opening)}</p>
     </div>
     <div id="map-figure" class="table-frame">${map === undefined ? '' : figureOf(map)}</div>
     <div class="player">
@@ -48,4 +48,4 @@ export function mapSection(result: RunResult, drawn: boolean): Markup | '' {
   </section>`;
 }
 
-const figureOf = (map: MapData): Markup => mapFigure(map, frameOf(map, USUAL_WIDTH), map.opening);
+const figureOf = (map: MapData): Markup => mapSvg(map, frameOf(map, USUAL_WIDTH), map.opening);

@@ -5,24 +5,24 @@
 import type { RunResult } from '../../sim/run/result.ts';
 import { latencyTable, type LatencyRow } from '../analysis/charts.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
-import { nodeFigures } from '../analysis/node-metrics-table.ts';
+import { nodeMetricRows } from '../analysis/node-metrics-table.ts';
 import { grouped, length } from '../base/quantity.ts';
-import { statesPart } from './states-section.ts';
+import { statesSection } from './states-section.ts';
 import { table } from './table.ts';
 
-export function measuresSection(result: RunResult): Markup {
+export function metricsSection(result: RunResult): Markup {
   if (result.operations.length === 0) {
     return html`<section id="measures" aria-labelledby="measures-title">
       <h2 id="measures-title">Latency and throughput</h2>
       <p class="quiet">No client recorded operations.</p>
-      ${statesPart(result)}
+      ${statesSection(result)}
       <div id="charts" class="charts"></div>
       ${figuresTable(result)}
     </section>`;
   }
   return html`<section id="measures" aria-labelledby="measures-title">
     <h2 id="measures-title">Latency and throughput</h2>
-    ${statesPart(result)}
+    ${statesSection(result)}
     <div id="charts" class="charts"></div>
     <div class="table-frame">
       <table class="compact">
@@ -45,7 +45,7 @@ export function measuresSection(result: RunResult): Markup {
 const figuresTable = (result: RunResult): Markup =>
   table(
     ['node', 'metric', 'final value'],
-    nodeFigures(result).flatMap(({ node, figures }) =>
+    nodeMetricRows(result).flatMap(({ node, figures }) =>
       figures.map(([name, value]) => [isolated(node), isolated(name), value]),
     ),
   );

@@ -5,7 +5,7 @@
  */
 import type { Micros } from '../../sim/base/time.ts';
 
-export interface BentAxis {
+export interface NonlinearAxis {
   readonly from: Micros;
   readonly to: Micros;
   readonly bent: boolean;
@@ -17,7 +17,7 @@ export interface BentAxis {
 const MOST_BENT = 90;
 
 /** Creates an axis on which all `instants` are distinguishable. There must be at least one. */
-export function bentAxis(instants: readonly Micros[]): BentAxis {
+export function nonlinearAxis(instants: readonly Micros[]): NonlinearAxis {
   const marks = [...new Set(instants)].sort((a, b) => a - b);
   const [from, to] = [marks[0] ?? 0, marks.at(-1) ?? 0];
   const bent = marks.length <= MOST_BENT;

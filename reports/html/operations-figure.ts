@@ -5,10 +5,14 @@
 import { NEVER, type Micros } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
-import { bentAxis, type BentAxis } from './nonlinear-axis.ts';
+import { nonlinearAxis, type NonlinearAxis } from './nonlinear-axis.ts';
 import { clipped, html, Markup } from '../base/markup.ts';
-import { isAnswered, isRead } from '../analysis/operation-text.ts';
-import { operationLine, type OperationStory, type StoryBar } from '../analysis/operation-explanation.ts';
+import { hasResponse, isRead } from '../analysis/operation-text.ts';
+import {
+  operationLine,
+  type OperationExplanation,
+  type ExplainedOperation,
+} from '../analysis/operation-explanation.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { valueText } from '../base/value-text.ts';
 import { instant } from '../base/quantity.ts';
@@ -22,25 +26,25 @@ const HALF = 6;
 const CHARACTER = 6.3;
 const TICK_ROOM = 84;
 
-export function operationsFigure(result: RunResult, story: OperationStory): Markup {
+export function operationsFigure(result: RunResult, story: OperationExplanation): Markup {
   const figure = new Figure(result, story);
   return figure.draw();
 }
 
 class Figure {
   private readonly result: RunResult;
-  private readonly story: OperationStory;
-  private readonly axis: BentAxis;
+  private readonly story: OperationExplanation;
+  private readonly axis: NonlinearAxis;
   private readonly reader: TraceReader | undefined;
   private readonly height: number;
   /** The horizontal ranges that labels already occupy in each row. */
   private readonly taken = new Map<string, [from: number, to: number][]>();
 
-  constructor(result: RunResult, story: OperationStory) {
+  constructor(result: RunResult, story: OperationExplanation) {
     this.result = result;
     this.story = story;
     const known = story.bars.flatMap(({ op, point }) => [op.invokedAt, this.end(op), point ?? op.invokedAt]);
-    this.axis = bentAxis([...known, Math.min(story.at, Math.max(...known))]);
+    this.axis = nonlinearAxis([...known, Math.min(story.at, Math.max(...known))]);
     this.reader = result.trace === undefined ? undefined : readerOf(result.trace);
     this.height = TOP + story.clients.length * ROW + BOTTOM;
   }
@@ -103,11 +107,11 @@ class Figure {
     return html`<path d="${path}" class="order" />`;
   }
 
-  private bar(bar: StoryBar, label: Markup | undefined): Markup {
+  private bar(bar: ExplainedOperation, label: Markup | undefined): Markup {
     const { op, standing, certain, point } = bar;
     const [left, y] = [this.x(op.invokedAt), this.y(op)];
     const right = Math.max(left + 3, this.x(this.end(op)));
-    const closed = isAnswered(op) ? 'Z' : '';
+    const closed = hasResponse(op) ? 'Z' : '';
     const outline = `M${right} ${y - HALF}H${left}V${y + HALF}H${right}${closed}`;
     const dot = point === undefined ? '' : html`<circle cx="${this.x(point)}" cy="${y}" r="3" />`;
     const said = certain || standing === 'beside' ? '' : ', may have taken effect';
@@ -126,7 +130,7 @@ class Figure {
   }
 
   /** Places a label above or below its bar if there is space. Operations in the violation are labelled first. */
-  private label(bar: StoryBar): Markup | undefined {
+  private label(bar: ExplainedOperation): Markup | undefined {
     const text = labelText(bar);
     const wide = text.length * CHARACTER + 6;
     const left = this.x(bar.op.invokedAt);
@@ -165,10 +169,11 @@ class Figure {
   }
 }
 
-const weight = ({ standing }: StoryBar): number => ['illegal', 'evidence', 'beside', 'legal'].indexOf(standing);
+const weight = ({ standing }: ExplainedOperation): number =>
+  ['illegal', 'evidence', 'beside', 'legal'].indexOf(standing);
 
 /** Formats a label: `write c1.142`, `read → c1.142`. */
-function labelText({ op, standing }: StoryBar): string {
+function labelText({ op, standing }: ExplainedOperation): string {
   const mark = standing === 'illegal' ? '✗ ' : '';
   const asked = op.input === undefined || op.input === null ? '' : ` ${valueText(op.input)}`;
   const text = `${mark}${op.f}${asked}${shortAnswer(op)}`;

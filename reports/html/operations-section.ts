@@ -7,12 +7,12 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
 import {
-  operationStories,
-  type OperationStory,
-  type Standing,
-  type StoryBar,
+  explainOperations,
+  type OperationExplanation,
+  type OperationRole,
+  type ExplainedOperation,
 } from '../analysis/operation-explanation.ts';
-import { answerText, askedText } from '../analysis/operation-text.ts';
+import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { counted, instant } from '../base/quantity.ts';
 import { operationsFigure } from './operations-figure.ts';
 
@@ -21,7 +21,7 @@ const MOST_EDGES = 40;
 const MOST_UNFOLDED = 12;
 
 export function operationsSection(result: RunResult): Markup | string {
-  const stories = operationStories(result);
+  const stories = explainOperations(result);
   if (stories.length === 0) return '';
   return html`<section id="operations" aria-labelledby="operations-title">
     <h2 id="operations-title">Client operations</h2>
@@ -29,7 +29,7 @@ export function operationsSection(result: RunResult): Markup | string {
   </section>`;
 }
 
-function storyPart(result: RunResult, story: OperationStory, named: boolean): Markup {
+function storyPart(result: RunResult, story: OperationExplanation, named: boolean): Markup {
   const edges = result.verdicts.find(({ check }) => check === story.check)?.witness?.edges ?? [];
   return html`<div class="story">
     ${named ? html`<h3>${isolated(story.check)}</h3>` : ''}
@@ -53,8 +53,8 @@ function storyPart(result: RunResult, story: OperationStory, named: boolean): Ma
 }
 
 /** Returns the legend entries that apply to this chart. */
-function keysOf({ bars, words }: OperationStory): (readonly [name: string, text: string])[] {
-  const has = (standing: Standing): boolean => bars.some((bar) => bar.standing === standing);
+function keysOf({ bars, words }: OperationExplanation): (readonly [name: string, text: string])[] {
+  const has = (standing: OperationRole): boolean => bars.some((bar) => bar.standing === standing);
   return [
     ...(has('illegal') ? [['illegal', words.illegal] as const] : []),
     ...(has('evidence') ? [['evidence', words.evidence] as const] : []),
@@ -64,7 +64,7 @@ function keysOf({ bars, words }: OperationStory): (readonly [name: string, text:
   ];
 }
 
-function operationsTable({ bars, omitted, words }: OperationStory): Markup {
+function operationsTable({ bars, omitted, words }: OperationExplanation): Markup {
   // Valid operations appear only in the chart.
   const shown = bars.filter(({ standing }) => standing !== 'legal');
   const table = html`<div class="table-frame">
@@ -97,12 +97,12 @@ function operationsTable({ bars, omitted, words }: OperationStory): Markup {
     ${rest}`;
 }
 
-const operationRow = ({ op, certain, standing }: StoryBar, words: OperationStory['words']): Markup =>
+const operationRow = ({ op, certain, standing }: ExplainedOperation, words: OperationExplanation['words']): Markup =>
   html`<tr>
     <td class="number">${op.id}</td>
     <th scope="row">${isolated(op.client)}</th>
-    <td>${isolated(askedText(op))}</td>
-    <td>${isolated(answerText(op))}</td>
+    <td>${isolated(formatRequest(op))}</td>
+    <td>${isolated(formatResponse(op))}</td>
     <td>${isolated(op.node ?? '–')}</td>
     <td class="number">${instant(op.invokedAt)}</td>
     <td class="number">${instant(op.completedAt)}</td>
@@ -114,7 +114,7 @@ function edgeList(edges: readonly Edge[], operations: readonly Operation[]): Mar
   if (edges.length === 0) return '';
   const name = (id: number): string => {
     const op = operations[id];
-    return op === undefined ? `operation ${id}` : `${op.client} ${askedText(op)}`;
+    return op === undefined ? `operation ${id}` : `${op.client} ${formatRequest(op)}`;
   };
   const items = edges
     .slice(0, MOST_EDGES)

@@ -2,12 +2,12 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { type Charts, chartsOf } from '../analysis/charts.ts';
-import { faultPart } from '../analysis/fault-role.ts';
+import { faultRole } from '../analysis/fault-role.ts';
 import { headline, type Headline } from '../analysis/headline.ts';
 import { bandNodes, type Lane, lanesOf } from '../analysis/lanes.ts';
 import { type MapData, mapOf } from '../map/map-data.ts';
-import { isRecorded, partlyRecorded } from '../analysis/recording.ts';
-import { contradiction, type Step, stepsOf } from '../analysis/steps.ts';
+import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
+import { witnessOperations, type Step, stepsOf } from '../analysis/steps.ts';
 import { readerOf } from '../analysis/trace-reader.ts';
 
 export interface PageFault {
@@ -54,7 +54,7 @@ export interface PageData {
 }
 
 function faultOf(fault: FaultOutcome, i: number, result: RunResult, told: Headline): PageFault {
-  const { inForce, text: part } = faultPart(fault, told);
+  const { inForce, text: part } = faultRole(fault, told);
   return {
     id: fault.id,
     text: fault.text,
@@ -82,7 +82,7 @@ export function pageData(result: RunResult): PageData {
 export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'map'> {
   const told = headline(result);
   const { verdict, at } = told;
-  const recorded = partlyRecorded(result);
+  const recorded = recordedWindowOf(result);
   const steps = stepsOf(result);
   const lanes = lanesOf(result, steps, at ?? result.engine.reached);
   return {
@@ -95,7 +95,7 @@ export function unmeasuredData(result: RunResult): Omit<PageData, 'charts' | 'ma
     opening: openingWindow(result, steps),
     faults: result.faults.map((fault, i) => faultOf(fault, i, result, told)),
     steps,
-    contradiction: contradiction(verdict, result.operations).map((op) => op.id),
+    contradiction: witnessOperations(verdict, result.operations).map((op) => op.id),
     highlighted: highlightedRows(result, steps),
     ...(verdict === undefined ? {} : { property: verdict.check }),
   };
@@ -124,7 +124,7 @@ const OPENING_ROWS = 260;
 
 /** Returns a window from the first to the last recorded step. It is used when the failure is outside the trace. */
 function recordedWindow(result: RunResult, steps: readonly Step[]): readonly [Micros, Micros] {
-  const [start, end] = partlyRecorded(result) ?? [0, result.engine.reached];
+  const [start, end] = recordedWindowOf(result) ?? [0, result.engine.reached];
   const told = steps.filter((step) => isRecorded(result, step.at)).map((step) => step.at);
   if (told.length === 0) return [start, end];
   const [from, to] = [Math.min(...told), Math.max(...told)];

@@ -22,8 +22,8 @@ import { headline } from '../analysis/headline.ts';
 import { clipped, html, type Markup, printable } from '../base/markup.ts';
 import { outcomeOf } from '../analysis/outcome.ts';
 import { type PageData, pageData, unmeasuredData } from './page-data.ts';
-import { type Parts, partsOf, placed, unmeasuredParts } from './sections.ts';
-import { rememberingLast } from '../base/memoize.ts';
+import { type Sections, renderSections, placeSection, renderStaticSections } from './sections.ts';
+import { memoizeLast } from '../base/memoize.ts';
 import { stepsOf } from '../analysis/steps.ts';
 import { packTrace } from '../packing/trace-columns.ts';
 
@@ -82,7 +82,7 @@ export interface HtmlOptions {
  * @throws RangeError if the script or style sheet contains text that would close its HTML element.
  */
 export function htmlReport(result: RunResult, options: HtmlOptions): string {
-  const parts = partsOf(result, options.necessity);
+  const parts = renderSections(result, options.necessity);
   const worker = options.engine !== undefined && options.repro !== undefined;
   const rest = restOf(result, options, { worker, parts, trace: result.trace !== undefined });
   const body = html`${bodyOf(result, options, { worker, parts, rest })}
@@ -102,7 +102,7 @@ export function quickReport(result: RunResult, options: HtmlOptions): string {
   if (engine === undefined || repro === undefined)
     throw new RangeError('a report without a trace replays its run, so it needs the options "engine" and "repro"');
   const { trace: _trace, ...bare } = result;
-  const parts = unmeasuredParts(result, options.necessity);
+  const parts = renderStaticSections(result, options.necessity);
   const unmeasured = { ...bare, operations: [], metrics: { counters: [], gauges: [], histograms: [] } };
   const written = unmeasuredData(result);
   // Rows do not exist until the run has been replayed.
@@ -142,7 +142,7 @@ function titleOf(result: RunResult): string {
 interface Writing {
   /** True if the report can replay its run. */
   readonly worker: boolean;
-  readonly parts: Parts;
+  readonly parts: Sections;
 }
 
 const bodyOf = (
@@ -153,9 +153,9 @@ const bodyOf = (
   html`${verdictHeader(result, options)} ${rerunBar(worker, result.uses !== undefined)}
     <main>
       <div class="summary">
-        ${placed(parts, 'steps')}
+        ${placeSection(parts, 'steps')}
         <div class="causes">
-          ${placed(parts, 'faults')}
+          ${placeSection(parts, 'faults')}
           <div id="past"></div>
         </div>
       </div>
@@ -167,11 +167,13 @@ const restOf = (
   { inevitability }: HtmlOptions,
   { worker, parts, trace }: Writing & { readonly trace: boolean },
 ): Markup =>
-  html`${placed(parts, 'missing')} ${placed(parts, 'summary')} ${isMapFirst(result) ? mapSection(result, trace) : ''}
+  html`${placeSection(parts, 'missing')} ${placeSection(parts, 'summary')}
+  ${isMapFirst(result) ? mapSection(result, trace) : ''}
   ${traceSections(result, stepsOf(result).length, trace || worker)}
   ${isMapFirst(result) ? '' : mapSection(result, trace)} ${trace || worker ? stateSection(worker) : ''}
   ${programsSection(result)} ${result.status === 'violated' ? inevitabilitySection(inevitability, worker) : ''}
-  ${placed(parts, 'measures')} ${placed(parts, 'operations')} ${placed(parts, 'checks')} ${placed(parts, 'environment')}`;
+  ${placeSection(parts, 'measures')} ${placeSection(parts, 'operations')} ${placeSection(parts, 'checks')}
+  ${placeSection(parts, 'environment')}`;
 
 const blockOfPage = (page: PageData, { compress }: Pick<HtmlOptions, 'compress'>): Markup =>
   textBlock('page-data', JSON.stringify(page), compress);
@@ -192,7 +194,7 @@ function traceBlocks({ trace }: RunResult, { compress }: HtmlOptions): Markup | 
 const engineBlocks = ({ engine, compress }: HtmlOptions): Markup | '' =>
   engine === undefined ? '' : html`${jsonBlock('engine-record', engine.record)}${scriptBlocks(engine, compress)}`;
 
-const sharedBlock = rememberingLast((shared: string, compress: Compress) =>
+const sharedBlock = memoizeLast((shared: string, compress: Compress) =>
   bytesBlock('engine-shared', utf8(shared), compress),
 );
 

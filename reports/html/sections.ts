@@ -7,7 +7,7 @@ import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { checksSection } from './checks-section.ts';
 import { environmentSection } from './environment-section.ts';
 import { faultsSection } from './faults-section.ts';
-import { measuresSection } from './metrics-section.ts';
+import { metricsSection } from './metrics-section.ts';
 import { operationsSection } from './operations-section.ts';
 import { stepsSection } from './steps-section.ts';
 import { summarySection } from './summary-section.ts';
@@ -15,7 +15,7 @@ import { missingRows } from './trace-sections.ts';
 import { html, Markup } from '../base/markup.ts';
 import { stepsOf } from '../analysis/steps.ts';
 
-export type PartName =
+export type SectionName =
   | 'steps'
   | 'faults'
   | 'missing'
@@ -26,20 +26,20 @@ export type PartName =
   | 'environment';
 
 /** The HTML of each section, by name. */
-export type Parts = Readonly<Record<PartName, string>>;
+export type Sections = Readonly<Record<SectionName, string>>;
 
 /** Renders all sections. `necessity` gives the outcome of the run without each fault, if it is known. */
-export function partsOf(result: RunResult, necessity: readonly NecessityRow[] = []): Parts {
+export function renderSections(result: RunResult, necessity: readonly NecessityRow[] = []): Sections {
   const measured = {
     summary: summarySection(result).text,
-    measures: measuresSection(result).text,
+    measures: metricsSection(result).text,
     operations: html`${operationsSection(result)}`.text,
   };
-  return { ...unmeasuredParts(result, necessity), ...measured };
+  return { ...renderStaticSections(result, necessity), ...measured };
 }
 
 /** Renders the sections, but leaves empty those that require a pass over all operations. */
-export const unmeasuredParts = (result: RunResult, necessity: readonly NecessityRow[] = []): Parts => ({
+export const renderStaticSections = (result: RunResult, necessity: readonly NecessityRow[] = []): Sections => ({
   steps: html`${stepsSection(result, stepsOf(result))}`.text,
   faults: html`${faultsSection(result, necessity)}`.text,
   missing: html`${missingRows(result)}`.text,
@@ -51,5 +51,5 @@ export const unmeasuredParts = (result: RunResult, necessity: readonly Necessity
 });
 
 /** Wraps a section in an element that the report's script can find and replace. */
-export const placed = (parts: Parts, name: PartName): Markup =>
+export const placeSection = (parts: Sections, name: SectionName): Markup =>
   html`<div class="part" data-part="${name}">${new Markup(parts[name])}</div>`;

@@ -4,14 +4,14 @@ import type { FaultOutcome, RunResult } from '../../sim/run/result.ts';
 import { html, isolated, Markup } from '../base/markup.ts';
 import { FAULT_HUES } from './page-data.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { gravityOf, stateStrips, type Gravity, type StateStrip } from '../analysis/state-strips.ts';
+import { severityOf, stateStrips, type Severity, type StateStrip } from '../analysis/state-strips.ts';
 
 /** The height of a timeline. A state's thickness shows its severity without relying on colour. */
 const HEIGHT = 20;
-const TALL: Readonly<Record<Gravity, number>> = { calm: 4, other: 8, wary: 12, bad: HEIGHT };
+const TALL: Readonly<Record<Severity, number>> = { calm: 4, other: 8, wary: 12, bad: HEIGHT };
 const WIDTH = 1_000;
 
-export function statesPart(result: RunResult): Markup | '' {
+export function statesSection(result: RunResult): Markup | '' {
   const end = Math.max(1, result.engine.reached);
   const { strips, omitted } = stateStrips(result.metrics, end);
   if (strips.length === 0) return '';
@@ -31,7 +31,7 @@ function stripPart({ name, spans, shares, remark }: StateStrip, { faults, ...res
   const drawn = shares.map(({ state }) => {
     const own = spans.filter((span) => span.state === state);
     const path = own.map(({ from, to }) => `M${x(from)} ${HEIGHT / 2}h${Math.max(1, x(to) - x(from))}`).join('');
-    const gravity = gravityOf(state);
+    const gravity = severityOf(state);
     return html`<path class="${gravity}" stroke-width="${TALL[gravity]}" d="${path}"><title>${state}</title></path>`;
   });
   const failed = result.verdicts.find(({ status, witness }) => status === 'violated' && witness !== undefined);
@@ -43,7 +43,7 @@ function stripPart({ name, spans, shares, remark }: StateStrip, { faults, ...res
   return html`<div class="strip-row">
     <p>
       ${isolated(name)}
-      ${shares.map(({ state, share: part }) => html` <span class="state-share ${gravityOf(state)}">${isolated(state)} ${share(part)}</span>`)}${coarse}
+      ${shares.map(({ state, share: part }) => html` <span class="state-share ${severityOf(state)}">${isolated(state)} ${share(part)}</span>`)}${coarse}
     </p>
     <svg class="strip" viewBox="0 0 ${WIDTH} ${HEIGHT}" preserveAspectRatio="none" aria-hidden="true">
       ${new Markup(bands)}${drawn}${new Markup(line)}

@@ -6,7 +6,7 @@ import type { RunResult } from '../../sim/run/result.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { headline } from '../analysis/headline.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { isRecorded, partlyRecorded } from '../analysis/recording.ts';
+import { isRecorded, recordedWindowOf } from '../analysis/recording.ts';
 
 const NEEDS_SCRIPT = html`<noscript><p class="quiet">This section requires JavaScript.</p></noscript>`;
 
@@ -21,7 +21,7 @@ export function missingRows(result: RunResult): Markup | '' {
           <strong>The trace is truncated:</strong> ${counted(trace.omitted, 'event')} did not fit and are missing from
           the diagram and the event list.
         </p>`;
-  const partly = partlyRecorded(result);
+  const partly = recordedWindowOf(result);
   const window =
     partly === undefined
       ? ''

@@ -43,7 +43,7 @@ export function countsIn({ width, count }: Bins, instants: readonly Micros[]): n
 const REACH = 1.5;
 
 /** Returns the value at time `at`, as a weighted mean of nearby bins, so that it changes smoothly during playback. */
-export function around({ width }: Bins, values: readonly number[], at: Micros): number {
+export function smoothedAt({ width }: Bins, values: readonly number[], at: Micros): number {
   const middle = at / width - 0.5;
   let sum = 0;
   let weight = 0;

@@ -1,7 +1,7 @@
 /** Groups nodes into components and names the components. */
 
 /** The nodes of one component, in order. */
-export interface PartNodes {
+export interface ComponentNodes {
   readonly name: string;
   readonly role: string;
   readonly ids: readonly string[];
@@ -25,7 +25,7 @@ const roleOf = ({ id, role }: Named): string => stemOf(role.endsWith(` ${id}`) ?
 const SHORTEST_NAME = 3;
 
 /** Groups nodes into components, ordered by their first node. */
-export function partsOf(nodes: readonly Named[]): readonly PartNodes[] {
+export function groupComponents(nodes: readonly Named[]): readonly ComponentNodes[] {
   const fine = grouped(nodes, (node) => `${roleOf(node)}\n${stemOf(node.id)}`);
   const parts = fine.length > MOST_PARTS ? grouped(nodes, roleOf) : fine;
   if (parts.length <= MOST_PARTS) return parts;
@@ -35,7 +35,7 @@ export function partsOf(nodes: readonly Named[]): readonly PartNodes[] {
   return [...parts.filter((part) => !rest.has(part)), others];
 }
 
-function grouped(nodes: readonly Named[], keyOf: (node: Named) => string): readonly PartNodes[] {
+function grouped(nodes: readonly Named[], keyOf: (node: Named) => string): readonly ComponentNodes[] {
   const groups = new Map<string, Named[]>();
   for (const node of nodes) {
     const key = keyOf(node);

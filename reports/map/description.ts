@@ -5,7 +5,7 @@ import { faultsAt, linkAt, nodeAt, partAt } from './snapshot.ts';
 import type { MapData, MapPart } from './map-data.ts';
 
 /** Describes the active faults and the clients' success rate at time `at`. */
-export function mapWords(map: MapData, at: Micros): Markup {
+export function describeMap(map: MapData, at: Micros): Markup {
   const faults = faultsAt(map, at);
   const clients = map.parts.filter(({ asked }) => asked !== undefined);
   const struck = faults.map(({ id, text }) => html`<span class="bad">${id} ${isolated(text)}</span> `);

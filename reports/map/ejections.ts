@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { StatePatch, TraceData } from '../../sim/trace/trace.ts';
-import { remembered } from '../base/memoize.ts';
+import { memoize } from '../base/memoize.ts';
 
 export type Stretch = readonly [from: Micros, until: Micros];
 
@@ -22,7 +22,7 @@ function backendsOf(state: unknown): readonly Backend[] | undefined {
 }
 
 /** Returns the ejection periods of each backend. The map is empty if the run was not recorded. */
-export const ejectionsOf = remembered(({ trace }: RunResult): ReadonlyMap<string, readonly Stretch[]> => {
+export const ejectionsOf = memoize(({ trace }: RunResult): ReadonlyMap<string, readonly Stretch[]> => {
   const found = new Map<string, [Micros, Micros][]>();
   if (trace === undefined) return found;
   const known = trace.nodes.map((name) => backendsOf(trace.initial[name]));

@@ -1,5 +1,5 @@
 /** Computes the geometry of the map for a given screen width. It does not change over time. */
-import { isTold } from './snapshot.ts';
+import { hasDetails } from './snapshot.ts';
 import { type Layout, layoutOf } from './layout.ts';
 import type { MapLink } from './links.ts';
 import type { MapData, MapPart } from './map-data.ts';
@@ -115,7 +115,7 @@ export function frameOf(map: MapData, width: number): Frame {
 }
 
 function contentOf(map: MapData, part: MapPart, index: number): Omit<FrameBox, 'x' | 'y' | 'width'> {
-  const nodes = part.nodes.some((node) => isTold(map, node)) ? part.nodes : [];
+  const nodes = part.nodes.some((node) => hasDetails(map, node)) ? part.nodes : [];
   const inner = map.links.find(({ from, to }) => from === index && to === index);
   // Individual clients have little to show.
   const cells = nodes.length > (part.asked === undefined ? MOST_ROWS : 1);

@@ -1,7 +1,7 @@
 /** Aggregates the traffic between components over time. */
 import type { LinkTraffic, Traffic } from '../../sim/world/traffic.ts';
 import { type Bins, sumsIn } from './bins.ts';
-import type { PartNodes } from './component-names.ts';
+import type { ComponentNodes } from './component-names.ts';
 
 export interface MapLink {
   /** The indices of the two components. They are equal for traffic between instances of one component. */
@@ -19,7 +19,7 @@ export interface MapLink {
 const sum = (values: readonly number[] = []): number => values.reduce((total, value) => total + value, 0);
 
 /** Returns the links in component order. Messages from a node to itself are ignored. */
-export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly PartNodes[]): readonly MapLink[] {
+export function linksOf({ every, links }: Traffic, bins: Bins, parts: readonly ComponentNodes[]): readonly MapLink[] {
   const partOf = new Map(parts.flatMap(({ ids }, part) => ids.map((id) => [id, part] as const)));
   const between = new Map<number, LinkTraffic[]>();
   for (const link of links) {

@@ -8,10 +8,10 @@ import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { hostOf } from '../analysis/steps.ts';
-import { around, type Bins, countsIn } from './bins.ts';
+import { smoothedAt, type Bins, countsIn } from './bins.ts';
 import { linksOf, type MapLink } from './links.ts';
 import { type MapNode, nodesOf } from './map-nodes.ts';
-import { partsOf, type PartNodes } from './component-names.ts';
+import { groupComponents, type ComponentNodes } from './component-names.ts';
 
 export interface MapPart {
   readonly name: string;
@@ -59,7 +59,7 @@ export function mapOf(result: RunResult): MapData | undefined {
   const end = Math.max(1, engine.reached);
   const width = traffic.every * Math.max(1, Math.ceil(end / traffic.every / MOST_BINS));
   const bins = { width, count: Math.ceil(end / width) };
-  const grouped = partsOf(nodes);
+  const grouped = groupComponents(nodes);
   const asked = askedBy(grouped, result);
   const map = {
     end,
@@ -78,7 +78,7 @@ interface Asked {
 }
 
 /** Returns the client operations of each component, or undefined for a component without any. */
-function askedBy(parts: readonly PartNodes[], { operations }: RunResult): readonly (Asked | undefined)[] {
+function askedBy(parts: readonly ComponentNodes[], { operations }: RunResult): readonly (Asked | undefined)[] {
   const partOfNode = new Map(parts.flatMap(({ ids }, part) => ids.map((id) => [id, part] as const)));
   const asked: (Asked | undefined)[] = parts.map(() => undefined);
   for (const op of operations) {
@@ -91,7 +91,7 @@ function askedBy(parts: readonly PartNodes[], { operations }: RunResult): readon
   return asked;
 }
 
-function partOf({ name, role, ids }: PartNodes, asked: Asked | undefined, result: RunResult, bins: Bins): MapPart {
+function partOf({ name, role, ids }: ComponentNodes, asked: Asked | undefined, result: RunResult, bins: Bins): MapPart {
   const clients = asked === undefined ? {} : { asked: countsIn(bins, asked.due), good: countsIn(bins, asked.good) };
   return { name, role, count: ids.length, nodes: nodesOf(ids, result, bins), ...clients };
 }
@@ -141,7 +141,7 @@ const faultsOf = (result: RunResult): readonly MapFault[] =>
 function openingOf({ bins, parts, links, faults, end }: Omit<MapData, 'opening'>): Micros {
   const middles = Array.from({ length: bins.count }, (_, i) => Math.min(end, (i + 0.5) * bins.width));
   const total = (lists: readonly (readonly number[])[], at: Micros): number =>
-    lists.reduce((sum, list) => sum + around(bins, list, at), 0);
+    lists.reduce((sum, list) => sum + smoothedAt(bins, list, at), 0);
   const asked = parts.map((part) => part.asked ?? []);
   const good = parts.map((part) => part.good ?? []);
   const bad = links.map((link) => link.bad);

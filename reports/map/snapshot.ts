@@ -2,7 +2,7 @@
 import { phaseRank } from '../../sim/base/phases.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import { grouped } from '../base/quantity.ts';
-import { around } from './bins.ts';
+import { smoothedAt } from './bins.ts';
 import type { MapLink } from './links.ts';
 import type { MapData, MapFault, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
@@ -13,14 +13,14 @@ import type { MapNode } from './map-nodes.ts';
  */
 export type Tone = 'bad' | 'warn' | 'lead' | 'calm';
 
-export interface NodeNow {
+export interface NodeSnapshot {
   readonly text: string;
   readonly tone: Tone;
   /** The CPU utilisation from 0 to 1, or undefined if it is not measured. */
   readonly busy?: number;
 }
 
-export interface LinkNow {
+export interface LinkSnapshot {
   /** Calls and messages per second. */
   readonly rate: number;
   /** The fraction of finished calls or messages that failed or were lost. */
@@ -39,22 +39,22 @@ const perSecond = (rate: number): string => `${rate >= 9.95 ? grouped(Math.round
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
 /** A rate per second below this is an artefact of smoothing and counts as idle. */
-export const STILL = 0.05;
+export const IDLE_RATE = 0.05;
 
-export function linkAt({ bins }: MapData, { sent, ended, bad, word }: MapLink, at: Micros): LinkNow {
-  const rate = (around(bins, sent, at) * 1e6) / bins.width;
-  const over = around(bins, ended, at);
-  const share = rate < STILL || over === 0 ? 0 : Math.min(1, around(bins, bad, at) / over);
+export function linkAt({ bins }: MapData, { sent, ended, bad, word }: MapLink, at: Micros): LinkSnapshot {
+  const rate = (smoothedAt(bins, sent, at) * 1e6) / bins.width;
+  const over = smoothedAt(bins, ended, at);
+  const share = rate < IDLE_RATE || over === 0 ? 0 : Math.min(1, smoothedAt(bins, bad, at) / over);
   return { rate, share, said: perSecond(rate), trouble: share < 0.01 ? '' : `${percent(share)} ${word}` };
 }
 
 /** A queue shorter than this is not highlighted. */
 const LONG = 2;
 
-export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeNow {
+export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeSnapshot {
   const phase = node.phases?.findLast(([since]) => since <= at)?.[1] ?? '';
   const rank = phaseRank(phase);
-  const busy = node.busy === undefined ? undefined : Math.min(1, around(map.bins, node.busy, at));
+  const busy = node.busy === undefined ? undefined : Math.min(1, smoothedAt(map.bins, node.busy, at));
   const level = busy === undefined ? {} : { busy };
   if (rank === 'down') return { text: phase, tone: 'bad', ...level };
   const said = phase === '' ? [] : [phase];
@@ -62,7 +62,7 @@ export function nodeAt(map: MapData, node: MapNode, at: Micros): NodeNow {
   if (words.length > 0) return { text: [...said, ...words].join(', '), tone: 'bad', ...level };
   if (node.ejected?.some(([from, until]) => from <= at && at < until) === true)
     return { text: [...said, 'ejected'].join(', '), tone: 'warn', ...level };
-  const waiting = Math.round(around(map.bins, node.queue ?? [], at));
+  const waiting = Math.round(smoothedAt(map.bins, node.queue ?? [], at));
   if (waiting >= LONG) return { text: [...said, `${grouped(waiting)} queued`].join(', '), tone: 'warn', ...level };
   // The utilisation bar shows this too.
   if (busy !== undefined && phase === '') said.push(`${percent(busy)} busy`);
@@ -82,23 +82,26 @@ const struckBy = (map: MapData, { id }: MapNode, at: Micros): readonly string[] 
 ];
 
 /** Returns true if the map ever has anything to show for the node. Other nodes get no space. */
-export const isTold = (map: MapData, { id, phases, busy, queue, ejected }: MapNode): boolean =>
+export const hasDetails = (map: MapData, { id, phases, busy, queue, ejected }: MapNode): boolean =>
   (phases ?? busy ?? queue ?? ejected) !== undefined ||
   map.faults.some((fault) => !isForAll(fault, map) && fault.nodes.includes(id));
 
-export interface PartNow {
+export interface ComponentSnapshot {
   /** The subtitle, such as `server, 5 instances`. For clients, it gives the rate of successful operations. */
   readonly text: string;
   readonly tone: Tone;
 }
 
-export function partAt({ bins }: MapData, { name, role, count, asked, good }: MapPart, at: Micros): PartNow {
+export function partAt({ bins }: MapData, { name, role, count, asked, good }: MapPart, at: Micros): ComponentSnapshot {
   const kind = name === role ? '' : role;
   const copies = count === 1 ? '' : `${grouped(count)} ${name === role ? 'nodes' : 'instances'}`;
   if (asked === undefined || good === undefined)
     return { text: [kind, copies].filter((part) => part !== '').join(', '), tone: 'calm' };
-  const [due, done] = [asked, good].map((counts) => (around(bins, counts, at) * 1e6) / bins.width) as [number, number];
-  if (due < STILL) return { text: 'idle', tone: 'calm' };
+  const [due, done] = [asked, good].map((counts) => (smoothedAt(bins, counts, at) * 1e6) / bins.width) as [
+    number,
+    number,
+  ];
+  if (due < IDLE_RATE) return { text: 'idle', tone: 'calm' };
   const text = `${perSecond(Math.min(due, done)).slice(0, -2)} of ${perSecond(due)} succeed`;
   return { text, tone: done < due * 0.8 ? 'bad' : 'calm' };
 }

@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { grouped } from '../base/quantity.ts';
-import { linkAt, nodeAt, partAt, STILL, type LinkNow, type NodeNow } from './snapshot.ts';
+import { linkAt, nodeAt, partAt, IDLE_RATE, type LinkSnapshot, type NodeSnapshot } from './snapshot.ts';
 import { CELL, type Frame, type FrameArrow, type FrameBox, ROW } from './frame.ts';
 import type { MapData, MapPart } from './map-data.ts';
 import type { MapNode } from './map-nodes.ts';
@@ -11,7 +11,7 @@ import type { MapNode } from './map-nodes.ts';
 const CHARACTER = 6.7;
 const PAD = 12;
 
-export function mapFigure(map: MapData, frame: Frame, at: Micros): Markup {
+export function mapSvg(map: MapData, frame: Frame, at: Micros): Markup {
   const { width, height, boxes, arrows } = frame;
   const now = arrows.map(({ link }) => linkAt(map, link, at));
   const most = Math.max(1, ...map.links.flatMap(({ sent }) => sent.map((count) => (count * 1e6) / map.bins.width)));
@@ -22,20 +22,20 @@ export function mapFigure(map: MapData, frame: Frame, at: Micros): Markup {
     role="img"
     aria-label="Map of the system: ${map.parts.length} components and the traffic between them. The table below has the same data."
   >
-    ${arrows.map((arrow, i) => ribbon(arrow, now[i] as LinkNow, { most, at }))}
+    ${arrows.map((arrow, i) => ribbon(arrow, now[i] as LinkSnapshot, { most, at }))}
     ${boxes.map((box) => boxOf(map, box, at))}
-    ${arrows.map((arrow, i) => label(arrow, now[i] as LinkNow, most, frame.down))}
+    ${arrows.map((arrow, i) => label(arrow, now[i] as LinkSnapshot, most, frame.down))}
   </svg>`;
 }
 
-const widthOf = (rate: number, most: number): number => (rate < STILL ? 1 : 2 + 14 * Math.sqrt(rate / most));
+const widthOf = (rate: number, most: number): number => (rate < IDLE_RATE ? 1 : 2 + 14 * Math.sqrt(rate / most));
 
 /** The distance between the animated dots, which move 1 px per 20 ms of virtual time. */
 const DOT_GAP = 16;
 
 function ribbon(
   { path, end: [x, y], towards }: FrameArrow,
-  { rate, share }: LinkNow,
+  { rate, share }: LinkSnapshot,
   { most, at }: { readonly most: number; readonly at: Micros },
 ): Markup {
   const wide = widthOf(rate, most);
@@ -51,7 +51,7 @@ function ribbon(
   const stroke = wide.toFixed(1);
   const red = (share ** 0.7).toFixed(2);
   const dots = html`<path d="${way}" class="dots" stroke-dashoffset="${(-(at / 20_000) % DOT_GAP).toFixed(1)}" />`;
-  return html`<g class="${rate < STILL ? 'flow still' : 'flow'}">
+  return html`<g class="${rate < IDLE_RATE ? 'flow still' : 'flow'}">
     <path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" />
     ${share === 0 ? '' : html`<g class="bad" opacity="${red}"><path d="${way}" stroke-width="${stroke}" /><path d="M${x} ${y}${head}" class="tip" /></g>`}
     ${wide < 4 ? '' : dots}
@@ -60,11 +60,11 @@ function ribbon(
 
 function label(
   { label: [x, y] }: FrameArrow,
-  { rate, said, trouble }: LinkNow,
+  { rate, said, trouble }: LinkSnapshot,
   most: number,
   down: boolean,
 ): Markup | '' {
-  if (rate < STILL) return '';
+  if (rate < IDLE_RATE) return '';
   const half = widthOf(rate, most) / 2;
   if (down) {
     const left = x + half + 5;
@@ -99,7 +99,7 @@ function boxOf(map: MapData, box: FrameBox, at: Micros): Markup {
     <text x="${PAD}" y="20" class="name">${cut(part.name, room)}</text>
     <text x="${PAD}" y="36" class="${tone}">${cut(text, room)}</text>
     <g transform="translate(0 ${head})">
-      ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeNow, i * ROW, { room, single: nodes.length === 1 }))}
+      ${cells ? cellsOf(box, now, room) : nodes.map((node, i) => row(withoutName(node, part), now[i] as NodeSnapshot, i * ROW, { room, single: nodes.length === 1 }))}
     </g>
     ${among === undefined ? '' : html`<text x="${PAD}" y="${height - 9}">${cut(`internal ${among.said}`, room)} <tspan class="bad">${among.trouble}</tspan></text>`}
   </g>`;
@@ -109,7 +109,7 @@ const BAR = 44;
 
 function row(
   { id, place }: Pick<MapNode, 'id' | 'place'>,
-  { text, tone, busy }: NodeNow,
+  { text, tone, busy }: NodeSnapshot,
   top: number,
   { room, single }: { readonly room: number; readonly single: boolean },
 ): Markup {
@@ -137,11 +137,11 @@ function row(
 }
 
 /** Draws many instances as one cell each. The fill shows the utilisation and the tooltip shows the state. */
-function cellsOf({ nodes, part }: FrameBox, now: readonly NodeNow[], room: number): Markup {
+function cellsOf({ nodes, part }: FrameBox, now: readonly NodeSnapshot[], room: number): Markup {
   const { across, height, gap } = CELL;
   const wide = (room + gap) / across - gap;
   const cells = nodes.map((node, i) => {
-    const { text, tone, busy = 0 } = now[i] as NodeNow;
+    const { text, tone, busy = 0 } = now[i] as NodeSnapshot;
     const [x, y] = [PAD + (i % across) * (wide + gap), Math.floor(i / across) * (height + gap) - 3];
     return html`<g class="cell ${tone}" transform="translate(${x.toFixed(1)} ${y})"
       ><title>${node.id} ${text}</title><rect width="${wide.toFixed(1)}" height="${height}" rx="3" /><rect

@@ -10,7 +10,7 @@ import { element } from './elements.ts';
 import { type Palette, SANS } from './palette.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
-import { Tip } from './tooltip.ts';
+import { Tooltip } from './tooltip.ts';
 
 const SMALLEST_LANE = 13;
 const LARGEST_LANE = 42;
@@ -31,7 +31,7 @@ export interface DiagramParts {
 export class Diagram {
   readonly #canvas: HTMLCanvasElement;
   readonly #parts: DiagramParts;
-  readonly #tip = new Tip();
+  readonly #tip = new Tooltip();
   #geometry: Geometry | undefined;
   #laneHeight = 0;
   #moved: MovedWindow | undefined;

@@ -5,7 +5,7 @@ export function element<T extends HTMLElement>(id: string, type: new () => T): T
 }
 
 /** Creates an element with a class and text. The text is never parsed as HTML, so it may be untrusted. */
-export function made<K extends keyof HTMLElementTagNameMap>(
+export function makeElement<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   className: string,
   text = '',

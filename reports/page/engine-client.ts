@@ -1,6 +1,6 @@
 /** The client for the embedded simulator. It starts web workers, sends them requests and awaits the responses. */
 import { textOf } from './unpack.ts';
-import type { Answer, Ask, AskName, Envelope, Reply } from './engine/messages.ts';
+import type { EngineResponse, EngineRequest, RequestName, Envelope, Reply } from './engine/messages.ts';
 
 interface Waiting {
   resolve(answer: unknown): void;
@@ -14,15 +14,15 @@ class EngineError extends Error {}
  * Requests that are made many times and do not depend on earlier runs. They use a second worker, so that they do not
  * delay interactive requests.
  */
-const ASIDE: ReadonlySet<AskName> = new Set(['judge', 'future']);
+const ASIDE: ReadonlySet<RequestName> = new Set(['judge', 'future']);
 
 export class Engine {
-  readonly #main: Bench;
-  readonly #aside: Bench;
+  readonly #main: WorkerClient;
+  readonly #aside: WorkerClient;
 
   private constructor(source: Promise<string>) {
-    this.#main = new Bench(source);
-    this.#aside = new Bench(source);
+    this.#main = new WorkerClient(source);
+    this.#aside = new WorkerClient(source);
   }
 
   /** Returns the simulator embedded in this report, or undefined if there is none. */
@@ -33,9 +33,9 @@ export class Engine {
   }
 
   /** Sends a request. Rejects with an `EngineError` if the run throws, is invalid or is cancelled. */
-  ask<K extends AskName>(ask: Ask<K>): Promise<Answer<K>> {
+  ask<K extends RequestName>(ask: EngineRequest<K>): Promise<EngineResponse<K>> {
     const bench = ASIDE.has(ask.name) ? this.#aside : this.#main;
-    return bench.ask(ask as Ask) as Promise<Answer<K>>;
+    return bench.ask(ask as EngineRequest) as Promise<EngineResponse<K>>;
   }
 
   /** Cancels the current run. The next request starts a new worker, which has no results from earlier runs. */
@@ -45,7 +45,7 @@ export class Engine {
 }
 
 /** A lazily started worker and its pending requests. */
-class Bench {
+class WorkerClient {
   readonly #source: Promise<string>;
   readonly #waiting = new Map<number, Waiting>();
   #worker: Worker | undefined;
@@ -55,7 +55,7 @@ class Bench {
     this.#source = source;
   }
 
-  async ask(ask: Ask): Promise<unknown> {
+  async ask(ask: EngineRequest): Promise<unknown> {
     const worker = await this.#started();
     const id = ++this.#last;
     return new Promise((resolve, reject) => {

@@ -9,7 +9,7 @@ import { clipped } from '../base/markup.ts';
 import { rowText } from '../analysis/row-text.ts';
 import type { TraceKind } from '../../sim/trace/trace.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
-import { element, made } from './elements.ts';
+import { element, makeElement } from './elements.ts';
 import type { Stage } from './stage.ts';
 import type { Store } from './store.ts';
 import { hasWord } from './word-search.ts';
@@ -221,7 +221,7 @@ export class EventList {
   #rowElement(row: number, place: number): HTMLElement {
     const kind = this.#trace.kinds[this.#trace.kind[row - 1] as number] ?? 'none';
     const shape = kind.startsWith('fault') ? 'fault' : kind;
-    const child = made('div', `event ${shape}`);
+    const child = makeElement('div', `event ${shape}`);
     child.id = `event-${row}`;
     child.dataset['row'] = String(row);
     child.setAttribute('role', 'option');
@@ -231,20 +231,20 @@ export class EventList {
     if (this.#strong.has(row)) child.classList.add('strong');
     if (row === this.#failureRow) child.classList.add('violation');
     child.append(
-      made('span', 'at', ((this.#trace.at[row - 1] as number) / 1e6).toFixed(4)),
-      made('span', 'text', clipped(this.text(row), 400)),
+      makeElement('span', 'at', ((this.#trace.at[row - 1] as number) / 1e6).toFixed(4)),
+      makeElement('span', 'text', clipped(this.text(row), 400)),
     );
     const step = this.#steps.get(row);
-    if (step !== undefined) child.append(made('span', 'badge', String(step)));
+    if (step !== undefined) child.append(makeElement('span', 'badge', String(step)));
     return child;
   }
 
   #nothingSelected(): HTMLElement {
     const { missing } = this.#store;
     const { recorded } = this.#page;
-    if (missing === undefined || recorded === undefined) return made('p', 'quiet', 'No event selected.');
+    if (missing === undefined || recorded === undefined) return makeElement('p', 'quiet', 'No event selected.');
     const [from, to] = recorded.map(instant);
-    return made('p', 'warning', `${instant(missing)} was not recorded. The trace covers ${from} to ${to}.`);
+    return makeElement('p', 'warning', `${instant(missing)} was not recorded. The trace covers ${from} to ${to}.`);
   }
 
   /** Shows the selected event in full, with links to its cause and its effect. */
@@ -256,29 +256,29 @@ export class EventList {
       detail.replaceChildren(this.#nothingSelected());
       return;
     }
-    const links = made('div', 'links');
+    const links = makeElement('div', 'links');
     for (const [name, key, target] of [
       ['Cause', 'p', this.#trace.cause[row - 1] ?? 0],
       ['Effect', 'n', this.#effectOf(row)],
     ] as const) {
-      const button = made('button', '', `${name} `);
+      const button = makeElement('button', '', `${name} `);
       button.type = 'button';
       button.disabled = target === 0;
-      button.append(made('kbd', '', key));
+      button.append(makeElement('kbd', '', key));
       button.addEventListener('click', () => this.go(target));
       links.append(button);
     }
-    const head = made('span', 'quiet', `event ${row} · ${instant(this.#trace.at[row - 1] as number)}`);
-    detail.replaceChildren(links, head, made('pre', '', clipped(this.text(row), 20_000)), this.#trail(row));
+    const head = makeElement('span', 'quiet', `event ${row} · ${instant(this.#trace.at[row - 1] as number)}`);
+    detail.replaceChildren(links, head, makeElement('pre', '', clipped(this.text(row), 20_000)), this.#trail(row));
   }
 
   /** Renders the chain of causes across messages, timers and faults, up to a maximum length. */
   #trail(row: number): HTMLElement {
-    const trail = made('p', 'trail quiet');
+    const trail = makeElement('p', 'trail quiet');
     let at = this.#trace.cause[row - 1] ?? 0;
     for (let steps = 0; at > 0 && steps < LONGEST_TRAIL; steps++) {
       const target = at;
-      const link = made('button', 'plain', shortened(this.text(at)));
+      const link = makeElement('button', 'plain', shortened(this.text(at)));
       link.type = 'button';
       link.addEventListener('click', () => this.go(target));
       trail.append(steps === 0 ? 'caused by ' : ' ← ', link);

@@ -1,9 +1,9 @@
 /** The editable fault table for what-if runs. Each fault can be disabled, moved or adjusted. */
-import { editableFields, faultsOf, type PlannedFault, typed } from '../analysis/plan-edits.ts';
+import { editableFields, faultsOf, type PlannedFault, parseFieldInput } from '../analysis/plan-edits.ts';
 import type { PageFault } from '../html/page-data.ts';
 import type { Plan } from '../analysis/plan.ts';
 import { grouped, window as windowText } from '../base/quantity.ts';
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 import { button, field } from './forms.ts';
 
 export interface FaultTableParts {
@@ -26,14 +26,14 @@ export interface FaultTableParts {
 
 export function faultTable(parts: FaultTableParts): HTMLTableElement {
   const { base, partTitle, without } = parts;
-  const table = made('table', 'faults');
-  const head = made('tr', '');
+  const table = makeElement('table', 'faults');
+  const head = makeElement('tr', '');
   const titles = ['on', 'fault', 'window', 'effects', ...(partTitle === undefined ? [] : [partTitle])];
   for (const title of titles) head.append(heading(title));
   if (without !== undefined) head.append(heading('without it'));
-  const thead = made('thead', '');
+  const thead = makeElement('thead', '');
   thead.append(head);
-  const body = made('tbody', '');
+  const body = makeElement('tbody', '');
   for (const [i, fault] of faultsOf(base).entries()) {
     body.append(row(parts, fault, i));
     if (parts.open.has(fault.id)) body.append(fieldsRow(parts, fault));
@@ -43,7 +43,7 @@ export function faultTable(parts: FaultTableParts): HTMLTableElement {
 }
 
 function heading(title: string): HTMLElement {
-  const cell = made('th', title === 'effects' ? 'number' : '', title);
+  const cell = makeElement('th', title === 'effects' ? 'number' : '', title);
   cell.scope = 'col';
   return cell;
 }
@@ -56,24 +56,24 @@ function row(parts: FaultTableParts, fault: PlannedFault, i: number): HTMLElemen
   const on = faultsOf(parts.now).some((one) => one.id === id);
   const outcome = parts.outcomes.find((one) => one.id === id);
   const past = parts.recorded.find((one) => one.id === id);
-  const line = made('tr', on ? (outcome?.inForce === true ? 'in-force' : '') : 'is-off');
-  const box = made('input', '');
+  const line = makeElement('tr', on ? (outcome?.inForce === true ? 'in-force' : '') : 'is-off');
+  const box = makeElement('input', '');
   box.type = 'checkbox';
   box.checked = on;
   box.dataset['fault'] = id;
   box.setAttribute('aria-label', `Enable ${id}`);
   box.addEventListener('change', () => parts.switched(id, box.checked));
-  const tick = made('td', '');
+  const tick = makeElement('td', '');
   tick.append(box);
-  const name = made('th', '');
+  const name = makeElement('th', '');
   name.scope = 'row';
-  const swatch = made('span', `swatch hue-${past?.hue ?? i % 6}`);
+  const swatch = makeElement('span', `swatch hue-${past?.hue ?? i % 6}`);
   swatch.setAttribute('aria-hidden', 'true');
   const { text = String(fault['kind']), whole } = outcome ?? past ?? {};
-  name.append(swatch, made('span', 'fault-id', id), ' ', made('bdi', '', text));
+  name.append(swatch, makeElement('span', 'fault-id', id), ' ', makeElement('bdi', '', text));
   if (whole !== undefined) {
-    const all = made('details', '');
-    all.append(made('summary', '', 'show all'), made('bdi', '', whole));
+    const all = makeElement('details', '');
+    all.append(makeElement('summary', '', 'show all'), makeElement('bdi', '', whole));
     name.append(all);
   }
   line.append(tick, name, windowCell(parts, fault, on ? (outcome ?? past) : past), effectsCell(on, outcome));
@@ -83,16 +83,16 @@ function row(parts: FaultTableParts, fault: PlannedFault, i: number): HTMLElemen
 }
 
 function windowCell(parts: FaultTableParts, fault: PlannedFault, outcome: PageFault | undefined): HTMLElement {
-  const cell = made('td', 'window');
+  const cell = makeElement('td', 'window');
   const lasting = fault['for'] !== undefined;
   const text = outcome === undefined ? '' : windowText(outcome.at, lasting ? outcome.until : undefined);
-  const button = made('button', 'plain', text);
+  const button = makeElement('button', 'plain', text);
   button.type = 'button';
   button.title = 'Edit this fault';
   button.dataset['edit'] = fault.id;
   button.setAttribute('aria-expanded', String(parts.open.has(fault.id)));
   button.setAttribute('aria-label', `${fault.id}: ${text}; edit`);
-  const mark = made('span', 'pencil', '✎');
+  const mark = makeElement('span', 'pencil', '✎');
   mark.setAttribute('aria-hidden', 'true');
   button.append(mark);
   button.addEventListener('click', () => parts.toggle(fault.id));
@@ -101,16 +101,16 @@ function windowCell(parts: FaultTableParts, fault: PlannedFault, outcome: PageFa
 }
 
 function effectsCell(on: boolean, outcome: PageFault | undefined): HTMLElement {
-  if (!on || outcome === undefined) return made('td', 'number quiet', '–');
+  if (!on || outcome === undefined) return makeElement('td', 'number quiet', '–');
   return outcome.effective
-    ? made('td', 'number', grouped(outcome.effects))
-    : made('td', 'number idle', 'had no effect');
+    ? makeElement('td', 'number', grouped(outcome.effects))
+    : makeElement('td', 'number idle', 'had no effect');
 }
 
 function partCell(outcome: PageFault | undefined): HTMLElement {
-  const cell = made('td', outcome?.inForce === true ? '' : 'quiet');
+  const cell = makeElement('td', outcome?.inForce === true ? '' : 'quiet');
   if (outcome?.inForce === true) {
-    const mark = made('span', '', '● ');
+    const mark = makeElement('span', '', '● ');
     mark.setAttribute('aria-hidden', 'true');
     cell.append(mark);
   }
@@ -120,23 +120,23 @@ function partCell(outcome: PageFault | undefined): HTMLElement {
 
 /** `compare` shows the run without the fault next to the original run. */
 function withoutCell(answer: string | undefined, compare: () => void): HTMLElement {
-  const cell = made('td', '');
-  if (answer === undefined) cell.append(made('span', 'quiet', '…'));
+  const cell = makeElement('td', '');
+  if (answer === undefined) cell.append(makeElement('span', 'quiet', '…'));
   else if (answer === 'passes') {
     const link = button('✓ passes', compare, 'plain mark held');
     link.title = 'Compare with the run without this fault';
     cell.append(link);
-  } else if (answer === 'still fails') cell.append(made('span', 'mark violated', '✗ still fails'));
-  else cell.append(made('span', 'mark undecided', answer));
+  } else if (answer === 'still fails') cell.append(makeElement('span', 'mark violated', '✗ still fails'));
+  else cell.append(makeElement('span', 'mark undecided', answer));
   return cell;
 }
 
 /** Renders the editable fields of a fault in a row below it. */
 function fieldsRow(parts: FaultTableParts, fault: PlannedFault): HTMLElement {
-  const line = made('tr', 'fields');
-  const cell = made('td', '');
+  const line = makeElement('tr', 'fields');
+  const cell = makeElement('td', '');
   cell.colSpan = columns(parts);
-  const frame = made('div', 'form');
+  const frame = makeElement('div', 'form');
   const current = faultsOf(parts.now).find((one) => one.id === fault.id);
   for (const name of editableFields(fault)) {
     const value = (current ?? fault)[name];
@@ -146,7 +146,7 @@ function fieldsRow(parts: FaultTableParts, fault: PlannedFault): HTMLElement {
       value: String(value),
       kind: typeof value === 'boolean' ? 'flag' : 'text',
       disabled: current === undefined,
-      changed: (text) => parts.changed(fault.id, name, typed(text, fault[name])),
+      changed: (text) => parts.changed(fault.id, name, parseFieldInput(text, fault[name])),
     });
     frame.append(input);
   }

@@ -1,5 +1,5 @@
 /** Labelled form fields that report a change when the user commits it. */
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 
 export interface FieldOptions {
   readonly label: string;
@@ -15,15 +15,15 @@ export interface FieldOptions {
 }
 
 export function field(options: FieldOptions): HTMLElement {
-  const label = made('label', 'field');
-  label.append(made('span', 'quiet', options.label), control(options));
+  const label = makeElement('label', 'field');
+  label.append(makeElement('span', 'quiet', options.label), control(options));
   if (options.doc !== undefined) label.title = options.doc;
   return label;
 }
 
 function control({ name, value, kind, choices = [], disabled = false, changed }: FieldOptions): HTMLElement {
   if (kind === 'text') {
-    const input = made('input', '');
+    const input = makeElement('input', '');
     input.type = 'text';
     input.value = value;
     input.size = Math.max(6, Math.min(24, value.length + 1));
@@ -34,11 +34,11 @@ function control({ name, value, kind, choices = [], disabled = false, changed }:
     input.addEventListener('change', () => changed(input.value));
     return input;
   }
-  const select = made('select', '');
+  const select = makeElement('select', '');
   select.name = name;
   select.disabled = disabled;
   for (const choice of kind === 'flag' ? ['true', 'false'] : choices) {
-    const option = made('option', '', choice);
+    const option = makeElement('option', '', choice);
     option.value = choice;
     option.selected = choice === value;
     select.append(option);
@@ -48,7 +48,7 @@ function control({ name, value, kind, choices = [], disabled = false, changed }:
 }
 
 export function button(text: string, act: () => void, className = ''): HTMLButtonElement {
-  const pressed = made('button', className, text);
+  const pressed = makeElement('button', className, text);
   pressed.type = 'button';
   pressed.addEventListener('click', act);
   return pressed;

@@ -1,7 +1,7 @@
 /** Draws the latency histogram of one operation on a logarithmic axis, with p50, p95 and p99 marked. */
 import type { LatencyHistogram } from '../analysis/latency-histogram.ts';
 import { counted, grouped, length } from '../base/quantity.ts';
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 import { shape, shapeText } from './shapes.ts';
 
 const WIDTH = 520;
@@ -9,9 +9,9 @@ const HEIGHT = 170;
 const [LEFT, RIGHT, TOP, BOTTOM] = [40, 8, 42, 20];
 
 export function histogramChart({ f, count, from, octavesPerBar, counts, ...quantiles }: LatencyHistogram): HTMLElement {
-  const frame = made('div', 'chart');
-  const heading = made('h3', '', `Latency of ${f} `);
-  heading.append(made('span', 'quiet', `${counted(count, 'successful operation')}`));
+  const frame = makeElement('div', 'chart');
+  const heading = makeElement('h3', '', `Latency of ${f} `);
+  heading.append(makeElement('span', 'quiet', `${counted(count, 'successful operation')}`));
   const most = Math.max(1, ...counts);
   const wide = (WIDTH - LEFT - RIGHT) / counts.length;
   const x = (us: number): number => LEFT + (Math.log2(us / from) / octavesPerBar) * wide;

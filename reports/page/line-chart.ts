@@ -1,5 +1,5 @@
 /** A line chart over virtual time on a canvas. Its legend shows the values under the pointer. */
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 
 /** The margins around the plot, in CSS pixels. */
 const [LEFT, RIGHT, TOP, BOTTOM] = [62, 10, 10, 26];
@@ -41,12 +41,12 @@ export interface LineChartOptions {
 }
 
 export class LineChart {
-  readonly root = made('div', 'line-chart');
+  readonly root = makeElement('div', 'line-chart');
   readonly context: CanvasRenderingContext2D;
   width = 0;
   readonly #options: LineChartOptions;
-  readonly #canvas = made('canvas', '');
-  readonly #instant = made('span', 'quiet');
+  readonly #canvas = makeElement('canvas', '');
+  readonly #instant = makeElement('span', 'quiet');
   readonly #values: readonly HTMLElement[];
   /** The index of the time under the pointer, or −1. */
   #pointed = -1;
@@ -55,17 +55,17 @@ export class LineChart {
     this.#options = options;
     this.context = this.#canvas.getContext('2d') as CanvasRenderingContext2D;
     this.#canvas.setAttribute('aria-hidden', 'true');
-    const legend = made('ul', 'line-legend');
+    const legend = makeElement('ul', 'line-legend');
     this.#values = options.lines.map(({ label, colour, dash }) => {
-      const item = made('li', '');
-      const swatch = made('span', 'line-swatch');
+      const item = makeElement('li', '');
+      const swatch = makeElement('span', 'line-swatch');
       swatch.style.borderTop = `2px ${dash.length === 0 ? 'solid' : (dash[0] as number) < 3 ? 'dotted' : 'dashed'} ${colour}`;
-      const value = made('span', 'line-value');
+      const value = makeElement('span', 'line-value');
       item.append(swatch, label, value);
       legend.append(item);
       return value;
     });
-    const at = made('li', '');
+    const at = makeElement('li', '');
     at.append(this.#instant);
     legend.append(at);
     this.root.append(this.#canvas, legend);

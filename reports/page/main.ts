@@ -9,13 +9,13 @@ import { Panes } from './panes.ts';
 import { rerun } from './rerun.ts';
 import { Stage } from './stage.ts';
 import { Store } from './store.ts';
-import { readParts } from './sections.ts';
+import { readSections } from './sections.ts';
 
 async function start(): Promise<void> {
   const page = await readJson<PageData>('page-data');
   if (page === undefined) return;
   // Save the sections before any charts are drawn into them.
-  const parts = readParts();
+  const parts = readSections();
   offerCopy();
   const trace = await readTrace();
   const store = new Store(page.opening, page.end);

@@ -1,8 +1,8 @@
 /** The map of the displayed run. It follows the selected event, and has its own playback and slider. */
 import { type Frame, frameOf } from '../map/frame.ts';
-import { mapFigure } from '../map/svg.ts';
+import { mapSvg } from '../map/svg.ts';
 import type { MapData } from '../map/map-data.ts';
-import { mapTable, mapWords } from '../map/description.ts';
+import { mapTable, describeMap } from '../map/description.ts';
 import { instant } from '../base/quantity.ts';
 import { element } from './elements.ts';
 import type { Stage } from './stage.ts';
@@ -44,8 +44,8 @@ export class MapPane {
     const { map } = this.#stage.page;
     if (map === undefined || this.#figure === undefined) return;
     const at = Math.min(map.end, this.#at);
-    this.#figure.innerHTML = mapFigure(map, this.#frameFor(map, this.#figure.clientWidth), at).text;
-    write('map-words', mapWords(map, at).text);
+    this.#figure.innerHTML = mapSvg(map, this.#frameFor(map, this.#figure.clientWidth), at).text;
+    write('map-words', describeMap(map, at).text);
     write('map-table', mapTable(map, at).text);
     write('map-clock', instant(at));
     if (this.#slider !== undefined) {

@@ -4,7 +4,7 @@ import type { CountSeries } from '../analysis/count-series.ts';
 import type { PageData } from '../html/page-data.ts';
 import { length } from '../base/quantity.ts';
 import { hueOf } from './draw-lanes.ts';
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 import { histogramChart } from './histogram-chart.ts';
 import { LineChart } from './line-chart.ts';
 import { type ColourName, type Palette, SANS } from './palette.ts';
@@ -21,7 +21,7 @@ export interface ChartParts {
   jump(at: number): void;
 }
 
-export class MeasureCharts {
+export class MetricCharts {
   #root: HTMLElement;
   readonly #parts: ChartParts;
   #charts: LineChart[] = [];
@@ -158,9 +158,9 @@ export class MeasureCharts {
     look: Look,
   ): void {
     const palette = this.#parts.palette();
-    const root = made('div', 'chart');
-    const heading = made('h3', '', `${title} `);
-    heading.append(made('span', 'quiet', remark));
+    const root = makeElement('div', 'chart');
+    const heading = makeElement('h3', '', `${title} `);
+    heading.append(makeElement('span', 'quiet', remark));
     root.append(heading);
     this.#root.append(root);
     const most = Math.max(...columns.flat().filter((value) => value !== null));

@@ -1,7 +1,7 @@
 /** Determines which faults the failure needs, by running the original plan without each fault in turn. */
 import type { Plan } from '../analysis/plan.ts';
 import { faultsOf } from '../analysis/plan-edits.ts';
-import type { Became } from './engine/messages.ts';
+import type { CheckOutcome } from './engine/messages.ts';
 import type { Engine } from './engine-client.ts';
 
 /** The analysis is skipped if it would take longer than this, in milliseconds. */
@@ -14,9 +14,9 @@ export interface NecessityParts {
   /** The duration of the original run, in milliseconds. */
   readonly elapsedMs: number;
   /** The outcomes that are already known. */
-  readonly known: ReadonlyMap<string, Became>;
+  readonly known: ReadonlyMap<string, CheckOutcome>;
   /** Called after each new outcome. */
-  found(without: ReadonlyMap<string, Became>): void;
+  found(without: ReadonlyMap<string, CheckOutcome>): void;
 }
 
 /** Computes the missing outcomes, unless that would take too long. */

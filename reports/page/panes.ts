@@ -7,7 +7,7 @@ import type { PageTrace } from '../packing/trace-columns.ts';
 import { element } from './elements.ts';
 import { EventList } from './event-list.ts';
 import { fillLegend } from './legend.ts';
-import { MeasureCharts } from './metric-charts.ts';
+import { MetricCharts } from './metric-charts.ts';
 import { MapPane } from './map-pane.ts';
 import { Minimap } from './minimap.ts';
 import { onSchemeChange, readPalette } from './palette.ts';
@@ -22,7 +22,7 @@ export class Panes {
   readonly #diagram: Diagram | undefined;
   readonly #minimap: Minimap | undefined;
   readonly #map: MapPane;
-  #charts: MeasureCharts | undefined;
+  #charts: MetricCharts | undefined;
   #past: { readonly key: string; readonly flags: Uint8Array } | undefined;
   #shown: { readonly found: Int32Array; readonly flags: Uint8Array } | undefined;
 
@@ -123,7 +123,7 @@ export class Panes {
     const root = element('charts', HTMLElement);
     if (root === undefined) return;
     const { store, stage } = this;
-    this.#charts ??= new MeasureCharts(root, {
+    this.#charts ??= new MetricCharts(root, {
       page: () => stage.page,
       palette: () => this.#palette,
       jump: (at) => {

@@ -4,7 +4,7 @@ import type { Inevitability } from '../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
 import type { PageData } from '../html/page-data.ts';
-import type { Parts } from '../html/sections.ts';
+import type { Sections } from '../html/sections.ts';
 import { planOf } from '../analysis/plan.ts';
 import { length } from '../base/quantity.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
@@ -12,18 +12,18 @@ import { failureRow } from './controls.ts';
 import { element } from './elements.ts';
 import { embedded } from './embedded.ts';
 import type { Engine } from './engine-client.ts';
-import type { Outcome, Shown } from './engine/messages.ts';
+import type { Outcome, DisplayData } from './engine/messages.ts';
 import { InevitabilityPane } from './inevitability.ts';
 import type { Panes } from './panes.ts';
-import { Past } from './what-if.ts';
+import { WhatIf } from './what-if.ts';
 import { StatePane } from './state-pane.ts';
-import { writeParts } from './sections.ts';
+import { writeSections } from './sections.ts';
 
 export interface RerunParts {
   readonly engine: Engine;
   readonly panes: Panes;
   /** The sections as they were originally written. */
-  readonly parts: Parts;
+  readonly parts: Sections;
   /** The embedded trace, or undefined if the replay has to record it. */
   readonly trace: PageTrace | undefined;
 }
@@ -42,18 +42,18 @@ export async function rerun({ engine, panes, parts, trace }: RerunParts): Promis
     const findings = embedded<Findings>('findings') ?? {};
     const whole = equal && shown !== undefined ? completed(parts, shown.parts, findings) : parts;
     if (trace === undefined && equal && shown !== undefined) {
-      writeParts(whole);
+      writeSections(whole);
       showMade(panes, shown);
     }
     if (equal) new StatePane(engine, panes);
     else stateUnknown();
-    const restore = (): Promise<Shown> => {
+    const restore = (): Promise<DisplayData> => {
       tell(outcome, repro);
       return Promise.resolve(recordedRun(page, shown?.page, whole, trace ?? shown?.trace));
     };
     const { necessity = [], inevitability } = findings;
     const known = new Map(necessity.map(({ id, without }) => [id, without]));
-    new Past({ engine, panes, repro, record, outcome, known, restore, say });
+    new WhatIf({ engine, panes, repro, record, outcome, known, restore, say });
     const jump = (at: number): void => panes.store.reveal(at);
     if (equal) new InevitabilityPane({ engine, plan, page: panes.stage.page, found: inevitability, jump });
   } catch (error) {
@@ -70,19 +70,19 @@ interface Findings {
 const recordedRun = (
   page: PageData,
   made: PageData | undefined,
-  parts: Parts,
+  parts: Sections,
   trace: PageTrace | undefined,
-): Shown => ({ page: made ?? page, parts, ...(trace === undefined ? {} : { trace }) });
+): DisplayData => ({ page: made ?? page, parts, ...(trace === undefined ? {} : { trace }) });
 
 /**
  * Prefers the sections from the replay, which may be more detailed. Keeps the original fault table if it has a search's
  * necessity results.
  */
-const completed = (written: Parts, made: Parts, { necessity }: Findings): Parts =>
+const completed = (written: Sections, made: Sections, { necessity }: Findings): Sections =>
   necessity === undefined ? made : { ...made, faults: written.faults };
 
 /** Displays the replay's trace in a report that has none embedded. */
-function showMade(panes: Panes, { page, trace }: Shown): void {
+function showMade(panes: Panes, { page, trace }: DisplayData): void {
   const { stage, store } = panes;
   stage.show('recorded', page, trace);
   if (!store.readHash(stage.trace.at.length)) {

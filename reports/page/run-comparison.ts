@@ -1,12 +1,12 @@
 /** Shows the original run and the edited run side by side, with the first event that differs. */
-import type { Parting } from '../analysis/first-difference.ts';
+import type { RunDifference } from '../analysis/first-difference.ts';
 import { clipped, printable } from '../base/markup.ts';
 import { grouped, instant } from '../base/quantity.ts';
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 import type { Outcome } from './engine/messages.ts';
 
 /** A short verdict and the CSS class for its colour. */
-export interface Said {
+export interface VerdictLabel {
   readonly text: string;
   readonly look: 'held' | 'violated' | 'undecided';
 }
@@ -14,13 +14,13 @@ export interface Said {
 const WORDS = { held: '✓ holds', violated: '✗ violated', undecided: '? undecided' } as const;
 
 /** Formats a verdict: `✗ violated: linearizable`. */
-const verdictOf = ({ status, check }: Outcome): Said => ({
+const verdictOf = ({ status, check }: Outcome): VerdictLabel => ({
   text: check === undefined ? WORDS[status] : `${WORDS[status]}: ${printable(check)}`,
   look: status,
 });
 
 /** Describes the outcome, in the edited run, of the check that the original run violated. */
-export function becameOf(recorded: Outcome, changed: Outcome): Said {
+export function describeChange(recorded: Outcome, changed: Outcome): VerdictLabel {
   const property = recorded.status === 'violated' ? recorded.check : undefined;
   if (property === undefined) return verdictOf(changed);
   const { violated, undecided, neverHappened } = changed;
@@ -39,49 +39,55 @@ export interface Compared {
   readonly recorded: Outcome;
   readonly changed: Outcome;
   readonly edits: readonly string[];
-  readonly parting: Parting | undefined;
+  readonly parting: RunDifference | undefined;
   /** Selects a row of the edited run. */
   show(row: number): void;
 }
 
 export function comparison({ recorded, changed, edits, parting, show }: Compared): HTMLElement {
-  const frame = made('div', 'compared');
+  const frame = makeElement('div', 'compared');
   frame.append(
     side('Recorded', verdictOf(recorded), '', recorded),
-    side('Changed', becameOf(recorded, changed), edits.map(printable).join('; '), changed),
+    side('Changed', describeChange(recorded, changed), edits.map(printable).join('; '), changed),
     difference(recorded, changed, parting, show),
   );
   return frame;
 }
 
-function side(title: string, said: Said, remark: string, outcome: Outcome): HTMLElement {
-  const box = made('div', `side is-${said.look}`);
-  const head = made('p', '');
-  head.append(made('span', 'quiet', `${title} `), made('span', 'edits', remark));
+function side(title: string, said: VerdictLabel, remark: string, outcome: Outcome): HTMLElement {
+  const box = makeElement('div', `side is-${said.look}`);
+  const head = makeElement('p', '');
+  head.append(makeElement('span', 'quiet', `${title} `), makeElement('span', 'edits', remark));
   const facts = `digest ${outcome.digest} · ${grouped(outcome.events)} events`;
-  box.append(head, made('p', `mark ${said.look}`, said.text));
-  box.append(made('p', 'said', clipped(printable(outcome.sentence), 600)), made('p', 'quiet facts-line', facts));
+  box.append(head, makeElement('p', `mark ${said.look}`, said.text));
+  box.append(
+    makeElement('p', 'said', clipped(printable(outcome.sentence), 600)),
+    makeElement('p', 'quiet facts-line', facts),
+  );
   return box;
 }
 
 function difference(
   recorded: Outcome,
   changed: Outcome,
-  parting: Parting | undefined,
+  parting: RunDifference | undefined,
   show: (row: number) => void,
 ): HTMLElement {
-  const box = made('div', 'parting');
+  const box = makeElement('div', 'parting');
   if (parting === undefined) {
     const same = recorded.digest === changed.digest;
-    box.append(made('p', 'quiet', same ? 'The runs are identical.' : 'No recorded event differs.'));
+    box.append(makeElement('p', 'quiet', same ? 'The runs are identical.' : 'No recorded event differs.'));
     return box;
   }
   const { first, second, same } = parting;
   const at = Math.min(first?.at ?? Infinity, second?.at ?? Infinity);
-  const head = made('p', '');
-  head.append(`First difference at ${instant(at)} `, made('span', 'quiet', `after ${grouped(same)} identical events`));
+  const head = makeElement('p', '');
+  head.append(
+    `First difference at ${instant(at)} `,
+    makeElement('span', 'quiet', `after ${grouped(same)} identical events`),
+  );
   if (second !== undefined) {
-    const jump = made('button', 'plain', 'show');
+    const jump = makeElement('button', 'plain', 'show');
     jump.type = 'button';
     jump.addEventListener('click', () => show(second.row));
     head.append(' ', jump);
@@ -90,10 +96,10 @@ function difference(
   return box;
 }
 
-function told(which: string, event: Parting['first']): HTMLElement {
-  const line = made('p', 'mono');
+function told(which: string, event: RunDifference['first']): HTMLElement {
+  const line = makeElement('p', 'mono');
   const text = event === undefined ? 'no more events' : `${instant(event.at)}  ${shortened(event.text)}`;
-  line.append(made('span', 'quiet', `${which}  `), text);
+  line.append(makeElement('span', 'quiet', `${which}  `), text);
   return line;
 }
 

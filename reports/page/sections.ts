@@ -1,15 +1,15 @@
 /** Replaces the report's static sections with HTML from the simulator worker. Both escape all untrusted text. */
-import type { Parts } from '../html/sections.ts';
+import type { Sections } from '../html/sections.ts';
 
 /** Returns the current HTML of the sections. */
-export function readParts(): Parts {
+export function readSections(): Sections {
   const places = [...document.querySelectorAll<HTMLElement>('[data-part]')];
-  return Object.fromEntries(places.map((place) => [place.dataset['part'], place.innerHTML])) as unknown as Parts;
+  return Object.fromEntries(places.map((place) => [place.dataset['part'], place.innerHTML])) as unknown as Sections;
 }
 
-export function writeParts(parts: Parts): void {
+export function writeSections(parts: Sections): void {
   for (const place of document.querySelectorAll<HTMLElement>('[data-part]')) {
-    const markup = parts[place.dataset['part'] as keyof Parts];
+    const markup = parts[place.dataset['part'] as keyof Sections];
     if (markup !== undefined) place.innerHTML = markup;
   }
 }

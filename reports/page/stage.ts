@@ -1,7 +1,7 @@
 /** Holds the run that the panes display, which is either the original or the edited run. */
 import type { PageData } from '../html/page-data.ts';
 import type { PageTrace } from '../packing/trace-columns.ts';
-import type { Which } from './engine/messages.ts';
+import type { RunKind } from './engine/messages.ts';
 import { type Scene, sceneOf } from './scene.ts';
 
 const EMPTY: PageTrace = {
@@ -23,7 +23,7 @@ export class Stage {
   trace: PageTrace;
   scene: Scene;
   /** Identifies the displayed run. */
-  which: Which = 'recorded';
+  which: RunKind = 'recorded';
   /** Increases whenever the displayed run changes. */
   version = 0;
 
@@ -46,7 +46,7 @@ export class Stage {
     return low;
   }
 
-  show(which: Which, page: PageData, trace: PageTrace | undefined): void {
+  show(which: RunKind, page: PageData, trace: PageTrace | undefined): void {
     this.which = which;
     this.version++;
     this.page = page;

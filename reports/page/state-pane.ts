@@ -3,11 +3,11 @@
  * computes the states.
  */
 import { printable } from '../base/markup.ts';
-import { clockLines, instantField, ownClock } from '../analysis/node-clock.ts';
+import { clockLines, instantField, localClock } from '../analysis/node-clock.ts';
 import { instant } from '../base/quantity.ts';
-import { element, made } from './elements.ts';
+import { element, makeElement } from './elements.ts';
 import type { Engine } from './engine-client.ts';
-import type { Answer, NodeState, StateField } from './engine/messages.ts';
+import type { EngineResponse, NodeState, StateField } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';
 import { Tracks } from './tracks.ts';
@@ -70,7 +70,7 @@ export class StatePane {
     if (said !== undefined) said.textContent = text;
   }
 
-  #draw(row: number, { states, changes, changedBy }: Answer<'states'>): void {
+  #draw(row: number, { states, changes, changedBy }: EngineResponse<'states'>): void {
     const { stage, list } = this.#panes;
     const at = stage.trace.at[row - 1] ?? 0;
     const where = stage.page.nodes[stage.trace.node[row - 1] as number] ?? '';
@@ -84,33 +84,33 @@ export class StatePane {
   }
 
   #card({ node, changedBy, fields }: NodeState, at: number, here: boolean): HTMLElement {
-    const card = made('div', here ? 'state is-here' : 'state');
-    const head = made('p', 'state-head');
+    const card = makeElement('div', here ? 'state is-here' : 'state');
+    const head = makeElement('p', 'state-head');
     const phase = this.#phase(node, at);
-    head.append(made('strong', '', printable(node)), ` `, made('span', 'quiet', phase));
+    head.append(makeElement('strong', '', printable(node)), ` `, makeElement('span', 'quiet', phase));
     if (changedBy > 0) {
-      const link = made('button', 'plain', `changed by event ${changedBy}`);
+      const link = makeElement('button', 'plain', `changed by event ${changedBy}`);
       link.type = 'button';
       link.dataset['row'] = String(changedBy);
       head.append(' ', link);
     }
     card.append(head);
-    const own = ownClock(this.#panes.stage.page.lanes.find((lane) => lane.node === node)?.clock, at);
-    const list = made('dl', '');
-    for (const [name, text] of clockLines(own, at)) list.append(entry(made('dt', '', name), text, 'is-changed'));
+    const own = localClock(this.#panes.stage.page.lanes.find((lane) => lane.node === node)?.clock, at);
+    const list = makeElement('dl', '');
+    for (const [name, text] of clockLines(own, at)) list.append(entry(makeElement('dt', '', name), text, 'is-changed'));
     const shown = fields.filter(({ name, changed }) => changed || this.#all?.checked === true || NAMED.test(name));
     for (const field of shown.toSorted((a, b) => namedFirst(a) - namedFirst(b))) {
       const text = instantField(field.name, field.text, own) ?? readable(field.text);
       list.append(entry(this.#term(node, field.name, field.plain), text, field.changed ? 'is-changed' : ''));
     }
     if (list.childElementCount > 0) card.append(list);
-    else card.append(made('p', 'quiet', fields.length === 0 ? 'no state' : 'unchanged in this window'));
+    else card.append(makeElement('p', 'quiet', fields.length === 0 ? 'no state' : 'unchanged in this window'));
     return card;
   }
 
   /** Renders a field's name. For a primitive field, it is a button that charts the value over time. */
   #term(node: string, name: string, plain: boolean): HTMLElement {
-    const term = made('dt', '');
+    const term = makeElement('dt', '');
     if (!plain) term.append(printable(name));
     else {
       const link = button(printable(name), () => void this.#tracks.toggle(node, name), 'plain');
@@ -140,30 +140,30 @@ const readable = (json: string): string =>
     : json.replace(/"([A-Za-z_#][\w.:/@#+-]*)"/g, '$1').replace(/([:,])(?=\S)/g, '$1 ');
 
 function entry(term: HTMLElement, text: string, className: string): HTMLElement {
-  const line = made('div', className);
-  const value = made('dd', '', printable(text));
+  const line = makeElement('div', className);
+  const value = makeElement('dd', '', printable(text));
   value.title = value.textContent ?? '';
   line.append(term, value);
   return line;
 }
 
 /** Renders the state changes. `event` is the row that made them, or 0 if that is the selected row. */
-function changesOf(node: string, changes: Answer<'states'>['changes'], event: number): HTMLElement[] {
-  if (changes.length === 0) return [made('p', 'quiet', 'This event changed no state.')];
-  const list = made('ul', 'changes');
+function changesOf(node: string, changes: EngineResponse<'states'>['changes'], event: number): HTMLElement[] {
+  if (changes.length === 0) return [makeElement('p', 'quiet', 'This event changed no state.')];
+  const list = makeElement('ul', 'changes');
   for (const { path, before, after } of changes) {
-    const item = made('li', '');
+    const item = makeElement('li', '');
     item.append(
-      made('span', 'quiet', `${printable(node)}.`),
-      made('strong', '', printable(path)),
+      makeElement('span', 'quiet', `${printable(node)}.`),
+      makeElement('strong', '', printable(path)),
       ' ',
-      made('del', '', printable(readable(before))),
+      makeElement('del', '', printable(readable(before))),
       ' → ',
-      made('ins', '', printable(readable(after))),
+      makeElement('ins', '', printable(readable(after))),
     );
     list.append(item);
   }
-  return event === 0 ? [list] : [made('p', 'quiet', `This is part of event ${event}, which changed:`), list];
+  return event === 0 ? [list] : [makeElement('p', 'quiet', `This is part of event ${event}, which changed:`), list];
 }
 
 /** Returns the last row before `at`, or 0 if there is none. */

@@ -1,8 +1,8 @@
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 
 /** A one-line tooltip. It is hidden from screen readers, because the event list has the same text. */
-export class Tip {
-  readonly #element = made('div', '');
+export class Tooltip {
+  readonly #element = makeElement('div', '');
 
   constructor() {
     this.#element.id = 'tip';

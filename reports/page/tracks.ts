@@ -4,14 +4,14 @@
 import { printable } from '../base/markup.ts';
 import { instant } from '../base/quantity.ts';
 import type { PageData } from '../html/page-data.ts';
-import { element, made } from './elements.ts';
+import { element, makeElement } from './elements.ts';
 import type { Engine } from './engine-client.ts';
-import type { Answer } from './engine/messages.ts';
+import type { EngineResponse } from './engine/messages.ts';
 import { button } from './forms.ts';
 import type { Panes } from './panes.ts';
 import { shape, shapeText } from './shapes.ts';
 
-type Points = Answer<'track'>['points'];
+type Points = EngineResponse<'track'>['points'];
 
 const WIDTH = 520;
 const HEIGHT = 150;
@@ -57,8 +57,8 @@ export class Tracks {
   }
 
   #chart(node: string, field: string, points: Points, page: PageData): HTMLElement {
-    const frame = made('div', 'chart');
-    const heading = made('h3', '', `${printable(node)} ${printable(field)} `);
+    const frame = makeElement('div', 'chart');
+    const heading = makeElement('h3', '', `${printable(node)} ${printable(field)} `);
     heading.append(button('remove', () => void this.toggle(node, field), 'plain'));
     frame.append(heading, trackChart(`${node} ${field}`, points, page));
     return frame;

@@ -1,25 +1,32 @@
 /** What-if editing. It turns the user's edits into a plan, runs the plan and displays the result. */
 import type { Repro } from '../../sim/run/repro.ts';
 import type { TraceOptions } from '../../sim/trace/trace.ts';
-import { editTexts, faultsOf, typed, withFaultField, withFaultSwitched, withWindow } from '../analysis/plan-edits.ts';
+import {
+  describeEdits,
+  faultsOf,
+  parseFieldInput,
+  withFaultField,
+  withFaultSwitched,
+  withWindow,
+} from '../analysis/plan-edits.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { durationText, parseDuration } from '../../sim/base/time.ts';
-import { neededTitle } from '../analysis/fault-role.ts';
+import { necessityTitle } from '../analysis/fault-role.ts';
 import type { PageData } from '../html/page-data.ts';
 import { type Plan, planOf } from '../analysis/plan.ts';
 import { failureRow } from './controls.ts';
-import { made } from './elements.ts';
+import { makeElement } from './elements.ts';
 import type { Engine } from './engine-client.ts';
-import type { Answer, Became, Outcome, ParamForm, Shown, Which } from './engine/messages.ts';
+import type { EngineResponse, CheckOutcome, Outcome, ParamForm, DisplayData, RunKind } from './engine/messages.ts';
 import { faultTable } from './fault-table.ts';
 import { button, field } from './forms.ts';
 import { findNecessity } from './necessity.ts';
 import type { Panes } from './panes.ts';
-import { writeParts } from './sections.ts';
-import { becameOf, comparison } from './run-comparison.ts';
+import { writeSections } from './sections.ts';
+import { describeChange, comparison } from './run-comparison.ts';
 import { download } from './download.ts';
 
-export interface PastParts {
+export interface WhatIfOptions {
   readonly engine: Engine;
   readonly panes: Panes;
   readonly repro: Repro;
@@ -27,19 +34,19 @@ export interface PastParts {
   /** The outcome of replaying the original run in the browser. */
   readonly outcome: Outcome;
   /** The known outcomes of the original run without each fault. */
-  readonly known: ReadonlyMap<string, Became>;
+  readonly known: ReadonlyMap<string, CheckOutcome>;
   /** Returns the original run for display. */
-  readonly restore: () => Promise<Shown>;
+  readonly restore: () => Promise<DisplayData>;
   /** Updates the status line. */
   say(text: string, className: string): void;
 }
 
-type Changed = Answer<'run'>;
+type Changed = EngineResponse<'run'>;
 
 const HINT = 'What if? Disable a fault, or move it here or in the diagram, to rerun the simulation with that change.';
 
-export class Past {
-  readonly #parts: PastParts;
+export class WhatIf {
+  readonly #parts: WhatIfOptions;
   readonly #base: Plan;
   readonly #recorded: PageData;
   readonly #open = new Set<string>();
@@ -48,11 +55,11 @@ export class Past {
   #changed: Changed | undefined;
   #comparison: HTMLElement | undefined;
   #error: string | undefined;
-  #without: ReadonlyMap<string, Became> | undefined;
+  #without: ReadonlyMap<string, CheckOutcome> | undefined;
   #running = false;
   #next: Plan | undefined;
 
-  constructor(parts: PastParts) {
+  constructor(parts: WhatIfOptions) {
     this.#parts = parts;
     this.#base = this.#now = planOf(parts.repro);
     this.#recorded = parts.panes.stage.page;
@@ -69,7 +76,7 @@ export class Past {
     const { engine, outcome, repro, known } = this.#parts;
     const { property } = this.#recorded;
     if (property === undefined || outcome.status !== 'violated' || outcome.digest !== repro.digest) return;
-    const found = (without: ReadonlyMap<string, Became>): void => {
+    const found = (without: ReadonlyMap<string, CheckOutcome>): void => {
       this.#without = new Map(without);
       this.#drawFaults();
     };
@@ -79,7 +86,7 @@ export class Past {
 
   get #edits(): readonly string[] {
     const durations = this.#forms.filter(({ kind }) => kind === 'duration').map(({ name }) => name);
-    return editTexts(this.#base, this.#now, durations);
+    return describeEdits(this.#base, this.#now, durations);
   }
 
   #change(plan: Plan): void {
@@ -114,7 +121,7 @@ export class Past {
     this.draw();
   }
 
-  #show(changed: Changed, parting: Answer<'compare'>['parting']): void {
+  #show(changed: Changed, parting: EngineResponse<'compare'>['parting']): void {
     const { panes, outcome, say } = this.#parts;
     this.#changed = changed;
     this.#error = undefined;
@@ -130,15 +137,15 @@ export class Past {
     const parted = parting?.second;
     const inView = parted !== undefined && parted.at >= store.view.from && parted.at <= store.view.to;
     if (changed.shown !== undefined) this.#stage('changed', changed.shown, inView ? parted.row : undefined);
-    const { text, look } = becameOf(outcome, changed.outcome);
+    const { text, look } = describeChange(outcome, changed.outcome);
     say(`Showing the run with your changes: ${text}`, `mark ${look}`);
   }
 
   /** Displays a run without moving the time window, so that the user can see what changed there. */
-  #stage(which: Which, shown: Shown, row = failureRow(shown.page)): void {
+  #stage(which: RunKind, shown: DisplayData, row = failureRow(shown.page)): void {
     const { stage, store } = this.#parts.panes;
     stage.show(which, shown.page, shown.trace);
-    writeParts(shown.parts);
+    writeSections(shown.parts);
     store.row = row;
     this.#parts.panes.renew();
   }
@@ -200,22 +207,22 @@ export class Past {
     const title = document.getElementById('faults-title');
     const all = faultsOf(this.#base).length;
     if (title === null || this.#without?.size !== all) return;
-    title.textContent = neededTitle([...this.#without.values()]);
+    title.textContent = necessityTitle([...this.#without.values()]);
   }
 
   #pastChildren(): HTMLElement[] {
     const children: HTMLElement[] = [];
-    if (this.#error !== undefined) children.push(made('p', 'warning', this.#error));
+    if (this.#error !== undefined) children.push(makeElement('p', 'warning', this.#error));
     if (this.#running) children.push(this.#under());
     else if (this.#comparison !== undefined) children.push(this.#comparison);
     if (this.#edits.length > 0) children.push(this.#buttons());
-    else if (faultsOf(this.#base).length > 0) children.push(made('p', 'quiet hint', HINT));
+    else if (faultsOf(this.#base).length > 0) children.push(makeElement('p', 'quiet hint', HINT));
     children.push(this.#details());
     return children;
   }
 
   #under(): HTMLElement {
-    const line = made('p', 'quiet', 'Running … ');
+    const line = makeElement('p', 'quiet', 'Running … ');
     line.append(button('Stop', () => void this.#stop()));
     return line;
   }
@@ -229,7 +236,7 @@ export class Past {
   }
 
   #buttons(): HTMLElement {
-    const bar = made('div', 'tools');
+    const bar = makeElement('div', 'tools');
     bar.append(button('Reset to the recorded run', () => void this.#reset()));
     const { repro } = this.#changed ?? {};
     if (repro !== undefined && !this.#running) {
@@ -243,10 +250,10 @@ export class Past {
 
   /** Renders the form for the seed and the parameters. */
   #details(): HTMLElement {
-    const details = made('details', 'seed-and-parameters');
+    const details = makeElement('details', 'seed-and-parameters');
     details.open = document.querySelector<HTMLDetailsElement>('.seed-and-parameters')?.open === true;
-    details.append(made('summary', '', 'Seed and parameters'));
-    const frame = made('div', 'form');
+    details.append(makeElement('summary', '', 'Seed and parameters'));
+    const frame = makeElement('div', 'form');
     frame.append(
       field({
         label: 'seed',
@@ -269,7 +276,7 @@ export class Past {
         ? durationOf(word)
         : kind === 'text' || kind === 'choice'
           ? word
-          : typed(word, this.#base.params[name]);
+          : parseFieldInput(word, this.#base.params[name]);
     return field({
       label: name,
       name: `past.${name}`,
@@ -297,7 +304,7 @@ function tableFrame(): Element | undefined {
   const section = document.getElementById('faults');
   const found = section?.querySelector('.table-frame');
   if (section === null || found instanceof Element) return found ?? undefined;
-  const frame = made('div', 'table-frame');
+  const frame = makeElement('div', 'table-frame');
   section.querySelector('p')?.remove();
   section.append(frame);
   return frame;

@@ -73,7 +73,7 @@ export const workTexts = ({ findings, virtualTime, extraRuns }: SearchSummary): 
 ];
 
 /** Lists the checks that had nothing to evaluate: `linearizable register in 5 schedules`. */
-export const unjudgedTexts = ({ coverage }: SearchSummary): string[] =>
+export const notEvaluatedTexts = ({ coverage }: SearchSummary): string[] =>
   Object.entries(coverage.unjudged).map(([check, runs]) => `${check} in ${counted(runs, 'schedule')}`);
 
 /** Lists the coverage gaps: `clock on client (idle)`. */

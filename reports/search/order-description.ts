@@ -92,4 +92,4 @@ export const shareText = ({ count }: OrderFinding, { runs }: OrderSummary): stri
 export const deviationsText = ({ deviations }: OrderFinding): string =>
   deviations.length === 0 ? 'fails in the default order, without deviations' : counted(deviations.length, 'deviation');
 
-export const AGAIN_TEXT = 'no repro file, because the run ends with an error; repeat the search to reproduce it';
+export const NO_REPRO_TEXT = 'no repro file, because the run ends with an error; repeat the search to reproduce it';

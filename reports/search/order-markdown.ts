@@ -2,7 +2,7 @@
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
 import { code, md } from '../base/markdown-text.ts';
 import {
-  AGAIN_TEXT,
+  NO_REPRO_TEXT,
   completenessText,
   deviationsText,
   leftOutText,
@@ -39,7 +39,7 @@ function findingPart({ finding, replayCommand, page }: OrderFindingEntry, summar
     md(finding.message),
     '',
     `- ${orderMomentText(finding)}, ${shareText(finding, summary)}; ${deviationsText(finding)}`,
-    `- replay: ${replayCommand === undefined ? AGAIN_TEXT : code(replayCommand)}`,
+    `- replay: ${replayCommand === undefined ? NO_REPRO_TEXT : code(replayCommand)}`,
     ...(page === undefined ? [] : [`- report: ${code(page)}`]),
     ...(finding.deviations.length === 0 ? [] : ['', ...finding.deviations.map((text, i) => `${i + 1}. ${md(text)}`)]),
   ].join('\n');

@@ -8,7 +8,7 @@ import { html, isolated, printable, type Markup } from '../base/markup.ts';
 import { grouped, withUnits } from '../base/quantity.ts';
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
 import {
-  AGAIN_TEXT,
+  NO_REPRO_TEXT,
   completenessText,
   deviationsText,
   leftOutText,
@@ -49,7 +49,7 @@ function findingSection({ finding, replayCommand, page }: OrderFindingEntry, i: 
       ['deviation', 'what happens'],
       finding.deviations.map((text, at) => [String(at + 1), isolated(text)]),
     )}
-    <p class="replay">${replayCommand === undefined ? AGAIN_TEXT : html`<code>${isolated(replayCommand)}</code>`}</p>
+    <p class="replay">${replayCommand === undefined ? NO_REPRO_TEXT : html`<code>${isolated(replayCommand)}</code>`}</p>
   </section>`;
 }
 

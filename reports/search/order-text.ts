@@ -6,7 +6,7 @@ import { printable } from '../base/markup.ts';
 import { PLAIN, type Paint, type TextOptions } from '../formats/text.ts';
 import type { OrderEntry, OrderFindingEntry, OrderReport } from './order-entry.ts';
 import {
-  AGAIN_TEXT,
+  NO_REPRO_TEXT,
   completenessText,
   deviationsText,
   leftOutText,
@@ -16,7 +16,7 @@ import {
   rulesText,
   shareText,
 } from './order-description.ts';
-import { few, row } from './text-rows.ts';
+import { truncatedList, row } from './text-rows.ts';
 
 /** The maximum number of deviations that are listed. The rest are counted. */
 const SHOWN = 8;
@@ -34,7 +34,7 @@ export function orderText(
     row('coverage', summary.complete ? paint.good(completeness) : paint.warn(completeness), paint, 15),
     ...(leftOut === undefined ? [] : [row('not evaluated', paint.warn(printable(leftOut)), paint, 15)]),
     row('rules', rulesText(summary), paint, 15),
-    ...(neverHappened.length === 0 ? [] : [row('never reached', printable(few(neverHappened)), paint, 15)]),
+    ...(neverHappened.length === 0 ? [] : [row('never reached', printable(truncatedList(neverHappened)), paint, 15)]),
   ].join('\n');
 }
 
@@ -49,7 +49,7 @@ function findingLines(
   lines.push(`    ${printable(message)}`, row('order', deviationsText(finding), paint));
   for (const text of deviations.slice(0, SHOWN)) lines.push(row('', printable(text), paint));
   if (deviations.length > SHOWN) lines.push(row('', `and ${deviations.length - SHOWN} more`, paint));
-  lines.push(row('replay', printable(replayCommand ?? AGAIN_TEXT), paint));
+  lines.push(row('replay', printable(replayCommand ?? NO_REPRO_TEXT), paint));
   if (pagePath !== undefined) lines.push(row('report', printable(pagePath), paint));
   return lines;
 }

@@ -8,7 +8,7 @@ import {
   gapTexts,
   momentText,
   shrinkText,
-  unjudgedTexts,
+  notEvaluatedTexts,
   whenText,
   workTexts,
 } from './finding-text.ts';
@@ -35,7 +35,7 @@ export function searchMarkdown(entry: SearchEntry): string {
     listPart(RESTRICTIONS_TITLE, restrictionTexts(summary)),
     listPart('Never exercised', gapTexts(summary)),
     listPart('Never reached', gaps.sometimes),
-    listPart('Not evaluated', unjudgedTexts(summary)),
+    listPart('Not evaluated', notEvaluatedTexts(summary)),
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
 }

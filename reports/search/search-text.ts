@@ -14,7 +14,7 @@ import {
   momentText,
   seedText,
   shrinkText,
-  unjudgedTexts,
+  notEvaluatedTexts,
   whenText,
   withoutText,
   workTexts,
@@ -22,7 +22,7 @@ import {
 import { barsOf, noReturnText, spanText } from './inevitability-text.ts';
 import { restrictionTexts } from './restriction-texts.ts';
 import type { FindingEntry, SearchEntry } from './search-entry.ts';
-import { few, row } from './text-rows.ts';
+import { truncatedList, row } from './text-rows.ts';
 
 export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptions, 'paint'> = {}): string {
   const { summary, findings, unexamined = 0 } = entry;
@@ -31,7 +31,7 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   if (unexamined > 0)
     lines.push(paint.warn(`! ${counted(unexamined, 'more failure')} not analysed, because the search ended first`));
   if (notReproduced.length > 0) {
-    const which = few(notReproduced.map(String));
+    const which = truncatedList(notReproduced.map(String));
     lines.push(
       paint.bad(
         `! not deterministic: the failure in schedule ${which} did not reproduce; use --check-determinism to find the divergence`,
@@ -45,10 +45,11 @@ export function searchText(entry: SearchEntry, { paint = PLAIN }: Pick<TextOptio
   const rows: [string, readonly string[]][] = [
     ['never exercised', gapTexts(summary)],
     ['never reached', summary.gaps.sometimes],
-    ['not evaluated', unjudgedTexts(summary)],
+    ['not evaluated', notEvaluatedTexts(summary)],
     ['had no effect', idleFaultTexts(summary)],
   ];
-  for (const [label, texts] of rows) if (texts.length > 0) lines.push(row(label, printable(few(texts)), paint, 15));
+  for (const [label, texts] of rows)
+    if (texts.length > 0) lines.push(row(label, printable(truncatedList(texts)), paint, 15));
   return lines.join('\n');
 }
 
@@ -97,7 +98,7 @@ function determinismLines({ determinism }: SearchEntry, paint: Paint): string[] 
   ];
 }
 
-export interface ProgressOfSearch {
+export interface SearchProgressInfo {
   /** The number of schedules or orders that have run. */
   readonly schedules: number;
   /**
@@ -119,7 +120,7 @@ export function searchProgress({
   virtualTime,
   findings,
   elapsedMs,
-}: ProgressOfSearch): string {
+}: SearchProgressInfo): string {
   const seconds = Math.floor(elapsedMs / 1_000);
   const perSecond = elapsedMs === 0 ? 0 : (schedules * 1_000) / elapsedMs;
   const rate = `${perSecond < 10 ? perSecond.toFixed(1) : Math.round(perSecond)}/s`;

@@ -4,7 +4,7 @@ import type { Paint } from '../formats/text.ts';
 /** The maximum number of list items that are shown. The rest are counted. */
 const SHOWN = 6;
 
-export const few = (texts: readonly string[]): string => {
+export const truncatedList = (texts: readonly string[]): string => {
   const rest = texts.length - SHOWN;
   return texts.slice(0, SHOWN).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
 };

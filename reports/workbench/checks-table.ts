@@ -2,7 +2,7 @@
 import type { Design } from '../../design/index.ts';
 import type { MapData } from '../map/map-data.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
-import type { Kept, Outcome } from './messages.ts';
+import type { CheckResult, Outcome } from './messages.ts';
 import { counted } from '../base/quantity.ts';
 import { areasOf } from './timeline.ts';
 import { clock, listed } from './format.ts';
@@ -19,7 +19,7 @@ function writtenOf(check: string, design: Design, text: string): string {
   return written === undefined || written === '' || written.endsWith(':') ? check : `${written}${scope}`;
 }
 
-export function promisesMarkup(outcomes: readonly Outcome[], chosen: number, design: Design, text: string): Markup {
+export function checksMarkup(outcomes: readonly Outcome[], chosen: number, design: Design, text: string): Markup {
   const shown = outcomes[chosen];
   if (shown === undefined || shown.promises.length === 0)
     return html`<p class="quiet">
@@ -33,7 +33,7 @@ export function promisesMarkup(outcomes: readonly Outcome[], chosen: number, des
 
 /** `expects` is true for the first variant, because the design's `expect` section applies only to that one. */
 function promiseMarkup(
-  { status, measured, isExpected, from }: Kept,
+  { status, measured, isExpected, from }: CheckResult,
   { map, expects }: { readonly map: MapData; readonly expects: boolean },
   written: string,
 ): Markup {
@@ -53,7 +53,7 @@ function promiseMarkup(
 
 /** Summarises the verdicts: `1 of 3 checks violated, as expected`. */
 export function verdictText({ promises, isExpected }: Outcome, expects: boolean): string {
-  const of = (status: Kept['status']): number => promises.filter((one) => one.status === status).length;
+  const of = (status: CheckResult['status']): number => promises.filter((one) => one.status === status).length;
   const undecided = of('undecided') > 0 ? `, ${of('undecided')} undecided` : '';
   const told =
     of('violated') === 0

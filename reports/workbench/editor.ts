@@ -4,17 +4,17 @@
  */
 import type { Problem } from '../../design/index.ts';
 import { html, isolated } from '../base/markup.ts';
-import { fill, the } from './elements.ts';
+import { setHtml, byId } from './elements.ts';
 import { highlighted, type Marks } from './highlight.ts';
 import type { Edit } from './write-fault.ts';
 
 const NOTHING: Marks = { problems: [], faults: [] };
 
 export class Editor {
-  readonly #field = the<HTMLTextAreaElement>('text');
-  readonly #shown = the('shown');
-  readonly #frame = the('editor');
-  readonly #said = the('said');
+  readonly #field = byId<HTMLTextAreaElement>('text');
+  readonly #shown = byId('shown');
+  readonly #frame = byId('editor');
+  readonly #said = byId('said');
   #marks = NOTHING;
 
   /** `changed` is called when the user types or undoes an edit. */
@@ -24,7 +24,7 @@ export class Editor {
       changed();
     });
     this.#field.addEventListener('keydown', (event) => this.#keepIndentation(event));
-    the('undo').addEventListener('click', () => {
+    byId('undo').addEventListener('click', () => {
       this.#field.focus();
       document.execCommand('undo');
     });
@@ -56,7 +56,7 @@ export class Editor {
 
   mark(marks: Marks): void {
     this.#marks = marks;
-    fill(this.#shown, highlighted(this.#field.value, marks).text);
+    setHtml(this.#shown, highlighted(this.#field.value, marks).text);
     this.#field.setAttribute('aria-invalid', String(marks.problems.length > 0));
   }
 
@@ -70,7 +70,7 @@ export class Editor {
   }
 
   say(text: string): void {
-    fill(this.#said, html`<p>${text}</p>`.text);
+    setHtml(this.#said, html`<p>${text}</p>`.text);
   }
 
   complain(problems: readonly Problem[]): void {
@@ -85,7 +85,7 @@ export class Editor {
           ${isolated(`${problem.path === '' ? '' : `${problem.path}: `}${problem.message}`)}
         </li>`,
     );
-    fill(
+    setHtml(
       this.#said,
       html`<ol class="problems">
         ${rows}

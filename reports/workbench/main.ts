@@ -6,17 +6,17 @@ import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { embedded } from '../page/embedded.ts';
 import { Editor } from './editor.ts';
-import { fill, say, the } from './elements.ts';
+import { setHtml, setText, byId } from './elements.ts';
 import type { Lines } from './highlight.ts';
-import { HuntPane } from './search-pane.ts';
+import { SearchPane } from './search-pane.ts';
 import { hideLinkError, showLinkError } from './link-error.ts';
-import { lastingIn, MapStage, type Chosen } from './map-stage.ts';
-import type { NamedDocument, Outcome, Told } from './messages.ts';
-import { partOf } from './component-names.ts';
-import { promisesMarkup, variantsMarkup, verdictText } from './checks-table.ts';
-import { addressOf, documentIn, isShareLink } from './share.ts';
+import { faultDurationFor, MapStage, type MapSelection } from './map-stage.ts';
+import type { NamedDocument, Outcome, WorkerMessage } from './messages.ts';
+import { componentOf } from './component-names.ts';
+import { checksMarkup, variantsMarkup, verdictText } from './checks-table.ts';
+import { encodeShareLink, decodeShareLink, isShareLink } from './share.ts';
 import { Simulator } from './simulator.ts';
-import { storyAt } from './narration.ts';
+import { narrationAt } from './narration.ts';
 import { TimePane } from './time-pane.ts';
 import { clock } from './format.ts';
 import { withFault, withFaults, type Edit } from './write-fault.ts';
@@ -41,7 +41,7 @@ class Workbench {
     strike: (fault) => {
       if (this.#shown === undefined) return;
       const { text, design } = this.#shown;
-      const lasts = lastingIn(design.run);
+      const lasts = faultDurationFor(design.run);
       const at = Math.min(Math.round(this.#at / 1e5) * 1e5, design.run - lasts);
       this.#write(withFault(text, design, { ...fault, at, for: lasts }), at + lasts / 2);
     },
@@ -50,7 +50,7 @@ class Workbench {
     this.#at = at;
     this.#draw();
   });
-  readonly #hunt = new HuntPane({
+  readonly #hunt = new SearchPane({
     document: () => (this.#isFresh ? this.#document : undefined),
     use: (faults) => {
       const [first] = faults;
@@ -62,25 +62,25 @@ class Workbench {
   #shown: Shown | undefined;
   #variant = 0;
   #at: Micros = 0;
-  #chosen: Chosen | undefined;
+  #chosen: MapSelection | undefined;
   #waiting: ReturnType<typeof setTimeout> | undefined;
   #limit: ReturnType<typeof setTimeout> | undefined;
 
   constructor() {
-    the('promises').addEventListener('click', ({ target }) => {
+    byId('promises').addEventListener('click', ({ target }) => {
       const at = (target as HTMLElement).closest<HTMLElement>('[data-at]')?.dataset['at'];
       if (at !== undefined) this.#moveTo(Number(at));
     });
-    the('variants').addEventListener('click', ({ target }) => {
+    byId('variants').addEventListener('click', ({ target }) => {
       const variant = (target as HTMLElement).closest<HTMLElement>('[data-variant]')?.dataset['variant'];
       if (variant === undefined) return;
       this.#variant = Number(variant);
       this.#draw();
     });
-    the('share').addEventListener('click', () => void this.#share());
-    the('save').addEventListener('click', () => this.#save());
-    new ResizeObserver(() => this.#draw()).observe(the('stage'));
-    new ResizeObserver(() => this.#draw()).observe(the('chart'));
+    byId('share').addEventListener('click', () => void this.#share());
+    byId('save').addEventListener('click', () => this.#save());
+    new ResizeObserver(() => this.#draw()).observe(byId('stage'));
+    new ResizeObserver(() => this.#draw()).observe(byId('chart'));
   }
 
   get #document(): NamedDocument {
@@ -99,7 +99,7 @@ class Workbench {
     this.#hunt.clear();
     this.#editor.open(text);
     const label = document.getElementById('file');
-    if (label !== null) say(label, file);
+    if (label !== null) setText(label, file);
     this.#run(false);
   }
 
@@ -130,7 +130,7 @@ class Workbench {
       this.#simulator.stop();
       this.#fail(`The run was stopped after ${LONGEST / 1_000} s. Reduce the duration or the request rate.`);
     }, LONGEST);
-    const hear = (told: Told): void => {
+    const hear = (told: WorkerMessage): void => {
       if (told.kind === 'read') {
         next = { text: document.text, design: told.design, variants: told.variants };
         if (told.problems.length > 0) {
@@ -165,7 +165,8 @@ class Workbench {
 
   /** Shows a hint if there is no earlier result to keep on screen. */
   #sayNothingRuns(): void {
-    if (this.#shown === undefined) say(the('fare'), 'This design cannot run yet. See the errors below the editor.');
+    if (this.#shown === undefined)
+      setText(byId('fare'), 'This design cannot run yet. See the errors below the editor.');
   }
 
   #moveTo(at: Micros): void {
@@ -174,7 +175,7 @@ class Workbench {
     this.#draw();
   }
 
-  #select(chosen: Chosen | undefined): void {
+  #select(chosen: MapSelection | undefined): void {
     this.#chosen = chosen;
     this.#draw();
     this.#editor.reveal();
@@ -186,17 +187,17 @@ class Workbench {
     if (design === undefined || outcomes === undefined || outcome === undefined) return;
     const { map } = outcome;
     const at = Math.min(this.#at, map.end);
-    const story = storyAt(outcome, design, at);
-    say(the('question'), design.question);
-    say(the('verdict'), verdictText(outcome, this.#variant === 0));
-    the('verdict').className = outcome.promises.some(({ status }) => status === 'violated') ? 'bad' : 'good';
-    say(the('clock'), clock(at, map.end));
-    say(the('struck'), story.struck);
-    say(the('fare'), story.fare);
-    say(the('why'), story.why);
-    the('now').className = story.isBad ? 'is-bad' : 'is-good';
-    fill(the('variants'), variantsMarkup(outcomes, this.#variant, variants ?? 1).text);
-    fill(the('promises'), promisesMarkup(outcomes, this.#variant, design, text ?? '').text);
+    const story = narrationAt(outcome, design, at);
+    setText(byId('question'), design.question);
+    setText(byId('verdict'), verdictText(outcome, this.#variant === 0));
+    byId('verdict').className = outcome.promises.some(({ status }) => status === 'violated') ? 'bad' : 'good';
+    setText(byId('clock'), clock(at, map.end));
+    setText(byId('struck'), story.struck);
+    setText(byId('fare'), story.fare);
+    setText(byId('why'), story.why);
+    byId('now').className = story.isBad ? 'is-bad' : 'is-good';
+    setHtml(byId('variants'), variantsMarkup(outcomes, this.#variant, variants ?? 1).text);
+    setHtml(byId('promises'), checksMarkup(outcomes, this.#variant, design, text ?? '').text);
     this.#map.draw(map, design, at, this.#chosen);
     this.#time.draw(outcome, design, { at, spoken: `${story.struck} ${story.fare}` });
     if (this.#isFresh)
@@ -205,19 +206,19 @@ class Workbench {
 
   #partLines({ map }: Outcome, design: Design): Lines | undefined {
     const part = this.#chosen === undefined ? undefined : map.parts[this.#chosen.part];
-    const written = part === undefined ? undefined : partOf(design, part);
+    const written = part === undefined ? undefined : componentOf(design, part);
     return written === undefined ? undefined : design.places[`parts.${written.name}`];
   }
 
   async #share(): Promise<void> {
-    const address = await addressOf(this.#document);
+    const address = await encodeShareLink(this.#document);
     history.replaceState(undefined, '', address);
     const copied = await navigator.clipboard?.writeText(location.href).then(
       () => true,
       () => false,
     );
-    say(the('share'), copied === true ? 'Copied' : 'Copy it from the address bar');
-    setTimeout(() => say(the('share'), 'Copy link'), 2_500);
+    setText(byId('share'), copied === true ? 'Copied' : 'Copy it from the address bar');
+    setTimeout(() => setText(byId('share'), 'Copy link'), 2_500);
   }
 
   #save(): void {
@@ -258,7 +259,7 @@ async function start(): Promise<void> {
     isOpen = true;
   };
   const openLink = (): Promise<void> =>
-    documentIn(location.hash).then(
+    decodeShareLink(location.hash).then(
       (shared) => open(shared ?? own),
       (error: Error) =>
         showLinkError(error.message, isOpen ? 'Back to your design' : `Open ${own?.file} instead`, () => {

@@ -4,15 +4,15 @@
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
 import { nodeAt, partAt } from '../map/snapshot.ts';
-import { mapFigure } from '../map/svg.ts';
+import { mapSvg } from '../map/svg.ts';
 import { type Frame, frameOf } from '../map/frame.ts';
 import type { MapData, MapPart } from '../map/map-data.ts';
 import { mapTable } from '../map/description.ts';
 import { html, isolated } from '../base/markup.ts';
 import { length } from '../base/quantity.ts';
-import { fill, the } from './elements.ts';
+import { setHtml, byId } from './elements.ts';
 import type { FoundFault } from './messages.ts';
-import { nameOf, partOf } from './component-names.ts';
+import { nameOf, componentOf } from './component-names.ts';
 import { clock } from './format.ts';
 
 const LARGEST = 1.3;
@@ -25,7 +25,7 @@ interface Drawn {
   readonly frame: Frame;
 }
 
-export interface Chosen {
+export interface MapSelection {
   /** The index of the component in the map. */
   readonly part: number;
   /** The selected instance, or undefined for all instances. */
@@ -39,15 +39,15 @@ const WAYS = [
 ] as const;
 
 export class MapStage {
-  readonly #stage = the('stage');
-  readonly #figure = the('map-figure');
-  readonly #boxes = the('boxes');
-  readonly #tools = the('tools');
-  readonly #details = the<HTMLDetailsElement>('map-details');
+  readonly #stage = byId('stage');
+  readonly #figure = byId('map-figure');
+  readonly #boxes = byId('boxes');
+  readonly #tools = byId('tools');
+  readonly #details = byId<HTMLDetailsElement>('map-details');
   #drawn: Drawn | undefined;
 
   constructor(on: {
-    readonly select: (chosen: Chosen | undefined) => void;
+    readonly select: (chosen: MapSelection | undefined) => void;
     readonly strike: (fault: Pick<FoundFault, 'kind' | 'on' | 'by'>) => void;
     /** Called when the table is opened or closed, which requires a redraw. */
     readonly open: () => void;
@@ -69,11 +69,11 @@ export class MapStage {
     });
   }
 
-  draw(map: MapData, design: Design, at: Micros, chosen: Chosen | undefined): void {
+  draw(map: MapData, design: Design, at: Micros, chosen: MapSelection | undefined): void {
     const { frame } = this.#frameFor(map, design);
-    fill(this.#figure, mapFigure(map, withRoom(map, frame, at), at).text);
+    setHtml(this.#figure, mapSvg(map, withRoom(map, frame, at), at).text);
     // Skip the table while it is collapsed.
-    if (this.#details.open) fill(the('map-table'), mapTable(map, at).text);
+    if (this.#details.open) setHtml(byId('map-table'), mapTable(map, at).text);
     for (const button of this.#boxes.querySelectorAll<HTMLElement>('[data-part]')) {
       const index = Number(button.dataset['part']);
       const part = map.parts[index] as MapPart;
@@ -109,7 +109,7 @@ export class MapStage {
           title="Select ${nameOf(design, part)}"
         ></button>`,
     );
-    fill(this.#boxes, html`${buttons}`.text);
+    setHtml(this.#boxes, html`${buttons}`.text);
     for (const [i, button] of [...this.#boxes.querySelectorAll('button')].entries()) {
       const { x, y, width: wide, height: high } = frame.boxes[i] as Frame['boxes'][number];
       Object.assign(button.style, { left: `${x}px`, top: `${y}px`, width: `${wide}px`, height: `${high}px` });
@@ -117,12 +117,12 @@ export class MapStage {
     return drawn;
   }
 
-  #offer(map: MapData, design: Design, at: Micros, chosen: Chosen | undefined): void {
+  #offer(map: MapData, design: Design, at: Micros, chosen: MapSelection | undefined): void {
     const part = chosen === undefined ? undefined : map.parts[chosen.part];
-    const written = part === undefined ? undefined : partOf(design, part);
+    const written = part === undefined ? undefined : componentOf(design, part);
     if (part === undefined || written === undefined || chosen === undefined) {
       const hint = 'Arrow width shows traffic, and red shows the error rate. Click a component to inject a fault.';
-      fill(this.#tools, html`<p class="quiet">${hint}</p>`.text);
+      setHtml(this.#tools, html`<p class="quiet">${hint}</p>`.text);
       return;
     }
     const on = chosen.node ?? written.name;
@@ -138,9 +138,9 @@ export class MapStage {
       ({ kind, text }) => html`<button type="button" data-kind="${kind}" data-on="${on}">${text}</button> `,
     );
     const when = html`<span class="quiet"
-      >at ${clock(at, map.end)} for ${length(lastingIn(map.end))}. This adds a fault to the YAML.</span
+      >at ${clock(at, map.end)} for ${length(faultDurationFor(map.end))}. This adds a fault to the YAML.</span
     >`;
-    fill(this.#tools, html`${nodes} ${buttons} ${when}`.text);
+    setHtml(this.#tools, html`${nodes} ${buttons} ${when}`.text);
   }
 }
 
@@ -162,4 +162,5 @@ const withRoom = (map: MapData, frame: Frame, at: Micros): Frame => ({
 const LENGTHS = [1, 2, 3, 5, 10, 15, 30, 60, 120, 300, 600];
 
 /** Returns the duration of a fault that the user injects: about an eighth of the run. */
-export const lastingIn = (end: Micros): Micros => (LENGTHS.findLast((seconds) => seconds * 8e6 <= end) ?? 1) * 1e6;
+export const faultDurationFor = (end: Micros): Micros =>
+  (LENGTHS.findLast((seconds) => seconds * 8e6 <= end) ?? 1) * 1e6;

@@ -17,13 +17,13 @@ export interface NamedDocument extends Document {
   readonly name: string;
 }
 
-export type Ask =
+export type WorkerRequest =
   | { readonly kind: 'run'; readonly document: NamedDocument }
   /** Replaces the design's faults with random ones until a check is violated, and then shrinks them. */
   | { readonly kind: 'hunt'; readonly document: NamedDocument; readonly runs: number };
 
 /** The result of one check in a run. */
-export interface Kept {
+export interface CheckResult {
   readonly check: string;
   readonly status: 'held' | 'violated' | 'undecided';
   /** A sentence with the measured values. */
@@ -49,7 +49,7 @@ export interface Outcome {
   /** The indices of the components whose requests count towards throughput and latency. */
   readonly users: readonly number[];
   readonly latency: Latency;
-  readonly promises: readonly Kept[];
+  readonly promises: readonly CheckResult[];
   readonly isExpected: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface FoundFault {
   readonly by?: string;
 }
 
-export type Told =
+export type WorkerMessage =
   | { readonly kind: 'read'; readonly design: Design; readonly problems: readonly Problem[]; readonly variants: number }
   | { readonly kind: 'outcome'; readonly outcome: Outcome }
   /** The run threw an error, or the simulator rejected the design. */

@@ -4,16 +4,16 @@
  */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
-import { faultsAt, linkAt, nodeAt, STILL } from '../map/snapshot.ts';
-import { around } from '../map/bins.ts';
+import { faultsAt, linkAt, nodeAt, IDLE_RATE } from '../map/snapshot.ts';
+import { smoothedAt } from '../map/bins.ts';
 import type { MapLink } from '../map/links.ts';
 import type { MapData, MapFault, MapPart } from '../map/map-data.ts';
 import { length } from '../base/quantity.ts';
 import type { Latency, Outcome } from './messages.ts';
-import { isUser, nameOf, namesOf, partOf } from './component-names.ts';
+import { isUser, nameOf, namesOf, componentOf } from './component-names.ts';
 import { amount, clock, listed } from './format.ts';
 
-export interface Story {
+export interface Narration {
   /** Describes the active faults, or the most recent ones. */
   readonly struck: string;
   /** Describes the impact on users. */
@@ -23,7 +23,7 @@ export interface Story {
   readonly why: string;
 }
 
-export function storyAt({ map, latency, promises }: Outcome, design: Design, at: Micros): Story {
+export function narrationAt({ map, latency, promises }: Outcome, design: Design, at: Micros): Narration {
   const askers = map.parts.filter((part) => part.asked !== undefined);
   const fares = askers.map((part) => fareOf(map, part, { isUser: isUser(design, part), latency, at }));
   const worst = fares.toSorted((a, b) => b.rank - a.rank)[0] ?? { text: 'There are no requests.', rank: 0 };
@@ -110,12 +110,12 @@ interface Asked {
 }
 
 function fareOf({ bins, parts }: MapData, part: MapPart, { isUser: asks, latency, at }: Asked): Fare {
-  const perSecond = (counts: readonly number[] = []): number => (around(bins, counts, at) * 1e6) / bins.width;
+  const perSecond = (counts: readonly number[] = []): number => (smoothedAt(bins, counts, at) * 1e6) / bins.width;
   const [due, done] = [perSecond(part.asked), perSecond(part.good)];
   const who = parts.filter(({ asked }) => asked !== undefined).length > 1 ? ` from ${part.name}` : '';
   const what = `${amount(due)} ${asks ? 'requests' : 'jobs'} per second${who}`;
 
-  if (due < STILL) return { text: 'There are no requests.', rank: 0 };
+  if (due < IDLE_RATE) return { text: 'There are no requests.', rank: 0 };
   if (done < due * NEXT_TO_NONE) return { text: `None of ${what} succeed.`, rank: 3 };
   if (done < due * ENOUGH) return { text: `Only ${amount(done)} of ${what} succeed.`, rank: 2 };
   const now = latency.p50[Math.floor(at / bins.width)] ?? 0;
@@ -146,21 +146,21 @@ function causes(map: MapData, design: Design, at: Micros): readonly string[] {
     const percent = Math.round(share * 100);
     const way = passed.length > 1 ? `, which also fails the callers of ${name(link.from)}` : '';
     const target = map.parts[link.to] as MapPart;
-    if (partOf(design, target)?.is === 'limiter') said.push(`${name(link.to)} rejects ${percent} % of the calls.`);
+    if (componentOf(design, target)?.is === 'limiter') said.push(`${name(link.to)} rejects ${percent} % of the calls.`);
     else said.push(`${percent} % of the calls from ${name(link.from)} to ${name(link.to)} fail${way}.`);
     const state = stateOf(map, map.parts[link.to] as MapPart, at);
     if (state !== '') said.push(state);
   }
   for (const [index, part] of map.parts.entries()) {
     if (part.asked === undefined || !isUser(design, part)) continue;
-    const due = (around(map.bins, part.asked, at) * 1e6) / map.bins.width;
+    const due = (smoothedAt(map.bins, part.asked, at) * 1e6) / map.bins.width;
     const sent = map.links
       .filter(({ from }) => from === index)
       .reduce((sum, one) => sum + linkAt(map, one, at).rate, 0);
     const crowd = crowdOf(map, part, at);
     if (crowd >= CROWD)
       said.unshift(`Traffic from ${name(index)} is ${amount(Math.round(crowd))} times the usual rate.`);
-    if (due > STILL && sent > due * STORM)
+    if (due > IDLE_RATE && sent > due * STORM)
       said.push(`Retries amplify ${amount(due)} requests per second to ${amount(sent)}.`);
   }
   return said;
@@ -170,7 +170,7 @@ function causes(map: MapData, design: Design, at: Micros): readonly string[] {
 function crowdOf({ bins }: MapData, { asked = [] }: MapPart, at: Micros): number {
   const counts = asked.filter((count) => count > 0).toSorted((a, b) => a - b);
   const usual = counts[Math.floor(counts.length / 4)] ?? 0;
-  return usual < FEW ? 1 : around(bins, asked, at) / usual;
+  return usual < FEW ? 1 : smoothedAt(bins, asked, at) / usual;
 }
 
 /** Follows the links with the most failures from the clients to the last failing link. */
@@ -181,7 +181,7 @@ function worstWay(map: MapData, at: Micros): { readonly link?: MapLink; readonly
     const next = map.links
       .filter((link) => ends.has(link.from) && link.from !== link.to && !passed.includes(link))
       .map((link) => ({ link, ...linkAt(map, link, at) }))
-      .filter(({ share, rate }) => share >= FAILING && rate >= STILL)
+      .filter(({ share, rate }) => share >= FAILING && rate >= IDLE_RATE)
       .toSorted((a, b) => b.share * b.rate - a.share * a.rate)[0];
     if (next === undefined) break;
     passed.push(next.link);
@@ -193,8 +193,8 @@ function worstWay(map: MapData, at: Micros): { readonly link?: MapLink; readonly
 
 /** Describes a saturated component. Faults are not mentioned, because they are reported separately. */
 function stateOf(map: MapData, part: MapPart, at: Micros): string {
-  const busy = part.nodes.filter((node) => around(map.bins, node.busy ?? [], at) > 0.95);
-  const waiting = part.nodes.reduce((sum, node) => sum + around(map.bins, node.queue ?? [], at), 0);
+  const busy = part.nodes.filter((node) => smoothedAt(map.bins, node.busy ?? [], at) > 0.95);
+  const waiting = part.nodes.reduce((sum, node) => sum + smoothedAt(map.bins, node.queue ?? [], at), 0);
   if (busy.length > 0 && waiting >= 2)
     return `${listed(
       namesOf(
@@ -213,7 +213,7 @@ function asides(map: MapData, at: Micros): readonly string[] {
     return turn !== undefined && turn[0] > (map.faults[0]?.at ?? Infinity) && nodeAt(map, node, at).tone === 'lead';
   });
   const waiting = nodes
-    .map((node) => ({ id: node.id, count: around(map.bins, node.queue ?? [], at) }))
+    .map((node) => ({ id: node.id, count: smoothedAt(map.bins, node.queue ?? [], at) }))
     .filter(({ count }) => count >= 20);
   const ejected = nodes.filter((node) => node.ejected?.some(([from, until]) => from <= at && at < until) === true);
   return [

@@ -4,8 +4,8 @@
  */
 import { html, isolated } from '../base/markup.ts';
 import { counted } from '../base/quantity.ts';
-import { fill, say, the } from './elements.ts';
-import type { FoundFault, NamedDocument, Told } from './messages.ts';
+import { setHtml, setText, byId } from './elements.ts';
+import type { FoundFault, NamedDocument, WorkerMessage } from './messages.ts';
 import { Simulator } from './simulator.ts';
 import { listed } from './format.ts';
 import { timeText } from './write-fault.ts';
@@ -23,10 +23,10 @@ const VERBS: Readonly<Record<string, string>> = {
 const told = ({ kind, on, at, for: lasts, by }: FoundFault): string =>
   `${on} ${VERBS[kind] ?? kind}${by === undefined ? '' : ` (${by})`} at ${timeText(at)} for ${timeText(lasts)}`;
 
-export class HuntPane {
+export class SearchPane {
   readonly #simulator = new Simulator();
-  readonly #button = the('search');
-  readonly #found = the('found');
+  readonly #button = byId('search');
+  readonly #found = byId('found');
   #isBusy = false;
   #faults: readonly FoundFault[] = [];
 
@@ -50,28 +50,28 @@ export class HuntPane {
   clear(text = ''): void {
     this.#simulator.stop();
     this.#setBusy(false);
-    fill(this.#found, html`<p>${text}</p>`.text);
+    setHtml(this.#found, html`<p>${text}</p>`.text);
   }
 
   #setBusy(isBusy: boolean): void {
     this.#isBusy = isBusy;
-    say(this.#button, isBusy ? 'Stop' : 'Find what breaks it');
+    setText(this.#button, isBusy ? 'Stop' : 'Find what breaks it');
   }
 
   #search(document: NamedDocument): void {
     this.#setBusy(true);
-    fill(this.#found, html`<p>Replacing your faults with random ones …</p>`.text);
+    setHtml(this.#found, html`<p>Replacing your faults with random ones …</p>`.text);
     void this.#simulator.ask({ kind: 'hunt', document, runs: RUNS }, (answer) => this.#hear(answer));
   }
 
-  #hear(answer: Told): void {
+  #hear(answer: WorkerMessage): void {
     if (answer.kind === 'done') this.#setBusy(false);
-    if (answer.kind === 'failed') fill(this.#found, html`<p class="bad">${isolated(answer.message)}</p>`.text);
+    if (answer.kind === 'failed') setHtml(this.#found, html`<p class="bad">${isolated(answer.message)}</p>`.text);
     if (answer.kind === 'hunting') {
       const { runs, of, breaks } = answer;
       const doing = breaks === undefined ? 'Trying random faults' : `${breaks} is violated. Shrinking the faults`;
       const bar = html`<progress max="${of}" value="${Math.min(of, runs)}" aria-label="Runs"></progress>`;
-      fill(
+      setHtml(
         this.#found,
         html`<p>${doing}: ${counted(runs, 'run')} so far.</p>
           ${breaks === undefined ? bar : ''}`.text,
@@ -80,11 +80,11 @@ export class HuntPane {
     if (answer.kind === 'hunted') this.#conclude(answer);
   }
 
-  #conclude({ runs, brokenAnyway, found }: Extract<Told, { readonly kind: 'hunted' }>): void {
+  #conclude({ runs, brokenAnyway, found }: Extract<WorkerMessage, { readonly kind: 'hunted' }>): void {
     const anyway = brokenAnyway.length === 0 ? '' : html`<p>Violated even without faults: ${listed(brokenAnyway)}.</p>`;
     if (found === undefined) {
       const nothing = `${counted(runs, 'run')} with random faults found no new violation. This does not prove that there is none.`;
-      fill(
+      setHtml(
         this.#found,
         html`${anyway}
           <p>${nothing}</p>`.text,
@@ -92,7 +92,7 @@ export class HuntPane {
       return;
     }
     this.#faults = found.faults;
-    fill(
+    setHtml(
       this.#found,
       html`${anyway}
         <p>

@@ -38,7 +38,7 @@ function checksumOf(fields: readonly string[]): number {
   return hash >>> 0;
 }
 
-export async function addressOf(document: NamedDocument): Promise<string> {
+export async function encodeShareLink(document: NamedDocument): Promise<string> {
   const fields = [document.file, document.name, document.text];
   const json = new TextEncoder().encode(JSON.stringify([...fields, checksumOf(fields)]));
   const packed = await through(json, new CompressionStream('deflate-raw'));
@@ -51,7 +51,7 @@ export async function addressOf(document: NamedDocument): Promise<string> {
 export const isShareLink = (hash: string): boolean => hash.startsWith(KEY) || (hash.length > 1 && KEY.startsWith(hash));
 
 /** Returns the design in a share link, or undefined for any other fragment. Throws an error with a message for the user. */
-export async function documentIn(hash: string): Promise<NamedDocument | undefined> {
+export async function decodeShareLink(hash: string): Promise<NamedDocument | undefined> {
   if (!isShareLink(hash)) return undefined;
   try {
     return await decode(hash.slice(KEY.length));

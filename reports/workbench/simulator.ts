@@ -1,6 +1,6 @@
 /** A client for one simulator worker. A new request cancels the one in progress. */
 import { textOf } from '../page/unpack.ts';
-import type { Ask, Told } from './messages.ts';
+import type { WorkerRequest, WorkerMessage } from './messages.ts';
 
 let source: Promise<string> | undefined;
 
@@ -16,19 +16,19 @@ export class Simulator {
   #asked = 0;
 
   /** Sends a request and calls `tell` with each response. Responses to earlier requests are discarded. */
-  async ask(ask: Ask, tell: (told: Told) => void): Promise<void> {
+  async ask(ask: WorkerRequest, tell: (told: WorkerMessage) => void): Promise<void> {
     const asked = ++this.#asked;
     const script = await sourceInPage();
     if (asked !== this.#asked) return;
     if (this.#isBusy) this.#end();
     const worker = (this.#worker ??= started(script));
     this.#isBusy = true;
-    const hear = (told: Told): void => {
+    const hear = (told: WorkerMessage): void => {
       if (asked !== this.#asked) return;
       if (told.kind === 'done') this.#isBusy = false;
       tell(told);
     };
-    worker.onmessage = ({ data }: MessageEvent<Told>) => hear(data);
+    worker.onmessage = ({ data }: MessageEvent<WorkerMessage>) => hear(data);
     worker.onerror = (event) => {
       this.#end();
       hear({ kind: 'failed', message: event.message || 'the simulator did not start' });

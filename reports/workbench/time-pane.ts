@@ -1,7 +1,7 @@
 /** The timeline pane: the chart, the time cursor and the playback controls. */
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
-import { fill, say, the } from './elements.ts';
+import { setHtml, setText, byId } from './elements.ts';
 import type { Outcome } from './messages.ts';
 import { HEIGHT, instantAt, LEFT, RIGHT, timelineOf, valuesAt } from './timeline.ts';
 import { clock } from './format.ts';
@@ -10,9 +10,9 @@ import { clock } from './format.ts';
 const PLAYED_IN = 25_000;
 
 export class TimePane {
-  readonly #chart = the('chart');
-  readonly #slider = the<HTMLInputElement>('at');
-  readonly #button = the('play');
+  readonly #chart = byId('chart');
+  readonly #slider = byId<HTMLInputElement>('at');
+  readonly #button = byId('play');
   readonly #hand = document.createElement('div');
   readonly #values = [document.createElement('span'), document.createElement('span')] as const;
   readonly #plot = document.createElement('div');
@@ -48,7 +48,7 @@ export class TimePane {
     const { end } = outcome.map;
     if (this.#drawn?.outcome !== outcome || this.#drawn.width !== width) {
       this.#drawn = { outcome, width };
-      fill(this.#plot, timelineOf(outcome, design, width).text);
+      setHtml(this.#plot, timelineOf(outcome, design, width).text);
     }
     this.#end = end;
     this.#at = at;
@@ -57,7 +57,7 @@ export class TimePane {
     this.#hand.style.height = `${HEIGHT - 26}px`;
     // Show the values on the side of the cursor that has space.
     this.#hand.classList.toggle('flipped', x > width - 150);
-    for (const [i, value] of valuesAt(outcome, at).entries()) say(this.#values[i] as HTMLElement, value);
+    for (const [i, value] of valuesAt(outcome, at).entries()) setText(this.#values[i] as HTMLElement, value);
     this.#slider.max = String(end);
     this.#slider.step = String(Math.max(1, Math.round(end / 400)));
     this.#slider.value = String(at);
@@ -90,7 +90,7 @@ export class TimePane {
   }
 
   #sayState(): void {
-    say(this.#button, this.#playing ? '❚❚' : '▶');
+    setText(this.#button, this.#playing ? '❚❚' : '▶');
     this.#button.setAttribute('aria-label', this.#playing ? 'Pause' : 'Play');
   }
 }

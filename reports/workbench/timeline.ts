@@ -5,7 +5,7 @@
 import { isScoped } from '../../design/core/scoped-target.ts';
 import type { Micros } from '../../sim/base/time.ts';
 import type { Design } from '../../design/index.ts';
-import { around } from '../map/bins.ts';
+import { smoothedAt } from '../map/bins.ts';
 import type { MapData, MapFault } from '../map/map-data.ts';
 import { html, type Markup } from '../base/markup.ts';
 import { length } from '../base/quantity.ts';
@@ -87,7 +87,7 @@ function faresOver(
   at: Micros,
 ): { readonly due: number; readonly done: number } {
   const total = (lists: readonly (readonly number[])[]): number =>
-    (lists.reduce((sum, list) => sum + around(bins, list, at), 0) * 1e6) / bins.width;
+    (lists.reduce((sum, list) => sum + smoothedAt(bins, list, at), 0) * 1e6) / bins.width;
   return { due: total(users.map((i) => parts[i]?.asked ?? [])), done: total(users.map((i) => parts[i]?.good ?? [])) };
 }
 

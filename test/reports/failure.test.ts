@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { htmlReport, markdownReport, stepsOf, textReport, worthRecording } from '../../reports/index.ts';
+import { htmlReport, markdownReport, stepsOf, textReport, chooseRecordingWindow } from '../../reports/index.ts';
 import { chartsOf } from '../../reports/analysis/charts.ts';
 import { headline } from '../../reports/analysis/headline.ts';
 import { lanesOf } from '../../reports/analysis/lanes.ts';
@@ -143,13 +143,13 @@ describe('a run that is recorded in part', () => {
 
   test('a service level is recorded from its trigger on, a contradiction up to it, a loss from its acknowledgement on', () => {
     const slo: Verdict = { ...lossVerdict, kind: 'slo', witness: { sentence: '', at: 9_500, operations: [] } };
-    const ofService = worthRecording({ ...result, verdicts: [slo] }, 1_000);
+    const ofService = chooseRecordingWindow({ ...result, verdicts: [slo] }, 1_000);
     expect(ofService.from).toBeLessThanOrEqual(SPLIT);
     expect(ofService.to).toBeGreaterThan(SPLIT + 800);
-    const ofRead = worthRecording(result, 1_000);
+    const ofRead = chooseRecordingWindow(result, 1_000);
     expect(ofRead.from).toBeLessThan(WRONG - 500);
     expect(ofRead.to).toBeGreaterThan(WRONG);
-    const ofLoss = worthRecording(CRASH_RUN, 1_000);
+    const ofLoss = chooseRecordingWindow(CRASH_RUN, 1_000);
     expect(ofLoss.from).toBeLessThan(ACKNOWLEDGED);
     expect(ofLoss.to).toBeGreaterThan(CRASHED);
   });

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { jsonParts } from '../../reports/formats/json-chunks.ts';
+import { jsonChunks } from '../../reports/formats/json-chunks.ts';
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Map ? { Map: [...value] } : value);
 
@@ -23,7 +23,9 @@ test('JSON in pieces is the text that JSON.stringify gives', () => {
   fc.assert(
     fc.property(value, fc.nat(4), fc.constantFrom(0, 2), (given, depth, indent) => {
       const whole = { given };
-      expect([...jsonParts(whole, { replacer, indent }, depth)].join('')).toBe(JSON.stringify(whole, replacer, indent));
+      expect([...jsonChunks(whole, { replacer, indent }, depth)].join('')).toBe(
+        JSON.stringify(whole, replacer, indent),
+      );
     }),
     { numRuns: 500 },
   );
@@ -31,7 +33,7 @@ test('JSON in pieces is the text that JSON.stringify gives', () => {
 
 test('a text that is too long for one string comes in several', () => {
   const long = Array.from({ length: 40 }, (_, i) => `${i}${'x'.repeat(2 ** 20)}`);
-  const parts = [...jsonParts(long, { replacer, indent: 0 }, 1)];
+  const parts = [...jsonChunks(long, { replacer, indent: 0 }, 1)];
   expect(parts.length).toBeGreaterThan(1);
   expect(JSON.parse(parts.join(''))).toEqual(long);
 });

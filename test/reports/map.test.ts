@@ -1,12 +1,12 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { nodeAt } from '../../reports/map/snapshot.ts';
-import { mapFigure } from '../../reports/map/svg.ts';
+import { mapSvg } from '../../reports/map/svg.ts';
 import { frameOf } from '../../reports/map/frame.ts';
 import { layoutOf } from '../../reports/map/layout.ts';
 import { type MapData, mapOf } from '../../reports/map/map-data.ts';
 import type { MapNode } from '../../reports/map/map-nodes.ts';
-import { partsOf } from '../../reports/map/component-names.ts';
+import { groupComponents } from '../../reports/map/component-names.ts';
 import { mapTable } from '../../reports/map/description.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { ms, run, s, type RunResult, type Scenario } from '../../sim/index.ts';
@@ -71,13 +71,13 @@ describe('the layout of a map', () => {
 describe('the map of a run', () => {
   test('makes one part of copies, and keeps parts of one kind apart by their names', () => {
     const nodes = ['api.1', 'api.2', 'web.1', 'web.2', 'db'].map((id) => ({ id, role: 'server' }));
-    expect(partsOf(nodes).map(({ name, ids }) => [name, ids.length])).toEqual([
+    expect(groupComponents(nodes).map(({ name, ids }) => [name, ids.length])).toEqual([
       ['api', 2],
       ['web', 2],
       ['db', 1],
     ]);
     const numbered = ['n1', 'n2', 'c1'].map((id) => ({ id, role: id.startsWith('n') ? `store ${id}` : 'client' }));
-    expect(partsOf(numbered).map(({ name }) => name)).toEqual(['store', 'c1']);
+    expect(groupComponents(numbered).map(({ name }) => name)).toEqual(['store', 'c1']);
   });
 
   test('puts a system of very many parts into few boxes, and loses no node', () => {
@@ -85,7 +85,7 @@ describe('the map of a run', () => {
       id: `${String.fromCharCode(97 + (i % 26))}x${i}z`,
       role: `r${i}q`,
     }));
-    const parts = partsOf(nodes);
+    const parts = groupComponents(nodes);
     expect(parts.length).toBeLessThanOrEqual(24);
     expect(new Set(parts.flatMap(({ ids }) => ids)).size).toBe(300);
   });
@@ -152,7 +152,7 @@ describe('the map of a run', () => {
     const parts = [name, 'b'].map((id) => ({ name: id, role: name, count: 1, nodes: [{ id, queue: zeros }] }));
     const fault = { id: name, text: name, word: name, nodes: ['b'], at: 0, until: end };
     const map: MapData = { bins, end, parts, links: [link], faults: [fault], opening: 0 };
-    for (const { text } of [mapFigure(map, frameOf(map, 900), 1), mapTable(map, 1)]) {
+    for (const { text } of [mapSvg(map, frameOf(map, 900), 1), mapTable(map, 1)]) {
       expect(text).not.toContain('<img');
       expect(text).toContain('&lt;img');
     }

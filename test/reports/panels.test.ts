@@ -1,14 +1,14 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { bentAxis } from '../../reports/html/nonlinear-axis.ts';
+import { nonlinearAxis } from '../../reports/html/nonlinear-axis.ts';
 import { chartsOf } from '../../reports/analysis/charts.ts';
 import { headline } from '../../reports/analysis/headline.ts';
 import { operationsSection } from '../../reports/html/operations-section.ts';
-import { statesPart } from '../../reports/html/states-section.ts';
+import { statesSection } from '../../reports/html/states-section.ts';
 import { markdownReport } from '../../reports/index.ts';
 import { html } from '../../reports/base/markup.ts';
-import { operationStories, type OperationStory } from '../../reports/analysis/operation-explanation.ts';
-import { clockLines, instantField, ownClock } from '../../reports/analysis/node-clock.ts';
+import { explainOperations, type OperationExplanation } from '../../reports/analysis/operation-explanation.ts';
+import { clockLines, instantField, localClock } from '../../reports/analysis/node-clock.ts';
 import { stateStrips } from '../../reports/analysis/state-strips.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { Metrics, run, type RunResult, type Scenario } from '../../sim/index.ts';
@@ -23,11 +23,11 @@ function recorded(name: string, record = true): RunResult {
   runs.set(name, result);
   return result;
 }
-const lines = ({ lines: told }: OperationStory): Readonly<Record<string, string>> => Object.fromEntries(told);
+const lines = ({ lines: told }: OperationExplanation): Readonly<Record<string, string>> => Object.fromEntries(told);
 
 describe('clients’ operations', () => {
   test('a history is legal up to the first operation that cannot come next, in an order that can have been', () => {
-    const [story] = operationStories(recorded('stale-read')) as [OperationStory];
+    const [story] = explainOperations(recorded('stale-read')) as [OperationExplanation];
     const illegal = story.bars.filter(({ standing }) => standing === 'illegal');
     expect(illegal.map(({ op }) => [op.client, op.f, op.output])).toEqual([['c2', 'read', 'c1.53']]);
     expect(lines(story)['because']).toBe('x could only be c1.54 there, not c1.53');
@@ -45,7 +45,7 @@ describe('clients’ operations', () => {
 
   test('of a limit, what is one more than allowed when it ends is one too many', () => {
     const result = recorded('limiter-fail-open', false);
-    const [story] = operationStories(result) as [OperationStory];
+    const [story] = explainOperations(result) as [OperationExplanation];
     const ids = new Set(headline(result).verdict?.witness?.operations);
     const byEnd = result.operations.filter(({ id }) => ids.has(id)).toSorted((a, b) => a.completed - b.completed);
     expect(story.bars.find(({ standing }) => standing === 'illegal')?.op).toBe(byEnd[100]);
@@ -56,7 +56,7 @@ describe('clients’ operations', () => {
   });
 
   test('what was acknowledged and lost is called that, and every violated history is told', () => {
-    const stories = operationStories(recorded('canary', false));
+    const stories = explainOperations(recorded('canary', false));
     expect(stories.map(({ check }) => check)).toEqual(['no acknowledged write is lost', 'linearizable register']);
     expect(stories[0]?.words.illegal).toBe('acknowledged, and lost');
     expect(stories[0]?.bars.every(({ standing }) => standing === 'illegal')).toBe(true);
@@ -65,7 +65,7 @@ describe('clients’ operations', () => {
 
   test('a check of states is told with what clients were doing then; a run that held, and a service level, with nothing', () => {
     const result = recorded('lease-drift');
-    const [story] = operationStories(result) as [OperationStory];
+    const [story] = explainOperations(result) as [OperationExplanation];
     const { at } = headline(result);
     expect(story.bars.map(({ standing }) => standing)).toEqual(story.bars.map(() => 'beside'));
     expect(story.bars.some(({ op }) => op.invokedAt <= at! && op.completedAt >= at!)).toBe(true);
@@ -76,7 +76,7 @@ describe('clients’ operations', () => {
       kind: 'slo' as const,
       witness: { sentence: 'slow', at: 1, operations: [] },
     }));
-    expect(operationStories({ ...failed, verdicts })).toEqual([]);
+    expect(explainOperations({ ...failed, verdicts })).toEqual([]);
   });
 
   test('each bar is a link to the end of its operation, where that was recorded', () => {
@@ -84,7 +84,7 @@ describe('clients’ operations', () => {
     const trace = result.trace!;
     const page = html`${operationsSection(result)}`.text;
     const links = [...page.matchAll(/<a class="op (\w+)" href="#e=(\d+)">\s*<title>([^<]*)/g)];
-    expect(links.length).toBe(operationStories(result).reduce((sum, { bars }) => sum + bars.length, 0));
+    expect(links.length).toBe(explainOperations(result).reduce((sum, { bars }) => sum + bars.length, 0));
     const [, , row, title] = links.find(([, standing]) => standing === 'illegal')!;
     expect(title).toBe('c2 read x → c1.53, 3.0431 s to 3.0435 s (cannot come next)');
     expect(trace.kinds[trace.kind[Number(row) - 1]!]).toBe('complete');
@@ -111,7 +111,7 @@ describe('an axis for a few operations', () => {
     const instants = fc.array(fc.integer({ min: 0, max: 1e9 }), { minLength: 1, maxLength: 120 });
     fc.assert(
       fc.property(instants, fc.array(fc.integer({ min: 0, max: 1e9 })), (marks, asked) => {
-        const axis = bentAxis(marks);
+        const axis = nonlinearAxis(marks);
         const places = [...marks, ...asked].sort((a, b) => a - b).map((at) => axis.place(at));
         expect(places.every((place, i) => place >= 0 && place <= 1 && place >= (places[i - 1] ?? 0) - 1e-12)).toBe(
           true,
@@ -122,10 +122,10 @@ describe('an axis for a few operations', () => {
   });
 
   test('is bent for few instants, and true to scale for many', () => {
-    expect(bentAxis([0, 100, 10_000]).place(100)).toBeGreaterThan(0.05);
+    expect(nonlinearAxis([0, 100, 10_000]).place(100)).toBeGreaterThan(0.05);
     const many = Array.from({ length: 200 }, (_, i) => i * i);
     const end = many.at(-1)!;
-    for (const at of [1, 77, 5_000]) expect(bentAxis(many).place(at)).toBeCloseTo(at / end, 9);
+    for (const at of [1, 77, 5_000]) expect(nonlinearAxis(many).place(at)).toBeCloseTo(at / end, 9);
   });
 });
 
@@ -187,11 +187,11 @@ describe('named states over time', () => {
     clock.now = 0;
     const metrics = new Metrics(clock);
     metrics.mark('n1', 'breaker').set('<b>open</b>');
-    const page = html`${statesPart({ ...result, metrics: metrics.toJSON() })}`.text;
+    const page = html`${statesSection({ ...result, metrics: metrics.toJSON() })}`.text;
     expect(page).toContain('&lt;b&gt;open&lt;/b&gt;');
     expect(page).not.toContain('<b>');
     expect(page.match(/class="band hue-fill-/g)).toHaveLength(1);
-    expect(statesPart(result)).toBe('');
+    expect(statesSection(result)).toBe('');
   });
 
   test('the outage of a store is seen as the gates failing open', () => {
@@ -244,7 +244,7 @@ describe('a node’s own clock', () => {
           virtual.now++;
         }
         for (const [at, monotonic, wall] of readings) {
-          const told = ownClock(clock.turns, at);
+          const told = localClock(clock.turns, at);
           // A turn keeps whole readings: less than a microsecond is lost at each.
           expect(Math.abs(told.monotonic - monotonic)).toBeLessThanOrEqual(1);
           expect(Math.abs(told.wall - wall)).toBeLessThanOrEqual(1);
@@ -263,14 +263,14 @@ describe('a node’s own clock', () => {
       clock.step(1);
     }
     expect(clock.turns!.length).toBeLessThanOrEqual(2_048);
-    expect(ownClock(clock.turns, virtual.now).wall).toBe(clock.wall);
+    expect(localClock(clock.turns, virtual.now).wall).toBe(clock.wall);
   });
 
   test('a lease is told by the clock of who holds it', () => {
     const result = recorded('lease-drift');
     const clock = result.nodes.find(({ id }) => id === 'h1')?.clock;
     const at = headline(result).at!;
-    const own = ownClock(clock, at);
+    const own = localClock(clock, at);
     expect(clockLines(own, at)).toEqual([['its clock', '3.5312 s, 656.2 ms behind, runs ×0.7']]);
     expect(instantField('validUntil', '3832872', own)).toBe('3.8329 s, 301.7 ms left by its clock');
     expect(instantField('validUntil', '3000000', own)).toBe('3.0000 s, over for 531.2 ms by its clock');
@@ -278,6 +278,6 @@ describe('a node’s own clock', () => {
     expect(instantField('term', '3000000', own)).toBeUndefined();
     expect(instantField('validUntil', '0', own)).toBeUndefined();
     expect(result.nodes.find(({ id }) => id === 'h2')?.clock).toBeUndefined();
-    expect(clockLines(ownClock(undefined, at), at)).toEqual([]);
+    expect(clockLines(localClock(undefined, at), at)).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 import { deflateRawSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
-import { addressOf, documentIn } from '../../reports/workbench/share.ts';
+import { encodeShareLink, decodeShareLink } from '../../reports/workbench/share.ts';
 
 const text =
   'question: Überlebt der Shop?\nparts:\n  users: { is: clients, rate: 250/s, calls: web }\n  web: { is: server }\n';
@@ -9,32 +9,33 @@ const linkOf = (json: unknown): string => `#design=${deflateRawSync(JSON.stringi
 
 /** A damaged link must be rejected, unless the damage is only in its padding bits. */
 async function expectRejectedOrIntact(link: string): Promise<void> {
-  const read = await documentIn(link).catch(() => design);
+  const read = await decodeShareLink(link).catch(() => design);
   expect([link, read]).toEqual([link, design]);
 }
 
 test('a link holds its design, also without a checksum as release 0.2.0 wrote it', async () => {
-  expect(await documentIn(await addressOf(design))).toEqual(design);
-  expect(await documentIn(linkOf([design.file, design.name, text]))).toEqual(design);
+  expect(await decodeShareLink(await encodeShareLink(design))).toEqual(design);
+  expect(await decodeShareLink(linkOf([design.file, design.name, text]))).toEqual(design);
 });
 
 test('a link that is cut off at any position is rejected', async () => {
-  const link = await addressOf(design);
+  const link = await encodeShareLink(design);
   for (let length = 2; length < link.length; length++)
-    await expect(documentIn(link.slice(0, length))).rejects.toThrow();
+    await expect(decodeShareLink(link.slice(0, length))).rejects.toThrow();
 });
 
 test('a changed or missing character never produces a different design', async () => {
-  const link = await addressOf(design);
+  const link = await encodeShareLink(design);
   for (let i = '#design='.length; i < link.length; i++)
     for (const other of ['A', 'x', '']) await expectRejectedOrIntact(link.slice(0, i) + other + link.slice(i + 1));
 });
 
 test('a link that holds no design, or too large a one, is rejected', async () => {
-  for (const json of [null, {}, ['a', 'b'], ['a', 'b', 3]]) await expect(documentIn(linkOf(json))).rejects.toThrow();
-  await expect(documentIn(linkOf(['a', 'b', ' '.repeat(2_000_000)]))).rejects.toThrow('1 MB');
+  for (const json of [null, {}, ['a', 'b'], ['a', 'b', 3]])
+    await expect(decodeShareLink(linkOf(json))).rejects.toThrow();
+  await expect(decodeShareLink(linkOf(['a', 'b', ' '.repeat(2_000_000)]))).rejects.toThrow('1 MB');
 });
 
 test('other fragments are not share links', async () => {
-  for (const hash of ['', '#', '#shop', '#designs']) expect(await documentIn(hash)).toBeUndefined();
+  for (const hash of ['', '#', '#shop', '#designs']) expect(await decodeShareLink(hash)).toBeUndefined();
 });

@@ -3,20 +3,20 @@ import fc from 'fast-check';
 import { causalPast } from '../../reports/analysis/causal-past.ts';
 import {
   editableFields,
-  editTexts,
+  describeEdits,
   faultsOf,
-  typed,
+  parseFieldInput,
   withFaultField,
   withFaultSwitched,
   withWindow,
 } from '../../reports/analysis/plan-edits.ts';
 import { firstDifference } from '../../reports/analysis/first-difference.ts';
 import type { Plan } from '../../reports/analysis/plan.ts';
-import { shortText } from '../../reports/base/abbreviate.ts';
+import { abbreviate } from '../../reports/base/abbreviate.ts';
 import { StateHistory } from '../../reports/analysis/state-history.ts';
 import { statesAt, trackOf } from '../../reports/page/engine/states-at.ts';
 import { serve, type Port } from '../../reports/page/engine/serve.ts';
-import type { Answer, Ask, AskName, Reply } from '../../reports/page/engine/messages.ts';
+import type { EngineResponse, EngineRequest, RequestName, Reply } from '../../reports/page/engine/messages.ts';
 import { scenarios } from '../../scenarios/index.ts';
 import { canonicalJson, reproOf, run, type RunResult, type Scenario, type TraceData } from '../../sim/index.ts';
 
@@ -57,7 +57,7 @@ describe('states from recorded changes', () => {
     expect(canonicalJson(change.before)).not.toBe(canonicalJson(change.after));
     const { changes, changedBy } = statesAt(history, trace, { row, since: row - 1, nodes: trace.nodes });
     expect(changedBy).toBe(row);
-    expect(changes[0]?.after).toBe(shortText(change.after));
+    expect(changes[0]?.after).toBe(abbreviate(change.after));
   });
 
   test('a plain field can be followed over time', () => {
@@ -94,10 +94,10 @@ describe('states from recorded changes', () => {
   });
 
   test('long values are shown by their end', () => {
-    expect(shortText([1, 2, 3, 4, 5, 6])).toBe('6 items: … 4, 5, 6');
-    expect(shortText(new Set(['a', 'b', 'c', 'd', 'e']))).toBe('5 members: … "c", "d", "e"');
-    expect(shortText('x'.repeat(1_000_000)).length).toBeLessThan(200);
-    expect(shortText(undefined)).toBe('–');
+    expect(abbreviate([1, 2, 3, 4, 5, 6])).toBe('6 items: … 4, 5, 6');
+    expect(abbreviate(new Set(['a', 'b', 'c', 'd', 'e']))).toBe('5 members: … "c", "d", "e"');
+    expect(abbreviate('x'.repeat(1_000_000)).length).toBeLessThan(200);
+    expect(abbreviate(undefined)).toBe('–');
   });
 });
 
@@ -147,8 +147,8 @@ describe('edits of a plan', () => {
   test('a fault is taken out and put back, and nothing else changes', () => {
     const without = withFaultSwitched(plan, plan, 'F1', false);
     expect(faultsOf(without).map(({ id }) => id)).toEqual(['F2']);
-    expect(editTexts(plan, without)).toEqual(['without F1']);
-    expect(editTexts(plan, withFaultSwitched(without, plan, 'F1', true))).toEqual([]);
+    expect(describeEdits(plan, without)).toEqual(['without F1']);
+    expect(describeEdits(plan, withFaultSwitched(without, plan, 'F1', true))).toEqual([]);
   });
 
   test('a window keeps whether it ends', () => {
@@ -162,7 +162,7 @@ describe('edits of a plan', () => {
       seed: 't',
       params: { limit: 4, wait: 1_000_000 },
     };
-    expect(editTexts(plan, changed, ['wait'])).toEqual([
+    expect(describeEdits(plan, changed, ['wait'])).toEqual([
       'F1 restart true → false',
       'seed s → t',
       'limit 3 → 4',
@@ -172,11 +172,11 @@ describe('edits of a plan', () => {
 
   test('forms hold numbers, durations and yes or no', () => {
     expect(editableFields(faultsOf(plan)[0] as never)).toEqual(['at', 'for', 'restart']);
-    expect(typed('2', '1s')).toBe('2s');
-    expect(typed('250ms', '1s')).toBe('250ms');
-    expect(typed('0.5', 0.1)).toBe(0.5);
-    expect(typed('many', 0.1)).toBe('many');
-    expect(typed('true', false)).toBe(true);
+    expect(parseFieldInput('2', '1s')).toBe('2s');
+    expect(parseFieldInput('250ms', '1s')).toBe('250ms');
+    expect(parseFieldInput('0.5', 0.1)).toBe(0.5);
+    expect(parseFieldInput('many', 0.1)).toBe('many');
+    expect(parseFieldInput('true', false)).toBe(true);
   });
 });
 
@@ -197,12 +197,12 @@ describe('where two runs part', () => {
 });
 
 describe('the engine in a page', () => {
-  const desk = (scenario: Scenario): (<K extends AskName>(ask: Ask<K>) => Answer<K>) => {
+  const desk = (scenario: Scenario): (<K extends RequestName>(ask: EngineRequest<K>) => EngineResponse<K>) => {
     const replies: Reply[] = [];
     const port: Port = { onmessage: null, postMessage: (reply) => replies.push(reply) };
     serve([[scenario], 'noise'], port);
     return (ask) => {
-      port.onmessage?.({ data: { id: 1, ask: ask as Ask } });
+      port.onmessage?.({ data: { id: 1, ask: ask as EngineRequest } });
       const reply = replies.pop() as Reply;
       if ('error' in reply) throw new Error(reply.error);
       return reply.answer as never;

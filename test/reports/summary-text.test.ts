@@ -9,7 +9,7 @@ import {
   summariseRun,
   type RunEntry,
 } from '../../reports/index.ts';
-import { partsOf } from '../../reports/html/sections.ts';
+import { renderSections } from '../../reports/html/sections.ts';
 import { formatMeasurement } from '../../reports/summary/tables.ts';
 import type { RunResult, Verdict } from '../../sim/index.ts';
 import { runDesign } from '../support/run-design.ts';
@@ -68,7 +68,7 @@ describe('the checks', () => {
   test.each([
     ['an unexpected failure without the summary', entryText(entryWith(verdicts))],
     ['an expected failure with the summary', entryText(entryWith(verdicts, 'violates a, b', true), { summary: true })],
-    ['the HTML report', partsOf(entryWith(verdicts).result).checks],
+    ['the HTML report', renderSections(entryWith(verdicts).result).checks],
   ])('are all explained, with their measurements, in %s', (_, text) => {
     for (const part of ['about-a', 'about-b', 'about-c', '731']) expect(text).toContain(part);
     expect(text).toMatch(/25 s.*2 s/);
@@ -90,8 +90,8 @@ describe('the summary', () => {
     const [, ...lines] = entryText({ result, replayCommand: '' }, { summary: true }).split('\n');
     expect(lines.filter((line) => line.includes('<img')).length).toBeGreaterThan(3);
     expect(lines.filter((line) => line.length > 120 || /^\S|\p{Cc}/u.test(line))).toEqual([]);
-    expect(partsOf(result).summary).toContain('&lt;img');
-    expect(partsOf(result).summary).not.toContain('<img');
+    expect(renderSections(result).summary).toContain('&lt;img');
+    expect(renderSections(result).summary).not.toContain('<img');
   });
 
   test('is in the JSON report', () => {

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { readNamed, workbenchOf } from '../../cli/html/workbench.ts';
 import { parseDesign, scenarioOf } from '../../design/index.ts';
-import { addressOf } from '../../reports/workbench/share.ts';
+import { encodeShareLink } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { visit } from './recorded-page.ts';
@@ -160,7 +160,7 @@ describeInBrowser('the workbench', (browser) => {
   });
 
   test('a cut-off share link shows an error instead of a design', async () => {
-    const link = await addressOf(readNamed(join(EXAMPLES, 'cold-cache.yaml')));
+    const link = await encodeShareLink(readNamed(join(EXAMPLES, 'cold-cache.yaml')));
     const { page, complaints, close } = await visit(browser(), url + link.slice(0, -40), { bypassCSP: true });
     expect(await page.getByRole('alert').isVisible()).toBe(true);
     expect(await page.locator('#text').isVisible()).toBe(false);

@@ -3,9 +3,9 @@ import { expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { ejectionsOf } from '../../reports/map/ejections.ts';
 import { highlighted } from '../../reports/workbench/highlight.ts';
-import type { FoundFault, Outcome, Told } from '../../reports/workbench/messages.ts';
-import { storyAt } from '../../reports/workbench/narration.ts';
-import { answer } from '../../reports/workbench/worker/handle-request.ts';
+import type { FoundFault, Outcome, WorkerMessage } from '../../reports/workbench/messages.ts';
+import { narrationAt } from '../../reports/workbench/narration.ts';
+import { handleRequest } from '../../reports/workbench/worker/handle-request.ts';
 import { withFault, withFaults, type Edit } from '../../reports/workbench/write-fault.ts';
 import { run, s } from '../../sim/index.ts';
 
@@ -13,12 +13,12 @@ const EXAMPLES = 'examples/designs';
 const example = (file: string): string => readFileSync(`${EXAMPLES}/${file}.yaml`, 'utf8');
 
 function told(text: string, name: string, ask: { kind: 'run' } | { kind: 'hunt'; runs: number } = { kind: 'run' }) {
-  const heard: Told[] = [];
-  answer({ ...ask, document: { file: `${name}.yaml`, name, text } }, (one) => heard.push(one));
+  const heard: WorkerMessage[] = [];
+  handleRequest({ ...ask, document: { file: `${name}.yaml`, name, text } }, (one) => heard.push(one));
   return heard;
 }
 
-const outcomesIn = (heard: readonly Told[]): readonly Outcome[] =>
+const outcomesIn = (heard: readonly WorkerMessage[]): readonly Outcome[] =>
   heard.flatMap((one) => (one.kind === 'outcome' ? [one.outcome] : []));
 
 const designOf = (text: string): Design => parseDesign(text, 'a').design;
@@ -56,7 +56,7 @@ test('every example runs as it expects, with the digest of its scenario, and eac
 test('a design with problems is told with all of them, and does not run', () => {
   const heard = told(SMALL.replace('cores: 2', 'cors: 2').replace('50/s', 'many'), 'small');
   expect(heard.map(({ kind }) => kind)).toEqual(['read', 'done']);
-  const [read] = heard as [Extract<Told, { kind: 'read' }>];
+  const [read] = heard as [Extract<WorkerMessage, { kind: 'read' }>];
   expect(read.problems.map(({ path }) => path)).toEqual(['parts.app.rate', 'parts.shop.cors']);
 });
 
@@ -102,9 +102,9 @@ test('the story of a retry storm says that the fault is over, that nobody is ser
   const text = example('retries');
   const [first] = outcomesIn(told(text, 'retries')) as [Outcome];
   const design = designOf(text);
-  expect(storyAt(first, design, s(4))).toMatchObject({ struck: 'Nothing has failed yet.', isBad: false, why: '' });
-  expect(storyAt(first, design, s(7)).struck).toBe('stock is slow.');
-  const after = storyAt(first, design, s(16));
+  expect(narrationAt(first, design, s(4))).toMatchObject({ struck: 'Nothing has failed yet.', isBad: false, why: '' });
+  expect(narrationAt(first, design, s(7)).struck).toBe('stock is slow.');
+  const after = narrationAt(first, design, s(16));
   expect(after.struck).toBe('The fault on stock ended 8 s ago.');
   expect(after.fare).toMatch(/^Still none of \d+ requests a second is answered\.$/);
   expect(after.why).toMatch(
@@ -115,7 +115,7 @@ test('the story of a retry storm says that the fault is over, that nobody is ser
 test('the story of a crowd says that more ask than usual, and that the limiter turns them away', () => {
   const text = example('ticket-sale');
   const [first] = outcomesIn(told(text, 'ticket-sale')) as [Outcome];
-  const { fare, why } = storyAt(first, designOf(text), s(17));
+  const { fare, why } = narrationAt(first, designOf(text), s(17));
   expect(fare).toMatch(/^Only \d+ of \d+ requests a second are answered\.$/);
   expect(why).toMatch(/^fans ask 1\d times as much as usual\. door turns 7\d % of the calls away\./);
 });
@@ -123,8 +123,8 @@ test('the story of a crowd says that more ask than usual, and that the limiter t
 test('a broken promise says whom it harms, from when it is broken', () => {
   const text = example('two-editors');
   const [first] = outcomesIn(told(text, 'two-editors')) as [Outcome];
-  expect(storyAt(first, designOf(text), s(5))).toMatchObject({ isBad: false });
-  expect(storyAt(first, designOf(text), s(8))).toMatchObject({
+  expect(narrationAt(first, designOf(text), s(5))).toMatchObject({ isBad: false });
+  expect(narrationAt(first, designOf(text), s(8))).toMatchObject({
     fare: 'Two have worked under one lock since 5.5 s.',
     isBad: true,
   });

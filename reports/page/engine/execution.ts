@@ -11,11 +11,11 @@ import {
 import type { Status, Verdict } from '../../../sim/check/core/verdict.ts';
 import { failureText, headline } from '../../analysis/headline.ts';
 import { pageData } from '../../html/page-data.ts';
-import { partsOf } from '../../html/sections.ts';
+import { renderSections } from '../../html/sections.ts';
 import type { Plan } from '../../analysis/plan.ts';
 import { withUnits } from '../../base/quantity.ts';
 import { pageTrace } from '../../packing/trace-columns.ts';
-import type { Became, Outcome, Shown } from './messages.ts';
+import type { CheckOutcome, Outcome, DisplayData } from './messages.ts';
 
 type Judged = Pick<RunOptions, 'redraw' | 'owedFrom'>;
 
@@ -39,7 +39,7 @@ export const execute = (scenario: Scenario, plan: Plan, also: Pick<RunOptions, '
  * Runs a plan and returns the outcome for one check. An unmet `sometimes` check is not a failure, because a single run
  * does not have to satisfy it.
  */
-export function became(scenario: Scenario, plan: Plan, property: string, also: Judged = {}): Became {
+export function checkOutcome(scenario: Scenario, plan: Plan, property: string, also: Judged = {}): CheckOutcome {
   let result: RunResult;
   try {
     result = execute(scenario, plan, also);
@@ -74,8 +74,8 @@ export function outcomeOf(result: RunResult, elapsedMs: number): Outcome {
   };
 }
 
-export const shownOf = (result: RunResult): Shown => ({
+export const displayDataOf = (result: RunResult): DisplayData => ({
   page: pageData(result),
-  parts: partsOf(result),
+  parts: renderSections(result),
   ...(result.trace === undefined ? {} : { trace: pageTrace(result.trace) }),
 });

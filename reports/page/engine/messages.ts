@@ -7,9 +7,9 @@ import type { InevitabilityPoint } from '../../../sim/search/inevitability.ts';
 import type { NecessityRow } from '../../../sim/search/necessity.ts';
 import type { TraceOptions } from '../../../sim/trace/trace.ts';
 import type { Repro } from '../../../sim/run/repro.ts';
-import type { Parting } from '../../analysis/first-difference.ts';
+import type { RunDifference } from '../../analysis/first-difference.ts';
 import type { PageData } from '../../html/page-data.ts';
-import type { Parts } from '../../html/sections.ts';
+import type { Sections } from '../../html/sections.ts';
 import type { Plan } from '../../analysis/plan.ts';
 import type { PageTrace } from '../../packing/trace-columns.ts';
 
@@ -37,14 +37,14 @@ export interface Outcome {
 }
 
 /** All the data that the report shows for a run. */
-export interface Shown {
+export interface DisplayData {
   readonly page: PageData;
-  readonly parts: Parts;
+  readonly parts: Sections;
   readonly trace?: PageTrace;
 }
 
 /** Selects the original run or the one with the user's edits. */
-export type Which = 'recorded' | 'changed';
+export type RunKind = 'recorded' | 'changed';
 
 /** Describes a scenario parameter for a form field. */
 export interface ParamForm {
@@ -55,7 +55,7 @@ export interface ParamForm {
 }
 
 /** The outcome for a check in a modified run. */
-export type Became = NecessityRow['without'];
+export type CheckOutcome = NecessityRow['without'];
 
 /** The state of a node at the selected event. */
 export interface NodeState {
@@ -84,18 +84,18 @@ export interface StateChange {
   readonly after: string;
 }
 
-export interface Asks {
+export interface EngineProtocol {
   /** Returns the parameters of the scenario. */
   describe: { ask: { readonly scenario: string }; answer: { readonly params: readonly ParamForm[] } };
   /** Runs and records a plan, and keeps the result for later requests. */
   run: {
-    ask: { readonly which: Which; readonly plan: Plan; readonly record: TraceOptions; readonly show: boolean };
-    answer: { readonly outcome: Outcome; readonly repro: Repro; readonly shown?: Shown };
+    ask: { readonly which: RunKind; readonly plan: Plan; readonly record: TraceOptions; readonly show: boolean };
+    answer: { readonly outcome: Outcome; readonly repro: Repro; readonly shown?: DisplayData };
   };
   /**
    * Finds where the edited run diverges from the original. `parting` is absent if the recorded events are identical.
    */
-  compare: { ask: object; answer: { readonly parting?: Parting } };
+  compare: { ask: object; answer: { readonly parting?: RunDifference } };
   /** Runs a plan without recording it, and returns the outcome for one check. */
   judge: {
     ask: {
@@ -104,7 +104,7 @@ export interface Asks {
       /** The id of the fault to remove. */
       readonly without: string;
     };
-    answer: { readonly became: Became };
+    answer: { readonly became: CheckOutcome };
   };
   /**
    * Resamples all randomness from `at` onwards and adds the outcome to the tally for that time. A salt of 1 resets the
@@ -116,7 +116,7 @@ export interface Asks {
   };
   /** Returns the states of the given nodes after a row, and the changes that the row made. */
   states: {
-    ask: { readonly which: Which; readonly row: number; readonly since: number; readonly nodes: readonly string[] };
+    ask: { readonly which: RunKind; readonly row: number; readonly since: number; readonly nodes: readonly string[] };
     answer: {
       readonly states: readonly NodeState[];
       /** The changes made by the row, or by the event that produced it. `changedBy` is the row that made them. */
@@ -126,18 +126,20 @@ export interface Asks {
   };
   /** Returns the history of a primitive state field: each value and the time at which it was set. */
   track: {
-    ask: { readonly which: Which; readonly node: string; readonly field: string };
+    ask: { readonly which: RunKind; readonly node: string; readonly field: string };
     answer: { readonly points: readonly (readonly [at: number, value: PlainValue])[] };
   };
 }
 
-export type AskName = keyof Asks;
-export type Ask<K extends AskName = AskName> = { [N in K]: { readonly name: N } & Asks[N]['ask'] }[K];
-export type Answer<K extends AskName> = Asks[K]['answer'];
+export type RequestName = keyof EngineProtocol;
+export type EngineRequest<K extends RequestName = RequestName> = {
+  [N in K]: { readonly name: N } & EngineProtocol[N]['ask'];
+}[K];
+export type EngineResponse<K extends RequestName> = EngineProtocol[K]['answer'];
 
 export interface Envelope {
   readonly id: number;
-  readonly ask: Ask;
+  readonly ask: EngineRequest;
 }
 
 export type Reply =

@@ -11,9 +11,9 @@ import {
 import { withFaultSwitched } from '../../analysis/plan-edits.ts';
 import { firstDifference } from '../../analysis/first-difference.ts';
 import { StateHistory } from '../../analysis/state-history.ts';
-import { became, execute, outcomeOf, shownOf } from './execution.ts';
+import { checkOutcome, execute, outcomeOf, displayDataOf } from './execution.ts';
 import { statesAt, trackOf } from './states-at.ts';
-import type { Answer, Ask, AskName, Envelope, ParamForm, Reply, Which } from './messages.ts';
+import type { EngineResponse, EngineRequest, RequestName, Envelope, ParamForm, Reply, RunKind } from './messages.ts';
 
 /** The worker's end of the message channel. */
 export interface Port {
@@ -26,7 +26,7 @@ export interface Port {
  * scenarios.
  */
 export function serve(exported: readonly unknown[], port: Port): void {
-  const desk = new Desk(exported.flat().filter(isScenario));
+  const desk = new RequestHandler(exported.flat().filter(isScenario));
   port.onmessage = ({ data: { id, ask } }) => {
     try {
       port.postMessage({ id, answer: desk.answer(ask) });
@@ -46,17 +46,17 @@ interface Tally {
 
 const NOTHING: Tally = { runs: 0, violated: 0 };
 
-class Desk {
+class RequestHandler {
   private readonly scenarios: readonly Scenario[];
-  private readonly kept = new Map<Which, RunResult>();
+  private readonly kept = new Map<RunKind, RunResult>();
   private readonly futures = new Map<number, Tally>();
-  private readonly histories = new Map<Which, StateHistory>();
+  private readonly histories = new Map<RunKind, StateHistory>();
 
   constructor(scenarios: readonly Scenario[]) {
     this.scenarios = scenarios;
   }
 
-  answer(ask: Ask): Answer<AskName> {
+  answer(ask: EngineRequest): EngineResponse<RequestName> {
     switch (ask.name) {
       case 'describe':
         return { params: this.forms(this.scenario(ask.scenario)) };
@@ -75,22 +75,22 @@ class Desk {
     }
   }
 
-  private run({ which, plan, record, show }: Ask<'run'>): Answer<'run'> {
+  private run({ which, plan, record, show }: EngineRequest<'run'>): EngineResponse<'run'> {
     const began = performance.now();
     const result = execute(this.scenario(plan.scenario), plan, { record });
     const outcome = outcomeOf(result, performance.now() - began);
     this.kept.set(which, result);
     this.histories.delete(which);
-    return { outcome, repro: reproOf(result), ...(show ? { shown: shownOf(result) } : {}) };
+    return { outcome, repro: reproOf(result), ...(show ? { shown: displayDataOf(result) } : {}) };
   }
 
-  private compare(): Answer<'compare'> {
+  private compare(): EngineResponse<'compare'> {
     const [first, second] = [this.kept.get('recorded')?.trace, this.kept.get('changed')?.trace];
     const parting = first === undefined || second === undefined ? undefined : firstDifference(first, second);
     return parting === undefined ? {} : { parting };
   }
 
-  private judge({ plan, property, without }: Ask<'judge'>): Answer<'judge'> {
+  private judge({ plan, property, without }: EngineRequest<'judge'>): EngineResponse<'judge'> {
     const less = withFaultSwitched(plan, plan, without, false);
     const scenario = this.scenario(plan.scenario);
     // As in a search, require liveness from the same time as in the original run. Otherwise a harmless fault would look
@@ -101,30 +101,30 @@ class Desk {
       faults: parseSchedule(schedule),
       ...(owedFrom === undefined ? {} : { owedFrom }),
     });
-    return { became: became(scenario, less, property, judged) };
+    return { became: checkOutcome(scenario, less, property, judged) };
   }
 
-  private future({ plan, property, at, salt }: Ask<'future'>): Answer<'future'> {
+  private future({ plan, property, at, salt }: EngineRequest<'future'>): EngineResponse<'future'> {
     const scenario = this.scenario(plan.scenario);
     const { runs, violated } = salt === 1 ? NOTHING : (this.futures.get(at) ?? NOTHING);
-    const hit = became(scenario, plan, property, { redraw: { at, salt } }) === 'still fails';
+    const hit = checkOutcome(scenario, plan, property, { redraw: { at, salt } }) === 'still fails';
     const tally = { runs: runs + 1, violated: violated + Number(hit) };
     this.futures.set(at, tally);
     return { point: { at, ...tally, ...wilson(tally.violated, tally.runs) } };
   }
 
-  private states({ which, row, since, nodes }: Ask<'states'>): Answer<'states'> {
+  private states({ which, row, since, nodes }: EngineRequest<'states'>): EngineResponse<'states'> {
     const trace = this.kept.get(which)?.trace;
     if (trace === undefined) return { states: [], changes: [], changedBy: 0 };
     return statesAt(this.historyOf(which, trace), trace, { row, since, nodes });
   }
 
-  private track({ which, node, field }: Ask<'track'>): Answer<'track'> {
+  private track({ which, node, field }: EngineRequest<'track'>): EngineResponse<'track'> {
     const trace = this.kept.get(which)?.trace;
     return trace === undefined ? { points: [] } : trackOf(this.historyOf(which, trace), trace, node, field);
   }
 
-  private historyOf(which: Which, trace: TraceData): StateHistory {
+  private historyOf(which: RunKind, trace: TraceData): StateHistory {
     let history = this.histories.get(which);
     if (history === undefined) this.histories.set(which, (history = new StateHistory(trace)));
     return history;

@@ -1,9 +1,9 @@
 /** Formats the node states at the selected event. */
 import { canonicalJson } from '../../../sim/base/json.ts';
 import type { TraceData } from '../../../sim/trace/trace.ts';
-import { shortText } from '../../base/abbreviate.ts';
+import { abbreviate } from '../../base/abbreviate.ts';
 import type { StateHistory } from '../../analysis/state-history.ts';
-import type { Answer, NodeState, PlainValue, StateField } from './messages.ts';
+import type { EngineResponse, NodeState, PlainValue, StateField } from './messages.ts';
 
 export interface Cursor {
   readonly row: number;
@@ -12,7 +12,11 @@ export interface Cursor {
   readonly nodes: readonly string[];
 }
 
-export function statesAt(history: StateHistory, trace: TraceData, { row, since, nodes }: Cursor): Answer<'states'> {
+export function statesAt(
+  history: StateHistory,
+  trace: TraceData,
+  { row, since, nodes }: Cursor,
+): EngineResponse<'states'> {
   const states = nodes.map((node): NodeState => {
     const index = trace.nodes.indexOf(node);
     const fields = fieldsOf(history.at(index, row), history.at(index, since));
@@ -21,8 +25,8 @@ export function statesAt(history: StateHistory, trace: TraceData, { row, since, 
   const changedBy = history.changes(row).length > 0 ? row : eventOf(trace, row);
   const changes = history.changes(changedBy).map(({ path, before, after }) => ({
     path: pathText(path),
-    before: shortText(before),
-    after: shortText(after),
+    before: abbreviate(before),
+    after: abbreviate(after),
   }));
   return { states, changes, changedBy };
 }
@@ -38,7 +42,7 @@ function eventOf({ cause, node, at }: TraceData, row: number): number {
 }
 
 /** Returns the history of a primitive field, without consecutive duplicates. */
-export function trackOf(history: StateHistory, trace: TraceData, node: string, field: string): Answer<'track'> {
+export function trackOf(history: StateHistory, trace: TraceData, node: string, field: string): EngineResponse<'track'> {
   const points: [number, PlainValue][] = [];
   for (const [row, value] of history.settings(trace.nodes.indexOf(node), field)) {
     const now = isPlain(value) ? value : null;
@@ -59,7 +63,7 @@ function fieldsOf(state: unknown, earlier: unknown): StateField[] {
   const then = new Map(entriesOf(earlier));
   return now.map(([name, value]) => {
     const changed = !then.has(name) || !isEqual(then.get(name), value);
-    return { name, text: shortText(value), changed, plain: isPlain(value) };
+    return { name, text: abbreviate(value), changed, plain: isPlain(value) };
   });
 }
 

@@ -3,12 +3,12 @@
  * worker.
  */
 import { parseDesign, scenarioOf } from '../../../design/index.ts';
-import type { Ask, Told } from '../messages.ts';
-import { hunt } from './search.ts';
+import type { WorkerRequest, WorkerMessage } from '../messages.ts';
+import { searchFaults } from './search.ts';
 import { outcomeOf } from './observe.ts';
 import { choicesOf } from './variants.ts';
 
-export function answer(ask: Ask, tell: (told: Told) => void): void {
+export function handleRequest(ask: WorkerRequest, tell: (told: WorkerMessage) => void): void {
   const { text, name } = ask.document;
   try {
     const { design, problems } = parseDesign(text, name);
@@ -18,7 +18,7 @@ export function answer(ask: Ask, tell: (told: Told) => void): void {
     if (problems.length > 0) return;
     if (own.length > 0) throw new Error(`custom components run only on the command line: ${own.join(', ')}`);
     const scenario = scenarioOf(design);
-    if (ask.kind === 'hunt') hunt(scenario, design, ask.runs, tell);
+    if (ask.kind === 'hunt') searchFaults(scenario, design, ask.runs, tell);
     else for (const choice of choices) tell({ kind: 'outcome', outcome: outcomeOf(scenario, design, choice) });
   } catch (error) {
     tell({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });

@@ -6,7 +6,7 @@ import type { Bins } from '../../map/bins.ts';
 import { mapOf, type MapData, type MapPart } from '../../map/map-data.ts';
 import { withUnits } from '../../base/quantity.ts';
 import { hostOf } from '../../analysis/steps.ts';
-import type { Kept, Latency, Outcome } from '../messages.ts';
+import type { CheckResult, Latency, Outcome } from '../messages.ts';
 import { isUser } from '../component-names.ts';
 import { Ejections } from './balancers.ts';
 import type { Choice } from './variants.ts';
@@ -46,7 +46,7 @@ function withoutHelpers(result: RunResult, { parts }: Design): RunResult {
   return { ...result, nodes: nodes.filter(({ id }) => known.has(id)), traffic: { ...traffic, links } };
 }
 
-const promisesOf = ({ verdicts, expectation }: RunResult): readonly Kept[] =>
+const promisesOf = ({ verdicts, expectation }: RunResult): readonly CheckResult[] =>
   verdicts
     .filter((verdict) => !Ejections.isOwn(verdict))
     .map(({ check, status, message, witness }) => ({
@@ -89,7 +89,7 @@ function latencyOf(operations: readonly Operation[], { width, count }: Bins): La
 }
 
 /** Returns the checks that are violated in a run with only these faults. */
-export function brokenWith(scenario: Scenario, faults: readonly Fault[]): readonly Kept[] {
+export function violatedChecks(scenario: Scenario, faults: readonly Fault[]): readonly CheckResult[] {
   const result = run(scenario, { seed: scenario.seed, faults });
   return promisesOf(result).filter(({ status }) => status === 'violated');
 }

@@ -4,8 +4,8 @@
  */
 import { nemesisOf, parseFault, type Fault, type NemesisProfile, type Scenario } from '../../../sim/index.ts';
 import { nodesOf, type Design } from '../../../design/language/topology.ts';
-import type { FoundFault, Kept, Told } from '../messages.ts';
-import { brokenWith } from './observe.ts';
+import type { FoundFault, CheckResult, WorkerMessage } from '../messages.ts';
+import { violatedChecks } from './observe.ts';
 
 /** Common operational faults that can be written in YAML. */
 const ACCIDENTS: NemesisProfile = {
@@ -48,12 +48,17 @@ const faultOf = ({ kind, on, at, for: lasts, by }: FoundFault): Fault =>
 const targetsIn = ({ parts }: Design): ReadonlySet<string> =>
   new Set(parts.filter(({ is }) => is !== 'clients').flatMap(nodesOf));
 
-export function hunt(scenario: Scenario, design: Design, most: number, tell: (told: Told) => void): void {
-  const anyway = brokenWith(scenario, []).map(({ check }) => check);
+export function searchFaults(
+  scenario: Scenario,
+  design: Design,
+  most: number,
+  tell: (told: WorkerMessage) => void,
+): void {
+  const anyway = violatedChecks(scenario, []).map(({ check }) => check);
   const targets = targetsIn(design);
   const nemesis = nemesisOf(scenario);
-  const breaks = (faults: readonly FoundFault[], promise?: string): Kept | undefined =>
-    brokenWith(scenario, faults.map(faultOf)).find(({ check }) =>
+  const breaks = (faults: readonly FoundFault[], promise?: string): CheckResult | undefined =>
+    violatedChecks(scenario, faults.map(faultOf)).find(({ check }) =>
       promise === undefined ? !anyway.includes(check) : check === promise,
     );
   let runs = 1;

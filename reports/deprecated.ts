@@ -1,0 +1,21 @@
+/** Deprecated aliases of renamed exports. They keep code that was written for an earlier release working. */
+export {
+  /** @deprecated Use `recordedWindowOf`. */
+  recordedWindowOf as partlyRecorded,
+} from './analysis/recording.ts';
+export {
+  /** @deprecated Use `chooseRecordingWindow`. */
+  chooseRecordingWindow as worthRecording,
+} from './analysis/recording.ts';
+export type {
+  /** @deprecated Use `ExperimentHeader`. */
+  ExperimentHeader as ExperimentHead,
+} from './experiment/experiment-page.ts';
+export {
+  /** @deprecated Use `isSinglePointOfFailure`. */
+  isSinglePointOfFailure as isSinglePoint,
+} from './experiment/weak-points-text.ts';
+export type {
+  /** @deprecated Use `SearchProgressInfo`. */
+  SearchProgressInfo as ProgressOfSearch,
+} from './search/search-text.ts';
