@@ -2,9 +2,9 @@
 import { holds, partitionOneWay, s, violates } from '../sim/index.ts';
 import { groupParams } from './worlds/group-params.ts';
 import { leasedNemesis, replicatedGroup, replicatedGroupChecks } from './worlds/replicated-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'network partition', 'failover', 'quorum', 'split brain'],
   seed: 'asymmetric-partition',
   params: groupParams,

@@ -14,8 +14,8 @@ import {
   type RolloutOptions,
   type VersionedServerState,
 } from '../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly NodeRef[];
@@ -41,7 +41,7 @@ const withinBudget = ({ servers }: Released): Check => ({
   }),
 });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'canary release', 'rolling deployment', 'error budget', 'rollback'],
   seed: 'bad-release',
   params: {
@@ -86,7 +86,12 @@ const design = sharing({
   nemesis: {
     profiles: ['crashes', 'clocks', 'load'],
     limits: {
-      roles: { rollout: [], balancer: [], server: COMES_BACK, client: STAYS_UP.filter((family) => family !== 'pause') },
+      roles: {
+        rollout: [],
+        balancer: [],
+        server: RECOVERABLE_FAULTS,
+        client: CLIENT_FAULTS.filter((family) => family !== 'pause'),
+      },
     },
   },
 });

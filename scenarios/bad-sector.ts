@@ -1,8 +1,8 @@
 /** A sector in the middle of a database's write-ahead log (WAL) is corrupt, and is not read until the next restart. */
 import { crash, holds, ms, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery, type LsmState, type StorageEngine } from '../models/index.ts';
-import { oneDiskChecks, oneDiskNemesis } from './worlds/single-node-store.ts';
-import { sharing } from './worlds/variants.ts';
+import { singleNodeStoreChecks, singleNodeStoreNemesis } from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
 import { slowDisks } from './worlds/slow-disks.ts';
 
 /** The location of the bad sector. It is part of the setup, because faults that heal never damage durable data. */
@@ -22,7 +22,7 @@ const onBadSector = (engine: StorageEngine<LsmState>): StorageEngine<LsmState> =
     }),
 });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['storage engines', 'WAL', 'write-ahead log', 'corruption', 'crash recovery'],
   seed: 'bad-sector',
   duration: s(10),
@@ -31,8 +31,8 @@ const design = sharing({
   build: ({ world, duration }, own: { readonly recovery: LogRecovery }) =>
     slowDisks({ world, duration, keys: 20, rate: 30, store: { engine: onBadSector(lsm(own)) } }),
   faults: ({ store }) => [crash({ node: store, at: s(4), for: ms(200) })],
-  checks: oneDiskChecks,
-  nemesis: oneDiskNemesis,
+  checks: singleNodeStoreChecks,
+  nemesis: singleNodeStoreNemesis,
 });
 
 export default [

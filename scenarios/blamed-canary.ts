@@ -1,8 +1,8 @@
 /** A good version is slow while it warms up, like any server that has just started, and canary analysis rejects it. */
 import { count, holds, ms, s, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { rollout, steppedCanary, type RolloutState } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -37,7 +37,7 @@ const reachesAll = ({ release }: Released): Check => ({
   }),
 });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'canary release', 'canary analysis', 'cold start', 'rollback'],
   seed: 'blamed-canary',
   params: { rate: count(200, { min: 50, max: 2_000, doc: 'requests per second' }) },
@@ -47,7 +47,7 @@ const design = sharing({
     const versions = { old: { service: ms(3) }, new: { service: ms(3) } };
     // A cold server takes 12 ms per request, and anything over 10 ms counts as late.
     const server = { versions, startUp: s(1), warmUp: { for: s(10), factor: 4 }, late: ms(10) };
-    const servers = releasedService({ world, duration, servers: 8, spare: 2, server, rate });
+    const servers = rolloutService({ world, duration, servers: 8, spare: 2, server, rate });
     const strategy = steppedCanary({
       steps: [{ weight: 20 }, { pause: s(15) }],
       analysis: { interval: s(2), successRate: 0.9, failureLimit: 1 },

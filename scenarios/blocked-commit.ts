@@ -1,9 +1,9 @@
 /** All participants have voted yes, and the coordinator crashes before it decides. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import { blockedChecks, blockedFaults, commitGroup, crashesOnly, OUTCOME_KNOWN } from './worlds/commit-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['transactions', 'two-phase commit', '2PC', 'three-phase commit', '3PC', 'distributed transaction'],
   seed: 'blocked-commit',
   params: { rate: number(40, { min: 1, max: 200, doc: 'transfers per second' }) },

@@ -1,16 +1,16 @@
 /** An fsync of a database's write-ahead log (WAL) fails, or a power failure tears the last record. */
 import { fsyncFail, holds, ms, restart, s, violates } from '../sim/index.ts';
 import { lsm, type LogRecovery } from '../models/index.ts';
-import { oneDiskNemesis } from './worlds/single-node-store.ts';
-import { sharing } from './worlds/variants.ts';
-import { OPENS, powerFlickers, slowDisks, slowDisksChecks } from './worlds/slow-disks.ts';
+import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
+import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks } from './worlds/slow-disks.ts';
 
 interface Logging {
   readonly afterFailedSync?: 'stop' | 'retry';
   readonly recovery?: LogRecovery;
 }
 
-const design = sharing({
+const design = defineVariants({
   tags: ['storage engines', 'WAL', 'write-ahead log', 'fsync', 'fsyncgate', 'torn write', 'durability'],
   seed: 'broken-log',
   duration: s(10),
@@ -34,7 +34,7 @@ const design = sharing({
       powerFlickers(node, s(3), s(3)),
     ]),
   checks: slowDisksChecks,
-  nemesis: oneDiskNemesis,
+  nemesis: singleNodeStoreNemesis,
 });
 
 export default [
@@ -53,7 +53,7 @@ export default [
     title: 'Torn WAL record blocks startup',
     question: 'Does a database recover from a power failure when it rejects a WAL with any damage?',
     with: { recovery: 'absolute' },
-    expect: violates(OPENS, { also: ['goodput returns'] }),
+    expect: violates(STORE_RESTARTS, { also: ['goodput returns'] }),
   }),
   design({
     name: 'broken-log-cut-off',

@@ -1,9 +1,9 @@
 /** A delayed cache fill stores an old value after a write has invalidated the key. */
 import { count, holds, linearizable, register, s, violates } from '../sim/index.ts';
 import { cachedStore, cachedStoreChecks, cachedStoreNemesis, delayedReads } from './worlds/cached-store.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['caching', 'cache-aside', 'race condition', 'invalidation', 'stale read', 'lease'],
   seed: 'cache-race',
   params: { rate: count(80, { min: 1, max: 500, doc: 'operations per second' }) },

@@ -3,10 +3,10 @@
  */
 import { holds, s, violates } from '../sim/index.ts';
 import { capChecks, capGroup, capParams, capSplit } from './worlds/cap-group.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'CAP theorem', 'network partition', 'linearizability', 'quorum', 'eventual consistency'],
   seed: 'cap',
   params: capParams,
@@ -15,7 +15,7 @@ const design = sharing({
   build: ({ world, duration }, own: { mode: 'available' | 'consistent' }) => capGroup({ world, duration, ...own }),
   faults: (group) => capSplit(group, { at: s(2), for: group.params.faultFor }),
   checks: capChecks,
-  nemesis: { profiles: ALL_THAT_HEALS },
+  nemesis: { profiles: HEALING_PROFILES },
 });
 
 export default [

@@ -1,10 +1,10 @@
 /** One slow, non-essential service at the end of a call chain exhausts every thread pool upstream. */
 import { count, holds, ms, s, slow, sometimes, span, violates } from '../sim/index.ts';
 import { bulkhead, circuitBreaker, errorRate, fallback, timeoutPolicy } from '../models/index.ts';
-import { sharing } from './worlds/variants.ts';
-import { PAGES_COME, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
+import { defineVariants } from './worlds/variants.ts';
+import { PAGE_SLO, shopChecks, shopGraph, shopNemesis, type ShopOptions } from './worlds/shop-graph.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'overload and resilience',
     'cascading failure',
@@ -48,7 +48,7 @@ export default [
     question:
       'Does the shop keep serving pages when the ratings service is slow for 5 s and every caller waits for it?',
     with: { reviews: { deadline: s(10) } },
-    expect: violates(PAGES_COME),
+    expect: violates(PAGE_SLO),
   }),
   // The shop waits at most 250 ms for reviews, uses at most six of its 20 threads for them, stops calling while they
   // fail, and serves pages without them.

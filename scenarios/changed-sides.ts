@@ -10,8 +10,8 @@ import {
   versionedServer,
 } from '../models/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const STAYS = 'a user who has seen the new version stays on it';
 
@@ -49,7 +49,7 @@ const staysOnItsSide: Check = {
   }),
 };
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'canary release', 'traffic splitting', 'sticky sessions', 'A/B testing'],
   seed: 'changed-sides',
   params: {
@@ -90,7 +90,7 @@ const design = sharing({
   ],
   nemesis: {
     profiles: ['crashes', 'partitions', 'network', 'load'],
-    limits: { roles: { rollout: [], server: COMES_BACK, split: COMES_BACK, client: STAYS_UP } },
+    limits: { roles: { rollout: [], server: RECOVERABLE_FAULTS, split: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } },
   },
 });
 

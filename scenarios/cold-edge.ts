@@ -1,16 +1,16 @@
 /** The edge caches of a CDN restart empty under full load. */
 import { correlated, count, goodputReturns, holds, ms, s, violates } from '../sim/index.ts';
-import { COMES_BACK } from './worlds/tolerated-faults.ts';
-import { deliveredSite, servesFromCache, SLOW_PAGE, type DeliveredSiteOptions } from './worlds/cdn-site.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { cdnSite, servesFromCache, SLOW_PAGE, type CdnSiteOptions } from './worlds/cdn-site.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'cold cache', 'thundering herd', 'request collapsing', 'origin shield'],
   seed: 'cold-edge',
   params: { rate: count(300, { min: 1, max: 2_000, doc: 'reads per second; the origin can serve 100' }) },
   duration: s(14),
-  build: ({ world, params, duration }, own: Pick<DeliveredSiteOptions, 'edge' | 'shield'>) =>
-    deliveredSite({
+  build: ({ world, params, duration }, own: Pick<CdnSiteOptions, 'edge' | 'shield'>) =>
+    cdnSite({
       world,
       duration,
       rate: params.rate,
@@ -26,7 +26,7 @@ const design = sharing({
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
-      roles: { edge: COMES_BACK, origin: COMES_BACK, database: [], editor: [], client: [] },
+      roles: { edge: RECOVERABLE_FAULTS, origin: RECOVERABLE_FAULTS, database: [], editor: [], client: [] },
       families: ['crash', 'slow', 'zone'],
       quietBefore: s(6),
       quietAfter: s(5),

@@ -11,9 +11,9 @@ import {
   VISITORS_COUNTED,
   type MultiPrimaryGroupOptions,
 } from './worlds/multi-primary-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'multi-primary', 'conflict resolution', 'last write wins', 'LWW', 'CRDT', 'clock skew'],
   seed: 'concurrent-edits-lww',
   params: multiPrimaryParams,

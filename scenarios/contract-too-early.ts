@@ -4,8 +4,8 @@
  */
 import { ANSWERED_IN_TIME, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import { columnTable, rolling, schemaChange, type SchemaStep, type ServerVersion } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Changed {
   readonly servers: readonly Server[];
@@ -25,7 +25,7 @@ const VERSIONS: Readonly<Record<string, ServerVersion>> = {
 const EXPAND: readonly SchemaStep[] = [{ add: 'full_name' }, { release: 'writes both' }];
 const MIGRATE: readonly SchemaStep[] = [{ copy: { from: 'name', to: 'full_name' } }, { release: 'reads new' }];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'schema migration', 'expand and contract', 'zero downtime'],
   seed: 'contract-too-early',
   params: { rate: count(100, { min: 10, max: 1_000, doc: 'requests per second' }) },
@@ -36,7 +36,7 @@ const design = sharing({
     // A version's in-flight requests are aborted before the next version is ready. Otherwise a slow server could write
     // to the columns of an earlier migration step.
     const server = { versions: VERSIONS, startUp: s(1), drain: ms(300), grace: ms(200), table };
-    const servers = releasedService({ world, duration, servers: 4, server, rate, asks: { keys: 200 } });
+    const servers = rolloutService({ world, duration, servers: 4, server, rate, asks: { keys: 200 } });
     world.node('change', {
       actor: schemaChange({ table, servers, from: 'old', at: s(3), steps, strategy: rolling({ unavailable: 2 }) }),
     });

@@ -1,11 +1,11 @@
 /** An operator deletes orders by mistake, and the deletion is replicated to the standby immediately. */
 import { count, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
 import type { PlannedRestore } from '../models/index.ts';
-import { backedUpStore, mistakenDeletion, nothingGone, objectives } from './worlds/backed-up-store.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { backedUpStore, mistakenDeletion, noWriteMissing, objectives } from './worlds/backed-up-store.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'backup', 'point-in-time recovery', 'PITR', 'hot standby', 'RPO', 'RTO'],
   seed: 'copied-deletion',
   params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },
@@ -27,13 +27,18 @@ const design = sharing({
     return built;
   },
   faults: ({ backup }) => [diskSlow({ node: backup, at: s(5), for: s(2), factor: 10 })],
-  checks: (built) => [nothingGone(built), ...objectives(built, { loss: 0, away: s(4) })],
+  checks: (built) => [noWriteMissing(built), ...objectives(built, { loss: 0, away: s(4) })],
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
       // The store has no clock faults, because the restore finds the mistake by the timestamps in the store's log.
-      roles: { store: COMES_BACK.filter((family) => family !== 'clock'), backup: COMES_BACK, proxy: [], operator: [] },
-      families: OVER_CONNECTIONS,
+      roles: {
+        store: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
+        backup: RECOVERABLE_FAULTS,
+        proxy: [],
+        operator: [],
+      },
+      families: EXCEPT_BANDWIDTH,
       // A retried deletion, up to three seconds later, must arrive before the mistake is noticed.
       quietAfter: ms(9_500),
     },

@@ -10,8 +10,8 @@ import {
   type ComponentRequest,
   type PaymentsState,
 } from '../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Copied {
   readonly ledger: NodeRef;
@@ -25,7 +25,7 @@ interface Own {
 
 const CHARGED = 'each order is charged exactly once';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'shadow traffic', 'traffic mirroring', 'dark launch', 'side effects'],
   seed: 'copied-order',
   params: { rate: count(50, { min: 1, max: 1_000, doc: 'orders per second' }) },
@@ -66,7 +66,14 @@ const design = sharing({
   ],
   nemesis: {
     profiles: ['crashes', 'network', 'load'],
-    limits: { roles: { payments: COMES_BACK, server: COMES_BACK, split: COMES_BACK, client: STAYS_UP } },
+    limits: {
+      roles: {
+        payments: RECOVERABLE_FAULTS,
+        server: RECOVERABLE_FAULTS,
+        split: RECOVERABLE_FAULTS,
+        client: CLIENT_FAULTS,
+      },
+    },
   },
 });
 

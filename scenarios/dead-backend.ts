@@ -8,9 +8,9 @@ import {
   type BalancedServiceOptions,
   type Policy,
 } from './worlds/balanced-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['load balancing', 'load balancer', 'health check', 'retry', 'outlier detection'],
   seed: 'dead-backend',
   params: {

@@ -1,16 +1,16 @@
 /** The CDN is down while the origin behind it is healthy. */
 import { correlated, count, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
-import { deliveredSite, servesFromCache } from './worlds/cdn-site.ts';
-import { sharing } from './worlds/variants.ts';
+import { cdnSite, servesFromCache } from './worlds/cdn-site.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'fallback', 'outage', 'single point of failure'],
   seed: 'dead-edge',
   params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(10),
   recovery: s(2),
   build: ({ world, params, duration }, own: { fallsBack: boolean }) =>
-    deliveredSite({ world, duration, rate: params.rate, control: 'max-age=2', editedFor: s(1), attempts: 3, ...own }),
+    cdnSite({ world, duration, rate: params.rate, control: 'max-age=2', editedFor: s(1), attempts: 3, ...own }),
   faults: ({ edges }) => [correlated({ nodes: [...edges], at: s(3), for: s(3), mode: 'crash' })],
   checks: ({ edges }) => [noRequestLost({ needs: ['origin'], within: s(1) }), servesFromCache(edges)],
   nemesis: {

@@ -1,9 +1,9 @@
 /** A region is down, but DNS still resolves the service to it. */
 import { count, crash, holds, hours, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
-import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { globalService, siteMarkedUnhealthy, type GlobalServiceOptions } from './worlds/global-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'multi-region', 'DNS failover', 'TTL', 'health check'],
   seed: 'dead-region',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
@@ -13,7 +13,7 @@ const design = sharing({
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(5) })],
   // Detection takes three health checks, DNS records have a TTL of 500 ms, and each connected client must fail once.
-  checks: (built) => [noRequestLost({ needs: ['site'], within: s(3) }), somebodyMoves(built)],
+  checks: (built) => [noRequestLost({ needs: ['site'], within: s(3) }), siteMarkedUnhealthy(built)],
   // Only one region fails at a time.
   nemesis: {
     profiles: ['crashes', 'zones', 'mixed'],

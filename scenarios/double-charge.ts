@@ -1,23 +1,29 @@
 /** The response to a charge is lost, and the customer retries after the timeout, as clients should. */
 import { count, crash, holds, linkDelay, loss, ms, s, span, violates, type Micros } from '../sim/index.ts';
-import { sharing } from './worlds/variants.ts';
-import { CHARGED_ONCE, till, tillChecks, tillNemesis, type Till } from './worlds/payment-service.ts';
+import { defineVariants } from './worlds/variants.ts';
+import {
+  CHARGED_ONCE,
+  paymentService,
+  paymentServiceChecks,
+  paymentServiceNemesis,
+  type PaymentService,
+} from './worlds/payment-service.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['APIs and payments', 'idempotency key', 'retry', 'exactly-once', 'duplicate'],
   seed: 'double-charge',
   params: { rate: count(40, { min: 1, max: 1_000, doc: 'payments per second' }) },
   duration: s(12),
   recovery: s(2),
   build: ({ world, params, duration }, own: { keys: 'ignored' | 'in-memory' | 'durable' }) =>
-    till({ world, duration, rate: params.rate, ...own }),
-  checks: tillChecks,
-  nemesis: tillNemesis,
+    paymentService({ world, duration, rate: params.rate, ...own }),
+  checks: paymentServiceChecks,
+  nemesis: paymentServiceNemesis,
 });
 
 const lossy = {
   params: { faultFor: span('3s', 'how long responses are lost') },
-  faults: ({ server, customers, params }: Till & { params: { faultFor: Micros } }) => [
+  faults: ({ server, customers, params }: PaymentService & { params: { faultFor: Micros } }) => [
     loss({ from: server, to: customers, at: s(3), for: params.faultFor, probability: 0.3 }),
   ],
 };

@@ -1,9 +1,14 @@
 /** A database acknowledges writes before its write-ahead log (WAL) is on disk, and the machine loses power. */
 import { choice, count, crash, holds, ms, s, violates } from '../sim/index.ts';
-import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/single-node-store.ts';
-import { sharing } from './worlds/variants.ts';
+import {
+  singleNodeStore,
+  singleNodeStoreChecks,
+  singleNodeStoreNemesis,
+  type SingleNodeStoreOptions,
+} from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['storage engines', 'WAL', 'write-ahead log', 'fsync', 'group commit', 'durability'],
   seed: 'early',
   params: {
@@ -12,11 +17,11 @@ const design = sharing({
   },
   duration: s(12),
   recovery: s(3),
-  build: ({ world, params, duration }, own: Pick<OneDiskOptions, 'fsync'>) =>
-    oneDisk({ world, duration, keys: 40, ...params, ...own }),
+  build: ({ world, params, duration }, own: Pick<SingleNodeStoreOptions, 'fsync'>) =>
+    singleNodeStore({ world, duration, keys: 40, ...params, ...own }),
   faults: ({ store }) => [crash({ node: store, at: s(5), for: ms(300) })],
-  checks: oneDiskChecks,
-  nemesis: oneDiskNemesis,
+  checks: singleNodeStoreChecks,
+  nemesis: singleNodeStoreNemesis,
 });
 
 export default [

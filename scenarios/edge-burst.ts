@@ -17,11 +17,11 @@ import {
   limitNemesis,
   tenantOf,
 } from './worlds/limited-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 type Policy = LimiterPolicy<unknown>;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'fixed window', 'sliding window', 'burst'],
   seed: 'edge-burst',
   params: {

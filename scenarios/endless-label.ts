@@ -8,8 +8,8 @@ import {
   serverNode,
   type ScrapingMonitorOptions,
 } from '../models/index.ts';
-import { NOTICED, noticed, PATIENCE } from './worlds/outage-alert.ts';
-import { sharing } from './worlds/variants.ts';
+import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Watched {
   readonly watch: NodeRef;
@@ -24,7 +24,7 @@ groups:
         for: 500ms
 `;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['observability', 'monitoring', 'metrics', 'cardinality', 'Prometheus', 'alerting'],
   seed: 'endless-label',
   params: {
@@ -41,13 +41,18 @@ const design = sharing({
       actor: scrapingMonitor({ jobs, rules: RULES, every: ms(250), memory: params.memory, ...own }),
     });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
-    const users = client({ ...requestMix({ keys: params.customers }), target: shop, workload, deadline: PATIENCE });
+    const users = client({
+      ...requestMix({ keys: params.customers }),
+      target: shop,
+      workload,
+      deadline: CUSTOMER_TIMEOUT,
+    });
     world.node('customers', { actor: users });
     return { watch };
   },
   faults: () => [crash({ node: 'shop', at: s(8), for: s(3) })],
   checks: ({ watch }) => [
-    noticed(watch),
+    alertsOnOutage(watch),
     sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
       roles: ['client'],
     }),
@@ -62,7 +67,7 @@ export default [
     title: 'Cardinality explosion',
     question: 'Does an outage trigger an alert when a per-customer label creates one time series for each customer?',
     with: {},
-    expect: violates(NOTICED),
+    expect: violates(ALERT_FIRES),
   }),
   design({
     name: 'endless-label-dropped',

@@ -3,8 +3,8 @@ import { choice, ConfigError, constant, count, crash, holds, ms, number, s, us }
 import { btree, lsm, type Compaction, type EngineState, type StorageEngine } from '../models/index.ts';
 import {
   keyedOperations,
-  oneDiskChecks,
-  oneDiskNemesis,
+  singleNodeStoreChecks,
+  singleNodeStoreNemesis,
   storeAndClients,
   type ScannedOperations,
 } from './worlds/single-node-store.ts';
@@ -94,7 +94,7 @@ export default bundledScenario({
     });
   },
   faults: ({ store }) => [crash({ node: store, at: s(12), for: ms(300) })],
-  checks: oneDiskChecks,
-  nemesis: oneDiskNemesis,
+  checks: singleNodeStoreChecks,
+  nemesis: singleNodeStoreNemesis,
   expect: holds(),
 });

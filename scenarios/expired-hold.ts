@@ -8,9 +8,9 @@ import {
   SETTLED,
   type CardShopOptions,
 } from './worlds/card-shop.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['APIs and payments', 'card payment', 'authorisation', 'capture', 'reconciliation'],
   seed: 'expired-hold',
   duration: s(14),

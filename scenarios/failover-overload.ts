@@ -1,11 +1,11 @@
 /** Two regions each run at 60 % utilisation, and one of them must take over all traffic. */
 import { latencySlo, count, crash, holds, ms, s, violates } from '../sim/index.ts';
-import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { globalService, siteMarkedUnhealthy, type GlobalServiceOptions } from './worlds/global-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const SERVED = '80 % of requests meet the latency SLO';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'multi-region', 'failover', 'load shedding', 'capacity planning', 'SLO'],
   seed: 'failover-overload',
   params: { rate: count(120, { min: 1, max: 1_000, doc: 'requests per second; two workers can handle 100' }) },
@@ -14,7 +14,7 @@ const design = sharing({
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'workers' | 'queue' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, ...own }),
   faults: () => [crash({ node: 'east', at: s(3), for: s(9) })],
-  checks: (built) => [latencySlo({ within: ms(300), share: 0.8, name: SERVED }), somebodyMoves(built)],
+  checks: (built) => [latencySlo({ within: ms(300), share: 0.8, name: SERVED }), siteMarkedUnhealthy(built)],
   // One region fails, once. Two workers can serve at most five requests in six, so in a longer outage chance decides
   // whether they reach 80 %.
   nemesis: {

@@ -7,9 +7,9 @@ import {
   promotedNemesis,
   type PromotedGroupOptions,
 } from './worlds/promoted-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'replication',
     'failover',

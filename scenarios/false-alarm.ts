@@ -1,10 +1,10 @@
 /** A link works in only one direction, and the whole group declares a live node dead. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
 import type { SwimOptions } from '../models/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 import { swimGroup, swimGroupChecks, swimGroupFaults, swimGroupNemesis } from './worlds/swim-group.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['consensus and coordination', 'failure detector', 'SWIM', 'membership', 'gossip', 'false positive'],
   seed: 'false-alarm',
   params: { faultFor: span('5s', 'how long the link is broken and messages are lost') },

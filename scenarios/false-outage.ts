@@ -3,7 +3,7 @@ import { count, holds, ms, partitionPartial, s, sometimes, violates } from '../s
 import type { Check, RunView, Witness } from '../sim/index.ts';
 import type { NameServerState } from '../models/index.ts';
 import { globalService, type GlobalService } from './worlds/global-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const TAKEN_OUT = 'no healthy region is taken out of rotation';
 
@@ -65,7 +65,7 @@ const checks = (built: GlobalService): readonly Check[] => [
   ),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'multi-region', 'health check', 'DNS failover', 'false positive', 'network partition'],
   seed: 'false-outage',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },

@@ -7,9 +7,9 @@ import {
   gossipGroupNemesis,
   gossipGroupParams,
 } from './worlds/gossip-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['consensus and coordination', 'failure detector', 'gossip', 'membership', 'heartbeat', 'false positive'],
   seed: 'false-witness',
   params: gossipGroupParams,

@@ -1,7 +1,7 @@
 /** A region repeatedly fails and recovers, and traffic returns to it each time. */
 import { latencySlo, choice, count, crashLoop, holds, ms, s, violates } from '../sim/index.ts';
-import { globalService, somebodyMoves, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { globalService, siteMarkedUnhealthy, type GlobalServiceOptions } from './worlds/global-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const SERVED = '90 % of requests meet the latency SLO';
 
@@ -9,7 +9,7 @@ const SERVED = '90 % of requests meet the latency SLO';
 const QUIET = { quiet: s(6) } as const;
 const MANY_CHECKS = 30;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'multi-region', 'flapping', 'failback', 'hysteresis', 'health check'],
   seed: 'flapping-region',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },
@@ -18,7 +18,7 @@ const design = sharing({
   build: ({ world, params, duration }, own: Pick<GlobalServiceOptions, 'failBack' | 'up'>) =>
     globalService({ world, duration, rate: params.rate, connectedFor: ms(500), ...own }),
   faults: () => [crashLoop({ node: 'east', at: s(3), for: s(12), every: ms(2_400), down: ms(1_000) })],
-  checks: (built) => [latencySlo({ within: ms(300), share: 0.9, name: SERVED }), somebodyMoves(built)],
+  checks: (built) => [latencySlo({ within: ms(300), share: 0.9, name: SERVED }), siteMarkedUnhealthy(built)],
   // One region flaps or crashes.
   nemesis: {
     profiles: ['crashes', 'mixed'],

@@ -25,8 +25,8 @@ import {
   type FlashSaleShopOptions,
   type WarehouseState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const NO_OVERSELL = 'stock is never oversold';
 const PAID_ONCE = 'each successful order is paid exactly once';
@@ -122,7 +122,7 @@ const checks = (built: Sale): readonly Check[] => [
   ),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['applications', 'e-commerce', 'traffic spike', 'inventory', 'overselling', 'waiting room', 'idempotency key'],
   seed: 'flash-sale',
   params: {
@@ -135,21 +135,21 @@ const design = sharing({
   faults: everybodyComes,
   checks,
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
       roles: {
-        limiter: COMES_BACK,
-        'waiting-room': COMES_BACK,
-        balancer: COMES_BACK,
-        page: COMES_BACK,
-        cache: COMES_BACK,
-        checkout: COMES_BACK,
-        warehouse: COMES_BACK,
-        provider: COMES_BACK,
-        store: COMES_BACK,
-        packing: COMES_BACK,
-        carrier: COMES_BACK,
-        client: STAYS_UP,
+        limiter: RECOVERABLE_FAULTS,
+        'waiting-room': RECOVERABLE_FAULTS,
+        balancer: RECOVERABLE_FAULTS,
+        page: RECOVERABLE_FAULTS,
+        cache: RECOVERABLE_FAULTS,
+        checkout: RECOVERABLE_FAULTS,
+        warehouse: RECOVERABLE_FAULTS,
+        provider: RECOVERABLE_FAULTS,
+        store: RECOVERABLE_FAULTS,
+        packing: RECOVERABLE_FAULTS,
+        carrier: RECOVERABLE_FAULTS,
+        client: CLIENT_FAULTS,
       },
     },
   },

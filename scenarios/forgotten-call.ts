@@ -10,8 +10,8 @@ import {
   type LiftDispatchOptions,
   type QueueState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const NO_CALL_FORGOTTEN = 'no call is forgotten';
 const FLOORS = 10;
@@ -59,7 +59,7 @@ const checks = (built: LiftDispatch): readonly Check[] => [
   ),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['applications', 'lift', 'elevator', 'work queue', 'acknowledgement', 'at-least-once'],
   seed: 'forgotten-call',
   params: { rate: number(0.5, { min: 0.01, max: 10, doc: 'calls per second' }) },
@@ -69,8 +69,8 @@ const design = sharing({
   faults: liftsStop,
   checks,
   nemesis: {
-    profiles: ALL_THAT_HEALS,
-    limits: { roles: { broker: COMES_BACK, lift: COMES_BACK, client: STAYS_UP } },
+    profiles: HEALING_PROFILES,
+    limits: { roles: { broker: RECOVERABLE_FAULTS, lift: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } },
   },
 });
 

@@ -5,13 +5,13 @@ import {
   choreographedShopChecks,
   choreographedShopNemesis,
   PAID_IS_SHIPPED,
-  servicesDie,
-  TOLD_ONCE,
+  serviceCrashes,
+  NOTIFIED_ONCE,
   type ChoreographedShopOptions,
 } from './worlds/choreographed-shop.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'choreography', 'saga', 'at-most-once', 'idempotency key'],
   seed: 'forgotten-order',
   params: {
@@ -22,7 +22,7 @@ const design = sharing({
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<ChoreographedShopOptions, 'remembers'>) =>
     choreographedShop({ world, duration, ...params, ...own }),
-  faults: servicesDie,
+  faults: serviceCrashes,
   checks: choreographedShopChecks,
   nemesis: choreographedShopNemesis,
 });
@@ -34,7 +34,7 @@ export default [
     title: 'Event marked as processed too early',
     question: 'Does every order complete when services mark an event as processed before they act on it?',
     with: { remembers: 'first' },
-    expect: violates(TOLD_ONCE, { also: [PAID_IS_SHIPPED] }),
+    expect: violates(NOTIFIED_ONCE, { also: [PAID_IS_SHIPPED] }),
   }),
   // Interrupted work is repeated with the same idempotency key.
   design({

@@ -1,14 +1,14 @@
 /** A message arrives between two long polls, when the client has no request open. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceOptions } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { HEARD_BY_ALL, heardByAll, liveChannel, somebodyHears } from './worlds/live-channel.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECEIVED_BY_ALL, receivedByAll, liveChannel, messageReceived } from './worlds/live-channel.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const POLLS = { by: 'long-polling', pollInterval: ms(20), hold: s(1), connectTimeout: s(1) } as const;
 const COMES_AGAIN = { first: ms(200), most: s(1) } as const;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['real-time messaging', 'long polling', 'WebSocket', 'cursor', 'reconnect'],
   seed: 'gap-between-polls',
   params: { rate: count(10, { min: 1, max: 500, doc: 'messages per second' }) },
@@ -24,14 +24,14 @@ const design = sharing({
       device: { reconnect: COMES_AGAIN, ...own },
     }),
   faults: () => [crash({ node: 'g1', at: s(4), for: s(1) })],
-  checks: (built) => [heardByAll(built), somebodyHears(built)],
+  checks: (built) => [receivedByAll(built), messageReceived(built)],
   // The guarantee covers faults of the gateways and the feed. A permanently disconnected device cannot receive
   // anything.
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { feed: COMES_BACK, gateway: COMES_BACK, device: [], client: [] },
-      families: OVER_CONNECTIONS,
+      roles: { feed: RECOVERABLE_FAULTS, gateway: RECOVERABLE_FAULTS, device: [], client: [] },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: s(8),
     },
   },
@@ -44,7 +44,7 @@ export default [
     title: 'Long polling without a cursor',
     question: 'Does a device miss messages when it receives only those that arrive while a long poll is open?',
     with: { ...POLLS, resumes: false },
-    expect: violates(HEARD_BY_ALL),
+    expect: violates(RECEIVED_BY_ALL),
   }),
   design({
     name: 'gap-between-polls-position',

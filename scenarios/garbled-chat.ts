@@ -1,10 +1,10 @@
 /** Users chat while servers restart, phones disconnect and reconnect, and one clock is wrong. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import { chatChecks, IN_ORDER, NOTHING_LOST, NOTHING_TWICE, STAYS_READ, TICKS_ARE_TRUE } from './worlds/chat-checks.ts';
-import { chatGroup, chatGroupNemesis, muchHappens, type ChatGroupOptions } from './worlds/chat-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { chatGroup, chatGroupNemesis, chatFaults, type ChatGroupOptions } from './worlds/chat-group.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['real-time messaging', 'chat', 'ordering', 'deduplication', 'read receipts', 'clock skew'],
   seed: 'garbled-chat',
   params: { rate: count(20, { min: 1, max: 500, doc: 'messages per second' }) },
@@ -12,7 +12,7 @@ const design = sharing({
   recovery: false,
   build: ({ world, params, duration }, own: Omit<ChatGroupOptions, 'world' | 'duration' | 'rate'>) =>
     chatGroup({ world, duration, ...params, ...own }),
-  faults: muchHappens,
+  faults: chatFaults,
   checks: chatChecks,
   nemesis: chatGroupNemesis,
 });

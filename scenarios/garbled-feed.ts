@@ -1,9 +1,9 @@
 /** The network loses, duplicates and reorders the messages of a feed that must be complete and ordered. */
 import { holds, s, span, violates } from '../sim/index.ts';
 import { messagePipe, messagePipeChecks, messagePipeFaults, messagePipeNemesis } from './worlds/message-pipe.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['real-time messaging', 'UDP', 'TCP', 'packet loss', 'reordering', 'duplication'],
   seed: 'garbled-feed',
   params: { faultFor: span('4s', 'how long the network is faulty') },

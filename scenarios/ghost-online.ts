@@ -1,9 +1,9 @@
 /** A user who has disconnected is still shown as online. */
 import { count, crash, holds, hours, ms, s, violates, type Check } from '../sim/index.ts';
 import { connectionsOf, type ConnectionDirectoryState, type DeviceState } from '../models/index.ts';
-import { COMES_BACK } from './worlds/tolerated-faults.ts';
-import { liveChannel, somebodyHears, type LiveChannel } from './worlds/live-channel.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { liveChannel, messageReceived, type LiveChannel } from './worlds/live-channel.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const PRESENCE = 'the presence directory matches the open connections';
 
@@ -37,7 +37,7 @@ const presence = ({ devices, gateways }: LiveChannel): Check => {
   };
 };
 
-const design = sharing({
+const design = defineVariants({
   tags: ['real-time messaging', 'presence', 'heartbeat', 'TTL', 'WebSocket'],
   seed: 'ghost-online',
   params: { devices: count(8, { min: 2, max: 500, doc: 'number of devices; half of them disconnect after 10 s' }) },
@@ -56,11 +56,11 @@ const design = sharing({
       gateway: { reports: ms(500) },
     }),
   faults: () => [crash({ node: 'g1', at: s(4), for: s(1) })],
-  checks: (built) => [presence(built), somebodyHears(built)],
+  checks: (built) => [presence(built), messageReceived(built)],
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
-      roles: { gateway: COMES_BACK, directory: COMES_BACK, feed: [], device: [], client: [] },
+      roles: { gateway: RECOVERABLE_FAULTS, directory: RECOVERABLE_FAULTS, feed: [], device: [], client: [] },
       families: ['crash', 'pause', 'partition'],
       quietAfter: s(9),
     },

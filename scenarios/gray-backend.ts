@@ -17,9 +17,9 @@ import {
 } from '../sim/index.ts';
 import { leastConnections, peakEwma, powerOfChoices, roundRobin } from '../models/index.ts';
 import { balancedService, latencyChecks, slowServerNemesis, type Policy } from './worlds/balanced-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'load balancing',
     'load balancer',

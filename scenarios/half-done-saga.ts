@@ -1,9 +1,9 @@
 /** A saga orchestrator loses power while orders are in progress. */
 import { count, holds, number, s, violates } from '../sim/index.ts';
 import { orderSaga, orderSagaChecks, orderSagaFaults, orderSagaNemesis, SAGAS_WHOLE } from './worlds/order-saga.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'saga', 'orchestration', 'compensation', 'distributed transaction'],
   seed: 'half-done-saga',
   params: {

@@ -1,15 +1,15 @@
 /** A B+ tree splits a leaf, and the disk fills up or power fails before all affected pages are written. */
 import { choice, diskFull, holds, s, violates } from '../sim/index.ts';
 import { btree, type BtreeOptions } from '../models/index.ts';
-import { atEnd } from './worlds/final-check.ts';
-import { oneDiskChecks, oneDiskNemesis } from './worlds/single-node-store.ts';
-import { sharing } from './worlds/variants.ts';
+import { finalCheck } from './worlds/final-check.ts';
+import { singleNodeStoreChecks, singleNodeStoreNemesis } from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
 import { powerFlickers, slowDisks } from './worlds/slow-disks.ts';
 
 const FOUND = 'a row that was stored is found';
 const DAMAGED: readonly unknown[] = ['page-damaged', 'storage-refused'];
 
-const storedIsFound = atEnd(
+const storedIsFound = finalCheck(
   FOUND,
   'no read misses a stored row, and no operation finds the tree corrupt',
   ({ operations }) => {
@@ -33,7 +33,7 @@ const storedIsFound = atEnd(
   },
 );
 
-const design = sharing({
+const design = defineVariants({
   tags: ['storage engines', 'B-tree', 'page split', 'WAL', 'full page writes', 'disk full'],
   seed: 'half-split',
   duration: s(14),
@@ -49,8 +49,8 @@ const design = sharing({
       store: { engine: btree({ leafRows: 2, fanOut: 4, checkpointAfter: 1, ...own }) },
     }),
   faults: ({ store }) => [diskFull({ node: store, at: s(1.5), for: s(3) }), powerFlickers(store, s(5.5), s(5))],
-  checks: (built) => [storedIsFound, ...oneDiskChecks(built)],
-  nemesis: oneDiskNemesis,
+  checks: (built) => [storedIsFound, ...singleNodeStoreChecks(built)],
+  nemesis: singleNodeStoreNemesis,
 });
 
 const LOSES_ROWS = violates(FOUND, { also: ['linearizable register', 'goodput returns'] });

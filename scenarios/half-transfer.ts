@@ -14,12 +14,12 @@ import {
 } from '../models/index.ts';
 import { openedAccounts, SUM_STAYS, sumNeverChanges } from './worlds/bank.ts';
 import { databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const ACCOUNTS = 2;
 const NO_DEADLOCK = 'no deadlock is left unresolved';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['transactions', 'atomicity', 'WAL', 'deadlock', 'two-phase locking'],
   seed: 'half-transfer',
   duration: s(12),

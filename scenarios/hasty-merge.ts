@@ -1,9 +1,9 @@
 /** An LSM tree compacts its tables while power fails, rows are deleted and the disk is slow. */
 import { always, diskSlow, goodputReturns, holds, ms, s, violates, type Check } from '../sim/index.ts';
 import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
-import { oneDiskNemesis } from './worlds/single-node-store.ts';
-import { sharing } from './worlds/variants.ts';
-import { OPENS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
+import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
+import { STORE_RESTARTS, powerFlickers, slowDisks, slowDisksChecks, type SlowDisks } from './worlds/slow-disks.ts';
 
 const SMALL: LsmOptions = { memoryRows: 4, gather: 2, ratio: 2, stopFrom: 3 };
 /** When writes stall, one more memtable may already be full. */
@@ -19,7 +19,7 @@ const checks = (built: SlowDisks): readonly Check[] => [
   ...slowDisksChecks(built),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['storage engines', 'LSM tree', 'compaction', 'tombstone', 'write stall', 'backpressure', 'manifest'],
   seed: 'hasty-merge',
   duration: s(18),
@@ -31,7 +31,7 @@ const design = sharing({
     powerFlickers(store, s(8), s(6.5)),
   ],
   checks,
-  nemesis: oneDiskNemesis,
+  nemesis: singleNodeStoreNemesis,
 });
 
 export default [
@@ -43,7 +43,7 @@ export default [
     question:
       'Does an LSM tree survive a crash when compaction deletes its input tables before it updates the manifest?',
     with: { dropsTables: 'before-manifest' },
-    expect: violates(OPENS, { also: ['goodput returns'] }),
+    expect: violates(STORE_RESTARTS, { also: ['goodput returns'] }),
   }),
   // A deeper level still holds the row that the tombstone was hiding.
   design({

@@ -14,8 +14,8 @@ import {
   type MultiPrimaryState,
 } from '../models/index.ts';
 import { acknowledged } from './worlds/acknowledged.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const NUMBERS = 1_000;
 /** Reports stop this long before the end of the run, so that they can reach all regions. */
@@ -69,7 +69,7 @@ const checks = ({ directories, caches, marksIn }: HotNumber): readonly Check[] =
   ),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['applications', 'caller ID', 'hot key', 'CRDT', 'last write wins', 'multi-region'],
   seed: 'hot-number',
   params: { rate: count(100, { min: 10, max: 1_000, doc: 'calls per second' }) },
@@ -79,19 +79,19 @@ const design = sharing({
   faults: everybodyIsCalled,
   checks,
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     // Nodes always restart: a directory may hold reports that are not yet replicated, and each region has only one
     // instance of each component.
     limits: {
-      families: OVER_CONNECTIONS,
+      families: EXCEPT_BANDWIDTH,
       roles: {
-        balancer: COMES_BACK,
-        server: COMES_BACK,
-        cache: COMES_BACK,
-        directory1: COMES_BACK,
-        directory2: COMES_BACK,
-        directory3: COMES_BACK,
-        client: STAYS_UP,
+        balancer: RECOVERABLE_FAULTS,
+        server: RECOVERABLE_FAULTS,
+        cache: RECOVERABLE_FAULTS,
+        directory1: RECOVERABLE_FAULTS,
+        directory2: RECOVERABLE_FAULTS,
+        directory3: RECOVERABLE_FAULTS,
+        client: CLIENT_FAULTS,
       },
     },
   },

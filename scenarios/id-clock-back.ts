@@ -1,9 +1,9 @@
 /** NTP steps back the clock of a Snowflake ID generator, whose IDs are unique only if time moves forward. */
 import { choice, holds, ms, number, s, span, violates } from '../sim/index.ts';
 import { clockedIds, clockFaults, idNemesis, IN_ORDER, snowflakeChecks, UNIQUE } from './worlds/id-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['sharding and unique IDs', 'Snowflake', 'clock skew', 'NTP'],
   seed: 'id-clock-back',
   params: {

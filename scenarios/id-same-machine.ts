@@ -1,9 +1,9 @@
 /** Two Snowflake ID generators were cloned from one image and have the same machine ID. */
 import { holds, number, s, violates } from '../sim/index.ts';
 import { IN_ORDER, leasedNemesis, numberedIds, restartFaults, snowflakeChecks, UNIQUE } from './worlds/id-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['sharding and unique IDs', 'Snowflake', 'machine ID', 'lease', 'misconfiguration'],
   seed: 'id-same-machine',
   params: { rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second, across three generators' }) },

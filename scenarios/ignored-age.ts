@@ -1,23 +1,29 @@
 /** A page passes through two tiers of caches, and the second tier restarts its TTL from zero. */
 import { count, holds, s, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { deliveredSite, freshnessChecks, ON_TIME } from './worlds/cdn-site.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { cdnSite, freshnessChecks, CACHE_FAULTS } from './worlds/cdn-site.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'TTL', 'Age header', 'staleness'],
   seed: 'ignored-age',
   params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(12),
   recovery: s(3),
   build: ({ world, params, duration }, own: { age: boolean }) =>
-    deliveredSite({ world, duration, rate: params.rate, control: 'max-age=3', shield: true, edge: own }),
+    cdnSite({ world, duration, rate: params.rate, control: 'max-age=3', shield: true, edge: own }),
   checks: (built) => freshnessChecks(built, s(3)),
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { database: COMES_BACK, origin: COMES_BACK, edge: ON_TIME, shield: ON_TIME, editor: COMES_BACK },
-      families: OVER_CONNECTIONS,
+      roles: {
+        database: RECOVERABLE_FAULTS,
+        origin: RECOVERABLE_FAULTS,
+        edge: CACHE_FAULTS,
+        shield: CACHE_FAULTS,
+        editor: RECOVERABLE_FAULTS,
+      },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: s(5),
     },
   },

@@ -9,21 +9,21 @@ import {
   type CommandProtocol,
   type EventStoreState,
 } from '../models/index.ts';
-import { atEnd } from './worlds/final-check.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { finalCheck } from './worlds/final-check.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const SOLD_ONCE = 'no seat is sold twice';
 
 const soldOnce = (store: NodeRef): Check =>
-  atEnd(SOLD_ONCE, 'the last seat of each show has one buyer', (view) => {
+  finalCheck(SOLD_ONCE, 'the last seat of each show has one buyer', (view) => {
     const sales = eventsOf(view.state<EventStoreState>(store));
     if (sales === undefined) return 'nothing to check';
     const second = sales.find(({ version }) => version > 0);
     return second && { sentence: `the last seat of ${second.stream} was sold again, as ${second.id}` };
   });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'event sourcing', 'optimistic concurrency', 'CQRS', 'double booking'],
   seed: 'last-seat',
   duration: s(10),
@@ -57,8 +57,11 @@ const design = sharing({
     sometimes('a seat is sold', (view) => view.metrics.counter(store.id, 'appended').value > 0, { roles: ['store'] }),
   ],
   nemesis: {
-    profiles: ALL_THAT_HEALS,
-    limits: { roles: { store: COMES_BACK, server: COMES_BACK, client: STAYS_UP }, quietAfter: s(5) },
+    profiles: HEALING_PROFILES,
+    limits: {
+      roles: { store: RECOVERABLE_FAULTS, server: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+      quietAfter: s(5),
+    },
   },
 });
 

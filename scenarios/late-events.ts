@@ -10,14 +10,14 @@ import {
   windowWorker,
   type ResultSinkState,
 } from '../models/index.ts';
-import { addedUpChecks, addedUpNemesis, WINDOWING } from './worlds/windowed-sums.ts';
-import { atEnd } from './worlds/final-check.ts';
-import { sharing } from './worlds/variants.ts';
+import { windowedSumsChecks, windowedSumsNemesis, WINDOWING } from './worlds/windowed-sums.ts';
+import { finalCheck } from './worlds/final-check.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const ALL_COUNT = 'no late event is dropped';
 
 const allCount = (sink: NodeRef): Check =>
-  atEnd(ALL_COUNT, 'every event that a source accepted is counted in its window', (view) => {
+  finalCheck(ALL_COUNT, 'every event that a source accepted is counted in its window', (view) => {
     const missed = view.state<ResultSinkState>(sink)?.missed;
     if (missed === undefined) return 'nothing to check';
     const [first] = missed;
@@ -28,7 +28,7 @@ const allCount = (sink: NodeRef): Check =>
     );
   });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'stream processing', 'watermark', 'event time', 'windowing', 'late data'],
   seed: 'late-events',
   duration: s(14),
@@ -50,8 +50,8 @@ const design = sharing({
     return { source, sources, sink, workers: [worker], lateness, far: world.node('far', { actor }) };
   },
   faults: ({ far, source }) => [linkDelay({ from: far, to: source, at: s(2), for: s(3), extra: constant(s(1.5)) })],
-  checks: (built) => [allCount(built.sink), ...addedUpChecks(built)],
-  nemesis: { ...addedUpNemesis, limits: { ...addedUpNemesis.limits, quietAfter: s(8) } },
+  checks: (built) => [allCount(built.sink), ...windowedSumsChecks(built)],
+  nemesis: { ...windowedSumsNemesis, limits: { ...windowedSumsNemesis.limits, quietAfter: s(8) } },
 });
 
 export default [

@@ -6,10 +6,10 @@ import { holds, loss, s, sometimes, exactlyOnce, violates, type Duration } from 
 import { queuedMessages } from '../design/index.ts';
 import { client, inboxWorker, openLoop, transactionalStore, workQueue, type QueueProtocol } from '../models/index.ts';
 import { BILLED_ONCE, billsIn } from './worlds/billed-orders.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['queues and logs', 'deduplication', 'inbox', 'redelivery', 'exactly-once', 'TTL'],
   seed: 'late-repeat',
   duration: '30m',
@@ -42,9 +42,14 @@ const design = sharing({
     }),
   ],
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { store: COMES_BACK, broker: COMES_BACK, worker: COMES_BACK, client: STAYS_UP },
+      roles: {
+        store: RECOVERABLE_FAULTS,
+        broker: RECOVERABLE_FAULTS,
+        worker: RECOVERABLE_FAULTS,
+        client: CLIENT_FAULTS,
+      },
       quietAfter: '16m',
     },
   },

@@ -26,8 +26,8 @@ import {
   type TimeSeriesProtocol,
   type TimeSeriesState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Measured {
   readonly machines: readonly NodeRef[];
@@ -89,7 +89,7 @@ const checks = ({ store }: Measured): readonly Check[] => [
   ),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['observability', 'time-series database', 'clock skew', 'out-of-order samples', 'Prometheus'],
   seed: 'late-samples',
   params: { ahead: span('8s', "how far m1's clock is ahead") },
@@ -102,8 +102,8 @@ const design = sharing({
   checks,
   // The store has the only copy of the data, so it always restarts with its disk.
   nemesis: {
-    profiles: ALL_THAT_HEALS,
-    limits: { roles: { store: COMES_BACK }, families: OVER_CONNECTIONS, quietAfter: s(6) },
+    profiles: HEALING_PROFILES,
+    limits: { roles: { store: RECOVERABLE_FAULTS }, families: EXCEPT_BANDWIDTH, quietAfter: s(6) },
   },
 });
 

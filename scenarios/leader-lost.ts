@@ -8,9 +8,9 @@ import {
   logClusterNemesis,
   type LogClusterOptions,
 } from './worlds/log-cluster.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['queues and logs', 'Kafka', 'in-sync replicas', 'ISR', 'leader election', 'replication', 'durability'],
   seed: 'leader-lost',
   duration: s(18),

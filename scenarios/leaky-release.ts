@@ -3,8 +3,8 @@
  */
 import { ANSWERED_IN_TIME, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
 import { regionByRegion, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -18,7 +18,7 @@ const REGIONS = 3;
 const MINUTE = s(60);
 const RELEASE_AT = 2 * MINUTE;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'memory leak', 'bake time', 'staged rollout', 'correlated failure'],
   seed: 'leaky-release',
   params: { rate: count(3, { min: 1, max: 100, doc: 'requests per second' }) },
@@ -26,7 +26,7 @@ const design = sharing({
   recovery: false,
   build({ world, duration, params: { rate } }, { strategy }: Own): Released {
     const server = { versions: { old: {}, new: {} }, startUp: s(5) };
-    const servers = releasedService({ world, duration, servers: 2 * REGIONS, server, rate, probes: s(1) });
+    const servers = rolloutService({ world, duration, servers: 2 * REGIONS, server, rate, probes: s(1) });
     const regions = Array.from({ length: REGIONS }, (_, i) => servers.slice(2 * i, 2 * i + 2));
     const plan = { servers, from: 'old', to: 'new', at: RELEASE_AT, strategy: strategy(regions) };
     world.node('release', { actor: rollout(plan) });

@@ -12,9 +12,9 @@ import {
   leaseGroupNemesis,
   staleTokenRefused,
 } from './worlds/lease-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['consensus and coordination', 'distributed lock', 'lease', 'fencing token', 'clock skew', 'clock drift'],
   seed: 'lease-drift',
   params: {

@@ -2,9 +2,9 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { readThenWrite, scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis, type CentralServiceOptions } from './worlds/limited-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'distributed counter', 'race condition', 'Redis', 'atomic'],
   seed: 'limit-race',
   params: {

@@ -2,9 +2,9 @@
 import { count, goodputReturns, holds, partition, s, span, violates } from '../sim/index.ts';
 import { scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis } from './worlds/limited-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'fail open', 'fail closed', 'network partition'],
   seed: 'limiter-fail-open',
   params: {

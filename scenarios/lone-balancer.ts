@@ -10,9 +10,9 @@ import {
   type Policy,
   type Redundancy,
 } from './worlds/balanced-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['load balancing', 'load balancer', 'single point of failure', 'VRRP', 'virtual IP', 'failover'],
   seed: 'lone-balancer',
   params: {

@@ -1,9 +1,9 @@
 /** The only server that issues IDs crashes. */
 import { ANSWERED_IN_TIME, latencySlo, holds, number, s, violates } from '../sim/index.ts';
 import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['sharding and unique IDs', 'ticket server', 'ID generation', 'single point of failure'],
   seed: 'lone-ticket-server',
   params: { rate: number(200, { min: 30, max: 3_000, doc: 'IDs per second' }) },

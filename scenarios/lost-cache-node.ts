@@ -8,9 +8,9 @@ import {
   shardedTierChecks,
   shardedTierNemesis,
 } from './worlds/sharded-tier.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['sharding and unique IDs', 'consistent hashing', 'hash ring', 'cache cluster', 'rehashing'],
   seed: 'lost-cache-node',
   params: { rate: count(400, { min: 1, max: 800, doc: 'reads per second; the database can serve 200' }) },

@@ -1,12 +1,12 @@
 /** Two shoppers add to one cart concurrently, or on opposite sides of a partition. */
 import { choice, count, holds, ms, s, span, violates } from '../sim/index.ts';
 import { dottedVersionVectors, timestamps, vectorClocks, type Versioning } from '../models/index.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { dynamoGroupChecks } from './worlds/dynamo-checks.ts';
 import { dynamoGroup, dynamoGroupFaults, dynamoGroupLimits, type DynamoGroupOptions } from './worlds/dynamo-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'Dynamo', 'version vectors', 'vector clocks', 'siblings', 'sloppy quorum', 'hinted handoff'],
   seed: 'lost-cart-item',
   params: {
@@ -21,7 +21,7 @@ const design = sharing({
   ) => dynamoGroup({ world, duration, shoppers: params.shoppers, ...own }),
   faults: (group) => dynamoGroupFaults(group, { at: s(3), for: group.params.faultFor }),
   checks: dynamoGroupChecks,
-  nemesis: { profiles: ALL_THAT_HEALS, limits: dynamoGroupLimits },
+  nemesis: { profiles: HEALING_PROFILES, limits: dynamoGroupLimits },
 });
 
 const LOSING = {

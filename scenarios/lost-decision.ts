@@ -7,9 +7,9 @@ import {
   lostDecisionChecks,
   lostDecisionFaults,
 } from './worlds/commit-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['transactions', 'two-phase commit', '2PC', 'distributed transaction', 'atomicity', 'WAL', 'fsync'],
   seed: 'lost-decision',
   params: { rate: number(40, { min: 1, max: 200, doc: 'transfers per second' }) },

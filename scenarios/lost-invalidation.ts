@@ -1,9 +1,9 @@
 /** A near cache misses an invalidation and keeps serving the old value. */
 import { count, holds, s, span, violates, type Micros } from '../sim/index.ts';
 import { lostInvalidations, nearCacheChecks, nearCacheNemesis, nearCaches } from './worlds/near-caches.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['caching', 'near cache', 'invalidation', 'cache coherence', 'staleness'],
   seed: 'lost-invalidation',
   params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },

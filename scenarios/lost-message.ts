@@ -1,9 +1,9 @@
 /** A message broker loses power while it holds messages that are not yet on disk. */
 import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { queueGroup, queueGroupChecks, queueGroupFaults, queueGroupNemesis } from './worlds/queue-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['queues and logs', 'message broker', 'durability', 'fsync', 'publisher confirms'],
   seed: 'lost-message',
   params: {

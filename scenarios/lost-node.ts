@@ -1,12 +1,12 @@
 /** A node is permanently lost, together with the writes that only it had acknowledged. */
 import { count, holds, ms, s, sometimes, span, violates } from '../sim/index.ts';
 import { dottedVersionVectors } from '../models/index.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { dynamoGroupChecks, takenOver } from './worlds/dynamo-checks.ts';
 import { dynamoGroup, nodeLost, replacement, replacementLimits } from './worlds/dynamo-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'Dynamo', 'quorum', 'durability', 'node replacement'],
   seed: 'lost-node',
   params: { apart: span('800ms', 'how long the node is isolated before it is lost') },
@@ -16,7 +16,7 @@ const design = sharing({
     dynamoGroup({ world, duration, versioning: dottedVersionVectors(), ...own, ...replacement }),
   faults: (group) => nodeLost(group, s(3), group.params.apart),
   checks: dynamoGroupChecks,
-  nemesis: { profiles: ALL_THAT_HEALS, limits: replacementLimits },
+  nemesis: { profiles: HEALING_PROFILES, limits: replacementLimits },
 });
 
 export default [

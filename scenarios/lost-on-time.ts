@@ -5,8 +5,8 @@ import { always, count, diskSlow, exponential, holds, loss, ms, s, sometimes, vi
 import type { Check, Fault, WorldBuilder } from '../sim/index.ts';
 import { chessClub, type ChessClub, type ChessClubOptions, type ChessState } from '../models/index.ts';
 import { acknowledged } from './worlds/acknowledged.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const FAIR_CLOCK = 'no player loses on time while the server holds the move';
 
@@ -37,7 +37,7 @@ const checks = ({ server }: ChessClub): readonly Check[] => [
   sometimes('a move is made', (view) => acknowledged(view, 'move'), { roles: ['client'] }),
 ];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['applications', 'online chess', 'game clock', 'fairness', 'slow disk'],
   seed: 'lost-on-time',
   params: { games: count(20, { min: 1, max: 1_000, doc: 'number of concurrent games' }) },
@@ -46,7 +46,7 @@ const design = sharing({
   build: club,
   faults: reconnectAtTheFlag,
   checks,
-  nemesis: { profiles: ALL_THAT_HEALS, limits: { roles: { 'chess-server': COMES_BACK } } },
+  nemesis: { profiles: HEALING_PROFILES, limits: { roles: { 'chess-server': RECOVERABLE_FAULTS } } },
 });
 
 export default [

@@ -1,24 +1,29 @@
 /** A CDN edge misses a purge and keeps serving the old page. */
 import { count, holds, partitionOneWay, s, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { deliveredSite, freshnessChecks, ON_TIME, type DeliveredSiteOptions } from './worlds/cdn-site.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { cdnSite, freshnessChecks, CACHE_FAULTS, type CdnSiteOptions } from './worlds/cdn-site.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'purge', 'invalidation', 'TTL', 'staleness', 'cache busting'],
   seed: 'lost-purge',
   params: { rate: count(90, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(12),
   recovery: s(3),
-  build: ({ world, params, duration }, own: Pick<DeliveredSiteOptions, 'control' | 'purges' | 'versioned'>) =>
-    deliveredSite({ world, duration, rate: params.rate, ...own }),
+  build: ({ world, params, duration }, own: Pick<CdnSiteOptions, 'control' | 'purges' | 'versioned'>) =>
+    cdnSite({ world, duration, rate: params.rate, ...own }),
   faults: ({ origins, edges }) => [partitionOneWay({ at: s(3), for: s(2), from: [...origins], to: edges.slice(0, 1) })],
   checks: (built) => freshnessChecks(built, s(2)),
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { database: COMES_BACK, origin: COMES_BACK, edge: ON_TIME, editor: COMES_BACK },
-      families: OVER_CONNECTIONS,
+      roles: {
+        database: RECOVERABLE_FAULTS,
+        origin: RECOVERABLE_FAULTS,
+        edge: CACHE_FAULTS,
+        editor: RECOVERABLE_FAULTS,
+      },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: s(5),
     },
   },

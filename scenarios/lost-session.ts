@@ -1,9 +1,9 @@
 /** A web server restarts and loses the sessions that it held in memory. */
 import { count, crash, holds, s, span, violates } from '../sim/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 import { STAYS_LOGGED_IN, webTier, webTierChecks, webTierNemesis } from './worlds/web-tier.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['load balancing', 'load balancer', 'sticky sessions', 'session store', 'stateless'],
   seed: 'lost-session',
   params: {

@@ -2,7 +2,7 @@
 import { holds, s, violates, type Check } from '../sim/index.ts';
 import { increments, postgres, type IncrementBy, type TransactionalStoreState } from '../models/index.ts';
 import { database, databaseNemesis, somethingCommitted, type Database } from './worlds/database.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const NAME = 'every acknowledged increment counts';
 
@@ -26,7 +26,7 @@ const everyIncrementCounts = ({ store }: Database): Check => ({
   }),
 });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['transactions', 'isolation level', 'read committed', 'SELECT FOR UPDATE', 'compare-and-set', 'MVCC'],
   seed: 'lost-update',
   duration: s(7),

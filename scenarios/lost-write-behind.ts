@@ -1,9 +1,9 @@
 /** A write-behind cache loses power with writes that it has acknowledged but not flushed. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 import { cacheCrash, writeBehindChecks, writeBehindNemesis, writeBehindOrders } from './worlds/write-behind-orders.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['caching', 'write-behind', 'write-back', 'durability', 'journal'],
   seed: 'lost-write-behind',
   params: {

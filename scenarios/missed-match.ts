@@ -2,16 +2,16 @@
 import { holds, number, s, violates } from '../sim/index.ts';
 import {
   BOTH_SEE,
-  decisionsTakeLong,
+  matchFaults,
   matchChecks,
   matchGroup,
   matchNemesis,
   NOT_TWICE,
   type MatchGroupOptions,
 } from './worlds/match-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['applications', 'dating app', 'race condition', 'check-then-act', 'event sourcing', 'CQRS'],
   seed: 'ann-and-bob',
   params: { likes: number(0.8, { min: 0, max: 1, doc: 'fraction of profiles that a user likes' }) },
@@ -19,7 +19,7 @@ const design = sharing({
   recovery: false,
   build: ({ world, params, duration }, own: Omit<MatchGroupOptions, 'world' | 'duration' | 'likes'>) =>
     matchGroup({ world, duration, ...params, ...own }),
-  faults: decisionsTakeLong,
+  faults: matchFaults,
   checks: matchChecks,
   nemesis: matchNemesis,
 });

@@ -10,8 +10,8 @@ import {
   type Paging,
   type TransactionalStoreProtocol,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const LIST = 'mail/';
 /** The permanent rows. Each has a neighbour that is repeatedly inserted and deleted. */
@@ -32,7 +32,7 @@ const changes: NextTransaction = (random) => {
 
 const NAME = 'every permanent row is shown exactly once';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['APIs and payments', 'pagination', 'cursor', 'keyset', 'snapshot', 'MVCC'],
   seed: 'missed-row',
   duration: s(8),
@@ -57,7 +57,10 @@ const design = sharing({
       },
     ),
   ],
-  nemesis: { profiles: ALL_THAT_HEALS, limits: { roles: { store: COMES_BACK, client: STAYS_UP, reader: STAYS_UP } } },
+  nemesis: {
+    profiles: HEALING_PROFILES,
+    limits: { roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS, reader: CLIENT_FAULTS } },
+  },
 });
 
 export default [

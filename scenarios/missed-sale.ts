@@ -8,12 +8,12 @@ import {
   eventShop,
   eventShopChecks,
   eventShopNemesis,
-  reportDies,
+  reportCrashes,
   type EventShopOptions,
 } from './worlds/event-shop.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'CQRS', 'projection', 'read model', 'event sourcing', 'checkpoint', 'exactly-once'],
   seed: 'missed-sale',
   params: { rate: count(100, { min: 1, max: 1_000, doc: 'sales per second' }) },
@@ -21,7 +21,7 @@ const design = sharing({
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<EventShopOptions, 'gaps' | 'keeps'>) =>
     eventShop({ world, duration, ...params, ...own }),
-  faults: reportDies,
+  faults: reportCrashes,
   checks: eventShopChecks,
   nemesis: eventShopNemesis,
 });

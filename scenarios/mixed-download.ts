@@ -3,8 +3,8 @@ import { count, fixedBackoff, holds, ms, s, sometimes, violates, type Check } fr
 import { requestMix, cdnCache, client, downloader, kvStore, lru, openLoop, webOrigin } from '../models/index.ts';
 import type { ComponentProtocol, CdnCacheProtocol, KvProtocol, KvStoreState } from '../models/index.ts';
 import type { NodeRef } from '../sim/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const ONE_PAGE = 'every download is a single version of the page';
 const PAGES = ['k1', 'k2', 'k3'];
@@ -29,7 +29,7 @@ const onePage: Check = {
   }),
 };
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'range request', 'If-Range', 'ETag'],
   seed: 'mixed-download',
   params: { rate: count(3, { min: 1, max: 100, doc: 'edits per second, across three pages' }) },
@@ -80,10 +80,16 @@ const design = sharing({
     }),
   ],
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { edge: COMES_BACK, origin: COMES_BACK, database: COMES_BACK, reader: [], client: [] },
-      families: OVER_CONNECTIONS,
+      roles: {
+        edge: RECOVERABLE_FAULTS,
+        origin: RECOVERABLE_FAULTS,
+        database: RECOVERABLE_FAULTS,
+        reader: [],
+        client: [],
+      },
+      families: EXCEPT_BANDWIDTH,
     },
   },
 });

@@ -10,13 +10,13 @@ import {
   PAID_IS_SHIPPED,
   type Shortcut,
 } from './worlds/choreographed-shop.ts';
-import { COMES_BACK } from './worlds/tolerated-faults.ts';
-import { IN_ORDER, orderTracking, toldInOrder } from './worlds/order-tracking.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { IN_ORDER, orderTracking, notifiedInOrder } from './worlds/order-tracking.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const { profiles, limits } = choreographedShopNemesis;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'saga', 'choreography', 'compensation', 'idempotency key', 'ordering'],
   seed: 'muddled-order',
   duration: s(14),
@@ -51,11 +51,11 @@ const design = sharing({
     crash({ node: 'tracking', at: s(0.5), for: s(4) }),
     loss({ from: 'tracking', to: phones, at: s(4.5), for: s(2.3), probability: 0.5 }),
   ],
-  checks: (built) => [...choreographedShopChecks(built), toldInOrder(built.orders, built.phones)],
+  checks: (built) => [...choreographedShopChecks(built), notifiedInOrder(built.orders, built.phones)],
   nemesis: {
     profiles,
     limits: {
-      roles: { ...limits.roles, tracking: COMES_BACK, phones: COMES_BACK },
+      roles: { ...limits.roles, tracking: RECOVERABLE_FAULTS, phones: RECOVERABLE_FAULTS },
       quietBefore: s(2.5),
       quietAfter: s(7.5),
     },

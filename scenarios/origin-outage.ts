@@ -1,16 +1,16 @@
 /** The origin is down, but every page is in some cache. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, violates } from '../sim/index.ts';
-import { deliveredSite, servesFromCache, type DeliveredSiteOptions } from './worlds/cdn-site.ts';
-import { sharing } from './worlds/variants.ts';
+import { cdnSite, servesFromCache, type CdnSiteOptions } from './worlds/cdn-site.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'stale-if-error', 'TTL', 'origin failover'],
   seed: 'origin-outage',
   params: { rate: count(150, { min: 1, max: 1_000, doc: 'reads per second' }) },
   duration: s(10),
   recovery: s(2),
-  build: ({ world, params, duration }, own: Pick<DeliveredSiteOptions, 'control' | 'origins'>) =>
-    deliveredSite({ world, duration, rate: params.rate, editedFor: s(1), pages: 5, attempts: 3, ...own }),
+  build: ({ world, params, duration }, own: Pick<CdnSiteOptions, 'control' | 'origins'>) =>
+    cdnSite({ world, duration, rate: params.rate, editedFor: s(1), pages: 5, attempts: 3, ...own }),
   faults: () => [crash({ node: 'o1', at: s(3), for: s(3) })],
   checks: ({ edges }) => [noRequestLost({ needs: ['edge'], within: s(1) }), servesFromCache(edges)],
   // Only origins fail, one at a time. An edge that has lost its cache has nothing to serve in their place.

@@ -1,10 +1,10 @@
 /** After a traffic spike, a server's queue is full of requests whose clients have timed out. */
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { adaptiveLifo, controlledDelay, type QueueDiscipline } from '../models/index.ts';
-import { floodedServer, floodedServerChecks, floodedServerNemesis } from './worlds/overloaded-server.ts';
-import { sharing } from './worlds/variants.ts';
+import { overloadedServer, overloadedServerChecks, overloadedServerNemesis } from './worlds/overloaded-server.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['overload and resilience', 'metastable failure', 'load shedding', 'backpressure', 'CoDel', 'traffic spike'],
   seed: 'overload-fifo',
   params: {
@@ -13,10 +13,10 @@ const design = sharing({
   },
   duration: s(25),
   build: ({ world, params, duration }, own: { discipline?: QueueDiscipline }) =>
-    floodedServer({ world, duration, rate: params.rate, ...own }),
+    overloadedServer({ world, duration, rate: params.rate, ...own }),
   faults: ({ clients, params }) => [trafficSpike({ nodes: clients, at: s(5), for: params.spikeFor, factor: 4 })],
-  checks: floodedServerChecks,
-  nemesis: floodedServerNemesis,
+  checks: overloadedServerChecks,
+  nemesis: overloadedServerNemesis,
 });
 
 export default [

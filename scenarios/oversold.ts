@@ -8,9 +8,9 @@ import {
   paymentsAreSlow,
   type FlashSaleOptions,
 } from './worlds/flash-sale.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['applications', 'e-commerce', 'inventory', 'overselling', 'reservation', 'check-then-act', 'race condition'],
   seed: 'oversold',
   params: {

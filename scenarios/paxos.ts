@@ -1,10 +1,10 @@
 /** A Paxos acceptor loses power, and with it its promises and votes. */
 import { holds, s, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { forgetfulAcceptorFaults, paxosGroup, paxosGroupChecks } from './worlds/paxos-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['consensus and coordination', 'Paxos', 'quorum', 'durability', 'fsync', 'linearizability'],
   seed: 'paxos-lost-promise',
   duration: s(9),
@@ -12,7 +12,7 @@ const design = sharing({
     paxosGroup({ world, duration, nodes: 3, clients: 4, ...own }),
   faults: forgetfulAcceptorFaults,
   checks: paxosGroupChecks,
-  nemesis: { profiles: ALL_THAT_HEALS },
+  nemesis: { profiles: HEALING_PROFILES },
 });
 
 export default [

@@ -2,10 +2,10 @@
  * A poison message always fails and is redelivered forever, in a queue that preserves order within each message group.
  */
 import { holds, s, violates } from '../sim/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 import { GROUPED, orderedGroupChecks, workGroup, workGroupFaults, workGroupNemesis } from './worlds/work-group.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['queues and logs', 'poison message', 'dead-letter queue', 'DLQ', 'head-of-line blocking', 'FIFO'],
   seed: 'poison-blocks',
   duration: s(16),

@@ -4,7 +4,7 @@
  * is present after the partition heals.
  */
 import { count, crash, holds, ms, partition, s, span, type Fault } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { raftGroup, raftGroupChecks, type RaftGroup } from './worlds/raft-group.ts';
 import { bundledScenario } from './worlds/variants.ts';
 
@@ -24,7 +24,7 @@ export default bundledScenario({
   faults: (group) => [...crashes(group), ...split(group, group.params.faultFor)],
   checks: raftGroupChecks,
   expect: holds(),
-  nemesis: { profiles: ALL_THAT_HEALS },
+  nemesis: { profiles: HEALING_PROFILES },
 });
 
 /** Crashes every server in turn, so that the leader is among them. */

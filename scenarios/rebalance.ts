@@ -6,9 +6,9 @@ import {
   rebalancedGroupFaults,
   rebalancedGroupNemesis,
 } from './worlds/rebalanced-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'queues and logs',
     'Kafka',

@@ -1,9 +1,9 @@
 /** A gateway restarts, and all its clients reconnect at the same time. */
 import { count, crash, eventually, holds, ms, s, violates } from '../sim/index.ts';
 import type { DeviceState, PushGatewayOptions, ReconnectOptions } from '../models/index.ts';
-import { COMES_BACK } from './worlds/tolerated-faults.ts';
-import { liveChannel, somebodyHears, type LiveChannel } from './worlds/live-channel.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { liveChannel, messageReceived, type LiveChannel } from './worlds/live-channel.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const CONNECTED = '90 % of devices reconnect';
 
@@ -18,7 +18,7 @@ const connected = ({ devices }: LiveChannel) =>
     { within: s(6), roles: ['device'] },
   );
 
-const design = sharing({
+const design = defineVariants({
   tags: ['real-time messaging', 'WebSocket', 'thundering herd', 'backoff', 'jitter', 'admission control'],
   seed: 'reconnect-storm',
   params: {
@@ -46,11 +46,11 @@ const design = sharing({
       },
     }),
   faults: () => [crash({ node: 'g1', at: s(5), for: ms(500) }), crash({ node: 'g2', at: s(5), for: ms(500) })],
-  checks: (built) => [connected(built), somebodyHears(built)],
+  checks: (built) => [connected(built), messageReceived(built)],
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {
-      roles: { gateway: COMES_BACK, feed: [], device: [], client: [] },
+      roles: { gateway: RECOVERABLE_FAULTS, feed: [], device: [], client: [] },
       families: ['crash'],
       quietBefore: s(5),
       quietAfter: s(8),

@@ -6,9 +6,9 @@ import {
   dependentServiceNemesis,
   type DependentServiceOptions,
 } from './worlds/dependent-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'overload and resilience',
     'retry budget',

@@ -1,14 +1,9 @@
 /** Load steps up, and the autoscaler adds replicas too late. */
 import { count, holds, s, violates, type Micros } from '../sim/index.ts';
-import {
-  KEPT_THROUGH_THE_STEP,
-  scaledService,
-  scaledServiceChecks,
-  scaledServiceNemesis,
-} from './worlds/scaled-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { STEP_SLO, scaledService, scaledServiceChecks, scaledServiceNemesis } from './worlds/scaled-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['overload and resilience', 'autoscaling', 'autoscaler', 'SLO', 'headroom', 'capacity planning'],
   seed: 'scale-up-lag',
   params: {
@@ -31,7 +26,7 @@ export default [
     title: 'Autoscaling lag',
     question: 'Is the SLO met while an autoscaler adds replicas after load rises by a factor of 2.5?',
     with: { min: 1, target: 4, every: s(5) },
-    expect: violates(KEPT_THROUGH_THE_STEP),
+    expect: violates(STEP_SLO),
   }),
   // The autoscaler evaluates every second and runs its replicas at 25 % utilisation, which leaves capacity for the step
   // and for the loss of one replica. Headroom costs extra replicas at all times, and faster scaling cannot replace it.

@@ -5,9 +5,9 @@
 import { holds, ms, s, span, violates } from '../sim/index.ts';
 import { SESSION_PROMISES, type SessionPromise } from '../models/index.ts';
 import { serversApart, sessionGroup, sessionGroupChecks, sessionNemesis } from './worlds/session-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'replication',
     'session guarantees',

@@ -2,10 +2,10 @@
 import { count, holds, s, violates } from '../sim/index.ts';
 import type { HttpHeaders } from '../models/index.ts';
 import { accountChecks, accountPages, OWN_ACCOUNT } from './worlds/account-pages.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['CDN', 'HTTP caching', 'Vary', 'Cache-Control', 'cache key', 'data leak'],
   seed: 'shared-account',
   params: { rate: count(60, { min: 1, max: 1_000, doc: 'requests per second' }) },
@@ -15,10 +15,10 @@ const design = sharing({
     accountPages({ world, duration, rate: params.rate, ...own }),
   checks: accountChecks,
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { database: COMES_BACK, origin: COMES_BACK, edge: COMES_BACK },
-      families: OVER_CONNECTIONS,
+      roles: { database: RECOVERABLE_FAULTS, origin: RECOVERABLE_FAULTS, edge: RECOVERABLE_FAULTS },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: s(5),
     },
   },

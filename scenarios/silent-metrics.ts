@@ -1,8 +1,8 @@
 /** A service crashes, and so stops reporting its errors. */
 import { constant, count, crash, holds, ms, s, sometimes, violates, type NodeRef } from '../sim/index.ts';
 import { requestMix, client, openLoop, scrapingMonitor, serverNode } from '../models/index.ts';
-import { NOTICED, noticed, PATIENCE } from './worlds/outage-alert.ts';
-import { sharing } from './worlds/variants.ts';
+import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Watched {
   readonly watch: NodeRef;
@@ -26,7 +26,7 @@ const AND_SILENCE = `${ERRORS}
         for: 500ms
 `;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['observability', 'monitoring', 'alerting', 'Prometheus', 'absent metrics', 'error rate'],
   seed: 'silent-metrics',
   params: { rate: count(50, { min: 1, max: 1_000, doc: 'requests per second' }) },
@@ -37,13 +37,13 @@ const design = sharing({
     const watch = world.node('watch', { actor: scrapingMonitor({ jobs: { shop: [shop] }, rules, every: ms(250) }) });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: PATIENCE }),
+      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: CUSTOMER_TIMEOUT }),
     });
     return { watch };
   },
   faults: () => [crash({ node: 'shop', at: s(4), for: s(4) })],
   checks: ({ watch }) => [
-    noticed(watch),
+    alertsOnOutage(watch),
     sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome !== 'ok'), {
       roles: ['client'],
     }),
@@ -59,7 +59,7 @@ export default [
     title: 'Error-rate alert on a dead service',
     question: 'Does an error-rate alert fire when the service that counts the errors has crashed?',
     with: { rules: ERRORS },
-    expect: violates(NOTICED),
+    expect: violates(ALERT_FIRES),
   }),
   design({
     name: 'silent-metrics-up',

@@ -1,7 +1,7 @@
 /** A payment provider charges a customer, but its response is lost. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
-  answersAreLost,
+  lostResponses,
   cardShop,
   cardShopChecks,
   cardShopNemesis,
@@ -9,9 +9,9 @@ import {
   SETTLED,
   type CardShopOptions,
 } from './worlds/card-shop.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['APIs and payments', 'payment provider', 'timeout', 'idempotency key', 'reconciliation', 'settlement'],
   seed: 'silent-provider',
   params: { rate: count(40, { min: 1, max: 500, doc: 'orders per second' }) },
@@ -19,7 +19,7 @@ const design = sharing({
   recovery: s(2),
   build: ({ world, params, duration }, own: Pick<CardShopOptions, 'onSilence' | 'files'>) =>
     cardShop({ world, duration, ...params, ...own }),
-  faults: answersAreLost,
+  faults: lostResponses,
   checks: cardShopChecks,
   // The last payments need two rounds of settlement after the last fault.
   nemesis: { ...cardShopNemesis, limits: { ...cardShopNemesis.limits, quietAfter: s(5) } },

@@ -1,10 +1,10 @@
 /** The last write wins, and one node's clock is ahead. */
 import { holds, s, span, violates } from '../sim/index.ts';
-import { cassandraGroup, cassandraGroupChecks, firstAhead } from './worlds/cassandra-group.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { cassandraGroup, cassandraGroupChecks, skewFirstClock } from './worlds/cassandra-group.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'Cassandra', 'clock skew', 'last write wins', 'LWW', 'timestamps'],
   seed: 'skewed-clock-update',
   params: { ahead: span('400ms', "how far n1's clock is ahead"), faultFor: span('3s', 'how long the clock is ahead') },
@@ -12,9 +12,9 @@ const design = sharing({
   recovery: s(2),
   build: ({ world, duration }, own: { timestamps: 'coordinator' | 'client' }) =>
     cassandraGroup({ world, duration, writeLevel: 'QUORUM', readLevel: 'QUORUM', ...own }),
-  faults: (group) => firstAhead(group, { at: s(3), for: group.params.faultFor, by: group.params.ahead }),
+  faults: (group) => skewFirstClock(group, { at: s(3), for: group.params.faultFor, by: group.params.ahead }),
   checks: cassandraGroupChecks,
-  nemesis: { profiles: ALL_THAT_HEALS },
+  nemesis: { profiles: HEALING_PROFILES },
 });
 
 export default [

@@ -2,19 +2,24 @@
  * A webhook endpoint is slower than the sender's timeout, and receives a retry of an event that it is still processing.
  */
 import { holds, s, slow, violates } from '../sim/index.ts';
-import { calledBack, calledBackChecks, calledBackNemesis, HEARD_ONCE } from './worlds/webhook-delivery.ts';
-import { sharing } from './worlds/variants.ts';
+import {
+  webhookDelivery,
+  webhookDeliveryChecks,
+  webhookDeliveryNemesis,
+  APPLIED_ONCE,
+} from './worlds/webhook-delivery.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['APIs and payments', 'webhook', 'timeout', 'idempotency key', 'exactly-once', 'duplicate'],
   seed: 'slow-endpoint',
   duration: s(16),
   recovery: s(2),
   build: ({ world, duration }, own: { readonly idempotent: boolean }) =>
-    calledBack({ world, duration, rate: 10, attempts: 60, ...own }),
+    webhookDelivery({ world, duration, rate: 10, attempts: 60, ...own }),
   faults: ({ shop }) => [slow({ node: shop, at: s(2), for: s(2), factor: 60 })],
-  checks: calledBackChecks,
-  nemesis: calledBackNemesis,
+  checks: webhookDeliveryChecks,
+  nemesis: webhookDeliveryNemesis,
 });
 
 export default [
@@ -25,7 +30,7 @@ export default [
     title: 'Slow webhook endpoint applies duplicates',
     question: 'Is each event applied once when a slow endpoint applies every call, including retries?',
     with: { idempotent: false },
-    expect: violates(HEARD_ONCE),
+    expect: violates(APPLIED_ONCE),
   }),
   design({
     name: 'slow-endpoint-idempotent',

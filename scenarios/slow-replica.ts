@@ -2,14 +2,14 @@
 import { count, holds, ms, s, slow, span, violates } from '../sim/index.ts';
 import { hedge, type Policy } from '../models/index.ts';
 import {
-  ANSWERS_ARE_QUICK,
+  P99_SLO,
   replicatedService,
   replicatedServiceChecks,
   replicatedServiceNemesis,
 } from './worlds/replicated-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['overload and resilience', 'tail latency', 'p99', 'hedged requests', 'gray failure'],
   seed: 'slow-replica',
   params: {
@@ -32,7 +32,7 @@ export default [
     title: 'Tail latency from a slow replica',
     question: 'Does p99 latency stay low with round robin when one of five replicas is slow for 5 s?',
     with: { policies: [] },
-    expect: violates(ANSWERS_ARE_QUICK),
+    expect: violates(P99_SLO),
   }),
   // A request with no response after 25 ms, five times the mean, is also sent to the next replica, and the first
   // response wins. The other attempt is cancelled, so that the slow replica's queue does not fill with finished

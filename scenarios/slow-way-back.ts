@@ -20,7 +20,7 @@ import {
   type TrafficOptions,
 } from '../models/index.ts';
 import { isReleased, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -95,7 +95,7 @@ function side(world: WorldBuilder, name: string, spare: boolean) {
   return { servers, balancer };
 }
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'rollback', 'blue-green deployment', 'canary analysis'],
   seed: 'slow-way-back',
   params: { rate: count(200, { min: 50, max: 2_000, doc: 'requests per second' }) },

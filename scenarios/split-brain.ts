@@ -11,11 +11,11 @@ import {
   type ReplicatedGroupOptions,
   type Spread,
 } from './worlds/replicated-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const { replication, ...params } = groupParams;
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'replication',
     'split brain',

@@ -1,9 +1,9 @@
 /** The network partitions during distributed transactions, and each side presumes that the other is dead. */
 import { holds, ms, number, s, violates } from '../sim/index.ts';
 import { commitGroup, splitChecks, splitFaults, splitNemesis } from './worlds/commit-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['transactions', 'three-phase commit', '3PC', 'two-phase commit', '2PC', 'network partition', 'atomicity'],
   seed: 'split-commit',
   params: { rate: number(40, { min: 1, max: 200, doc: 'transfers per second' }) },

@@ -12,8 +12,8 @@ import {
   type Operation,
 } from '../sim/index.ts';
 import { flagStore, type FlagOptions } from '../models/index.ts';
-import { releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Flagged {
   readonly servers: readonly Server[];
@@ -44,7 +44,7 @@ const offEverywhere: Check = {
   }),
 };
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'feature flag', 'kill switch', 'TTL', 'network partition'],
   seed: 'stale-flag',
   params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests per second' }) },
@@ -55,7 +55,7 @@ const design = sharing({
     const from = world.node('flags', { actor: flagStore({ flags: { 'new basket': true }, switches }) });
     const versions = { old: { flagged: { flag: 'new basket', errorRate: 0.3 } } };
     const server = { versions, flags: { from, every: ms(500), ...own } };
-    return { servers: releasedService({ world, duration, servers: 4, server, rate, attempts: 1 }) };
+    return { servers: rolloutService({ world, duration, servers: 4, server, rate, attempts: 1 }) };
   },
   faults: ({ servers }) => [partitionPartial({ at: s(4), for: s(7), pairs: [['flags', (servers[2] as Server).id]] })],
   checks: () => [

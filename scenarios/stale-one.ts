@@ -3,13 +3,13 @@ import { choice, holds, s, span, violates } from '../sim/index.ts';
 import {
   cassandraGroup,
   cassandraGroupChecks,
-  thirdApart,
+  partitionThirdNode,
   type CassandraGroupOptions,
 } from './worlds/cassandra-group.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'Cassandra', 'consistency level', 'quorum', 'stale read', 'linearizability'],
   seed: 'stale-one',
   params: { faultFor: span('3s', 'how long n3 is isolated') },
@@ -17,9 +17,9 @@ const design = sharing({
   recovery: s(2),
   build: ({ world, duration }, own: Pick<CassandraGroupOptions, 'writeLevel' | 'readLevel'>) =>
     cassandraGroup({ world, duration, ...own }),
-  faults: (group) => thirdApart(group, { at: s(3), for: group.params.faultFor }),
+  faults: (group) => partitionThirdNode(group, { at: s(3), for: group.params.faultFor }),
   checks: cassandraGroupChecks,
-  nemesis: { profiles: ALL_THAT_HEALS },
+  nemesis: { profiles: HEALING_PROFILES },
 });
 
 export default [

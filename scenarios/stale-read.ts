@@ -1,10 +1,10 @@
 /** A read goes to replicas that the latest write has not reached yet. */
 import { count, holds, s, span, violates } from '../sim/index.ts';
-import { ALL_THAT_HEALS } from './worlds/tolerated-faults.ts';
+import { HEALING_PROFILES } from './worlds/tolerated-faults.ts';
 import { quorumGroup, quorumGroupChecks, quorumGroupFaults, type QuorumGroupOptions } from './worlds/quorum-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'quorum', 'stale read', 'read repair', 'ABD', 'linearizability', 'replication lag'],
   seed: 'stale-read',
   params: { faultFor: span('4s', 'how long the links are slow and cut') },
@@ -14,7 +14,7 @@ const design = sharing({
     quorumGroup({ world, duration, ...own }),
   faults: (group) => quorumGroupFaults(group, { at: s(3), for: group.params.faultFor }),
   checks: quorumGroupChecks,
-  nemesis: { profiles: ALL_THAT_HEALS },
+  nemesis: { profiles: HEALING_PROFILES },
 });
 
 const quorumsOf = (size: number) => ({

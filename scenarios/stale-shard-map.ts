@@ -1,9 +1,9 @@
 /** A router that cannot reach the shard map service keeps sending writes to a shard's previous owner. */
 import { holds, s, violates } from '../sim/index.ts';
 import { ONE_OWNER, shardGroup, shardGroupChecks, shardGroupFaults, shardGroupNemesis } from './worlds/shard-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['sharding and unique IDs', 'shard map', 'resharding', 'partitioning', 'epoch', 'fencing token'],
   seed: 'stale-shard-map',
   duration: s(8),

@@ -1,8 +1,8 @@
 /** A new version starts but never becomes ready, after the old version has been stopped to make room for it. */
 import { ANSWERED_IN_TIME, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
 import { recreate, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -14,7 +14,7 @@ interface Own {
 
 const PACE = { progressDeadline: s(3), takesBack: true } as const;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'rolling update', 'recreate', 'readiness check', 'Kubernetes'],
   seed: 'stalled-release',
   params: { rate: count(200, { min: 10, max: 2_000, doc: 'requests per second' }) },
@@ -25,7 +25,7 @@ const design = sharing({
     const server = { versions, startUp: ms(500) };
     // Admission is limited because the servers' queues are unbounded: a traffic spike would keep them busy long after
     // it ended.
-    const servers = releasedService({ world, duration, servers: 8, spare: 2, server, rate, admits: 3_000 });
+    const servers = rolloutService({ world, duration, servers: 8, spare: 2, server, rate, admits: 3_000 });
     world.node('release', { actor: rollout({ servers, replicas: 6, from: 'old', to: 'new', at: s(3), strategy }) });
     return { servers };
   },

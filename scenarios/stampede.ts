@@ -3,9 +3,9 @@ import { choice, count, holds, s, violates } from '../sim/index.ts';
 import { loadOnMiss, singleFlight, staleWhileRevalidate, xFetch, type RefreshPolicy } from '../models/index.ts';
 import { ONE_LOADER } from './worlds/cache-checks.ts';
 import { hotKeyChecks, hotKeyNemesis, hotKeys, slowDatabase } from './worlds/hot-keys.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'caching',
     'cache stampede',

@@ -9,8 +9,8 @@ import type {
   TimeSeriesProtocol,
   TimeSeriesState,
 } from '../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 /**
  * The timestamp of a sample when the clock reads 0. It keeps timestamps positive if a clock steps back to before the
@@ -60,7 +60,7 @@ function checks({ store }: { readonly store: NodeRef }): readonly Check[] {
   ];
 }
 
-const design = sharing({
+const design = defineVariants({
   tags: ['observability', 'time-series database', 'cardinality', 'deduplication', 'exactly-once'],
   seed: 'surplus-samples',
   duration: s(12),
@@ -75,7 +75,10 @@ const design = sharing({
   },
   faults: ({ store, machine }) => [loss({ from: store, to: machine, at: s(2), for: s(3), probability: 0.3 })],
   checks,
-  nemesis: { profiles: ALL_THAT_HEALS, limits: { roles: { store: COMES_BACK, client: STAYS_UP }, quietAfter: s(6) } },
+  nemesis: {
+    profiles: HEALING_PROFILES,
+    limits: { roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS }, quietAfter: s(6) },
+  },
 });
 
 export default [

@@ -1,11 +1,11 @@
 /** A region is shut down for planned maintenance. */
 import { count, crash, holds, NO_REQUEST_LOST, noRequestLost, s, sometimes, violates } from '../sim/index.ts';
 import { globalService, type GlobalServiceOptions } from './worlds/global-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const DRAINED = { from: s(3), until: s(13) } as const;
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'multi-region', 'maintenance', 'connection draining', 'DNS failover'],
   seed: 'switched-off-region',
   params: { rate: count(60, { min: 1, max: 500, doc: 'requests per second' }) },

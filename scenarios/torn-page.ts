@@ -1,23 +1,28 @@
 /** The machine loses power while a database overwrites pages in place. */
 import { choice, count, crash, diskSlow, holds, ms, s, violates } from '../sim/index.ts';
-import { oneDisk, oneDiskChecks, oneDiskNemesis, type OneDiskOptions } from './worlds/single-node-store.ts';
-import { sharing } from './worlds/variants.ts';
+import {
+  singleNodeStore,
+  singleNodeStoreChecks,
+  singleNodeStoreNemesis,
+  type SingleNodeStoreOptions,
+} from './worlds/single-node-store.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['storage engines', 'B-tree', 'torn write', 'WAL', 'full page writes', 'doublewrite buffer', 'checkpoint'],
   seed: 'page',
   params: { rate: count(400, { min: 1, max: 2_000, doc: 'operations per second' }) },
   duration: s(12),
   recovery: s(3),
-  build: ({ world, params, duration }, own: Pick<OneDiskOptions, 'engine' | 'protection'>) =>
-    oneDisk({ world, duration, keys: 400, ...params, ...own }),
+  build: ({ world, params, duration }, own: Pick<SingleNodeStoreOptions, 'engine' | 'protection'>) =>
+    singleNodeStore({ world, duration, keys: 400, ...params, ...own }),
   faults: ({ store }) => [
     diskSlow({ node: store, at: s(2), for: s(4), factor: 60 }),
     // There are several crashes, because not every one interrupts a page write.
     ...Array.from({ length: 9 }, (_, i) => crash({ node: store, at: ms(2_500 + 400 * i), for: ms(150) })),
   ],
-  checks: oneDiskChecks,
-  nemesis: oneDiskNemesis,
+  checks: singleNodeStoreChecks,
+  nemesis: singleNodeStoreNemesis,
 });
 
 export default [

@@ -11,7 +11,7 @@ import {
   type ArbiterProtocol,
   type SplitBrainResolver,
 } from '../models/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 import {
   splitGroup,
   splitGroupChecks,
@@ -20,7 +20,7 @@ import {
   type SplitGroupOptions,
 } from './worlds/split-group.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'consensus and coordination',
     'split brain',

@@ -1,11 +1,11 @@
 /** A user has the same page open in two tabs, and both connect to one gateway. */
 import { count, crash, holds, ms, s, violates } from '../sim/index.ts';
 import type { PushGatewayOptions } from '../models/index.ts';
-import { COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { HEARD_BY_ALL, heardByAll, liveChannel, somebodyHears } from './worlds/live-channel.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { RECEIVED_BY_ALL, receivedByAll, liveChannel, messageReceived } from './worlds/live-channel.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['real-time messaging', 'WebSocket', 'fan-out', 'multiple devices', 'push gateway'],
   seed: 'two-tabs',
   params: { rate: count(5, { min: 1, max: 500, doc: 'messages per second' }) },
@@ -22,12 +22,12 @@ const design = sharing({
       device: { connectTimeout: s(1), silence: s(1), reconnect: { first: ms(200), most: s(1) } },
     }),
   faults: () => [crash({ node: 'g1', at: s(4), for: s(1) })],
-  checks: (built) => [heardByAll(built), somebodyHears(built)],
+  checks: (built) => [receivedByAll(built), messageReceived(built)],
   nemesis: {
     profiles: ['crashes', 'partitions', 'mixed'],
     limits: {
-      roles: { feed: COMES_BACK, gateway: COMES_BACK, device: [], client: [] },
-      families: OVER_CONNECTIONS,
+      roles: { feed: RECOVERABLE_FAULTS, gateway: RECOVERABLE_FAULTS, device: [], client: [] },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: s(8),
     },
   },
@@ -41,7 +41,7 @@ export default [
     title: 'One connection tracked per user',
     question: "Do both of a user's tabs receive every message when a gateway tracks one connection per user?",
     with: { sendsTo: 'newest' },
-    expect: violates(HEARD_BY_ALL),
+    expect: violates(RECEIVED_BY_ALL),
   }),
   design({
     name: 'two-tabs-each-connection',

@@ -1,16 +1,16 @@
 /** A stream processor writes a bill for each order, and crashes between writing the bill and committing its offset. */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
-  answeredOrders,
-  answeredOrdersChecks,
-  answeredOrdersNemesis,
+  orderProcessors,
+  orderProcessorsChecks,
+  orderProcessorsNemesis,
   BILLED_ONCE,
   processorFaults,
-  type AnsweredOrdersOptions,
+  type OrderProcessorsOptions,
 } from './worlds/order-processors.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'queues and logs',
     'Kafka',
@@ -23,11 +23,11 @@ const design = sharing({
   params: { rate: count(40, { min: 1, max: 100, doc: 'orders per second' }) },
   duration: s(20),
   recovery: s(3),
-  build: ({ world, params, duration }, own: Pick<AnsweredOrdersOptions, 'commit'>) =>
-    answeredOrders({ world, duration, ...params, ...own }),
+  build: ({ world, params, duration }, own: Pick<OrderProcessorsOptions, 'commit'>) =>
+    orderProcessors({ world, duration, ...params, ...own }),
   faults: processorFaults,
-  checks: answeredOrdersChecks,
-  nemesis: answeredOrdersNemesis,
+  checks: orderProcessorsChecks,
+  nemesis: orderProcessorsNemesis,
 });
 
 export default [

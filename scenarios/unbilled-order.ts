@@ -8,12 +8,12 @@ import {
   billedOrders,
   billedOrdersChecks,
   billedOrdersNemesis,
-  bothDie,
+  shopAndBillingCrashes,
   type BilledOrdersOptions,
 } from './worlds/billed-orders.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'event-driven systems',
     'transactional outbox',
@@ -29,7 +29,7 @@ const design = sharing({
   recovery: s(2),
   build: ({ world, params, duration }, own: Omit<BilledOrdersOptions, 'world' | 'duration' | 'rate'>) =>
     billedOrders({ world, duration, ...params, ...own }),
-  faults: bothDie,
+  faults: shopAndBillingCrashes,
   checks: billedOrdersChecks,
   nemesis: billedOrdersNemesis,
 });

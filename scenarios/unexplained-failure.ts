@@ -1,8 +1,8 @@
 /** A failed request has to be investigated, but the server that handled it has crashed and lost its log. */
 import { count, crash, holds, ms, s, sometimes, violates, type Check, type NodeRef } from '../sim/index.ts';
 import { logCollector, type LogCollectorState } from '../models/index.ts';
-import { releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Logged {
   readonly servers: readonly Server[];
@@ -39,7 +39,7 @@ const areExplained = ({ logs }: Logged): Check => ({
   }),
 });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['observability', 'logging', 'distributed tracing', 'correlation ID', 'request ID'],
   seed: 'unexplained-failure',
   params: { rate: count(100, { min: 10, max: 2_000, doc: 'requests per second' }) },
@@ -47,7 +47,7 @@ const design = sharing({
   recovery: false,
   build({ world, duration, params: { rate } }, { isWhole }: { readonly isWhole: boolean }): Logged {
     const server = { versions: { old: { service: ms(20) } } };
-    const servers = releasedService({ world, duration, servers: 4, server, rate, attempts: 1 });
+    const servers = rolloutService({ world, duration, servers: 4, server, rate, attempts: 1 });
     const from = isWhole ? [world.ref('balancer'), ...servers] : servers;
     return { servers, logs: world.node('logs', { actor: logCollector({ from }) }) };
   },

@@ -12,9 +12,9 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { rolling, rollout, scrapingMonitor, type AlertProtocol } from '../models/index.ts';
-import { COMES_BACK } from './worlds/tolerated-faults.ts';
-import { isReleased, releasedService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
+import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Released {
   readonly servers: readonly Server[];
@@ -53,7 +53,7 @@ const isGone: Check = {
   }),
 };
 
-const design = sharing({
+const design = defineVariants({
   tags: ['deployment', 'automatic rollback', 'alerting', 'monitoring', 'bake time'],
   seed: 'unheeded-alert',
   params: {
@@ -64,7 +64,7 @@ const design = sharing({
   recovery: s(15),
   build({ world, duration, params: { rate, errors } }, { isTold }: { readonly isTold: boolean }): Released {
     const server = { versions: { old: {}, new: { errorRate: errors } }, startUp: ms(500) };
-    const servers = releasedService({
+    const servers = rolloutService({
       world,
       duration,
       servers: 6,
@@ -89,7 +89,7 @@ const design = sharing({
   nemesis: {
     profiles: ['crashes', 'partitions', 'network', 'clocks'],
     limits: {
-      roles: { ...RELEASE_LIMITS.roles, rollout: COMES_BACK, monitor: COMES_BACK },
+      roles: { ...RELEASE_LIMITS.roles, rollout: RECOVERABLE_FAULTS, monitor: RECOVERABLE_FAULTS },
       // These faults must heal: a server that clients can reach but the rollout controller cannot keeps its version. A
       // link too slow for a timely response has the same effect.
       mustHeal: ['partition', 'partition-partial', 'partition-one-way', 'isolate', 'flapping', 'bandwidth'],

@@ -3,12 +3,12 @@ import { latencySlo, count, fullJitter, holds, ms, s, sometimes, trafficSpike, v
 import type { RetryPolicy } from '../sim/index.ts';
 import { requestMix, client, fixedWindow, respectRetryAfter, limiter, openLoop, serverNode } from '../models/index.ts';
 import type { ComponentProtocol } from '../models/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const SERVED = 'every request eventually succeeds';
 const BACKOFF = fullJitter({ attempts: 8, base: ms(20), cap: ms(100) });
 
-const design = sharing({
+const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'Retry-After', 'HTTP 429', 'backoff', 'backpressure'],
   seed: 'unheeded-limit',
   params: {

@@ -1,16 +1,18 @@
 /** A store is lost, and its backups turn out to be unreadable. */
 import { count, crash, holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
 import { backedUpStore, drilled, objectives } from './worlds/backed-up-store.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 /**
  * The faults allowed on the backup server exclude network faults. Faults continue until shortly before the store is
  * lost, a connection takes seconds to recover, and no design can restore data that has not reached the backup server.
  */
-const WITHIN_REACH = COMES_BACK.filter((family) => !['partition', 'clog', 'delay', 'loss', 'reorder'].includes(family));
+const WITHIN_REACH = RECOVERABLE_FAULTS.filter(
+  (family) => !['partition', 'clog', 'delay', 'loss', 'reorder'].includes(family),
+);
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'backup', 'restore drill', 'RPO', 'RTO', 'fsync'],
   seed: 'unread-backup',
   params: { rate: count(100, { min: 1, max: 1_000, doc: 'operations per second' }) },
@@ -29,10 +31,10 @@ const design = sharing({
   faults: ({ backup }) => [crash({ node: backup, at: s(11.6), for: ms(200) })],
   checks: (built) => objectives(built, { loss: s(1), away: s(4) }),
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { store: COMES_BACK, backup: WITHIN_REACH, proxy: [] },
-      families: OVER_CONNECTIONS,
+      roles: { store: RECOVERABLE_FAULTS, backup: WITHIN_REACH, proxy: [] },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: ms(6_400),
     },
   },

@@ -13,8 +13,8 @@ import {
   type NodeRef,
 } from '../sim/index.ts';
 import { requestMix, client, failingAlert, kvStore, monitor, openLoop } from '../models/index.ts';
-import { NOTICED, noticed, PATIENCE } from './worlds/outage-alert.ts';
-import { sharing } from './worlds/variants.ts';
+import { ALERT_FIRES, alertsOnOutage, CUSTOMER_TIMEOUT } from './worlds/outage-alert.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 interface Watched {
   readonly watch: NodeRef;
@@ -22,7 +22,7 @@ interface Watched {
 
 const eastGoes = (mode: 'crash' | 'isolate'): Fault[] => [zoneOutage({ zone: 'east', mode, at: s(4), for: s(4) })];
 
-const design = sharing({
+const design = defineVariants({
   tags: ['observability', 'monitoring', 'alerting', 'zone outage', 'black-box monitoring', 'failure domain'],
   seed: 'unseen-outage',
   params: { rate: count(50, { min: 1, max: 1_000, doc: 'requests per second' }) },
@@ -31,18 +31,18 @@ const design = sharing({
   build({ world, duration, params }, { zone }: { readonly zone: string }): Watched {
     const shop = world.node('shop', { actor: kvStore({ service: constant(ms(2)) }), zone: 'east' });
     const alerts = [failingAlert({ name: 'no answers', share: 0.5, over: s(1) })];
-    const actor = monitor({ targets: [shop], alerts, every: ms(200), deadline: PATIENCE });
+    const actor = monitor({ targets: [shop], alerts, every: ms(200), deadline: CUSTOMER_TIMEOUT });
     const watch = world.node(zone === 'east' ? 'watch' : 'lookout', { actor, zone });
     const workload = openLoop({ rate: params.rate, until: duration - s(1) });
     world.node('customers', {
-      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: PATIENCE }),
+      actor: client({ ...requestMix({ keys: 20 }), target: shop, workload, deadline: CUSTOMER_TIMEOUT }),
       zone: 'west',
     });
     return { watch };
   },
   faults: () => eastGoes('crash'),
   checks: (built) => [
-    noticed(built.watch),
+    alertsOnOutage(built.watch),
     sometimes('a customer request fails', ({ operations }) => operations.some(({ outcome }) => outcome === 'info'), {
       roles: ['client'],
     }),
@@ -65,7 +65,7 @@ export default [
     title: 'Monitor in the same failure domain',
     question: 'Does a zone outage trigger an alert when the monitor runs in the same zone as the service?',
     with: { zone: 'east' },
-    expect: violates(NOTICED),
+    expect: violates(ALERT_FIRES),
   }),
   // The monitor and the shop are both up and can reach each other, so the shop looks healthy.
   design({
@@ -74,7 +74,7 @@ export default [
     question: 'Does an alert fire when a partition cuts off customers but leaves the monitor with the service?',
     with: { zone: 'east' },
     faults: () => eastGoes('isolate'),
-    expect: violates(NOTICED),
+    expect: violates(ALERT_FIRES),
   }),
   design({
     name: 'unseen-outage-from-outside',

@@ -2,9 +2,9 @@
 import { count, holds, s, span, trafficSpike, violates } from '../sim/index.ts';
 import { limiter, slidingWindowLog } from '../models/index.ts';
 import { limitChecks, limitedService, limitNemesis, tenantOf } from './worlds/limited-service.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['rate limiting', 'rate limiter', 'per-tenant quota', 'local counters', 'sticky routing'],
   seed: 'unsynced-gateways',
   params: {

@@ -1,9 +1,9 @@
 /** A database falls behind and processes requests whose clients have timed out. */
 import { count, holds, s, slow, span, violates } from '../sim/index.ts';
-import { orderChain, orderChainChecks, orderChainNemesis, WORK_IS_WANTED } from './worlds/order-chain.ts';
-import { sharing } from './worlds/variants.ts';
+import { orderChain, orderChainChecks, orderChainNemesis, LITTLE_WASTED_WORK } from './worlds/order-chain.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['overload and resilience', 'deadline propagation', 'timeout', 'goodput', 'LIFO', 'load shedding'],
   seed: 'wasted-work',
   params: {
@@ -28,7 +28,7 @@ export default [
     question:
       'Does a database that is slow for 5 s waste its time on expired requests when only the clients know their deadlines?',
     with: { deadlines: false },
-    expect: violates(WORK_IS_WANTED, { also: ['goodput returns'] }),
+    expect: violates(LITTLE_WASTED_WORK, { also: ['goodput returns'] }),
   }),
   // The client's remaining time is passed through every hop. Expired requests are dropped from the queue and the newest
   // is served first, because in FIFO order each would start just before it expires.

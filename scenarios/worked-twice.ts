@@ -1,6 +1,6 @@
 /** A message's visibility timeout expires before its consumer has finished, so a second consumer receives it too. */
 import { holds, ms, s, uniform, violates } from '../sim/index.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 import {
   workGroup,
   workGroupChecks,
@@ -9,7 +9,7 @@ import {
   type WorkGroupOptions,
 } from './worlds/work-group.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['queues and logs', 'SQS', 'visibility timeout', 'redelivery', 'idempotent consumer', 'exactly-once'],
   seed: 'worked-twice',
   duration: s(16),

@@ -2,10 +2,10 @@
 import { choice, count, crash, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import type { PlannedRestore, ProtectedStoreOptions } from '../models/index.ts';
 import { backedUpStore, objectives } from './worlds/backed-up-store.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './worlds/tolerated-faults.ts';
-import { sharing } from './worlds/variants.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './worlds/tolerated-faults.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['disaster recovery', 'backup', 'restore', 'cutover', 'data migration', 'RPO'],
   seed: 'write-during-restore',
   params: {
@@ -23,10 +23,10 @@ const design = sharing({
   faults: ({ stores: [store] }) => (store === undefined ? [] : [crash({ node: store, at: s(3), for: ms(500) })]),
   checks: (built) => [linearizable(register()), ...objectives(built, { loss: 0, away: s(4) })],
   nemesis: {
-    profiles: ALL_THAT_HEALS,
+    profiles: HEALING_PROFILES,
     limits: {
-      roles: { store: COMES_BACK, backup: COMES_BACK, proxy: [] },
-      families: OVER_CONNECTIONS,
+      roles: { store: RECOVERABLE_FAULTS, backup: RECOVERABLE_FAULTS, proxy: [] },
+      families: EXCEPT_BANDWIDTH,
       quietAfter: s(4),
     },
   },

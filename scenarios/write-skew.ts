@@ -2,9 +2,9 @@
 import { holds, s, serializable, violates } from '../sim/index.ts';
 import { listTransactions, mysql, postgres, type IsolationRules } from '../models/index.ts';
 import { database, databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'transactions',
     'isolation level',

@@ -10,7 +10,7 @@ import {
 } from '../models/index.ts';
 import { openedAccounts, SUM_STAYS, sumNeverChanges } from './worlds/bank.ts';
 import { database, databaseNemesis, somethingCommitted } from './worlds/database.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
 const MECHANISMS = {
   snapshots: postgres('repeatable read'),
@@ -28,7 +28,7 @@ const mechanisms = Object.keys(MECHANISMS) as (keyof typeof MECHANISMS)[];
 const isCommittedAgain = ({ operations, healedAt = Infinity }: RunView): boolean =>
   (operations.findLast(({ outcome }) => outcome === 'ok')?.invokedAt ?? -1) >= healedAt;
 
-const design = sharing({
+const design = defineVariants({
   tags: [
     'transactions',
     'isolation level',

@@ -4,26 +4,26 @@
  */
 import { count, holds, s, violates } from '../sim/index.ts';
 import {
-  ADDED_UP,
-  addedUp,
-  addedUpChecks,
-  addedUpNemesis,
-  workerDies,
-  type AddedUpOptions,
+  WINDOW_TOTALS,
+  windowedSums,
+  windowedSumsChecks,
+  windowedSumsNemesis,
+  workerCrashes,
+  type WindowedSumsOptions,
 } from './worlds/windowed-sums.ts';
-import { sharing } from './worlds/variants.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['event-driven systems', 'stream processing', 'Flink', 'checkpoint', 'exactly-once', 'watermark', 'windowing'],
   seed: 'wrong-window',
   params: { rate: count(60, { min: 1, max: 500, doc: 'events per second from each device' }) },
   duration: s(16),
   recovery: s(2),
-  build: ({ world, params, duration }, own: Pick<AddedUpOptions, 'answers' | 'positions' | 'goesOn'>) =>
-    addedUp({ world, duration, ...params, ...own }),
-  faults: workerDies,
-  checks: addedUpChecks,
-  nemesis: addedUpNemesis,
+  build: ({ world, params, duration }, own: Pick<WindowedSumsOptions, 'answers' | 'positions' | 'goesOn'>) =>
+    windowedSums({ world, duration, ...params, ...own }),
+  faults: workerCrashes,
+  checks: windowedSumsChecks,
+  nemesis: windowedSumsNemesis,
 });
 
 export default [
@@ -33,7 +33,7 @@ export default [
     title: 'Results emitted before the checkpoint',
     question: 'Is each event counted once when a worker emits results before it takes a checkpoint?',
     with: { answers: 'at-once' },
-    expect: violates(ADDED_UP),
+    expect: violates(WINDOW_TOTALS),
   }),
   // The opposite error: the worker resumes after events that are not in its restored state.
   design({
@@ -41,7 +41,7 @@ export default [
     title: 'Offsets saved without the state',
     question: 'Is every event counted when a worker saves its stream offsets separately from its partial sums?',
     with: { positions: 'apart' },
-    expect: violates(ADDED_UP),
+    expect: violates(WINDOW_TOTALS),
   }),
   // There is no error, but also no output, because the watermark follows the slowest source.
   design({
@@ -49,7 +49,7 @@ export default [
     title: 'Idle source stalls the watermark',
     question: 'Is every window emitted when one of two sources has no more events?',
     with: { goesOn: false },
-    expect: violates(ADDED_UP),
+    expect: violates(WINDOW_TOTALS),
   }),
   design({
     name: 'wrong-window-checkpoints',

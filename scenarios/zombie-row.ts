@@ -1,9 +1,9 @@
 /** A deleted row reappears from a replica that was down for longer than hints and tombstones are retained. */
 import { holds, ms, s, span, violates, type Micros } from '../sim/index.ts';
-import { cassandraGroup, deletionChecks, rowsStayDeleted, thirdDown } from './worlds/cassandra-group.ts';
-import { sharing } from './worlds/variants.ts';
+import { cassandraGroup, deletionChecks, rowsStayDeleted, crashThirdNode } from './worlds/cassandra-group.ts';
+import { defineVariants } from './worlds/variants.ts';
 
-const design = sharing({
+const design = defineVariants({
   tags: ['replication', 'Cassandra', 'tombstone', 'gc_grace', 'anti-entropy repair', 'zombie data'],
   seed: 'zombie-row',
   params: {
@@ -23,7 +23,7 @@ const design = sharing({
       hintWindow: ms(500),
       ...own,
     }),
-  faults: (group) => thirdDown(group, { at: s(2), for: group.params.faultFor }),
+  faults: (group) => crashThirdNode(group, { at: s(2), for: group.params.faultFor }),
   checks: deletionChecks,
   nemesis: rowsStayDeleted,
 });

@@ -111,7 +111,7 @@ export const drilled = ({ backup, proxy, stores }: BackedUpStore): readonly Chec
 ];
 
 /** Checks that the active store has the last acknowledged write of every key. */
-export const nothingGone = ({ proxy, stores }: BackedUpStore): Check =>
+export const noWriteMissing = ({ proxy, stores }: BackedUpStore): Check =>
   lastWritesKept({
     values(view) {
       const serving = stores[view.state<ProxyState>(proxy)?.serving ?? 0];

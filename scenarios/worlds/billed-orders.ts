@@ -19,7 +19,7 @@ import {
   type TransactionalStoreState,
 } from '../../models/index.ts';
 import { billStopwatch } from './bill-stopwatch.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 export interface BilledOrders {
   readonly shop: NodeRef<ComponentProtocol>;
@@ -56,7 +56,7 @@ const LAST_ORDER = s(4);
  * The shop's limit on in-flight orders. At 1 ms each, this many fit into a customer's timeout. An order that waited
  * longer would be committed after its customer had left, or at the end of the run.
  */
-const MOST_ORDERS = 300;
+const MAX_IN_FLIGHT = 300;
 
 export function billedOrders({
   world,
@@ -76,7 +76,7 @@ export function billedOrders({
   // Attempts are unlimited, because a dead-lettered event would leave an order without a bill.
   const queue = world.node('queue', { actor: workQueue({ maxAttempts: Infinity, visibilityTimeout: '500ms' }) });
   const own = announce === 'outbox' ? { announce } : { announce, queue };
-  const shop = world.node('shop', { actor: outboxService({ store: orders, maxInFlight: MOST_ORDERS, ...own }) });
+  const shop = world.node('shop', { actor: outboxService({ store: orders, maxInFlight: MAX_IN_FLIGHT, ...own }) });
   if (announce === 'outbox') world.node('relay', { actor: outboxRelay({ store: orders, queue, reads }) });
   // Billing is sized to process a tenfold spike of four seconds before the run ends.
   const billing = world.node('billing', {
@@ -147,7 +147,10 @@ const diesAtWork = (node: NodeRef): Fault[] => [
  * Crashes the shop between committing and publishing (in either order), and billing between writing a bill and
  * acknowledging its event.
  */
-export const bothDie = ({ shop, billing }: BilledOrders): Fault[] => [...diesAtWork(shop), ...diesAtWork(billing)];
+export const shopAndBillingCrashes = ({ shop, billing }: BilledOrders): Fault[] => [
+  ...diesAtWork(shop),
+  ...diesAtWork(billing),
+];
 
 /**
  * Returns the keys with the given prefix, without the prefix. Each is repeated as often as `times` returns for its
@@ -199,15 +202,15 @@ export const billedOrdersChecks = ({ orders, bills, queue }: BilledOrders): read
 
 /** No node is replicated, so each must restart with its disk. */
 export const billedOrdersNemesis = {
-  profiles: ALL_THAT_HEALS,
+  profiles: HEALING_PROFILES,
   limits: {
     roles: {
-      store: COMES_BACK,
-      broker: COMES_BACK,
-      server: COMES_BACK,
-      relay: COMES_BACK,
-      worker: COMES_BACK,
-      client: STAYS_UP,
+      store: RECOVERABLE_FAULTS,
+      broker: RECOVERABLE_FAULTS,
+      server: RECOVERABLE_FAULTS,
+      relay: RECOVERABLE_FAULTS,
+      worker: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
     },
   },
 } as const;

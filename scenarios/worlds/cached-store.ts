@@ -29,7 +29,7 @@ import {
   type KvProtocol,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface CachedStore {
   readonly clients: readonly NodeRef[];
@@ -103,9 +103,9 @@ export function cachedStoreChecks({ cache }: CachedStore): readonly Check[] {
 
 /** No node is replicated and the data is on the database's disk, so each node must restart with its disk. */
 const limits: NemesisLimits = {
-  roles: { database: COMES_BACK, cache: COMES_BACK, application: COMES_BACK },
-  families: OVER_CONNECTIONS,
+  roles: { database: RECOVERABLE_FAULTS, cache: RECOVERABLE_FAULTS, application: RECOVERABLE_FAULTS },
+  families: EXCEPT_BANDWIDTH,
   quietAfter: s(5),
 };
 
-export const cachedStoreNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const cachedStoreNemesis = { profiles: HEALING_PROFILES, limits };

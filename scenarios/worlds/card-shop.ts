@@ -16,7 +16,7 @@ import {
   type CardMerchantState,
   type CardProviderState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 export interface CardShop {
   readonly merchant: NodeRef<CardMerchantProtocol>;
@@ -58,7 +58,7 @@ export function cardShop({ world, duration, rate, holdFor = s(7 * 86_400), ...ow
  * Drops some of the provider's responses and some confirmations of settlement files, then restarts the shop with
  * payments in progress.
  */
-export const answersAreLost = ({ merchant, provider }: CardShop): Fault[] => [
+export const lostResponses = ({ merchant, provider }: CardShop): Fault[] => [
   loss({ from: provider, to: merchant, at: s(2), for: s(3), probability: 0.2 }),
   loss({ from: merchant, to: provider, at: s(2), for: s(3), probability: 0.5 }),
   crash({ node: merchant, at: s(4), for: ms(200) }),
@@ -124,6 +124,9 @@ export const cardShopChecks = (built: CardShop): readonly Check[] => [
 
 /** Neither the provider nor the shop is replicated, so each must restart with its disk. */
 export const cardShopNemesis = {
-  profiles: ALL_THAT_HEALS,
-  limits: { roles: { provider: COMES_BACK, merchant: COMES_BACK, client: STAYS_UP }, families: OVER_CONNECTIONS },
+  profiles: HEALING_PROFILES,
+  limits: {
+    roles: { provider: RECOVERABLE_FAULTS, merchant: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
+    families: EXCEPT_BANDWIDTH,
+  },
 } as const;

@@ -33,8 +33,8 @@ import {
   type Versioning,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
-import { restartFindsTheDisk } from './durable-cells.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
+import { restartRecoversData } from './durable-cells.ts';
 
 export interface CassandraGroup {
   readonly nodes: readonly NodeRef<CassandraProtocol>[];
@@ -103,7 +103,10 @@ export function cassandraGroup(options: CassandraGroupOptions): CassandraGroup {
 }
 
 /** Partitions the third node from the other two, but not from the clients. */
-export function thirdApart({ nodes: [n1, n2, n3] }: CassandraGroup, window: { at: Micros; for: Micros }): Fault[] {
+export function partitionThirdNode(
+  { nodes: [n1, n2, n3] }: CassandraGroup,
+  window: { at: Micros; for: Micros },
+): Fault[] {
   if (n1 === undefined || n2 === undefined || n3 === undefined) return [];
   return [
     partitionPartial({
@@ -117,12 +120,12 @@ export function thirdApart({ nodes: [n1, n2, n3] }: CassandraGroup, window: { at
 }
 
 /** Crashes the third node. */
-export const thirdDown = ({ nodes }: CassandraGroup, window: { at: Micros; for: Micros }): Fault[] => [
+export const crashThirdNode = ({ nodes }: CassandraGroup, window: { at: Micros; for: Micros }): Fault[] => [
   crash({ ...window, node: nodes[2] as NodeRef }),
 ];
 
 /** Sets the first node's wall clock ahead. */
-export const firstAhead = (
+export const skewFirstClock = (
   { nodes }: CassandraGroup,
   { by, ...window }: { at: Micros; for: Micros; by: Micros },
 ): Fault[] => [clockOffset({ ...window, node: nodes[0] as NodeRef, by })];
@@ -132,13 +135,15 @@ export const firstAhead = (
  * resurrect a row if it exceeds gc_grace, which is one second here and ten days in practice.
  */
 export const rowsStayDeleted: { readonly profiles: readonly string[]; readonly limits: NemesisLimits } = {
-  profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'clocks'),
-  limits: { families: COMES_BACK.filter((family) => !['clock', 'clog', 'delay', 'bandwidth'].includes(family)) },
+  profiles: HEALING_PROFILES.filter((profile) => profile !== 'clocks'),
+  limits: {
+    families: RECOVERABLE_FAULTS.filter((family) => !['clock', 'clog', 'delay', 'bandwidth'].includes(family)),
+  },
 };
 
 export const cassandraGroupChecks = ({ nodes }: CassandraGroup): readonly Check[] => [
   linearizable(register()),
-  restartFindsTheDisk(nodes, rowVersions() as Versioning),
+  restartRecoversData(nodes, rowVersions() as Versioning),
   sometimes('a write is acknowledged', (view) => acknowledged(view, 'write'), { roles: ['client'] }),
   sometimes('a read succeeds', (view) => acknowledged(view, 'read'), { roles: ['client'] }),
 ];

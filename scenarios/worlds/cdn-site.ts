@@ -15,14 +15,14 @@ import type {
   KvStoreState,
   WebOriginProtocol,
 } from '../../models/index.ts';
-import { COMES_BACK } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
-export interface DeliveredSite {
+export interface CdnSite {
   readonly edges: readonly NodeRef<CdnCacheProtocol>[];
   readonly origins: readonly NodeRef<WebOriginProtocol>[];
 }
 
-export interface DeliveredSiteOptions {
+export interface CdnSiteOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The total number of reads per second. */
@@ -84,15 +84,15 @@ export interface DeliveredSiteOptions {
 
 const EDGES = 3;
 const CAPACITY = 100;
-const PATIENCE = ms(500);
+const READER_TIMEOUT = ms(500);
 /** An edge's timeout for the origin. It is shorter than the readers' timeout, which leaves time for a fallback. */
-const OF_AN_EDGE = ms(200);
+const EDGE_TIMEOUT = ms(200);
 /** How long an edge trusts its pages after a successful poll for purges. */
 const TRUST = ms(600);
 const FIRST_READ = ms(500);
 
 /** Adds `database`, origins o1…, an optional `shield`, edges e1…, `editors`, and readers r1… that each use one edge. */
-export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
+export function cdnSite(options: CdnSiteOptions): CdnSite {
   const { world, duration, rate, control, pages = 20, attempts = 1, editedFor = duration - s(1) } = options;
   const { service = 0, versioned = false, purges } = options;
   const edges = world.refs<CdnCacheProtocol>('e', EDGES);
@@ -110,7 +110,7 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
   const origin = webOrigin({ target, headers, service, versioned, deadline: ms(300), ...told });
   for (const ref of origins) world.node(ref, { actor: origin, cpu: { servers: 4 } });
   const synced = purges === 'synced' ? { purges: { log: origins[0] as NodeRef<WebOriginProtocol>, trust: TRUST } } : {};
-  const own = { capacity: CAPACITY, policy: lru(), deadline: OF_AN_EDGE, ...synced, ...options.edge };
+  const own = { capacity: CAPACITY, policy: lru(), deadline: EDGE_TIMEOUT, ...synced, ...options.edge };
   const shield = (): NodeRef<CdnCacheProtocol> =>
     world.node('shield', { actor: cdnCache({ ...own, upstreams: origins, role: 'shield' }) });
   const upstreams = options.shield === true ? [shield()] : origins;
@@ -139,7 +139,7 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
       target: known as NodeRef<ComponentProtocol>[],
       routing: 'in-order',
       workload,
-      deadline: PATIENCE,
+      deadline: READER_TIMEOUT,
       ...(attempts === 1 ? {} : { retry: fixedBackoff({ attempts, base: ms(100), cap: ms(100) }) }),
     });
     world.node(ref, { actor: reader });
@@ -148,12 +148,12 @@ export function deliveredSite(options: DeliveredSiteOptions): DeliveredSite {
 }
 
 /** Checks that no read is staler than `within`, and that the caches serve some pages. */
-export const freshnessChecks = ({ edges }: DeliveredSite, within: Duration): readonly Check[] => [
+export const freshnessChecks = ({ edges }: CdnSite, within: Duration): readonly Check[] => [
   boundedStaleness({ within }),
   servesFromCache(edges),
 ];
 
-export const servesFromCache = (edges: DeliveredSite['edges']): Check =>
+export const servesFromCache = (edges: CdnSite['edges']): Check =>
   sometimes(
     'an edge serves a page from its cache',
     (view) => edges.some(({ id }) => view.metrics.counter(id, 'hits').value > 0),
@@ -163,7 +163,7 @@ export const servesFromCache = (edges: DeliveredSite['edges']): Check =>
   );
 
 /** Caches get no clock faults, because a TTL cannot hold on a slow clock. */
-export const ON_TIME = COMES_BACK.filter((family) => family !== 'clock');
+export const CACHE_FAULTS = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 
 /** A service time that makes the origin the bottleneck, at 100 pages per second. */
 export const SLOW_PAGE = exponential({ mean: ms(40) });

@@ -16,7 +16,7 @@ import {
   type Said,
   type StoredEvent,
 } from '../../models/index.ts';
-import { atEnd, type Found } from './final-check.ts';
+import { finalCheck, type FinalCheckResult } from './final-check.ts';
 import { unhandledEvents } from './backlog.ts';
 
 export const NOTHING_LOST = 'each message reaches exactly the members at send time';
@@ -79,7 +79,7 @@ function hasBacklog(view: RunView, built: Chat): boolean {
 /** Applies `judge` to each device, with all stored messages, and returns the first violation. */
 const onDevices =
   (built: Chat, judge: (seen: Seen, messages: ReadonlyMap<string, Message>, view: RunView) => string | undefined) =>
-  (view: RunView): Found => {
+  (view: RunView): FinalCheckResult => {
     const messages = messagesIn(eventsSeen(view, built) ?? []);
     const everybody = seenBy(view, built);
     if (messages.size === 0 || everybody.length === 0) return 'nothing to check';
@@ -91,7 +91,7 @@ const onDevices =
   };
 
 const nothingLost = (built: Chat): Check =>
-  atEnd(NOTHING_LOST, 'each device has every message of its user', (view) => {
+  finalCheck(NOTHING_LOST, 'each device has every message of its user', (view) => {
     const stored = new Set([...messagesIn(eventsSeen(view, built) ?? []).values()].map(({ text }) => text));
     const lost = view.operations.find(
       ({ f, outcome, input }) => f === 'say' && outcome === 'ok' && !stored.has(String(input)),
@@ -120,7 +120,7 @@ const nothingLost = (built: Chat): Check =>
   });
 
 const nothingTwice = (built: Chat): Check =>
-  atEnd(
+  finalCheck(
     NOTHING_TWICE,
     'no device shows a message twice',
     onDevices(built, ({ device, places }, messages) => {
@@ -135,7 +135,7 @@ const nothingTwice = (built: Chat): Check =>
   );
 
 const inOrder = (built: Chat): Check =>
-  atEnd(IN_ORDER, 'a message sent after another was acknowledged appears after it everywhere', (view) => {
+  finalCheck(IN_ORDER, 'a message sent after another was acknowledged appears after it everywhere', (view) => {
     const history = view.state<ProjectionState<ChatHistory>>(built.history)?.view;
     if (history === undefined) return 'nothing to check';
     const said = new Map(view.operations.flatMap((op) => (op.f === 'say' ? [[String(op.input), op] as const] : [])));
@@ -163,7 +163,7 @@ const inOrder = (built: Chat): Check =>
   });
 
 const staysRead = (built: Chat): Check =>
-  atEnd(STAYS_READ, 'no read position ever moves backwards', (view) => {
+  finalCheck(STAYS_READ, 'no read position ever moves backwards', (view) => {
     const marks = new Map<string, number>();
     for (const { type, stream, data } of eventsSeen(view, built) ?? []) {
       if (type !== 'marked') continue;
@@ -175,7 +175,7 @@ const staysRead = (built: Chat): Check =>
   });
 
 const ticksAreTrue = (built: Chat): Check =>
-  atEnd(TICKS_ARE_TRUE, 'each read receipt matches what the recipients have read', (view) => {
+  finalCheck(TICKS_ARE_TRUE, 'each read receipt matches what the recipients have read', (view) => {
     const history = view.state<ProjectionState<ChatHistory>>(built.history)?.view;
     if (history === undefined || history.marks.size === 0) return 'nothing to check';
     const isBusy = hasBacklog(view, built);

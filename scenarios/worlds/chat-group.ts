@@ -14,7 +14,7 @@ import {
   type ChatOptions,
   type CommandProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 const MEMBERS = {
   'ann+bob': ['ann', 'bob'],
@@ -82,7 +82,7 @@ export function chatGroup({ world, duration, rate, ...own }: ChatGroupOptions): 
  * Crashes servers with messages in progress, delays delivery while membership changes, steps a clock back, and restarts
  * a gateway and a phone.
  */
-export const muchHappens = ({ chats, store, devices }: Chat): readonly Fault[] => [
+export const chatFaults = ({ chats, store, devices }: Chat): readonly Fault[] => [
   ...chats.map((to) => linkDelay({ from: store, to, at: s(2), for: s(5), extra: { kind: 'constant', value: ms(20) } })),
   ...chats.flatMap((node, i) =>
     Array.from({ length: 10 }, (_, n) => crash({ node, at: s(2) + i * ms(250) + n * ms(500), for: ms(50) })),
@@ -94,16 +94,16 @@ export const muchHappens = ({ chats, store, devices }: Chat): readonly Fault[] =
 ];
 
 /** These roles use their clocks only for timers, so they get no clock faults. */
-const WAITS = COMES_BACK.filter((family) => family !== 'clock');
+const WAITS = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 
 /** No service is replicated, so each must restart with its disk. */
 export const chatGroupNemesis = {
-  profiles: ALL_THAT_HEALS,
+  profiles: HEALING_PROFILES,
   limits: {
     roles: {
-      store: COMES_BACK,
-      chats: COMES_BACK,
-      projection: COMES_BACK,
+      store: RECOVERABLE_FAULTS,
+      chats: RECOVERABLE_FAULTS,
+      projection: RECOVERABLE_FAULTS,
       pictures: WAITS,
       uploads: WAITS,
       inboxes: WAITS,
@@ -113,9 +113,9 @@ export const chatGroupNemesis = {
       marks: WAITS,
       gateway: WAITS,
       ...Object.fromEntries(DEVICES.map((device) => [device, WAITS])),
-      client: STAYS_UP,
+      client: CLIENT_FAULTS,
     },
-    families: OVER_CONNECTIONS,
+    families: EXCEPT_BANDWIDTH,
     quietAfter: s(9),
   },
 } as const;

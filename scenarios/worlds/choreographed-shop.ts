@@ -32,8 +32,8 @@ import {
   type WarehouseState,
 } from '../../models/index.ts';
 import { unhandledEvents } from './backlog.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
-import { stockAddsUp } from './stock-conservation.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { stockIsConserved } from './stock-conservation.ts';
 
 export interface ChoreographedShop {
   readonly pieces: number;
@@ -83,7 +83,7 @@ export interface ChoreographedShopOptions extends Pick<ReactorOptions, 'remember
 /** Orders stop this long before the end of the run, so that every order can complete. */
 const LAST_ORDER = s(6);
 const PRICE = 100;
-const PATIENCE = ms(300);
+const TIMEOUT = ms(300);
 
 /** The external systems that the services call. */
 interface Partners {
@@ -98,12 +98,12 @@ const asked = <P, M extends keyof P & string>(
   target: NodeRef<P>,
   message: M,
   payload: object,
-): Flow<string | undefined> => retryUntilResponse(ctx, target, message, payload, PATIENCE);
+): Flow<string | undefined> => retryUntilResponse(ctx, target, message, payload, TIMEOUT);
 
 /** Requests a refund once, and continues whether or not it succeeded. */
 function* refundOnce(ctx: ReactorContext, cards: NodeRef<CardProtocol>, refund: AmountRequest): Flow {
   try {
-    yield* ctx.call(cards, 'refund', refund, { deadline: PATIENCE });
+    yield* ctx.call(cards, 'refund', refund, { deadline: TIMEOUT });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     ctx.note(`the refund of ${refund.payment} has failed`);
@@ -207,14 +207,14 @@ export function choreographedShop({
 }
 
 /** Slows the payment provider, and crashes every service once with orders in progress. */
-export const servicesDie = ({ cards, services }: ChoreographedShop): Fault[] => [
+export const serviceCrashes = ({ cards, services }: ChoreographedShop): Fault[] => [
   slow({ node: cards, at: s(2), for: s(1.5), factor: 4 }),
   ...services.map((node, i) => crash({ node, at: s(2.2) + i * ms(400), for: ms(200) })),
 ];
 
 export const PAID_IS_SHIPPED = 'each paid order is shipped exactly once';
 export const LEFT_THE_STOCK = 'each shipped item is removed from stock';
-export const TOLD_ONCE = 'each customer gets one notice of the outcome';
+export const NOTIFIED_ONCE = 'each customer gets one notice of the outcome';
 
 const eventsIn = (view: RunView, { orders }: ChoreographedShop): readonly StoredEvent[] | undefined =>
   eventsOf(view.state<EventStoreState>(orders));
@@ -241,7 +241,7 @@ function pendingOrders(view: RunView, { orders, subscriptions }: ChoreographedSh
 
 export const choreographedShopChecks = (built: ChoreographedShop): readonly Check[] => [
   eachHasOne({
-    name: TOLD_ONCE,
+    name: NOTIFIED_ONCE,
     cause: 'order',
     effect: 'notice',
     causes: (view) => streamsWith(eventsIn(view, built), 'ordered'),
@@ -273,7 +273,7 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
       return sold && pending && [...sold].filter((order) => shipped.has(order) || !pending.has(order));
     },
   }),
-  stockAddsUp(built.stock, built.pieces),
+  stockIsConserved(built.stock, built.pieces),
   sometimes('an order is placed', ({ operations }) => operations.some(({ outcome }) => outcome === 'ok'), {
     roles: ['client'],
   }),
@@ -281,20 +281,20 @@ export const choreographedShopChecks = (built: ChoreographedShop): readonly Chec
 
 /** No node is replicated, so each must restart with its disk. */
 export const choreographedShopNemesis = {
-  profiles: ALL_THAT_HEALS,
+  profiles: HEALING_PROFILES,
   limits: {
     roles: {
-      store: COMES_BACK,
-      warehouse: COMES_BACK,
-      provider: COMES_BACK,
-      carrier: COMES_BACK,
-      post: COMES_BACK,
-      warehousing: COMES_BACK,
-      billing: COMES_BACK,
-      shipping: COMES_BACK,
-      notices: COMES_BACK,
-      server: COMES_BACK,
-      client: STAYS_UP,
+      store: RECOVERABLE_FAULTS,
+      warehouse: RECOVERABLE_FAULTS,
+      provider: RECOVERABLE_FAULTS,
+      carrier: RECOVERABLE_FAULTS,
+      post: RECOVERABLE_FAULTS,
+      warehousing: RECOVERABLE_FAULTS,
+      billing: RECOVERABLE_FAULTS,
+      shipping: RECOVERABLE_FAULTS,
+      notices: RECOVERABLE_FAULTS,
+      server: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
     },
   },
 } as const;

@@ -33,7 +33,7 @@ import {
   type ThreePhaseProtocol,
   type TransactionProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface CommitGroup {
   readonly coordinator: NodeRef<TransactionProtocol>;
@@ -240,15 +240,15 @@ export const splitChecks = (group: CommitGroup, mayBlock: boolean): readonly Che
  * until it is restarted. Bandwidth limits are excluded, because queued proposals arrive long after they were aborted
  * and lock accounts until the participants ask for the outcome.
  */
-const withoutDisks = COMES_BACK.filter((family) => family !== 'disk');
+const withoutDisks = RECOVERABLE_FAULTS.filter((family) => family !== 'disk');
 const limits: NemesisLimits = {
   roles: Object.fromEntries(roles.map((role) => [role, withoutDisks])),
-  families: OVER_CONNECTIONS,
+  families: EXCEPT_BANDWIDTH,
   quietAfter: s(4),
 };
 
 /** The faults that two-phase commit tolerates. */
-export const commitNemesis = { profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks'), limits };
+export const commitNemesis = { profiles: HEALING_PROFILES.filter((profile) => profile !== 'disks'), limits };
 
 /** The same limits, with only the profiles that partition the network. */
 export const splitNemesis = { profiles: ['partitions', 'mixed'], limits };

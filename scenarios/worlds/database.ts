@@ -19,7 +19,7 @@ import {
   type NextTransaction,
   type TransactionalStoreProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 export interface Database {
   readonly store: NodeRef<TransactionalStoreProtocol>;
@@ -62,8 +62,8 @@ export function database(
  * faults so that recovery can be measured.
  */
 export const databaseNemesis = {
-  profiles: ALL_THAT_HEALS,
-  limits: { roles: { store: COMES_BACK, client: STAYS_UP }, quietBefore: s(1), quietAfter: s(5) },
+  profiles: HEALING_PROFILES,
+  limits: { roles: { store: RECOVERABLE_FAULTS, client: CLIENT_FAULTS }, quietBefore: s(1), quietAfter: s(5) },
 } as const;
 
 /** Checks that a transaction of kind `f` commits, because a run without commits proves nothing. */

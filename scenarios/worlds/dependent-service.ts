@@ -7,7 +7,7 @@ import { always, exponential, goodputReturns, ms, s, sometimes } from '../../sim
 import type { Check, Micros, NemesisLimits, NodeRef, RetryPolicy, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, serverNode } from '../../models/index.ts';
 import type { RetryBudgetOptions, ServiceProtocol } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface DependentService {
   readonly clients: readonly NodeRef[];
@@ -29,7 +29,7 @@ export interface DependentServiceOptions {
 }
 
 const CLIENTS = 10;
-const PATIENCE = ms(250);
+const TIMEOUT = ms(250);
 
 export function dependentService({
   world,
@@ -44,7 +44,7 @@ export function dependentService({
     'database',
     serverNode({ role: 'database', servers: 2, service: exponential({ mean: ms(8) }), ...shedding }),
   );
-  const calls = [{ target: database, deadline: PATIENCE }];
+  const calls = [{ target: database, deadline: TIMEOUT }];
   const service = world.node(
     'service',
     serverNode({ role: 'service', servers: 4, service: ms(1), calls, ...shedding }),
@@ -52,8 +52,8 @@ export function dependentService({
   const actor = client<ServiceProtocol>({
     target: service,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
-    operation: () => ({ message: 'request', payload: sheds ? { within: PATIENCE } : {} }),
-    deadline: PATIENCE,
+    operation: () => ({ message: 'request', payload: sheds ? { within: TIMEOUT } : {} }),
+    deadline: TIMEOUT,
     retry,
     ...(budget === undefined ? {} : { budget }),
   });
@@ -91,6 +91,6 @@ export const dependentServiceChecks = ({ clients, budget }: DependentService): r
 ];
 
 /** The service and the database are not replicated, so both must restart. */
-const limits: NemesisLimits = { roles: { service: COMES_BACK, database: COMES_BACK } };
+const limits: NemesisLimits = { roles: { service: RECOVERABLE_FAULTS, database: RECOVERABLE_FAULTS } };
 
-export const dependentServiceNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const dependentServiceNemesis = { profiles: HEALING_PROFILES, limits };

@@ -24,7 +24,7 @@ interface OnDisk {
  * Checks that a restarted node has every cell that was on its disk when it went down, or a newer one, even if the crash
  * interrupted a flush, a compaction or a log truncation. This does not hold on disks that corrupt data or ignore fsync.
  */
-export function restartFindsTheDisk(nodes: readonly NodeRef[], versioning: Versioning): Check {
+export function restartRecoversData(nodes: readonly NodeRef[], versioning: Versioning): Check {
   const name = 'a restart recovers all durable data';
   return {
     name,

@@ -18,7 +18,7 @@ import {
 } from '../../sim/index.ts';
 import { cartOf, dynamoEntries, type DynamoState, type ShopperState } from '../../models/index.ts';
 import { ownersOf, type DynamoGroup } from './dynamo-group.ts';
-import { durableCells, restartFindsTheDisk } from './durable-cells.ts';
+import { durableCells, restartRecoversData } from './durable-cells.ts';
 import { isNamed } from './check-ids.ts';
 
 /** The time in which all updates reach all replicas when there are no faults and no new adds. */
@@ -164,7 +164,7 @@ export function dynamoGroupChecks(group: DynamoGroup): readonly Check[] {
       }),
     ),
     ...onEnoughDisks(group),
-    restartFindsTheDisk(group.nodes, versioning),
+    restartRecoversData(group.nodes, versioning),
     sometimes('an add is acknowledged', (view) => view.operations.some(({ outcome }) => outcome === 'ok'), {
       roles: ['client'],
     }),

@@ -26,7 +26,7 @@ import {
   type RingStep,
   type Versioning,
 } from '../../models/index.ts';
-import { STAYS_UP } from './tolerated-faults.ts';
+import { CLIENT_FAULTS } from './tolerated-faults.ts';
 
 const REPLICAS = 3;
 const RANGES = 16;
@@ -173,7 +173,7 @@ export const replacement = {
 
 export const dynamoGroupLimits: NemesisLimits = {
   // A shopper with a frozen clock would keep adding items until the end, leaving no time to converge.
-  roles: { client: STAYS_UP, operator: [] },
+  roles: { client: CLIENT_FAULTS, operator: [] },
   quietAfter: s(6),
 };
 

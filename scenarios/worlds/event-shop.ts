@@ -15,7 +15,7 @@ import {
   type ProjectionOptions,
   type ProjectionState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 /** The number of items sold, by product. */
 type Sales = Map<string, number>;
@@ -63,7 +63,7 @@ export function eventShop({ world, duration, rate, ...own }: EventShopOptions): 
   return { store, report };
 }
 
-export const reportDies = ({ report }: EventShop): readonly Fault[] => [
+export const reportCrashes = ({ report }: EventShop): readonly Fault[] => [
   crash({ node: report, at: s(3), for: ms(500) }),
   crash({ node: report, at: s(5), for: ms(500) }),
 ];
@@ -85,6 +85,13 @@ export const eventShopChecks = ({ store, report }: EventShop): readonly Check[] 
 ];
 
 export const eventShopNemesis = {
-  profiles: ALL_THAT_HEALS,
-  limits: { roles: { store: COMES_BACK, server: COMES_BACK, projection: COMES_BACK, client: STAYS_UP } },
+  profiles: HEALING_PROFILES,
+  limits: {
+    roles: {
+      store: RECOVERABLE_FAULTS,
+      server: RECOVERABLE_FAULTS,
+      projection: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
+    },
+  },
 } as const;

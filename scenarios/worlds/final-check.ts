@@ -5,13 +5,13 @@ import { withPending, type Check, type RunView } from '../../sim/index.ts';
  * The result of such a check: a violation with the operations that show it, the amount of pending work, no data to
  * evaluate, or `undefined` if it holds.
  */
-export type Found =
+export type FinalCheckResult =
   | { readonly sentence: string; readonly operations?: readonly number[] }
   | { readonly pending: number; readonly done: number }
   | 'nothing to check'
   | undefined;
 
-export const atEnd = (name: string, promise: string, look: (view: RunView) => Found): Check => ({
+export const finalCheck = (name: string, promise: string, look: (view: RunView) => FinalCheckResult): Check => ({
   name,
   kind: 'history',
   promise,

@@ -15,8 +15,8 @@ import {
   type CheckoutOptions,
   type WarehouseState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
-import { stockAddsUp } from './stock-conservation.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
+import { stockIsConserved } from './stock-conservation.ts';
 
 export interface FlashSale {
   readonly stock: NodeRef;
@@ -63,7 +63,7 @@ const stockOf = (view: RunView, { stock }: FlashSale): WarehouseState | undefine
 
 export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
   always(NO_OVERSELL, (view) => (stockOf(view, built)?.sold.size ?? 0) <= built.pieces, { roles: ['warehouse'] }),
-  stockAddsUp(built.stock, built.pieces),
+  stockIsConserved(built.stock, built.pieces),
   eachHasOne({
     name: 'each sold item has exactly one payment',
     cause: 'sold item',
@@ -81,10 +81,15 @@ export const flashSaleChecks = (built: FlashSale): readonly Check[] => [
 
 /** None of the three services is replicated, so each must restart with its disk. */
 export const flashSaleNemesis = {
-  profiles: ALL_THAT_HEALS,
+  profiles: HEALING_PROFILES,
   limits: {
-    roles: { warehouse: COMES_BACK, provider: COMES_BACK, checkout: COMES_BACK, client: STAYS_UP },
-    families: OVER_CONNECTIONS,
+    roles: {
+      warehouse: RECOVERABLE_FAULTS,
+      provider: RECOVERABLE_FAULTS,
+      checkout: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
+    },
+    families: EXCEPT_BANDWIDTH,
     quietBefore: s(1.2),
     quietAfter: s(9),
   },

@@ -91,7 +91,7 @@ export interface GlobalServiceOptions {
 const REGIONS = ['east', 'west'];
 const USERS = 3;
 /** The users' timeout per attempt. */
-const PATIENCE = ms(300);
+const TIMEOUT = ms(300);
 
 /**
  * Adds the sites `east` and `west`, the name server `names`, checkers k1…, one resolver per region, and users, each
@@ -126,7 +126,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
         name: 'shop',
         resolver: asked,
         region,
-        deadline: PATIENCE - ms(50),
+        deadline: TIMEOUT - ms(50),
         ...(connectedFor && { connectedFor }),
       });
       const target = world.node(`${region}-machine-${user}`, { actor: known });
@@ -136,7 +136,7 @@ export function globalService(options: GlobalServiceOptions): GlobalService {
         outcome: (reply) => ({ outcome: 'ok', output: (reply as ComponentResponse).by }),
         target,
         workload: openLoop({ rate: rate / REGIONS.length / USERS, until: duration - s(1) }),
-        deadline: PATIENCE,
+        deadline: TIMEOUT,
         retry: fixedBackoff({ attempts: 2, base: ms(50), cap: ms(50) }),
       });
       world.node(`${region}-user-${user}`, { actor });
@@ -165,7 +165,7 @@ const drainer = (
       ),
   });
 
-export const somebodyMoves = ({ names }: GlobalService): Check =>
+export const siteMarkedUnhealthy = ({ names }: GlobalService): Check =>
   sometimes('a site is marked unhealthy', ({ metrics }) => metrics.counter(names.id, 'changes').value > 0, {
     roles: ['name-server'],
   });

@@ -34,8 +34,8 @@ import {
   type GossipRef,
   type GossipState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS } from './tolerated-faults.ts';
-import { mostAgree } from './membership-agreement.ts';
+import { HEALING_PROFILES } from './tolerated-faults.ts';
+import { majorityAgrees } from './membership-agreement.ts';
 
 /** The parameters shared by all variants. */
 export const gossipGroupParams = {
@@ -114,7 +114,7 @@ export function gossipGroupChecks({ members }: GossipGroup): readonly Check[] {
       accuracy: missedByTwo(s(4)),
       roles,
     }),
-    mostAgree<State>(members, (state, id) => state.members.get(id)?.status === 'alive'),
+    majorityAgrees<State>(members, (state, id) => state.members.get(id)?.status === 'alive'),
     sometimes(
       'a member is suspected',
       (view) => members.some((member) => [...(view.state<State>(member)?.members.values() ?? [])].some(isMissed)),
@@ -171,4 +171,4 @@ class Misses implements AccuracyWatch {
 
 const limits: NemesisLimits = { quietAfter: s(5), maxDuration: s(4) };
 
-export const gossipGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const gossipGroupNemesis = { profiles: HEALING_PROFILES, limits };

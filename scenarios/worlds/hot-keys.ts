@@ -31,7 +31,7 @@ import {
   type RefreshPolicy,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface HotKeys {
   readonly clients: readonly NodeRef[];
@@ -50,7 +50,7 @@ export interface HotKeysOptions {
 const CLIENTS = 4;
 const KEYS = 3;
 const CAPACITY = 100;
-const PATIENCE = ms(500);
+const TIMEOUT = ms(500);
 
 /** Adds `database`, `cache` and clients c1…. */
 export function hotKeys({ world, duration, rate, refresh }: HotKeysOptions): HotKeys {
@@ -60,12 +60,12 @@ export function hotKeys({ world, duration, rate, refresh }: HotKeysOptions): Hot
     cpu: { servers: 4 },
   });
   const front = world.node<CacheState<KeyOrder>, CacheProtocol>('cache', {
-    actor: cache({ store: database, capacity: CAPACITY, policy: lru(), ttl: s(1), refresh, deadline: PATIENCE }),
+    actor: cache({ store: database, capacity: CAPACITY, policy: lru(), ttl: s(1), refresh, deadline: TIMEOUT }),
   });
   const actor = client<KvProtocol>({
     target: front as NodeRef<KvProtocol>,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - ms(500) }),
-    deadline: PATIENCE,
+    deadline: TIMEOUT,
     ...kvOperations({ keys: KEYS, skew: 1, readShare: 1 }),
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
@@ -91,9 +91,9 @@ export const hotKeyChecks = ({ cache: front }: HotKeys): readonly Check[] => [
 ];
 
 const limits: NemesisLimits = {
-  roles: { database: COMES_BACK, cache: COMES_BACK },
-  families: OVER_CONNECTIONS,
+  roles: { database: RECOVERABLE_FAULTS, cache: RECOVERABLE_FAULTS },
+  families: EXCEPT_BANDWIDTH,
   quietAfter: s(5),
 };
 
-export const hotKeyNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const hotKeyNemesis = { profiles: HEALING_PROFILES, limits };

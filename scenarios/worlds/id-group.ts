@@ -35,7 +35,7 @@ import {
   type SnowflakeState,
   type TicketServerState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface IdGroup {
   readonly generators: readonly NodeRef<IdProtocol>[];
@@ -143,13 +143,13 @@ export const restartFaults = ({ generators: [g1] }: IdGroup): Fault[] =>
 export const ticketFaults = ({ generators: [t1] }: IdGroup): Fault[] =>
   t1 === undefined ? [] : [crash({ node: t1, at: s(2), for: s(2) })];
 
-const withoutDisks = COMES_BACK.filter((family) => family !== 'disk');
+const withoutDisks = RECOVERABLE_FAULTS.filter((family) => family !== 'disk');
 const limits: NemesisLimits = {
   roles: { generator: withoutDisks, registry: withoutDisks, 'ticket-server': withoutDisks },
 };
 
 /** Disk faults are excluded, because a generator stops after a failed fsync until it is restarted. */
-export const leasedNemesis = { profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks'), limits };
+export const leasedNemesis = { profiles: HEALING_PROFILES.filter((profile) => profile !== 'disks'), limits };
 
 /** Generators with fixed machine IDs call no other node, so network, zone and load faults do not test them. */
 export const idNemesis = { profiles: ['crashes', 'clocks', 'mixed'], limits };

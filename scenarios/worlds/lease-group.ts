@@ -27,7 +27,7 @@ import {
   type ProtectedResourceProtocol,
   type ProtectedResourceState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface LeaseGroup {
   readonly service: NodeRef<LeaseServiceProtocol>;
@@ -85,6 +85,8 @@ export const staleTokenRefused = (group: LeaseGroup): Check =>
   });
 
 /** The lease service and the document are not replicated, so destroying either or its disk would prove nothing. */
-const limits: NemesisLimits = { roles: { 'lease-service': COMES_BACK, resource: COMES_BACK, holder: COMES_BACK } };
+const limits: NemesisLimits = {
+  roles: { 'lease-service': RECOVERABLE_FAULTS, resource: RECOVERABLE_FAULTS, holder: RECOVERABLE_FAULTS },
+};
 
-export const leaseGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const leaseGroupNemesis = { profiles: HEALING_PROFILES, limits };

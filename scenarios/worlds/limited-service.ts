@@ -32,7 +32,7 @@ import type {
   ServiceProtocol,
   SlidingWindowLogState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { isNamed } from './check-ids.ts';
 
 export interface LimitedService {
@@ -156,8 +156,8 @@ const refused = (view: RunView, gateways: readonly NodeRef[]): number =>
  * their own clocks. The service is not slowed, because several slowdowns together can make one request outlast the run,
  * and the limiter cannot restore goodput then.
  */
-const ON_TIME = COMES_BACK.filter((family) => family !== 'clock');
-const NOT_SLOWED = COMES_BACK.filter((family) => family !== 'slow');
+const ON_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
+const NOT_SLOWED = RECOVERABLE_FAULTS.filter((family) => family !== 'slow');
 const limits: NemesisLimits = { roles: { server: NOT_SLOWED, limiter: ON_TIME, 'limit-store': ON_TIME } };
 
-export const limitNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const limitNemesis = { profiles: HEALING_PROFILES, limits };

@@ -80,12 +80,12 @@ export function liveChannel({ world, duration, rate, quiet, ...options }: LiveCh
 }
 
 /** The title of the delivery check. */
-export const HEARD_BY_ALL = 'every device receives each message once, in order';
+export const RECEIVED_BY_ALL = 'every device receives each message once, in order';
 
-export const heardByAll = ({ devices }: LiveChannel): Check => {
-  const base = { check: HEARD_BY_ALL, kind: 'history' } as const;
+export const receivedByAll = ({ devices }: LiveChannel): Check => {
+  const base = { check: RECEIVED_BY_ALL, kind: 'history' } as const;
   return {
-    name: HEARD_BY_ALL,
+    name: RECEIVED_BY_ALL,
     kind: 'history',
     promise: 'every device receives each posted message exactly once, and all in the same order',
     begin: (view) => ({
@@ -119,7 +119,7 @@ export const heardByAll = ({ devices }: LiveChannel): Check => {
   };
 };
 
-export const somebodyHears = ({ devices }: LiveChannel): Check =>
+export const messageReceived = ({ devices }: LiveChannel): Check =>
   sometimes(
     'a message is received',
     ({ metrics }) => devices.some(({ id }) => metrics.counter(id, 'messages').value > 0),

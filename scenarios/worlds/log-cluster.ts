@@ -41,7 +41,7 @@ import {
   type LogControllerProtocol,
   type LogProducerState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 type Nothing = Record<never, never>;
 
@@ -243,16 +243,16 @@ const asMember = ({ generation, partitions }: LogConsumerState): ConsumerView =>
 
 const limits: NemesisLimits = {
   roles: {
-    controller: COMES_BACK,
-    coordinator: COMES_BACK,
+    controller: RECOVERABLE_FAULTS,
+    coordinator: RECOVERABLE_FAULTS,
     // Brokers get no load faults. A leader that serves one request in ten stays leader while its heartbeats arrive,
     // which is a gray failure that the log cannot detect.
-    broker: COMES_BACK.filter((family) => family !== 'load'),
-    consumer: COMES_BACK,
-    auditor: COMES_BACK,
+    broker: RECOVERABLE_FAULTS.filter((family) => family !== 'load'),
+    consumer: RECOVERABLE_FAULTS,
+    auditor: RECOVERABLE_FAULTS,
     // Producers stop by their own clocks. With a frozen clock, one would publish until the end and leave messages in
     // flight.
-    producer: COMES_BACK.filter((family) => family !== 'clock'),
+    producer: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
   },
   // Goodput is measured from three seconds after the last fault, during the producers' remaining two seconds.
   quietAfter: s(10),
@@ -270,4 +270,4 @@ export const CUTS_OFF_CLIENTS: NonNullable<NemesisLimits['mustHeal']> = [
   'partition-partial',
 ];
 
-export const logClusterNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const logClusterNemesis = { profiles: HEALING_PROFILES, limits };

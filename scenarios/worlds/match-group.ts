@@ -16,8 +16,8 @@ import {
   type SwipeCommand,
   type SwiperOptions,
 } from '../../models/index.ts';
-import { atEnd } from './final-check.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS, STAYS_UP } from './tolerated-faults.ts';
+import { finalCheck } from './final-check.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 const PEOPLE = ['ann', 'bob', 'cy', 'dan', 'eve', 'flo', 'gus', 'hal', 'ida', 'jo'];
 const LIMIT = 2;
@@ -87,7 +87,7 @@ export const matchChecks = (built: Matching): readonly Check[] => [
     causes: (view) => mutual(view, built)?.flatMap((pair) => pair.split('+').map((user) => `${pair} for ${user}`)),
     effects: (view) => announced(view, built),
   }),
-  atEnd(NOT_TWICE, 'each user is shown each profile at most once', (view) => {
+  finalCheck(NOT_TWICE, 'each user is shown each profile at most once', (view) => {
     for (const [user, swipes] of swipesOf(view)) {
       const seen = new Map<string, number>();
       for (const { id, key = '' } of swipes) {
@@ -98,7 +98,7 @@ export const matchChecks = (built: Matching): readonly Check[] => [
     }
     return view.operations.length === 0 ? 'nothing to check' : undefined;
   }),
-  atEnd('no user exceeds the swipe limit', `no user makes more than ${LIMIT} swipes in a second`, (view) => {
+  finalCheck('no user exceeds the swipe limit', `no user makes more than ${LIMIT} swipes in a second`, (view) => {
     for (const [user, swipes] of swipesOf(view)) {
       const done = swipes.filter(({ outcome }) => outcome === 'ok');
       const late = done.find((last, i) => last.completedAt - (done[i - LIMIT]?.invokedAt ?? -Infinity) < s(1));
@@ -112,7 +112,7 @@ export const matchChecks = (built: Matching): readonly Check[] => [
 ];
 
 /** Delays match decisions, and crashes the announcing service while it is partitioned from the chats. */
-export const decisionsTakeLong = ({ pairs }: Matching): readonly Fault[] => [
+export const matchFaults = ({ pairs }: Matching): readonly Fault[] => [
   ...['swipes1', 'swipes2'].map((from) =>
     linkDelay({ from, to: pairs, at: s(2), for: s(5), extra: { kind: 'constant', value: ms(180) } }),
   ),
@@ -132,14 +132,14 @@ const ALONE = [
  * admits more.
  */
 export const matchNemesis = {
-  profiles: ALL_THAT_HEALS,
+  profiles: HEALING_PROFILES,
   limits: {
     roles: {
-      ...Object.fromEntries(ALONE.map((role) => [role, COMES_BACK])),
-      limiter: COMES_BACK.filter((family) => family !== 'clock'),
-      phone: STAYS_UP,
+      ...Object.fromEntries(ALONE.map((role) => [role, RECOVERABLE_FAULTS])),
+      limiter: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
+      phone: CLIENT_FAULTS,
     },
-    families: OVER_CONNECTIONS,
+    families: EXCEPT_BANDWIDTH,
     quietAfter: s(9),
   },
 } as const;

@@ -5,7 +5,7 @@ import { eventually, s, type Check, type NodeRef, type RunView } from '../../sim
  * Checks that, soon after the faults, a majority of the members all consider each other alive. `believes` reads that
  * opinion from a member's state.
  */
-export function mostAgree<S>(members: readonly NodeRef[], believes: (state: S, id: string) => boolean): Check {
+export function majorityAgrees<S>(members: readonly NodeRef[], believes: (state: S, id: string) => boolean): Check {
   const core = Math.floor(members.length / 2) + 1;
   const agree = (view: RunView): boolean => {
     const states = members.map((member) => view.state<S>(member));

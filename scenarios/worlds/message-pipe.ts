@@ -25,7 +25,7 @@ import {
   type MessageReceiverState,
   type MessageRef,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface MessagePipe {
   readonly receiver: MessageRef;
@@ -87,10 +87,10 @@ const isFresh = (view: RunView): boolean => {
 };
 
 const limits: NemesisLimits = {
-  families: OVER_CONNECTIONS,
-  roles: { receiver: COMES_BACK, sender: COMES_BACK },
+  families: EXCEPT_BANDWIDTH,
+  roles: { receiver: RECOVERABLE_FAULTS, sender: RECOVERABLE_FAULTS },
   quietAfter: s(5),
 };
 
 /** Bandwidth limits are excluded, because their backlog would arrive long after the end of the run. */
-export const messagePipeNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const messagePipeNemesis = { profiles: HEALING_PROFILES, limits };

@@ -32,7 +32,7 @@ import {
   type NearCacheState,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface NearCaches {
   readonly clients: readonly NodeRef[];
@@ -115,11 +115,11 @@ export const nearCacheChecks = ({ near }: NearCaches): readonly Check[] => [
 ];
 
 /** Near caches get no clock faults, because they measure the staleness bound by their own clocks. */
-const ON_TIME = COMES_BACK.filter((family) => family !== 'clock');
+const ON_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 const limits: NemesisLimits = {
-  roles: { database: COMES_BACK, 'shared-cache': COMES_BACK, 'near-cache': ON_TIME },
-  families: OVER_CONNECTIONS,
+  roles: { database: RECOVERABLE_FAULTS, 'shared-cache': RECOVERABLE_FAULTS, 'near-cache': ON_TIME },
+  families: EXCEPT_BANDWIDTH,
   quietAfter: s(5),
 };
 
-export const nearCacheNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const nearCacheNemesis = { profiles: HEALING_PROFILES, limits };

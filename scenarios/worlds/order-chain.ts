@@ -6,7 +6,7 @@ import { exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
 import { client, lastComeFirstServed, openLoop, serviceGraph } from '../../models/index.ts';
 import type { ServiceProtocol } from '../../models/index.ts';
-import { COMES_BACK } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface OrderChain {
   readonly clients: readonly NodeRef[];
@@ -46,7 +46,7 @@ export function orderChain({ world, duration, rate, deadlines }: OrderChainOptio
   return { clients, database: nodes.database[0] as NodeRef<ServiceProtocol> };
 }
 
-export const WORK_IS_WANTED = 'little work is wasted on expired requests';
+export const LITTLE_WASTED_WORK = 'little work is wasted on expired requests';
 
 /** The largest fraction of all orders that the database may process after their clients have timed out. */
 const WASTED = 0.1;
@@ -55,7 +55,7 @@ function workIsWanted({ clients, database }: OrderChain): Check {
   const total = (view: RunView, counter: string): number =>
     clients.reduce((sum, { id }) => sum + view.metrics.counter(id, counter).value, 0);
   const verdict = (view: RunView): Verdict => {
-    const base = { check: WORK_IS_WANTED, kind: 'slo' } as const;
+    const base = { check: LITTLE_WASTED_WORK, kind: 'slo' } as const;
     const orders = total(view, 'offered');
     const wasted = view.metrics.counter(database.id, 'served').value - total(view, 'ok');
     const message = `the database processed ${wasted} of ${orders} orders for clients that had timed out`;
@@ -64,7 +64,7 @@ function workIsWanted({ clients, database }: OrderChain): Check {
     return { ...base, status: 'violated', message, witness };
   };
   return {
-    name: WORK_IS_WANTED,
+    name: LITTLE_WASTED_WORK,
     kind: 'slo',
     promise: `at most ${100 * WASTED} % of orders are processed after their clients have timed out`,
     begin: (view) => ({ finish: () => verdict(view) }),
@@ -84,7 +84,7 @@ export const orderChainChecks = (built: OrderChain): readonly Check[] => [
  * The claim covers faults that slow, pause or overload the database. Network faults are excluded, because a lost
  * response would count as wasted work.
  */
-const SLOWED = COMES_BACK.filter((family) => ['slow', 'pause', 'load'].includes(family));
+const SLOWED = RECOVERABLE_FAULTS.filter((family) => ['slow', 'pause', 'load'].includes(family));
 const limits: NemesisLimits = {
   roles: { client: ['load'], interface: [], orders: [], database: SLOWED },
   maxFaults: 1,

@@ -26,15 +26,15 @@ import {
   type LogConsumerState,
   type TransactionCoordinatorProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { CUTS_OFF_CLIENTS, logCluster, logClusterNemesis, replicaChecks, type LogCluster } from './log-cluster.ts';
 
-export interface AnsweredOrders extends LogCluster {
+export interface OrderProcessors extends LogCluster {
   readonly bills: readonly string[];
   readonly processors: readonly NodeRef[];
 }
 
-export interface AnsweredOrdersOptions {
+export interface OrderProcessorsOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The number of orders per second. */
@@ -49,7 +49,7 @@ const GROUP = 'billing';
  * Adds a correctly configured log (log-cluster.ts) and the processors billing1 and billing2. With `together`, also adds
  * the `transactions` coordinator.
  */
-export function answeredOrders({ world, duration, rate, commit }: AnsweredOrdersOptions): AnsweredOrders {
+export function orderProcessors({ world, duration, rate, commit }: OrderProcessorsOptions): OrderProcessors {
   const bills = partitionsOf('bills', 2);
   const cluster = logCluster({ world, duration, rate, groups: {}, otherPartitions: bills });
   const { brokers, coordinator } = cluster;
@@ -67,7 +67,7 @@ export function answeredOrders({ world, duration, rate, commit }: AnsweredOrders
  * Pauses billing1 until its partitions have moved to billing2, without its knowledge. billing2 then crashes while
  * working through the backlog, and later each crashes once more.
  */
-export function processorFaults({ processors }: AnsweredOrders): Fault[] {
+export function processorFaults({ processors }: OrderProcessors): Fault[] {
   const [first, second] = processors;
   if (first === undefined || second === undefined) return [];
   return [
@@ -80,7 +80,7 @@ export function processorFaults({ processors }: AnsweredOrders): Fault[] {
 
 export const BILLED_ONCE = 'each order has one bill';
 
-export const answeredOrdersChecks = (orders: AnsweredOrders): readonly Check[] => [
+export const orderProcessorsChecks = (orders: OrderProcessors): readonly Check[] => [
   eachHasOne({
     name: BILLED_ONCE,
     cause: 'order',
@@ -120,7 +120,7 @@ const SLOWS_DOWN = [
 const limits: NemesisLimits = {
   ...logClusterNemesis.limits,
   mustHeal: [...CUTS_OFF_CLIENTS, ...SLOWS_DOWN],
-  roles: { ...logClusterNemesis.limits.roles, processor: COMES_BACK },
+  roles: { ...logClusterNemesis.limits.roles, processor: RECOVERABLE_FAULTS },
 };
 
-export const answeredOrdersNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const orderProcessorsNemesis = { profiles: HEALING_PROFILES, limits };

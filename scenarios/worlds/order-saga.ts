@@ -30,7 +30,7 @@ import {
   type SagaProtocol,
   type SagaStepProtocol,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface OrderSaga {
   readonly orchestrator: NodeRef<SagaProtocol>;
@@ -142,7 +142,7 @@ export const orderSagaFaults = ({ orchestrator, services: [payments] }: OrderSag
  * theirs. Bandwidth limits are excluded, because links queue without bound.
  */
 const SPARED: readonly FaultFamily[] = ['disk', 'clock', 'bandwidth'];
-const hit = COMES_BACK.filter((family) => !SPARED.includes(family));
+const hit = RECOVERABLE_FAULTS.filter((family) => !SPARED.includes(family));
 const limits: NemesisLimits = {
   roles: Object.fromEntries(['orchestrator', ...STEPS.map(([, service]) => service)].map((role) => [role, hit])),
   families: hit,
@@ -150,6 +150,6 @@ const limits: NemesisLimits = {
 };
 
 export const orderSagaNemesis = {
-  profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks' && profile !== 'clocks'),
+  profiles: HEALING_PROFILES.filter((profile) => profile !== 'disks' && profile !== 'clocks'),
   limits,
 };

@@ -2,7 +2,7 @@
 import { ms, type Check, type NodeRef, type WorldBuilder } from '../../sim/index.ts';
 import { courier, eventsOf, reactor, retryUntilResponse } from '../../models/index.ts';
 import type { CourierState, EventStoreProtocol, EventStoreState, Reaction, StoredEvent } from '../../models/index.ts';
-import { atEnd } from './final-check.ts';
+import { finalCheck } from './final-check.ts';
 
 /** Adds `tracking` and `phones`, and returns `phones`. */
 export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProtocol>, inOrder: boolean): NodeRef {
@@ -18,8 +18,8 @@ export function orderTracking(world: WorldBuilder, store: NodeRef<EventStoreProt
 
 export const IN_ORDER = 'order notifications arrive in order';
 
-export const toldInOrder = (store: NodeRef, phones: NodeRef): Check =>
-  atEnd(IN_ORDER, 'no message about an order is older than the one before it', (view) => {
+export const notifiedInOrder = (store: NodeRef, phones: NodeRef): Check =>
+  finalCheck(IN_ORDER, 'no message about an order is older than the one before it', (view) => {
     const events = eventsOf(view.state<EventStoreState>(store));
     const sent = view.state<CourierState>(phones)?.sent;
     if (events === undefined || sent === undefined) return 'nothing to check';

@@ -2,12 +2,12 @@
 import { ms, s, type Check, type NodeRef, type RunView } from '../../sim/index.ts';
 
 /** The customers' request timeout. */
-export const PATIENCE = ms(300);
+export const CUSTOMER_TIMEOUT = ms(300);
 /** The shortest gap in responses that counts as an outage. */
 const OUTAGE = s(2);
 const WITHIN = s(2);
 
-export const NOTICED = 'an alert fires within 2 s of an outage';
+export const ALERT_FIRES = 'an alert fires within 2 s of an outage';
 
 /** The alert history in a monitor's state. */
 interface Telling {
@@ -34,20 +34,20 @@ function outagesOf({ operations, now }: Pick<RunView, 'operations' | 'now'>): St
 }
 
 /** Creates the check. `watch` may be any kind of monitor. */
-export const noticed = (watch: NodeRef): Check => ({
-  name: NOTICED,
+export const alertsOnOutage = (watch: NodeRef): Check => ({
+  name: ALERT_FIRES,
   kind: 'history',
   promise: 'an alert fires while customers get no responses',
   begin: (view) => ({
     finish() {
-      const common = { check: NOTICED, kind: 'history' } as const;
+      const common = { check: ALERT_FIRES, kind: 'history' } as const;
       const outages = outagesOf(view);
       const told = view.state<Telling>(watch)?.told ?? [];
       const alerts = told.flatMap(({ at, name, isFiring }, i) =>
         isFiring ? [{ from: at, to: told.slice(i + 1).find((later) => later.name === name)?.at ?? Infinity }] : [],
       );
       const isNoticed = (outage: Stretch): boolean => {
-        const latest = Math.min(outage.to, outage.from + WITHIN + PATIENCE);
+        const latest = Math.min(outage.to, outage.from + WITHIN + CUSTOMER_TIMEOUT);
         return alerts.some(({ from, to }) => from <= latest && to > outage.from);
       };
       const missed = outages.find((outage) => !isNoticed(outage));

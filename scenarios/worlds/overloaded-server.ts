@@ -6,9 +6,9 @@ import { exponential, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, serverNode } from '../../models/index.ts';
 import type { QueueDiscipline, ServiceProtocol } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
-export interface FloodedServer {
+export interface OverloadedServer {
   readonly clients: readonly NodeRef[];
   readonly server: NodeRef<ServiceProtocol>;
 }
@@ -16,7 +16,7 @@ export interface FloodedServer {
 const CLIENTS = 5;
 const SERVERS = 2;
 
-export interface FloodedServerOptions {
+export interface OverloadedServerOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The total number of requests per second. The server can handle 100. */
@@ -28,7 +28,7 @@ export interface FloodedServerOptions {
   readonly discipline?: QueueDiscipline;
 }
 
-export function floodedServer({ world, duration, rate, discipline }: FloodedServerOptions): FloodedServer {
+export function overloadedServer({ world, duration, rate, discipline }: OverloadedServerOptions): OverloadedServer {
   const service = exponential({ mean: ms(20) });
   const queue = discipline === undefined ? {} : { discipline };
   const server = world.node('server', serverNode({ servers: SERVERS, service, ...queue }));
@@ -49,11 +49,11 @@ const tooLate = (view: RunView, clients: readonly NodeRef[]): boolean =>
 /**
  * Checks that some request failed, so that there was something to recover from. Recovery itself is checked by default.
  */
-export const floodedServerChecks = ({ clients }: FloodedServer): readonly Check[] => [
+export const overloadedServerChecks = ({ clients }: OverloadedServer): readonly Check[] => [
   sometimes('a request fails or times out', (view) => tooLate(view, clients), { roles: ['client'] }),
 ];
 
 /** The server is not replicated, so it must restart. */
-const limits: NemesisLimits = { roles: { server: COMES_BACK } };
+const limits: NemesisLimits = { roles: { server: RECOVERABLE_FAULTS } };
 
-export const floodedServerNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const overloadedServerNemesis = { profiles: HEALING_PROFILES, limits };

@@ -6,14 +6,14 @@ import { fullJitter, ms, s, sometimes, exactlyOnce } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, payments } from '../../models/index.ts';
 import type { PaymentsOptions, PaymentsProtocol, PaymentsState } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
-export interface Till {
+export interface PaymentService {
   readonly customers: readonly NodeRef[];
   readonly server: NodeRef<PaymentsProtocol>;
 }
 
-export interface TillOptions {
+export interface PaymentServiceOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The number of payments per second. */
@@ -23,7 +23,7 @@ export interface TillOptions {
 
 const CUSTOMERS = 3;
 
-export function till({ world, duration, rate, keys }: TillOptions): Till {
+export function paymentService({ world, duration, rate, keys }: PaymentServiceOptions): PaymentService {
   const server = world.node('payments', { actor: payments({ keys }) });
   const actor = client<PaymentsProtocol>({
     target: server,
@@ -45,7 +45,7 @@ export const CHARGED_ONCE = 'no order is charged twice';
 const total = (view: RunView, customers: readonly NodeRef[], counter: string): number =>
   customers.reduce((sum, { id }) => sum + view.metrics.counter(id, counter).value, 0);
 
-export const tillChecks = (built: Till): readonly Check[] => [
+export const paymentServiceChecks = (built: PaymentService): readonly Check[] => [
   exactlyOnce({
     f: 'charge',
     name: CHARGED_ONCE,
@@ -62,6 +62,6 @@ export const tillChecks = (built: Till): readonly Check[] => [
  * The only server must restart with its disk. Disk faults are excluded, because it stops after a failed fsync until it
  * is restarted.
  */
-const limits: NemesisLimits = { roles: { payments: COMES_BACK.filter((family) => family !== 'disk') } };
+const limits: NemesisLimits = { roles: { payments: RECOVERABLE_FAULTS.filter((family) => family !== 'disk') } };
 
-export const tillNemesis = { profiles: ALL_THAT_HEALS.filter((profile) => profile !== 'disks'), limits };
+export const paymentServiceNemesis = { profiles: HEALING_PROFILES.filter((profile) => profile !== 'disks'), limits };

@@ -34,7 +34,7 @@ import {
   type ReplicaState,
   type ReplicationMode,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface PromotedGroup {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
@@ -83,9 +83,9 @@ export function cutThenCrash(
  * claimed.
  */
 export const promotedNemesis = {
-  profiles: ALL_THAT_HEALS,
+  profiles: HEALING_PROFILES,
   limits: {
-    families: OVER_CONNECTIONS,
+    families: EXCEPT_BANDWIDTH,
     roles: { operator: ['partition', 'loss', 'duplicate', 'reorder', 'delay', 'clog'] },
   },
 } as const;

@@ -25,7 +25,7 @@ import {
   type QueueState,
   type WorkQueueOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface QueueGroup {
   readonly broker: NodeRef<QueueProtocol>;
@@ -91,15 +91,15 @@ export const queueGroupChecks = ({ broker }: QueueGroup): readonly Check[] => [
 const limits: NemesisLimits = {
   roles: {
     // All messages are on the broker's only disk, so the broker must restart and its disk must honour fsync.
-    broker: COMES_BACK,
-    consumer: COMES_BACK,
+    broker: RECOVERABLE_FAULTS,
+    consumer: RECOVERABLE_FAULTS,
     // Producers stop by their own clocks. With a frozen clock, one would publish until the end and leave messages in
     // flight.
-    producer: COMES_BACK.filter((family) => family !== 'clock'),
+    producer: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
   },
   // Consumers that were down since the first fault need this long. They process only 40 % faster than messages arrive,
   // and a message sent over a broken link is redelivered only after its visibility timeout.
   quietAfter: s(7),
 };
 
-export const queueGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const queueGroupNemesis = { profiles: HEALING_PROFILES, limits };

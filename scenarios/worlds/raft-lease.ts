@@ -8,7 +8,7 @@ import {
   type Micros,
   type WorldBuilder,
 } from '../../sim/index.ts';
-import { ALL_THAT_HEALS } from './tolerated-faults.ts';
+import { HEALING_PROFILES } from './tolerated-faults.ts';
 import { raftGroup, type RaftGroup } from './raft-group.ts';
 
 export interface RaftLeaseOptions {
@@ -42,6 +42,6 @@ export function raftLeaseFaults({ nodes, clients }: RaftGroup, driftPpm: number)
 
 /** Clock faults are excluded, because nothing is claimed for clocks that freeze or drift beyond the bound. */
 export const raftLeaseNemesis = {
-  profiles: ALL_THAT_HEALS.filter((name) => name !== 'clocks'),
+  profiles: HEALING_PROFILES.filter((name) => name !== 'clocks'),
   limits: { families: FAULT_FAMILIES.filter((family) => family !== 'clock'), roles: { operator: [] } },
 };

@@ -24,7 +24,7 @@ import {
   type GroupCoordinatorState,
   type LogConsumerOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 import { CUTS_OFF_CLIENTS, logCluster, logClusterChecks, logClusterNemesis, type LogCluster } from './log-cluster.ts';
 
 export interface RebalancedGroup extends LogCluster {
@@ -73,7 +73,7 @@ export const rebalancedGroupChecks = (group: RebalancedGroup): readonly Check[] 
 const limits: NemesisLimits = {
   ...logClusterNemesis.limits,
   mustHeal: CUTS_OFF_CLIENTS,
-  roles: { ...logClusterNemesis.limits.roles, store: COMES_BACK },
+  roles: { ...logClusterNemesis.limits.roles, store: RECOVERABLE_FAULTS },
 };
 
-export const rebalancedGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const rebalancedGroupNemesis = { profiles: HEALING_PROFILES, limits };

@@ -26,7 +26,7 @@ import {
   type ReplicaProtocol,
   type ReplicaState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS } from './tolerated-faults.ts';
+import { HEALING_PROFILES } from './tolerated-faults.ts';
 
 export interface ReplicatedGroup {
   readonly nodes: readonly NodeRef<ReplicaProtocol>[];
@@ -186,7 +186,7 @@ export const acrossTheSplit = (
  * Fenced failover makes no assumptions about clocks or message delay. It loses writes if a majority of disks is lost or
  * ignores fsync, which is not claimed.
  */
-export const fencedNemesis = { profiles: ALL_THAT_HEALS };
+export const fencedNemesis = { profiles: HEALING_PROFILES };
 
 /**
  * Lease-based failover assumes that clocks run at the same rate, and that no message is delayed by more than the 60 ms

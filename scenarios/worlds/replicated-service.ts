@@ -41,13 +41,13 @@ export function replicatedService({ world, duration, rate, policies }: Replicate
   return { proxy, replicas };
 }
 
-export const ANSWERS_ARE_QUICK = 'p99 latency is at most 100 ms';
+export const P99_SLO = 'p99 latency is at most 100 ms';
 
 const works = (view: RunView, replicas: readonly NodeRef[]): boolean =>
   replicas.every(({ id }) => view.metrics.counter(id, 'served').value > 0);
 
 export const replicatedServiceChecks = ({ replicas }: ReplicatedService): readonly Check[] => [
-  latencySlo({ name: ANSWERS_ARE_QUICK, share: 0.99, within: ms(100) }),
+  latencySlo({ name: P99_SLO, share: 0.99, within: ms(100) }),
   sometimes('every replica serves a request', (view) => works(view, replicas), { roles: ['replica'] }),
 ];
 

@@ -19,11 +19,11 @@ import type {
   VersionedServerOptions,
   VersionedServerState,
 } from '../../models/index.ts';
-import { COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 export type Server = NodeRef<ComponentProtocol & DeployProtocol>;
 
-export interface ReleasedServiceOptions {
+export interface RolloutServiceOptions {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   readonly servers: number;
@@ -58,7 +58,7 @@ export interface ReleasedServiceOptions {
 }
 
 /** Adds servers s1… that start with the version `old`, `balancer` and `customers`. */
-export function releasedService(options: ReleasedServiceOptions): readonly Server[] {
+export function rolloutService(options: RolloutServiceOptions): readonly Server[] {
   const { world, duration, server, spare = 0, rate, probes = ms(100) } = options;
   const servers = world.refs<ComponentProtocol & DeployProtocol>('s', options.servers);
   for (const [i, ref] of servers.entries()) {
@@ -96,5 +96,5 @@ export const isReleased = (servers: readonly Server[], version = 'new'): Check =
 
 /** Faults spare the rollout controller and the load balancer, because blocking them leaves a bad version in place. */
 export const RELEASE_LIMITS: NemesisLimits = {
-  roles: { rollout: [], balancer: [], server: COMES_BACK, client: STAYS_UP },
+  roles: { rollout: [], balancer: [], server: RECOVERABLE_FAULTS, client: CLIENT_FAULTS },
 };

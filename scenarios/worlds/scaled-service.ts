@@ -49,10 +49,10 @@ export function scaledService({ world, duration, rate, min, ...scaling }: Scaled
   return { pool, min };
 }
 
-export const KEPT_THROUGH_THE_STEP = 'the SLO is met during the load step';
+export const STEP_SLO = 'the SLO is met during the load step';
 
 export const scaledServiceChecks = ({ pool, min }: ScaledService): readonly Check[] => [
-  latencySlo({ name: KEPT_THROUGH_THE_STEP, share: 0.95, within: ms(500) }),
+  latencySlo({ name: STEP_SLO, share: 0.95, within: ms(500) }),
   sometimes('the pool scales up', (view) => (view.state<AutoscaledPoolState>(pool)?.wanted ?? 0) > min, {
     roles: ['pool'],
   }),

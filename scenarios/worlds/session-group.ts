@@ -29,7 +29,7 @@ import {
   type SessionServerState,
 } from '../../models/index.ts';
 import { acknowledged } from './acknowledged.ts';
-import { ALL_THAT_HEALS, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, CLIENT_FAULTS } from './tolerated-faults.ts';
 
 export interface SessionGroup {
   readonly servers: readonly NodeRef<SessionServerProtocol>[];
@@ -68,8 +68,8 @@ export const serversApart = (
  * Clients get no clock faults, because with a frozen clock they would run until the end.
  */
 export const sessionNemesis = {
-  profiles: ALL_THAT_HEALS,
-  limits: { roles: { client: STAYS_UP } },
+  profiles: HEALING_PROFILES,
+  limits: { roles: { client: CLIENT_FAULTS } },
 } as const;
 
 export function sessionGroupChecks({ servers }: SessionGroup): readonly Check[] {

@@ -40,7 +40,7 @@ import {
   type ShardProtocol,
   type ShardServerState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface ShardGroup {
   readonly shards: readonly NodeRef<ShardProtocol>[];
@@ -104,11 +104,11 @@ export const shardGroupFaults = ({ shards: [s1], routers: [r1], map }: ShardGrou
 ];
 
 const limits: NemesisLimits = {
-  roles: { shard: COMES_BACK, map: COMES_BACK, router: COMES_BACK },
+  roles: { shard: RECOVERABLE_FAULTS, map: RECOVERABLE_FAULTS, router: RECOVERABLE_FAULTS },
 };
 
 /** Each range is on a single disk, so every server must restart and keep its data. */
-export const shardGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const shardGroupNemesis = { profiles: HEALING_PROFILES, limits };
 
 const serversOf = (view: RunView, { shards }: ShardGroup) =>
   shards.flatMap((ref) => {

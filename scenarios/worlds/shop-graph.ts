@@ -26,7 +26,7 @@ export interface ShopOptions {
 
 const CLIENTS = 3;
 const THREADS = 20;
-const PATIENCE = s(1);
+const TIMEOUT = s(1);
 
 export function shopGraph({ world, duration, rate, reviews }: ShopOptions): Shop {
   const nodes = serviceGraph(world, {
@@ -45,18 +45,18 @@ export function shopGraph({ world, duration, rate, reviews }: ShopOptions): Shop
     target: shop,
     workload: openLoop({ rate: rate / CLIENTS, until: duration - s(1) }),
     operation: () => ({ message: 'request', payload: {}, f: 'page' }),
-    deadline: PATIENCE,
+    deadline: TIMEOUT,
   });
   const clients = world.refs<Record<never, never>>('c', CLIENTS);
   for (const ref of clients) world.node(ref, { actor });
   return { clients, shop, ratings };
 }
 
-export const PAGES_COME = 'pages meet the latency SLO';
+export const PAGE_SLO = 'pages meet the latency SLO';
 
 /** Checks that pages are served, with or without reviews, and that the ratings service was saturated. */
 export const shopChecks = ({ ratings }: Shop): readonly Check[] => [
-  latencySlo({ name: PAGES_COME, share: 0.95, within: PATIENCE }),
+  latencySlo({ name: PAGE_SLO, share: 0.95, within: TIMEOUT }),
   sometimes('the ratings service runs out of threads', (view) => (view.state<ServerState>(ratings)?.busy ?? 0) >= 8, {
     roles: ['ratings'],
   }),

@@ -31,14 +31,14 @@ import {
   type ScanProtocol,
   type StorageEngine,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
-export interface OneDisk {
+export interface SingleNodeStore {
   readonly clients: readonly NodeRef[];
   readonly store: NodeRef<KvProtocol>;
 }
 
-export interface OneDiskOptions extends Pick<EngineStoreOptions<EngineState>, 'afterFailedSync' | 'fsync'> {
+export interface SingleNodeStoreOptions extends Pick<EngineStoreOptions<EngineState>, 'afterFailedSync' | 'fsync'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The total number of operations per second. */
@@ -51,13 +51,13 @@ export interface OneDiskOptions extends Pick<EngineStoreOptions<EngineState>, 'a
 const CLIENTS = 4;
 
 /** Creates an engine with small pages and tables, so that crashes interrupt checkpoints, splits and compactions. */
-const engineFrom = ({ engine, protection = 'page-images' }: OneDiskOptions): StorageEngine<EngineState> =>
+const engineFrom = ({ engine, protection = 'page-images' }: SingleNodeStoreOptions): StorageEngine<EngineState> =>
   (engine === 'btree'
     ? btree({ leafRows: 4, fanOut: 4, checkpointAfter: 5, protection })
     : lsm({ memoryRows: 20, gather: 2, ratio: 4 })) as unknown as StorageEngine<EngineState>;
 
 /** Adds `store` and clients c1…. */
-export function oneDisk(options: OneDiskOptions): OneDisk {
+export function singleNodeStore(options: SingleNodeStoreOptions): SingleNodeStore {
   const { world, duration, rate, afterFailedSync = 'stop', fsync = 'group' } = options;
   return storeAndClients({
     world,
@@ -75,7 +75,7 @@ export type ScannedOperations = Required<Pick<ClientOptions<KvProtocol & ScanPro
 export const keyedOperations = (options: KvOperationsOptions): ScannedOperations =>
   kvOperations(options) as unknown as ScannedOperations;
 
-interface StoreAndClientsOptions extends Pick<OneDiskOptions, 'world' | 'duration' | 'rate'> {
+interface StoreAndClientsOptions extends Pick<SingleNodeStoreOptions, 'world' | 'duration' | 'rate'> {
   readonly store: EngineStoreOptions<EngineState>;
   readonly operations: ScannedOperations;
   readonly cpu?: CpuOptions;
@@ -86,8 +86,8 @@ interface StoreAndClientsOptions extends Pick<OneDiskOptions, 'world' | 'duratio
 /** The time at which the other clients start after a preload. */
 const LOADED = s(3);
 
-/** Like `oneDisk`, with any store and operations. */
-export function storeAndClients(options: StoreAndClientsOptions): OneDisk {
+/** Like `singleNodeStore`, with any store and operations. */
+export function storeAndClients(options: StoreAndClientsOptions): SingleNodeStore {
   const { world, duration, rate, operations, cpu, loaded } = options;
   world.links({ transport: 'stream' });
   const store = world.node<EngineStoreState, KvProtocol & ScanProtocol>('store', {
@@ -122,7 +122,7 @@ function loader(target: NodeRef<KvProtocol>, keys: number): Actor<ClientState, N
   });
 }
 
-export const oneDiskChecks = ({ store }: OneDisk): readonly Check[] => [
+export const singleNodeStoreChecks = ({ store }: SingleNodeStore): readonly Check[] => [
   linearizable(register()),
   sometimes('a write waits for fsync', (view) => view.metrics.counter(store.id, 'syncs waited for').value > 0, {
     roles: ['store'],
@@ -130,6 +130,6 @@ export const oneDiskChecks = ({ store }: OneDisk): readonly Check[] => [
 ];
 
 /** The store has the only copy of the data, so it must restart with its disk. */
-const limits: NemesisLimits = { roles: { store: COMES_BACK }, families: OVER_CONNECTIONS, quietAfter: s(6) };
+const limits: NemesisLimits = { roles: { store: RECOVERABLE_FAULTS }, families: EXCEPT_BANDWIDTH, quietAfter: s(6) };
 
-export const oneDiskNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const singleNodeStoreNemesis = { profiles: HEALING_PROFILES, limits };

@@ -14,10 +14,10 @@ import {
   type EngineStoreState,
   type KvProtocol,
 } from '../../models/index.ts';
-import { oneDiskChecks, type OneDisk } from './single-node-store.ts';
+import { singleNodeStoreChecks, type SingleNodeStore } from './single-node-store.ts';
 
 /** The nodes of the world. `store` is the first of `stores`. */
-export interface SlowDisks extends OneDisk {
+export interface SlowDisks extends SingleNodeStore {
   readonly stores: readonly NodeRef[];
 }
 
@@ -73,13 +73,13 @@ export function slowDisks<S extends EngineState>(options: SlowDisksOptions<S>): 
 export const powerFlickers = (node: NodeRef, at: Micros, length: Micros): Fault =>
   crashLoop({ node, at, for: length, every: ms(290), down: ms(1) });
 
-export const OPENS = 'a store can restart after a crash';
+export const STORE_RESTARTS = 'a store can restart after a crash';
 
 export const slowDisksChecks = (built: SlowDisks): readonly Check[] => [
   always(
-    OPENS,
+    STORE_RESTARTS,
     (view) => built.stores.every((store) => view.state<EngineStoreState>(store)?.engine.refused === undefined),
     { roles: ['store'] },
   ),
-  ...oneDiskChecks(built),
+  ...singleNodeStoreChecks(built),
 ];

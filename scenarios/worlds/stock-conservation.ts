@@ -2,7 +2,7 @@
 import { always, type Check, type NodeRef } from '../../sim/index.ts';
 import type { WarehouseState } from '../../models/index.ts';
 
-export const stockAddsUp = (stock: NodeRef, pieces: number): Check =>
+export const stockIsConserved = (stock: NodeRef, pieces: number): Check =>
   always(
     'free, reserved and sold items add up to the initial stock',
     (view) => {

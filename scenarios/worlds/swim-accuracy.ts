@@ -17,7 +17,7 @@ interface Prober {
 type Missed = Map<string, { readonly count: number; readonly at: Micros }>;
 
 /** Tracks the last time that each node was down, and that a probe between each pair of nodes failed. */
-class Touch implements AccuracyWatch {
+class ReachabilityWatch implements AccuracyWatch {
   private readonly view: RunView;
   private readonly members: readonly NodeView[];
   private readonly probers = new Map<string, Prober>();
@@ -77,8 +77,8 @@ class Touch implements AccuracyWatch {
  * Creates the accuracy claim, based on what the two members have observed during `window`. A verdict is not a false
  * alarm if the declared member or the observer was paused or unreachable for most members.
  */
-export const inTouch = (window: Micros): AccuracyClaim => ({
+export const reachabilityAccuracy = (window: Micros): AccuracyClaim => ({
   name: 'no reachable live node is declared dead',
   promise: 'a member that can reach all but one of the others is not declared dead by a member that also can',
-  begin: (view) => new Touch(view, window),
+  begin: (view) => new ReachabilityWatch(view, window),
 });

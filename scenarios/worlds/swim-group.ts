@@ -20,9 +20,9 @@ import {
   type WorldBuilder,
 } from '../../sim/index.ts';
 import { swim, type SwimOptions, type SwimProtocol, type SwimRef, type SwimState } from '../../models/index.ts';
-import { ALL_THAT_HEALS } from './tolerated-faults.ts';
-import { inTouch } from './swim-accuracy.ts';
-import { mostAgree } from './membership-agreement.ts';
+import { HEALING_PROFILES } from './tolerated-faults.ts';
+import { reachabilityAccuracy } from './swim-accuracy.ts';
+import { majorityAgrees } from './membership-agreement.ts';
 
 const SIZE = 6;
 const PERIOD = ms(200);
@@ -77,10 +77,10 @@ export function swimGroupChecks({ members }: SwimGroup): readonly Check[] {
       // It takes up to 2n − 1 periods until the crashed member is probed, and one more for the probe to time out.
       noticedWithin: { periods: 2 * members.length },
       // The window covers the periods in which a suspect can refute, plus a few for the news to spread.
-      accuracy: inTouch(11 * PERIOD),
+      accuracy: reachabilityAccuracy(11 * PERIOD),
       roles,
     }),
-    mostAgree<SwimState>(members, (state, id) => state.members.get(id)?.status === 'alive'),
+    majorityAgrees<SwimState>(members, (state, id) => state.members.get(id)?.status === 'alive'),
     sometimes(
       'a probe gets no response',
       (view) => members.some((member) => (view.state<SwimState>(member)?.unanswered.size ?? 0) > 0),
@@ -91,4 +91,4 @@ export function swimGroupChecks({ members }: SwimGroup): readonly Check[] {
 
 const limits: NemesisLimits = { quietAfter: s(5), maxDuration: s(4) };
 
-export const swimGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const swimGroupNemesis = { profiles: HEALING_PROFILES, limits };

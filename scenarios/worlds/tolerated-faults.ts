@@ -5,7 +5,7 @@
 import { FAULT_FAMILIES, type FaultFamily } from '../../sim/index.ts';
 
 /** Every profile whose faults heal and leave a majority of each role running. */
-export const ALL_THAT_HEALS = [
+export const HEALING_PROFILES = [
   'crashes',
   'partitions',
   'network',
@@ -20,7 +20,7 @@ export const ALL_THAT_HEALS = [
  * The fault families for a node that is not replicated, or whose loss would prove nothing. It may crash, but always
  * restarts with its disk intact.
  */
-export const COMES_BACK: readonly FaultFamily[] = FAULT_FAMILIES.filter(
+export const RECOVERABLE_FAULTS: readonly FaultFamily[] = FAULT_FAMILIES.filter(
   (family) => family !== 'corruption' && family !== 'permanent',
 );
 
@@ -28,7 +28,7 @@ export const COMES_BACK: readonly FaultFamily[] = FAULT_FAMILIES.filter(
  * The fault families for a client that must finish before the end of the run. It never crashes, and its clock is
  * correct so that it stops on time.
  */
-export const STAYS_UP: readonly FaultFamily[] = COMES_BACK.filter(
+export const CLIENT_FAULTS: readonly FaultFamily[] = RECOVERABLE_FAULTS.filter(
   (family) => !['clock', 'crash', 'disk', 'zone'].includes(family),
 );
 
@@ -37,4 +37,4 @@ export const STAYS_UP: readonly FaultFamily[] = COMES_BACK.filter(
  * or where all orders must complete. The backlog that open-loop clients build on a narrow link takes longer to drain
  * than the run lasts.
  */
-export const OVER_CONNECTIONS: readonly FaultFamily[] = FAULT_FAMILIES.filter((family) => family !== 'bandwidth');
+export const EXCEPT_BANDWIDTH: readonly FaultFamily[] = FAULT_FAMILIES.filter((family) => family !== 'bandwidth');

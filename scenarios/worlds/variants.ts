@@ -62,7 +62,7 @@ interface Design<D extends ParamSpecs, P extends ParamSpecs, O extends object, T
 type None = Record<never, never>;
 
 /** Takes the shared setup, and returns a function that creates a scenario from each variant. */
-export const sharing =
+export const defineVariants =
   <O extends object, T, D extends ParamSpecs = None>(shared: Shared<D, O, T>) =>
   <P extends ParamSpecs = None>({ with: own, ...design }: Design<D, P, O, T>): Scenario =>
     bundledScenario({

@@ -3,7 +3,7 @@ import { s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RunView, Verdict, WorldBuilder } from '../../sim/index.ts';
 import { kvStore, visitor, webServer } from '../../models/index.ts';
 import type { KvProtocol, WebProtocol } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 export interface WebTier {
   readonly servers: readonly NodeRef<WebProtocol>[];
@@ -62,7 +62,7 @@ export const webTierChecks = (): readonly Check[] => [
  * is restarted.
  */
 const limits: NemesisLimits = {
-  roles: { store: COMES_BACK.filter((family) => family !== 'disk'), web: COMES_BACK },
+  roles: { store: RECOVERABLE_FAULTS.filter((family) => family !== 'disk'), web: RECOVERABLE_FAULTS },
 };
 
-export const webTierNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const webTierNemesis = { profiles: HEALING_PROFILES, limits };

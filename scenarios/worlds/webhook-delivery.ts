@@ -13,14 +13,14 @@ import {
   type WebhookReceiverState,
   type WebhookSenderState,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
 
-export interface CalledBack {
+export interface WebhookDelivery {
   readonly shop: NodeRef;
   readonly sender: NodeRef;
 }
 
-export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'> {
+export interface WebhookDeliveryOptions extends Pick<WebhookReceiverOptions, 'stores' | 'idempotent'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** The number of events per second. */
@@ -32,7 +32,7 @@ export interface CalledBackOptions extends Pick<WebhookReceiverOptions, 'stores'
 /** Events stop this long before the end of the run, so that every event can be delivered. */
 const LAST_EVENT = s(6);
 
-export function calledBack({ world, duration, rate, attempts, ...own }: CalledBackOptions): CalledBack {
+export function webhookDelivery({ world, duration, rate, attempts, ...own }: WebhookDeliveryOptions): WebhookDelivery {
   const shop = world.node('shop', { actor: webhookReceiver({ ...own, service: constant(ms(4)) }) });
   const retry = equalJitter({ attempts, base: ms(200), cap: s(1) });
   const sender = world.node('sender', { actor: webhookSender({ endpoint: shop, deadline: ms(200), retry }) });
@@ -44,23 +44,23 @@ export function calledBack({ world, duration, rate, attempts, ...own }: CalledBa
 }
 
 /** Takes the shop down for longer than a few attempts last, then crashes it with calls in progress. */
-export const shopIsAway = ({ shop }: CalledBack): Fault[] => [
+export const shopOutages = ({ shop }: WebhookDelivery): Fault[] => [
   crash({ node: shop, at: s(2), for: s(3) }),
   ...[s(5.5), s(6), s(6.5)].map((at) => crash({ node: shop, at, for: ms(100) })),
 ];
 
-export const HEARD_ONCE = 'the shop applies each accepted event exactly once';
+export const APPLIED_ONCE = 'the shop applies each accepted event exactly once';
 
 /** Returns the events that the sender will still deliver, and those that the shop has acknowledged and is still storing. */
-function pendingEvents(view: RunView, { shop, sender }: CalledBack): string[] | undefined {
+function pendingEvents(view: RunView, { shop, sender }: WebhookDelivery): string[] | undefined {
   const undelivered = view.state<WebhookSenderState>(sender)?.pending;
   return undelivered && [...undelivered.keys(), ...(view.state<WebhookReceiverState>(shop)?.unstored ?? [])];
 }
 
-export const calledBackChecks = (built: CalledBack): readonly Check[] => [
+export const webhookDeliveryChecks = (built: WebhookDelivery): readonly Check[] => [
   exactlyOnce({
     f: 'do',
-    name: HEARD_ONCE,
+    name: APPLIED_ONCE,
     effects: (view) => view.state<WebhookReceiverState>(built.shop)?.effects,
     pending: (view) => pendingEvents(view, built),
   }),
@@ -70,7 +70,7 @@ export const calledBackChecks = (built: CalledBack): readonly Check[] => [
 ];
 
 /** Neither the sender nor the shop is replicated, so each must restart with its disk. */
-export const calledBackNemesis = {
-  profiles: ALL_THAT_HEALS,
-  limits: { roles: { sender: COMES_BACK, endpoint: COMES_BACK, client: STAYS_UP } },
+export const webhookDeliveryNemesis = {
+  profiles: HEALING_PROFILES,
+  limits: { roles: { sender: RECOVERABLE_FAULTS, endpoint: RECOVERABLE_FAULTS, client: CLIENT_FAULTS } },
 } as const;

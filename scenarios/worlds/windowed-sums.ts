@@ -19,9 +19,9 @@ import {
   type ResultSinkState,
   type WindowWorkerOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK, STAYS_UP } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, CLIENT_FAULTS } from './tolerated-faults.ts';
 
-export interface AddedUp {
+export interface WindowedSums {
   readonly sources: readonly NodeRef<EventSourceProtocol>[];
   readonly workers: readonly NodeRef[];
   readonly sink: NodeRef;
@@ -29,7 +29,7 @@ export interface AddedUp {
   readonly lateness: Duration;
 }
 
-export interface AddedUpOptions extends Pick<WindowWorkerOptions, 'answers' | 'positions'> {
+export interface WindowedSumsOptions extends Pick<WindowWorkerOptions, 'answers' | 'positions'> {
   readonly world: WorldBuilder;
   readonly duration: Micros;
   /** Events per second from each device. */
@@ -46,7 +46,7 @@ const LAST_EVENT = s(6);
 const LATENESS = s(2);
 export const WINDOWING = tumblingWindows(s(1));
 
-export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedUpOptions): AddedUp {
+export function windowedSums({ world, duration, rate, goesOn = true, ...own }: WindowedSumsOptions): WindowedSums {
   const source = eventSource(goesOn ? { idleAfter: ms(500) } : {});
   const sources = ['source1', 'source2'].map((name) => world.node(name, { actor: source }));
   world.node('coordinator', { actor: checkpointCoordinator({ sources }) });
@@ -65,12 +65,12 @@ export function addedUp({ world, duration, rate, goesOn = true, ...own }: AddedU
 }
 
 /** Crashes a worker every 370 ms for four seconds, so that some crash falls between a result and its checkpoint. */
-export const workerDies = ({ workers: [worker] }: AddedUp): Fault[] =>
+export const workerCrashes = ({ workers: [worker] }: WindowedSums): Fault[] =>
   worker === undefined
     ? []
     : Array.from({ length: 11 }, (_, i) => crash({ node: worker, at: s(3) + i * ms(370), for: ms(50) }));
 
-export const ADDED_UP = "each window's total matches its events";
+export const WINDOW_TOTALS = "each window's total matches its events";
 
 /** A source is silent if it has logged neither an event nor a watermark during this many checkpoints. */
 const SILENT_CHECKPOINTS = 4;
@@ -81,8 +81,8 @@ function isSilent(view: RunView, source: NodeRef): boolean {
 }
 
 /** A window that is open at the end is pending while all sources make progress. Behind a silent source it never closes, so it is missing. */
-function windowsAreComplete({ sources, workers, sink, lateness }: AddedUp): Check {
-  const options = { name: ADDED_UP, sources, sink, windowing: WINDOWING };
+function windowsAreComplete({ sources, workers, sink, lateness }: WindowedSums): Check {
+  const options = { name: WINDOW_TOTALS, sources, sink, windowing: WINDOWING };
   const [strict, withBacklog] = [windowsAddUp(options), windowsAddUp({ ...options, workers, lateness })];
   return {
     ...strict,
@@ -92,7 +92,7 @@ function windowsAreComplete({ sources, workers, sink, lateness }: AddedUp): Chec
   };
 }
 
-export const addedUpChecks = (built: AddedUp): readonly Check[] => [
+export const windowedSumsChecks = (built: WindowedSums): readonly Check[] => [
   windowsAreComplete(built),
   sometimes('a window is emitted', (view) => (view.state<ResultSinkState>(built.sink)?.rows.size ?? 0) > 0, {
     roles: ['sink'],
@@ -103,12 +103,18 @@ export const addedUpChecks = (built: AddedUp): readonly Check[] => [
  * Sources have no clock faults: an idle source's watermark follows its clock, so a clock that steps back leaves the
  * last windows open.
  */
-const KEEPS_TIME = COMES_BACK.filter((family) => family !== 'clock');
+const KEEPS_TIME = RECOVERABLE_FAULTS.filter((family) => family !== 'clock');
 
 /** No node is replicated, so each must restart with its disk. */
-export const addedUpNemesis = {
-  profiles: ALL_THAT_HEALS,
+export const windowedSumsNemesis = {
+  profiles: HEALING_PROFILES,
   limits: {
-    roles: { source: KEEPS_TIME, worker: COMES_BACK, sink: COMES_BACK, coordinator: COMES_BACK, client: STAYS_UP },
+    roles: {
+      source: KEEPS_TIME,
+      worker: RECOVERABLE_FAULTS,
+      sink: RECOVERABLE_FAULTS,
+      coordinator: RECOVERABLE_FAULTS,
+      client: CLIENT_FAULTS,
+    },
   },
 } as const;

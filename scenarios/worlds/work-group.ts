@@ -32,7 +32,7 @@ import {
   type QueueState,
   type WorkQueueOptions,
 } from '../../models/index.ts';
-import { ALL_THAT_HEALS, COMES_BACK } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS } from './tolerated-faults.ts';
 
 type Nothing = Record<never, never>;
 
@@ -136,13 +136,13 @@ export const orderedGroupChecks = (group: WorkGroup): readonly Check[] => [
 
 const limits: NemesisLimits = {
   roles: {
-    broker: COMES_BACK,
-    store: COMES_BACK,
-    consumer: COMES_BACK,
+    broker: RECOVERABLE_FAULTS,
+    store: RECOVERABLE_FAULTS,
+    consumer: RECOVERABLE_FAULTS,
     // Producers stop by their own clocks.
-    producer: COMES_BACK.filter((family) => family !== 'clock'),
+    producer: RECOVERABLE_FAULTS.filter((family) => family !== 'clock'),
   },
   quietAfter: s(8),
 };
 
-export const workGroupNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const workGroupNemesis = { profiles: HEALING_PROFILES, limits };

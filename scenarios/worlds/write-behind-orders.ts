@@ -35,7 +35,7 @@ import {
   type WriteBehindState,
 } from '../../models/index.ts';
 import { cacheChecks } from './cache-checks.ts';
-import { ALL_THAT_HEALS, COMES_BACK, OVER_CONNECTIONS } from './tolerated-faults.ts';
+import { HEALING_PROFILES, RECOVERABLE_FAULTS, EXCEPT_BANDWIDTH } from './tolerated-faults.ts';
 
 export interface WriteBehindOrders {
   readonly clients: readonly NodeRef[];
@@ -116,10 +116,10 @@ const orderCount = (view: RunView, { cache }: WriteBehindOrders): number | undef
 
 /** The cache and the database each hold the only copy of some data, so both must restart with their disks. */
 const limits: NemesisLimits = {
-  roles: { database: COMES_BACK, cache: COMES_BACK },
-  families: OVER_CONNECTIONS,
+  roles: { database: RECOVERABLE_FAULTS, cache: RECOVERABLE_FAULTS },
+  families: EXCEPT_BANDWIDTH,
   // Goodput is measured from three seconds after the last fault, and clients stop two seconds before the end.
   quietAfter: s(6),
 };
 
-export const writeBehindNemesis = { profiles: ALL_THAT_HEALS, limits };
+export const writeBehindNemesis = { profiles: HEALING_PROFILES, limits };

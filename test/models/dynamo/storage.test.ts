@@ -31,7 +31,7 @@ import {
   type DynamoState,
   type Versioning,
 } from '../../../models/index.ts';
-import { restartFindsTheDisk } from '../../../scenarios/worlds/durable-cells.ts';
+import { restartRecoversData } from '../../../scenarios/worlds/durable-cells.ts';
 
 const DURATION = s(4);
 const policy = timestamps() as Versioning;
@@ -103,7 +103,7 @@ function told({ options = {}, faults = [], crashKeeps, keys, seed = 'storage' }:
     },
     faults: () => [...faults],
     checks: ({ node }) => [
-      restartFindsTheDisk([node], policy),
+      restartRecoversData([node], policy),
       {
         name: 'kept',
         kind: 'always',
