@@ -1,4 +1,4 @@
-/** Expectations of runs for Jest, Vitest and what else has `expect.extend`: `expect(run(scenario, options)).toHold()`. */
+/** Matchers for Jest, Vitest and other test runners with `expect.extend`: `expect(run(scenario, options)).toHold()`. */
 import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -7,7 +7,7 @@ import type { RunResult } from '../run/result.ts';
 import { commandOf, failureText } from './failure-text.ts';
 import type { HoldOptions, ReplayOptions } from './matcher-types.ts';
 
-/** What a matcher answers to the test runner. */
+/** The result that a matcher returns to the test runner. */
 export interface MatcherAnswer {
   readonly pass: boolean;
   message(): string;
@@ -27,8 +27,8 @@ const resultFrom = (received: unknown, matcher: string): RunResult => {
 };
 
 /**
- * Verdicts that are judged. What should happen `sometimes` shows that a run proves something; a run that did nothing wrong has not
- * broken a promise. Progress is owed only once every fault has healed.
+ * Returns the verdicts that a matcher considers. `sometimes` checks measure coverage and not correctness, so they count
+ * only on request. Liveness checks count only if every fault has healed.
  */
 const judged = (result: RunResult, exercised: boolean): readonly Verdict[] =>
   result.verdicts.filter(({ kind }) => {
@@ -36,7 +36,7 @@ const judged = (result: RunResult, exercised: boolean): readonly Verdict[] =>
     return result.healedAt !== undefined || (kind !== 'eventually' && kind !== 'slo');
   });
 
-/** Every promise was kept, and none is undecided. */
+/** Passes if every check held and none is undecided. */
 function toHold(received: unknown, options: HoldOptions = {}): MatcherAnswer {
   const result = resultFrom(received, 'toHold');
   const broken = judged(result, options.exercised === true).filter(({ status }) => status !== 'held');
@@ -50,7 +50,7 @@ function toHold(received: unknown, options: HoldOptions = {}): MatcherAnswer {
   };
 }
 
-/** The check called so is violated; without a name, any check that is judged. */
+/** Passes if the named check is violated or, without a name, if any considered check is. */
 function toViolate(received: unknown, check?: string, options: ReplayOptions = {}): MatcherAnswer {
   const result = resultFrom(received, 'toViolate');
   const names = result.verdicts.map((verdict) => verdict.check);
@@ -70,7 +70,7 @@ function toViolate(received: unknown, check?: string, options: ReplayOptions = {
   };
 }
 
-/** Both runs went the same way to the last event. */
+/** Passes if both runs have the same digest. */
 function toBeIdenticalTo(received: unknown, expected: unknown, { scenario }: ReplayOptions = {}): MatcherAnswer {
   const [result, other] = [resultFrom(received, 'toBeIdenticalTo'), resultFrom(expected, 'toBeIdenticalTo')];
   const line = (of: RunResult): string =>
@@ -85,5 +85,5 @@ function toBeIdenticalTo(received: unknown, expected: unknown, { scenario }: Rep
   };
 }
 
-/** `expect.extend(orreryMatchers)` */
+/** Orrery's matchers. Register them with `expect.extend(orreryMatchers)`. */
 export const orreryMatchers = { toHold, toViolate, toBeIdenticalTo };

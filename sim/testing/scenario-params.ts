@@ -1,4 +1,4 @@
-/** Arbitrary parameters of a scenario, within the bounds that it declares. */
+/** Generates parameter values for a scenario, within its declared bounds. */
 import fc from 'fast-check';
 import { ConfigError } from '../base/errors.ts';
 import { ms } from '../base/time.ts';
@@ -9,7 +9,7 @@ import type { Arbitrary } from './arbitrary.ts';
 
 export type ScenarioParams = Readonly<Record<string, unknown>>;
 
-/** Without a declared largest number: so many times the default. */
+/** Without a declared bound, values range up to this multiple of the default. */
 const REACH = 4;
 
 function numbers({ kind, default: usual, bounds = {} }: Param<number>): fc.Arbitrary<number> {
@@ -51,9 +51,9 @@ const isUsable = (scenario: Scenario, params: ScenarioParams): boolean => {
 };
 
 /**
- * Any parameters that the scenario takes, each the default half of the time; each shrinks to its default. `fixed` ones are not
- * drawn. A number without a declared bound goes to 4 times its default, a duration from a quarter of its default to 4 times.
- * What the scenario refuses to be built with is left out.
+ * Creates a fast-check arbitrary for a scenario's parameters. Each has its default value half of the time, and shrinks
+ * to it. Parameters in `fixed` are not varied. A number without a declared bound ranges up to 4 times its default, and
+ * a duration from a quarter to 4 times. Combinations that the scenario rejects are filtered out.
  */
 export function scenarioParams(scenario: Scenario, fixed: ScenarioParams = {}): Arbitrary<ScenarioParams> {
   const drawn = Object.entries(scenario.params).map(([name, param]): [string, fc.Arbitrary<unknown>] => [

@@ -7,8 +7,8 @@ import { scenarioParams } from './scenario-params.ts';
 import { seeds } from './seeds.ts';
 
 /**
- * Any run of a scenario: parameters (those not given in `params`), and with them a schedule and a seed. What it yields goes
- * into `run` as it is.
+ * Creates a fast-check arbitrary for the options of `run`: a seed, a fault schedule, and values for the parameters that
+ * `options.params` does not fix.
  */
 export const scenarioRuns = (scenario: Scenario, options: FaultSchedulesOptions = {}): Arbitrary<RunOptions> =>
   scenarioParams(scenario, options.params).chain((params) =>

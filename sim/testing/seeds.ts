@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import type { Arbitrary } from './arbitrary.ts';
 
-/** Any seed of a run. It shrinks to a shorter one. */
+/** Creates a fast-check arbitrary for seeds. It shrinks to shorter seeds. */
 export const seeds = (): Arbitrary<string> => fc.nat().map((n) => n.toString(36), unread);
 
 function unread(text: unknown): number {

@@ -1,13 +1,13 @@
 /**
- * Smaller schedules: without faults, with shorter ones, with weaker ones. Faults keep their ids, and with these their random draws,
- * so that what is left happens as it did.
+ * Shrinks fault schedules by removing, shortening and weakening faults. Faults keep their ids and therefore their
+ * random streams, so the remaining ones behave as before.
  */
 import { ms } from '../base/time.ts';
 import type { Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
 import { weakerThan } from '../search/weaken.ts';
 
-/** None, either half, then without each one. */
+/** Yields the empty list, each half, and then the list without each single item. */
 export function* fewer<T>(planned: readonly T[]): Generator<readonly T[]> {
   const { length } = planned;
   if (length === 0) return;
@@ -20,11 +20,11 @@ export function* fewer<T>(planned: readonly T[]): Generator<readonly T[]> {
   if (length > 1) for (const [i] of planned.entries()) yield planned.toSpliced(i, 1);
 }
 
-/** Lengths are whole milliseconds where they were long enough to have them. */
+/** Halves a duration, rounding to milliseconds if it is long enough. */
 const halfOf = (length: number): number =>
   length >= ms(2) ? Math.floor(length / ms(2)) * ms(1) : Math.floor(length / 2);
 
-/** The first half of a fault, and the second. */
+/** Returns the first and the second half of a fault. */
 function shorter(fault: Fault): Fault[] {
   if (fault.for === undefined) return [];
   const half = halfOf(fault.for);
@@ -35,7 +35,7 @@ function shorter(fault: Fault): Fault[] {
 
 const byBegin = (planned: FaultSchedule): FaultSchedule => planned.toSorted((x, y) => x.at - y.at);
 
-/** As many faults, one of them shorter or weaker. `nodes`: names of all nodes. */
+/** Yields schedules in which one fault is shorter or weaker. `nodes` lists all node names. */
 export function* milder(planned: FaultSchedule, nodes: readonly string[]): Generator<FaultSchedule> {
   for (const [i, fault] of planned.entries()) {
     for (const change of [...shorter(fault), ...weakerThan(fault, nodes)]) yield byBegin(planned.with(i, change));

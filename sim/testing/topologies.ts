@@ -4,19 +4,32 @@ import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { Arbitrary } from './arbitrary.ts';
 
 export interface TopologiesOptions {
-  /** Roles of the nodes beside clients. Default `replica` and `proxy`. */
+  /**
+   * The roles of the nodes other than clients.
+   * @defaultValue `['replica', 'proxy']`
+   */
   readonly roles?: readonly string[];
-  /** Most nodes of one role. Default 7. */
+  /**
+   * The maximum number of nodes per role.
+   * @defaultValue `7`
+   */
   readonly perRole?: number;
-  /** Most zones of a region and most regions. Default 3. */
+  /**
+   * The maximum number of regions, and of zones per region.
+   * @defaultValue `3`
+   */
   readonly places?: number;
-  /** Longest run. Default 60 s. */
+  /**
+   * The maximum duration of the run.
+   * @defaultValue 60 s.
+   */
   readonly maxEnd?: Micros;
 }
 
 /**
- * Any world as a nemesis sees it: at least one node of the first role, nodes of the others and clients or none, spread over zones
- * and regions. Names are made of role and number: `replica1`, `client2`.
+ * Creates a fast-check arbitrary for topologies, to test fault generators. Each has at least one node of the first
+ * role, and any number of other nodes and clients, spread over zones and regions. Names are the role plus a number:
+ * `replica1`, `client2`.
  */
 export function topologies(options: TopologiesOptions = {}): Arbitrary<NemesisTopology> {
   const { roles = ['replica', 'proxy'], perRole = 7, places = 3, maxEnd = s(60) } = options;

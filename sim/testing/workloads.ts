@@ -6,28 +6,41 @@ import type { Arbitrary } from './arbitrary.ts';
 import { fewer } from './shrink-schedule.ts';
 
 export interface WorkloadsOptions {
-  /** When the last operation may be due. Default 10 s. */
+  /**
+   * The latest time at which an operation may be due.
+   * @defaultValue `'10s'`
+   */
   readonly within?: Duration;
-  /** Most operations, at least 1. Default 50. */
+  /**
+   * The maximum number of operations, at least 1.
+   * @defaultValue `50`
+   */
   readonly operations?: number;
-  /** Objects that they are about, the simplest first. Default `k1`, `k2` and `k3`. */
+  /**
+   * The keys that operations access, simplest first.
+   * @defaultValue `['k1', 'k2', 'k3']`
+   */
   readonly keys?: readonly string[];
-  /** What is asked, the simplest first. Default `read` and `write`. */
+  /**
+   * The operation names, simplest first.
+   * @defaultValue `['read', 'write']`
+   */
   readonly names?: readonly string[];
 }
 
-/** An operation that some client means to begin. */
+/** An operation that a client intends to start. */
 export interface PlannedOperation {
-  /** Since the beginning of the workload. */
+  /** The intended start, relative to the start of the workload. */
   readonly at: Micros;
   readonly key: string;
   readonly f: string;
 }
 
 /**
- * Any workload: what is asked and when, at least one operation, in order of time. It is a recording, as `replayed` of `orrery/models` plays
- * it: give it to a function that makes the scenario, and let `operation` look up the entry that was intended. It shrinks to fewer operations,
- * earlier ones, and the first of the keys and names. Throws ConfigError.
+ * Creates a fast-check arbitrary for workloads: non-empty lists of operations in time order. A workload is a recording
+ * that `replayed` (`orrery/models`) can play. Pass it to a function that creates the scenario, and let the client's
+ * `operation` look up the intended entry. It shrinks to fewer and earlier operations, and to the first key and name.
+ * @throws ConfigError if an option is invalid.
  */
 export function workloads(options: WorkloadsOptions = {}): Arbitrary<readonly PlannedOperation[]> {
   const { operations = 50, keys = ['k1', 'k2', 'k3'], names = ['read', 'write'] } = options;
@@ -38,7 +51,7 @@ export function workloads(options: WorkloadsOptions = {}): Arbitrary<readonly Pl
   return new Workloads(within, operations, keys, names);
 }
 
-/** A workload whose operations were made simpler is not tried with fewer again: that has been done. */
+/** The shrink context of a simplified workload. Removing operations has already been tried for it. */
 const SIMPLER = 'simpler';
 
 class Workloads extends fc.Arbitrary<readonly PlannedOperation[]> {

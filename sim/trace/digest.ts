@@ -1,12 +1,13 @@
 /**
- * The fingerprint of a run: 64 bits over everything that is folded in, in order. Two runs with the same digest did the same
- * things; it is no cryptographic hash, nobody attacks it.
+ * The digest of a run: a 64-bit, order-dependent hash. Two runs with the same digest had the same events. It is not a
+ * cryptographic hash.
  *
- * Two 32-bit lanes. A fold is a bijection of the state for a given word, and of the first lane for a given state, so that no
- * information leaks away on long runs and a single changed word always shows.
+ * The state has two 32-bit lanes. Each update is a bijection of the state for a given word, and a bijection of the
+ * first lane for a given state. No information is lost on long runs, and a single changed word always changes the
+ * state.
  */
 
-/** Precedes words that are not a whole int32, so that a double and two integers stay apart. */
+/** Type tags. They precede values that are not an int32, so that a double differs from two integers. */
 const DOUBLE = 0x6a09e667;
 const NAN = 0x3c6ef372;
 const TEXT = 0x1b873593;
@@ -22,22 +23,22 @@ const hex8 = (x: number): string => (x >>> 0).toString(16).padStart(8, '0');
 export class Digest {
   #a = 0x243f6a88;
   #b = 0x13198a2e;
-  /** Made for the first double. */
+  /** Allocated for the first double. */
   #bytes: DataView | undefined;
 
-  /** Folds in any number: an int32 in one word, else all 64 bits. −0 counts as 0, and all NaN as one. */
+  /** Adds a number: an int32 as one word, and anything else as 64 bits. −0 equals 0, and all NaNs are equal. */
   fold(value: number): void {
     if (value === (value | 0)) this.#word(value | 0);
     else this.#double(value);
   }
 
-  /** Folds in an event in two words: its time in µs (below 2^52), its kind (0…255), its node and one more int32. */
+  /** Adds an event as two words, from its time in µs (below 2^52), its kind (0…255), its node and one more int32. */
   foldEvent(at: number, kind: number, node: number, a: number): void {
     this.#word(at | 0);
     this.#word((kind << 24) ^ node ^ Math.imul(a, 0x27d4eb2f) ^ Math.imul((at / 0x1_0000_0000) | 0, 0x165667b1));
   }
 
-  /** Folds in the length and all UTF-16 code units. */
+  /** Adds a string: its length and all UTF-16 code units. */
   foldText(text: string): void {
     this.#word(TEXT);
     this.#word(text.length);
@@ -46,14 +47,14 @@ export class Digest {
     if (i < text.length) this.#word(text.charCodeAt(i));
   }
 
-  /** The fingerprint so far: 16 hexadecimal digits. Folding can go on. */
+  /** Returns the current digest as 16 hexadecimal digits. More values can still be added. */
   hex(): string {
     const first = this.word();
     const second = avalanche(this.#b ^ first);
     return hex8(avalanche(first + second)) + hex8(second);
   }
 
-  /** A 32-bit word of the fingerprint so far. */
+  /** Returns 32 bits of the current digest. */
   word(): number {
     return avalanche(this.#a + Math.imul(this.#b, 0x9e3779b1)) | 0;
   }
@@ -79,7 +80,7 @@ export class Digest {
   }
 }
 
-/** The fingerprint of one text. */
+/** Returns the digest of a string. */
 export function textDigest(text: string): string {
   const digest = new Digest();
   digest.foldText(text);

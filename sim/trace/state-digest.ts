@@ -1,8 +1,8 @@
 /**
- * Folds plain state into a digest as it stands, without writing it as text first: what a searched run pays at its end.
+ * Hashes plain state directly, without serialising it first, because every run of a search does this at its end.
  *
- * Two states that `canonicalJson` writes alike are folded alike: fields in the order of their sorted names, absent and undefined
- * fields the same, Maps and Sets in insertion order, typed arrays as arrays, heavier values by their snapshot. (−0 counts as 0.)
+ * States with equal `canonicalJson` get equal digests: fields are sorted by name, undefined equals absent, Maps and
+ * Sets keep insertion order, typed arrays count as arrays, and `Opaque` values use their snapshot. −0 equals 0.
  */
 import { checkDepth, isOpaque, refuseUnplain } from '../base/json.ts';
 import { RecordShapes } from '../base/record-shapes.ts';
@@ -17,14 +17,14 @@ const NULL = 0x3956c25b;
 const TRUE = 0x59f111f1;
 const FALSE = 0x12835b01;
 
-/** A word that stands for a key. */
+/** Hashes a key to one word. */
 function wordOf(key: string): number {
   const digest = new Digest();
   digest.foldText(key);
   return digest.word();
 }
 
-/** Folds values into one digest. */
+/** Adds values to a digest. */
 export class StateDigest {
   private readonly digest: Digest;
   private readonly shapes = new RecordShapes(wordOf);
@@ -33,7 +33,10 @@ export class StateDigest {
     this.digest = digest;
   }
 
-  /** Throws SimulationError for functions, symbols and cycles. */
+  /**
+   * Adds a value.
+   * @throws SimulationError if it contains a function, a symbol or a cycle.
+   */
   fold(value: unknown, depth = 1): void {
     const { digest } = this;
     switch (typeof value) {

@@ -1,13 +1,14 @@
 /**
- * What happened, in columns: one row per send, delivery, drop, timer, change of lifecycle, fault, client event.
+ * The event trace, stored in columns. It has one row per send, delivery, drop, timer, lifecycle change, fault and
+ * client event.
  *
- * Row numbers start at 1; 0 means none. Each row names its cause (the row during which it was scheduled) and, for what
- * became of a message, the row of its sending. The trace is bounded: rows over `maxRows` are counted, not kept, and the
- * count is part of the result, so that a truncated trace always says so.
+ * Row numbers start at 1, and 0 means none. Each row refers to its cause (the row during which it was scheduled). A
+ * delivery or drop also refers to the row of the send. Rows beyond `maxRows` are counted but not stored, and the result
+ * includes that count, so truncation is always visible.
  */
 import type { Micros } from '../base/time.ts';
 
-/** Kinds of row, by number. Stored in traces: append only. */
+/** The kinds of trace row. Stored traces refer to them by index, so only append to this list. */
 export const TRACE_KINDS = [
   'none',
   'send',
@@ -35,46 +36,55 @@ export type TraceKind = (typeof TRACE_KINDS)[number];
 const KIND_NUMBER = new Map<TraceKind, number>(TRACE_KINDS.map((kind, i) => [kind, i]));
 
 export interface TraceOptions {
-  /** Rows kept at most. Default 250,000. */
+  /**
+   * The maximum number of rows to store.
+   * @defaultValue `250_000`
+   */
   maxRows?: number;
-  /** Record from this instant, default 0. */
+  /**
+   * The time at which recording starts.
+   * @defaultValue `0`
+   */
   from?: Micros;
-  /** Record until this instant, default the end. */
+  /**
+   * The time at which recording ends.
+   * @defaultValue The end of the run.
+   */
   to?: Micros;
 }
 
-/** One change of one node's state, as immer reports it. */
+/** One change to a node's state, as an immer patch. */
 export interface StatePatch {
   readonly op: 'replace' | 'remove' | 'add';
   readonly path: readonly (string | number)[];
   readonly value?: unknown;
 }
 
-/** A trace as plain data: columns of equal length; entry i describes row i + 1. */
+/** A trace as plain data. The columns have equal length, and entry i describes row i + 1. */
 export interface TraceData {
   readonly kinds: readonly string[];
   readonly strings: readonly string[];
   readonly nodes: readonly string[];
   readonly at: readonly number[];
   readonly kind: readonly number[];
-  /** Node index, −1 for none. */
+  /** The node's index, or −1 for none. */
   readonly node: readonly number[];
-  /** The other node of a message, −1 for none. */
+  /** The index of the other node of a message, or −1 for none. */
   readonly peer: readonly number[];
-  /** Index into `strings`: message, timer, fault, phase. */
+  /** The index in `strings` of the name of the message, timer, fault or phase. */
   readonly label: readonly number[];
   readonly cause: readonly number[];
-  /** The row of the sending, for what became of a message. */
+  /** For an event of a message, such as a delivery or drop, the row in which it was sent. */
   readonly sending: readonly number[];
-  /** Canonical text of payload or detail, by row. */
+  /** The payload or other detail as text, by row. */
   readonly detail: Readonly<Record<number, string>>;
-  /** State changes, by row. */
+  /** The state changes, by row. */
   readonly patches: Readonly<Record<number, readonly StatePatch[]>>;
-  /** States when the recording began, by node name. */
+  /** The state of each node when recording started, by name. */
   readonly initial: Readonly<Record<string, unknown>>;
   readonly from: Micros;
   readonly to: Micros;
-  /** Rows that did not fit. */
+  /** The number of rows that exceeded `maxRows`. */
   readonly omitted: number;
 }
 
@@ -107,7 +117,7 @@ export class Trace {
     return this.size;
   }
 
-  /** The instant of a row that was kept. */
+  /** Returns the time of a stored row. */
   timeOf(row: number): Micros {
     return this.columns.at[row - 1] as number;
   }
@@ -116,7 +126,7 @@ export class Trace {
     return at >= this.from && at <= this.to;
   }
 
-  /** Adds a row and returns its number, or 0 when it is outside the window or does not fit. */
+  /** Adds a row and returns its number. Returns 0 if it is outside the time window or the trace is full. */
   add(
     kind: TraceKind,
     at: Micros,

@@ -1,11 +1,13 @@
 /**
  * Actors: plain state plus synchronous handlers.
  *
- * A handler is one of two kinds. A *step* (`on`, `timers`, `start`) gets the state and changes it in place, as an immer recipe
- * does; it cannot wait. A *flow* (`flows`) is a generator: it reads `ctx.state`, waits with `yield*`, and changes the state
- * through `ctx.update`. A reference into the state kept across a wait is stale on the recorded path and therefore a bug.
+ * There are two kinds of handler. A *step* (`on`, `timers`, `start`) receives the state and mutates it, like an immer
+ * recipe. It cannot wait. A *flow* (`flows`) is a generator: it reads `ctx.state`, waits with `yield*`, and changes the
+ * state through `ctx.update`. Do not keep a reference into the state across a wait, because it becomes stale in a
+ * recorded run.
  *
- * Either way the reply is the return value, and what is sent never aliases the state: copy it out first (`copyOf`).
+ * Both kinds reply by returning a value. Payloads and replies must not alias the state, so copy them first with
+ * `copyOf`.
  */
 import { checkActor } from './check-actor.ts';
 import type { Micros } from '../base/time.ts';
@@ -14,107 +16,133 @@ import type { Context } from './context.ts';
 import type { DiskView } from './disk.ts';
 import type { Op } from './op.ts';
 
-/** A protocol: each message is a function from payload to reply, `interface Kv { get(p: { key: string }): Found; put(p: Pair): void }`. */
+/**
+ * The constraint on a protocol type, in which each message is a function from payload to reply: `interface Kv { get(p:
+ * { key: string }): Found; put(p: Pair): void }`.
+ */
 export type ProtocolOf<P> = { readonly [M in keyof P]: (payload: never) => unknown };
 /** The payload of message `M`. */
 export type Payload<P, M extends keyof P> = P[M] extends (payload: infer A) => unknown ? A : never;
-/** The reply to message `M`; `void` for a one-way message. */
+/** The reply to message `M`. It is `void` for a one-way message. */
 export type Reply<P, M extends keyof P> = P[M] extends (payload: never) => infer R ? R : never;
 /** The names of a protocol's messages. */
 export type MessageOf<P> = keyof P & string;
 
-/** A reference to a node: its name and, for the compiler, the protocol it speaks. Plain data: safe in state and payloads. */
+/**
+ * A reference to a node, typed by the node's protocol. It is plain data, so it can be stored in state and sent in
+ * payloads.
+ */
 export interface NodeRef<P = unknown> {
   readonly id: string;
   readonly index: number;
-  /** For the compiler only; never there. */
+  /** Carries the protocol type. It is never present at run time. */
   readonly __protocol?: P;
 }
 
-/** A generator that waits on operations; what `yield*` of it gives is `T`. */
+/** A generator that waits for operations, like an async function. `yield*` on it returns a `T`. */
 export type Flow<T = void> = Generator<Op<unknown>, T, unknown>;
 
-/** What comes to an actor and what becomes of it, by the names of its counters. */
+/**
+ * A conservation rule for an actor's requests: the counters in `came` must equal the counters in `left` plus `open`.
+ */
 export interface Books<S> {
   readonly came: readonly string[];
   readonly left: readonly string[];
-  /** What has come and has not left. */
+  /** Returns the number of requests that have arrived and not yet left. */
   open(state: S): number;
 }
 
-/** What is left of a node at the end of a run. */
+/** The data from which an actor's `figures` are computed at the end of a run. */
 export interface EndOfRun {
-  /** What a counter of the node has counted in all its lives. */
+  /** Returns the total of one of the node's counters, across restarts. */
   total(counter: string): number;
-  /** Since when one of its marks was in which state, in all its lives. */
+  /** Returns the state changes of one of the node's marks, across restarts. */
   marked(mark: string): readonly (readonly [at: Micros, state: string])[];
   readonly disk: DiskView;
-  /** What clients asked and got, which no node can know. */
+  /** The history of all client operations, which no single node can know. */
   readonly operations: readonly Operation[];
   readonly now: Micros;
 }
 
-/** An actor's behaviour. `S` is its state, `P` the protocol that it answers. */
+/** The behaviour of a node. `S` is its state, and `P` is the protocol that it implements. */
 export interface Actor<S, P> {
-  /** What the actor is, in the field's word: `server`, `replica`, `client`. Coverage and reports group by it. */
+  /** The kind of node, such as `server`, `replica` or `client`. Coverage and reports group nodes by role. */
   readonly role: string;
-  /** The state at first boot. */
+  /** Returns the state at first boot. */
   init(ctx: Context<S>): S;
-  /** The state after a crash: all that is left is the disk. Default: `init`. */
+  /**
+   * Returns the state after a crash, which only the disk survives.
+   * @defaultValue `init` is called again.
+   */
   recover?(disk: DiskView, ctx: Context<S>): S;
-  /** Runs after `init` and after `recover`: timers are set here, so that a restart brings back what the crash swallowed. */
+  /** Runs after `init` and after `recover`. Set timers here, so that they are set again after a crash. */
   start?(state: S, ctx: Context<S>): void;
-  /** Steps: one per message. */
+  /** The synchronous handlers (steps), by message. */
   readonly on?: {
     readonly [M in keyof P]?: (state: S, payload: Payload<P, M>, ctx: Context<S>) => Reply<P, M> | Op<Reply<P, M>>;
   };
-  /** Flows: one per message that has no step. */
+  /** The generator handlers (flows), for messages that have no step. */
   readonly flows?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
   /**
-   * Flows for messages of a further protocol. A run in which nobody sends them is the same as without them, to the digest: so a model
-   * learns a protocol while the runs that it is in stay as they are.
+   * Flows for the messages of an additional protocol. They do not affect a run's digest unless one of these messages is
+   * sent, so a model can gain a protocol without changing existing runs.
    */
   readonly optionalFlows?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
   /** @deprecated Use `optionalFlows`. */
   readonly doors?: { readonly [M in keyof P]?: (payload: Payload<P, M>, ctx: Context<S>) => Flow<Reply<P, M>> };
-  /** For proxies: takes every message that no handler names. */
+  /** A fallback for every message that has no handler. Proxies use it. */
   readonly forward?: (message: string, payload: unknown, ctx: Context<S>) => Flow<unknown>;
-  /** Messages about the node itself: a bad version answers them as well as a good one. Default `health`. */
+  /**
+   * The control messages, such as health checks, that a `bad-version` fault never fails.
+   * @defaultValue `['health']`
+   */
   readonly controlMessages?: readonly string[];
   /** @deprecated Use `controlMessages`. */
   readonly upkeep?: readonly string[];
-  /** Nodes whose processes write down what they do, for this one to fetch with `/logs`: each request that names its `operation`, and each `ctx.note`. */
+  /**
+   * The nodes whose logs this actor fetches with `/logs`. They log each request that has an `operation` field, and each
+   * `ctx.note`.
+   */
   readonly collects?: readonly NodeRef[];
-  /** Versions of its program that it can run, the one that it begins with first: random faults make one of the others bad. */
+  /**
+   * The software versions that the node can run, starting with the initial one. Random faults make one of the others a
+   * bad version.
+   */
   readonly versions?: readonly string[];
-  /** Named timers; `data` is what `ctx.setTimer` was given. */
+  /** The timer handlers, by name. `data` is the payload given to `ctx.setTimer`. */
   readonly timers?: { readonly [name: string]: (state: S, ctx: Context<S>, data: unknown) => void };
   /**
-   * Conservation: what the counters named in `came` add up to is what those in `left` add up to and what `open` counts in the state.
-   * Asserted at the end of each run for every node that has never crashed.
+   * A conservation rule: the sum of the counters in `came` must equal the sum of those in `left` plus `open(state)`. It
+   * is asserted at the end of each run, for every node that never crashed.
    */
   readonly conservation?: Books<S>;
   /** @deprecated Use `conservation`. */
   readonly books?: Books<S>;
   /**
-   * What the node has come to by the end of the run, by name: reports tell it, experiments compare it as `<node>/<name>`. `state` is undefined when the node
-   * is down; an undefined figure cannot be known.
+   * Computes named metrics at the end of the run. Reports show them, and experiments compare them as `<node>/<name>`.
+   * `state` is undefined if the node is down. Return undefined for a value that is unknown.
    */
   figures?(state: S | undefined, end: EndOfRun): Readonly<Record<string, number | undefined>>;
   /**
-   * For load that waits for no answer, such as an open loop: when the requests were due that it has not begun yet, µs on the node's monotonic
-   * clock. They count as unanswered. Without it a client is taken for users who wait.
+   * For open-loop load generators: returns the due times of the requests that have not started yet, in µs on the node's
+   * monotonic clock. They count as unanswered. A client without this method is assumed to be closed-loop.
    */
   waiting?(state: S): readonly Micros[];
-  /** What the node has at the end of the run, for people, by kind: open connections, files. `state` is that of a node which is up. */
+  /**
+   * Lists the node's resources by kind, such as open connections and files, for reports. It is called at the end of the
+   * run if the node is up.
+   */
   inventory?(state: S): Readonly<Record<string, readonly string[]>>;
-  /** What the node is doing now, for role bars and coverage: `leader`, `follower`. Default: `role`. */
+  /**
+   * Returns the node's current phase, such as `leader` or `follower`, for timelines and coverage.
+   * @defaultValue The `role`.
+   */
   phase?(state: S): string;
 }
 
 /**
- * Checks and returns an actor: `defineActor<State, Protocol>({ … })`.
- * Throws ConfigError when it could never work (actor-form.ts).
+ * Defines an actor, the behaviour of a node: `defineActor<State, Protocol>({ … })`.
+ * @throws ConfigError if the definition is malformed (see check-actor.ts).
  */
 export function defineActor<S, P extends ProtocolOf<P>>(actor: Actor<S, P>): Actor<S, P> {
   checkActor(actor);

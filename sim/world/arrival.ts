@@ -1,4 +1,4 @@
-/** What happens when a message, a request or a reply reaches a node. */
+/** Delivers messages, requests and responses to nodes. */
 import { SimulationError } from '../base/errors.ts';
 import { NEVER } from '../base/time.ts';
 import type { Flow } from './actor.ts';
@@ -17,10 +17,10 @@ import type { LogPlace } from './logs.ts';
 import { NOT_PROMPT } from './node-columns.ts';
 import type { World } from './world.ts';
 
-/** Code in column `c` of an arrival that a slow node has already been made to wait for. */
+/** The value of an event's field `c` once a slow node has already delayed the message. */
 const DELAYED = -0x8000_0000;
 
-/** The event that the queue has just popped is an arrival at the node number `index`. */
+/** Handles the popped event, which is a message that arrives at node `index`. */
 export function arrive(world: World, index: number): void {
   const { queue, network } = world;
   const { kind, a, payload } = queue;
@@ -34,7 +34,7 @@ export function arrive(world: World, index: number): void {
   }
   if (kind === EventKind.response) {
     const { call, succeeded, value } = payload as Response;
-    // A reply to an earlier life of the caller finds nobody.
+    // A response to an earlier incarnation of the caller is ignored.
     if (call.life === (world.nodes[index] as Node).life) call.answered(succeeded, value);
   } else if (!isPrompt && (world.nodes[index] as Node).perMessage !== undefined) {
     chargeAndHandle(world, world.nodes[index] as Node, kind, a, payload);
@@ -49,7 +49,10 @@ function isIntercepted({ queue, network, nodes }: World, index: number): boolean
   return network.intercept(nodes[b] as Node, nodes[index] as Node, kind, a, c, payload, cause);
 }
 
-/** True when the arrival does not go on now: the node is down (lost), paused (held) or slow (later). */
+/**
+ * Returns true if the message cannot be handled now: the node is down (it is lost), paused (it is held) or slow (it is
+ * delayed).
+ */
 function isHeldUp(world: World, node: Node): boolean {
   const { queue, network } = world;
   const { kind, a, b, c, payload, cause } = queue;
@@ -138,7 +141,10 @@ function handle(world: World, index: number, kind: number, message: number, payl
   new FlowRun(node, flow(body, node.ctx), call).advance();
 }
 
-/** Its message has a number only since somebody has sent it: numbers are folded into digests. */
+/**
+ * Looks up an optional flow. Its message gets a number only when it is first sent, because the numbers are part of the
+ * digest.
+ */
 function optionalFlow(world: World, node: Node, message: number): FlowHandler | undefined {
   const { optionalFlows, flows } = node.actor;
   const name = world.messages.names[message] as string;
@@ -150,7 +156,10 @@ const alive: Step = () => ({ ok: true });
 const measured: Step = (_state, _request, ctx) => ctx.measured;
 const written: Step = (_state, read, ctx) => ctx.written(read as LogPlace);
 
-/** Every process tells what it measures and has written down, a proxy too. */
+/**
+ * Returns the built-in handler for `/metrics` or `/logs`. Every process serves these, and a proxy does not forward
+ * them.
+ */
 const toldByAll = (message: string | undefined): Step | undefined =>
   message === '/metrics' ? measured : message === '/logs' ? written : undefined;
 
@@ -162,7 +171,7 @@ function forwarder(world: World, node: Node, message: number): FlowHandler | und
 
 function isBrownedOut(node: Node): boolean {
   let refused = false;
-  // Each draws, whatever the others do: none moves another's draws.
+  // Every fault samples its stream, so that no fault changes another's random values.
   for (const brownout of node.brownouts) {
     if (!brownout.random.chance(brownout.probability)) continue;
     brownout.effect.count++;
@@ -171,7 +180,7 @@ function isBrownedOut(node: Node): boolean {
   return refused;
 }
 
-/** Not what is about the node itself, so that it looks healthy. */
+/** Decides whether a bad version fails this request. Control messages never fail, so the node looks healthy. */
 function isSpoilt({ messages }: World, { release, actor }: Node, message: number): boolean {
   if (release.spoilings.length === 0) return false;
   const name = messages.names[message] as string;
@@ -196,13 +205,13 @@ function runStep(world: World, index: number, step: Step, body: unknown, call: C
     return;
   }
   world.inStep = false;
-  // Most replies are plain data or nothing.
+  // Most replies are plain data or undefined.
   if (reply !== undefined && reply instanceof Op)
     new FlowRun(world.nodes[index] as Node, waitFor(reply), call).advance();
   else if (call !== undefined) world.respond(call, true, reply);
 }
 
-/** A reply that waits for an operation, such as an fsync. */
+/** Wraps a reply that waits for an operation, such as an fsync, in a flow. */
 function* waitFor(op: Op<unknown>): Flow<unknown> {
   return yield* op;
 }

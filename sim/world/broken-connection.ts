@@ -1,11 +1,12 @@
 /**
- * Streams that break, and who hears of it: whoever waits for an answer over the connection fails with `reset`.
+ * Connection resets on stream links. Calls that wait on a broken connection fail with `reset`. A connection breaks
+ * when:
  *
- * - The other end does not acknowledge for too long, or the sender crashes: what was still to be sent is lost.
- * - The process at the other end is down, or crashes over the call: its machine resets the connection.
- * - Something between two machines forgets the connection, and both go on: `breakConnections`.
+ * - the peer does not acknowledge for too long, or the sender crashes. Unsent data is lost.
+ * - the peer's process is down, or crashes during the call. Its machine resets the connection.
+ * - a middlebox forgets the connection while both ends keep running: `breakConnections`.
  *
- * Over datagrams nobody hears anything, and a lost machine resets nothing.
+ * Datagram links report no failures, and a destroyed machine sends no resets.
  */
 import { connectionReset } from './call-error.ts';
 import { CallOp, Response } from './call.ts';
@@ -23,19 +24,19 @@ const resetOf = (call: CallOp, why: string): Response => new Response(call, fals
 const isStream = (world: World, from: Node, to: Node): boolean =>
   world.network.link(from, to).law.transport === 'stream';
 
-/** What the stream still had to send is lost. */
+/** Drops the stream's backlog of unsent messages. */
 export function giveUpStream(world: World, link: Link): void {
   for (const envelope of world.network.takeBacklog(link)) giveUpSegment(world, link, envelope);
 }
 
-/** The message is not retransmitted again. If it is a request, its caller fails with `reset`. */
+/** Stops retransmitting a message. If it is a request, its caller fails with `reset`. */
 export function giveUpSegment(world: World, link: Link, envelope: Envelope): void {
   world.network.drop(link, envelope, 'reset');
   if (envelope.kind === EventKind.request)
     tellOwnMachine(world, envelope.payload as CallOp, `connection to ${link.to.id} timed out`);
 }
 
-/** The node has crashed, and the streams that it sends go with it. */
+/** Drops the outgoing streams of a node that has crashed. */
 export function giveUpStreamsOf(world: World, node: Node): void {
   for (const link of node.links.values()) {
     giveUpStream(world, link);
@@ -43,44 +44,45 @@ export function giveUpStreamsOf(world: World, node: Node): void {
   }
 }
 
-/** A request has come to a node that is down. */
+/** Resets the connection of a request that arrived at a node that is down. */
 export function refuseConnection(world: World, call: CallOp, node: Node): void {
   const caller = call.callerNode as Node;
   if (!isStream(world, caller, node) || node.status === 'gone' || caller === node) return;
   tellCaller(world, call, node, `${node.id} is ${node.status}`);
 }
 
-/** The node has crashed while it worked for the call. */
+/** Resets the connection of a call whose callee crashed while handling it. */
 export function hangUp(world: World, call: CallOp, node: Node): void {
   if (isStream(world, call.callerNode as Node, node)) tellCaller(world, call, node, `${node.id} crashed`);
 }
 
-/** The caller's own machine gives up: the caller knows at once, a paused one when it resumes. */
+/** Fails a call locally, without network latency. A paused caller sees the failure when it resumes. */
 function tellOwnMachine(world: World, call: CallOp, why: string): void {
   const caller = call.callerNode as Node;
   if (!call.waiting || caller.life !== call.life) return;
   if (caller.status === 'paused') {
-    // As a message of its own machine, which waits for it.
+    // Deliver it as a message, which is held until the node resumes.
     world.network.sent++;
     world.queue.push(world.now, EventKind.response, caller.index, 0, call.to.index, 0, resetOf(call, why));
   } else call.answered(false, connectionReset(why));
 }
 
-/** The machine at the other end resets the connection: the caller knows one latency later. */
+/** Sends a reset from the peer's machine. The caller sees it after one network latency. */
 function tellCaller(world: World, call: CallOp, node: Node, why: string): void {
   const caller = call.callerNode as Node;
   world.network.send(node.index, caller.index, EventKind.response, 0, resetOf(call, why), RESET_SIZE_BYTES);
 }
 
 /**
- * Resets the connections of these links, each with its way back: what is under way or waits to be sent is lost, and callers are told at
- * once. What has reached the other end is handled there, and its answer finds nobody. Returns how many messages and calls that has cost.
+ * Resets the connections of the matching links, in both directions. Messages in flight or queued are lost, and callers
+ * fail immediately. A request that has already arrived is handled, but its response is ignored. Returns the number of
+ * affected messages and calls.
  */
 export function breakConnections(world: World, applies: (from: Node, to: Node) => boolean): number {
   const { network } = world;
   const isBroken = (from: Node, to: Node): boolean =>
     from !== to && (applies(from, to) || applies(to, from)) && isStream(world, from, to);
-  // All are found before anybody is told, since a caller that is told may call again.
+  // Collect everything first, because a caller that is notified may call again.
   const { travelling, calls } = findOpen(world, isBroken);
   const before = network.dropped;
   for (const handle of travelling) loseInFlight(world, handle);
@@ -88,21 +90,21 @@ export function breakConnections(world: World, applies: (from: Node, to: Node) =
     if (!isBroken(link.from, link.to)) continue;
     for (const envelope of [...network.takeHeld(link), ...network.takeBacklog(link), ...link.takeRetransmitting()])
       network.drop(link, envelope, 'reset');
-    // The next message opens a new connection, which waits for nothing of the old one.
+    // The next message opens a new connection, and does not queue behind the old one.
     link.lastDelivery = world.now;
   }
   for (const call of calls) tellOwnMachine(world, call, `connection to ${call.to.id} was reset`);
   return network.dropped - before + calls.length;
 }
 
-/** In order of their scheduling: messages in flight over these connections, and calls that wait for an answer. */
+/** Returns the messages in flight and the pending calls on the broken connections, in scheduling order. */
 function findOpen(world: World, isBroken: (from: Node, to: Node) => boolean) {
   const { queue, nodes, now } = world;
   const travelling: EventHandle[] = [];
   const waits: { readonly handle: EventHandle; readonly call: CallOp }[] = [];
   queue.forEachPending((handle, at, kind, to, _a, from, index, payload) => {
     if (kind <= EventKind.response) {
-      // What is due now, or waits for a slow node, has come all the way.
+      // A message that is due now, or is delayed by a slow node, has already arrived.
       const travels = at > now && index >= 0;
       if (travels && isBroken(nodes[from] as Node, nodes[to] as Node)) travelling.push(handle);
     } else if (kind === EventKind.wake && payload instanceof CallOp && payload.waiting) {

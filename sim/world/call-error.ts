@@ -1,8 +1,10 @@
 /**
- * How a call can fail. Not an Error subclass: a simulation may make millions, and a stack trace says nothing here.
+ * The failure of a call. CallError does not extend Error, because a simulation may create millions and a stack trace
+ * would be useless.
  *
- * `definite` tells the caller what it knows: true, the request certainly took no effect; false, it may have (a timeout or a
- * reset says nothing about the server, nor does the refusal of a request that the network has doubled). A client must record an indefinite failure as `info`, never as `fail`.
+ * If `definite` is true, the request certainly had no effect. If it is false, the request may have taken effect, as
+ * after a timeout, a reset, or the rejection of a request that the network duplicated. A client must record an
+ * indefinite failure as `info`, never as `fail`.
  */
 import { recognisable } from '../base/brand.ts';
 
@@ -14,11 +16,11 @@ export class CallError {
   }
 
   readonly kind: CallErrorKind;
-  /** A stable word for programs: `not-leader`, `queue-full`, `timeout`. */
+  /** A stable error code, such as `not-leader`, `queue-full` or `timeout`. */
   readonly code: string;
   readonly message: string;
   readonly definite: boolean;
-  /** Plain data for the caller, such as where the leader is. */
+  /** Additional plain data for the caller, such as the current leader. */
   readonly detail: unknown;
 
   constructor(kind: CallErrorKind, code: string, message: string, definite: boolean, detail?: unknown) {
@@ -35,17 +37,17 @@ export class CallError {
 }
 
 /**
- * What a handler throws to refuse a request: `throw reject('not-leader', 'n1 follows n2', { leader })`.
- * Definite unless said otherwise.
+ * Creates the error that a handler throws to reject a request:
+ * `throw reject('not-leader', 'n1 follows n2', { leader })`. The failure is definite unless `definite` is false.
  */
 export const reject = (code: string, message = code, detail?: unknown, definite = true): CallError =>
   new CallError('rejected', code, message, definite, detail);
 
-/** The callee did not answer within the deadline. Nothing is known of the effect. */
+/** Creates the error for a call that timed out. The request may have taken effect. */
 export const timeout = (message: string): CallError => new CallError('timeout', 'timeout', message, false);
 
-/** The connection broke while the call was open. Nothing is known of the effect. */
+/** Creates the error for a call whose connection was reset. The request may have taken effect. */
 export const connectionReset = (message: string): CallError => new CallError('reset', 'reset', message, false);
 
-/** The queue in front of a CPU was full: the request was not begun. */
+/** Creates the error for a full CPU queue. The request was not started. */
 export const overloaded = (message: string): CallError => new CallError('overloaded', 'queue-full', message, true);

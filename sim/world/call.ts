@@ -1,4 +1,4 @@
-/** Calls: a request, its deadline on the caller's own clock, and the reply. */
+/** Remote procedure calls: a request, a timeout on the caller's clock, and the response. */
 import { NO_EVENT } from '../kernel/event-queue.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import { CallError, reject, timeout } from './call-error.ts';
@@ -7,10 +7,10 @@ import type { FlowEnd } from './flow.ts';
 import type { Node } from './node.ts';
 import { Op } from './op.ts';
 
-/** Calls without a deadline of their own give up after this long. */
+/** The timeout of a call that does not specify one. */
 export const DEFAULT_TIMEOUT: Micros = s(30);
 
-/** Size of a message that says nothing of its size. */
+/** The size of a message that does not specify one. */
 export const DEFAULT_SIZE_BYTES = 512;
 
 export class CallOp extends Op<unknown> implements FlowEnd {
@@ -19,11 +19,11 @@ export class CallOp extends Op<unknown> implements FlowEnd {
   readonly payload: unknown;
   private readonly timeout: Micros;
   private readonly sizeBytes: number;
-  /** Size of the reply on the wire. */
+  /** The size of the response on the wire. */
   readonly replySizeBytes: number;
-  /** The network has made a copy of the request, which may be handled although this one is refused. */
+  /** True if the network duplicated the request. The copy may succeed even if this one is rejected. */
   doubled = false;
-  /** Its callee runs a bad version: it is done, and the caller gets an error. */
+  /** True if the callee runs a bad version: the request is processed, but the caller gets an error. */
   spoilt = false;
   private from: Node | undefined = undefined;
 
@@ -50,7 +50,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     this.from = node;
     world.traffic?.called(node.index, this.to.index);
     world.logs?.called(this);
-    // The alarm is set first: with a deadline of zero a caller gives up before it can be answered.
+    // Set the timeout first, so that a timeout of zero fires before any response.
     this.alarm = world.alarm(node, this.timeout, this);
     world.network.send(
       node.index,
@@ -70,7 +70,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     this.fail(failure);
   }
 
-  /** The reply has arrived at the caller. */
+  /** Called when the response arrives at the caller. */
   answered(succeeded: boolean, value: unknown): void {
     if (!this.waiting) return;
     this.stop();
@@ -88,7 +88,7 @@ export class CallOp extends Op<unknown> implements FlowEnd {
     this.alarm = NO_EVENT;
   }
 
-  /** FlowEnd, at the callee: the handler is done. */
+  /** Called at the callee when the handler has finished. */
   flowEnded(succeeded: boolean, value: unknown): void {
     this.to.world.respond(this, succeeded, value);
   }
@@ -99,7 +99,7 @@ const indefinite = (failure: unknown): unknown =>
     ? new CallError(failure.kind, failure.code, failure.message, false, failure.detail)
     : failure;
 
-/** A reply on its way. */
+/** A response in flight. */
 export class Response {
   readonly call: CallOp;
   readonly succeeded: boolean;
@@ -112,11 +112,11 @@ export class Response {
   }
 }
 
-/** In place of an answer: whether the request has taken effect is not known. */
+/** Creates the error response of a bad version. The caller cannot tell whether the request took effect. */
 export const spoiltResponse = (call: CallOp): Response =>
   new Response(call, false, reject('error', `${call.to.id} runs a bad version`, undefined, false));
 
-/** `yield* ctx.sleep(d)`: nothing, for `d` on the node's own clock. */
+/** The operation of `ctx.sleep(d)`: waits for `d` on the node's clock. */
 export class SleepOp extends Op<void> {
   private readonly delay: Micros;
   private host: Node | undefined = undefined;
@@ -141,7 +141,7 @@ export class SleepOp extends Op<void> {
   }
 }
 
-/** `yield* ctx.wait(signal)`: until somebody on the node signals that name, or the deadline passes. */
+/** The operation of `ctx.wait(signal)`: waits until the signal is raised on this node, or until the timeout. */
 export class SignalOp extends Op<unknown> {
   private readonly signal: string;
   private readonly timeout: Micros;

@@ -1,4 +1,4 @@
-/** The form of an actor, checked wherever one comes in: types are not there at run time, and not in JavaScript at all. */
+/** Validates actors at run time, because JavaScript callers have no type checks. */
 import { ConfigError } from '../base/errors.ts';
 import { refuseUnknownFields } from '../base/known-fields.ts';
 
@@ -27,13 +27,14 @@ const DEPRECATED_FIELDS = ['doors', 'books', 'upkeep'];
 type Handlers = Readonly<Record<string, unknown>>;
 
 /**
- * Throws ConfigError when a value is no actor; when a step is a generator or async function, which would be made and never run; when
- * a flow can be none; when a message has two handlers.
+ * Validates an actor.
+ * @throws ConfigError if the value is not an actor, a step is a generator or async function (it would never run), a
+ * flow cannot return a generator, or a message has two handlers.
  */
 export function checkActor(value: unknown): void {
   const actor = value as Handlers | null | undefined;
   if (typeof actor !== 'object' || actor === null || typeof actor['role'] !== 'string' || actor['init'] === undefined) {
-    throw new ConfigError('actor', value, 'an actor: at least a role and init, best made with defineActor');
+    throw new ConfigError('actor', value, 'an actor with at least a role and init; create it with defineActor');
   }
   const where = `actor ${actor['role']}`;
   const current = Object.entries(actor).filter(([field]) => !DEPRECATED_FIELDS.includes(field));
@@ -44,7 +45,7 @@ export function checkActor(value: unknown): void {
   const optionalFlows = { ...handlersIn('optionalFlows'), ...handlersIn('doors') };
   for (const [name, step] of [{ init, recover, start }, on, timers].flatMap((steps) => Object.entries(steps))) {
     if (step !== undefined && kindOf(step) !== 'Function') {
-      const expected = 'a plain function: what waits is a flow, in `flows` or started with ctx.spawn';
+      const expected = 'a plain function; code that waits must be a flow, in `flows` or started with ctx.spawn';
       throw new ConfigError(`${where}: ${name}`, kindOf(step), expected);
     }
   }

@@ -1,4 +1,4 @@
-/** What can be said of a node, and no more than that. */
+/** Validates the options of a node. */
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { NodeRef } from './actor.ts';
@@ -27,7 +27,7 @@ const DISK: OptionFields<DiskOptions> = { fsync: true, crashKeeps: true };
 const CLOCK: OptionFields<ClockOptions> = { offset: true, driftPpm: true };
 const NTP: OptionFields<NtpOptions> = { every: true, uncertainty: true, slewPpm: true, stepAbove: true };
 
-/** Throws ConfigError naming the node and the field. */
+/** Throws ConfigError, with the node's name and the field, if an option is invalid. */
 export function checkNodeOptions(options: NodeOptions<never, never>, id: string): void {
   const where = `node ${id}`;
   checkOptions(options, NODE, where);
@@ -43,6 +43,6 @@ export function checkNodeOptions(options: NodeOptions<never, never>, id: string)
   if (ntp !== undefined) checkOptions(ntp, NTP, `${where}.ntp`);
   for (const [name, size] of Object.entries(pools)) {
     if (!Number.isSafeInteger(size) || size < 1)
-      throw new ConfigError(`${where}.pools.${name}`, size, 'a whole number of at least 1');
+      throw new ConfigError(`${where}.pools.${name}`, size, 'an integer of at least 1');
   }
 }

@@ -1,11 +1,14 @@
-/** Waiting for several operations at once: all, any (first success), race (first to settle), quorum (the first `k` successes). */
+/**
+ * Combinators that wait for several operations: all, any (first success), race (first to settle) and quorum (first `k`
+ * successes).
+ */
 import type { Flow } from './actor.ts';
 import { CallError } from './call-error.ts';
 import { FlowOp } from './flow.ts';
 import type { Node } from './node.ts';
 import { Op, type Waiter } from './op.ts';
 
-/** What can be waited for: an operation, or a flow (which then runs beside its siblings). */
+/** An operation or a flow that a combinator can wait for. Flows run concurrently. */
 export type Waitable<T> = Op<T> | Flow<T>;
 
 const asOp = <T>(part: Waitable<T>): Op<T> => (part instanceof Op ? part : new FlowOp(part));
@@ -34,7 +37,8 @@ abstract class Combined<T, R> extends Op<R> implements Waiter {
 
   opSettled(op: Op<unknown>): void {
     this.note(op as Op<T>);
-    // While parts are being started the verdict waits: every request goes out, whatever the first one answers.
+    // Decide only after all operations have started, so that every request is sent even if the first settles
+    // immediately.
     if (!this.starting) this.judge();
   }
 
@@ -56,7 +60,7 @@ abstract class Combined<T, R> extends Op<R> implements Waiter {
   }
 }
 
-/** Every part's result, in the order given; fails with the first failure and cancels the rest. */
+/** Returns all results in the given order. The first failure cancels the rest. */
 export class AllOp<T> extends Combined<T, T[]> {
   private open = this.parts.length;
   private failed: Op<T> | undefined = undefined;
@@ -72,7 +76,7 @@ export class AllOp<T> extends Combined<T, T[]> {
   }
 }
 
-/** The first to settle decides, well or badly; the rest are cancelled. */
+/** Settles like the first operation that settles, and cancels the rest. */
 export class RaceOp<T> extends Combined<T, T> {
   private first: Op<T> | undefined = undefined;
 
@@ -88,8 +92,8 @@ export class RaceOp<T> extends Combined<T, T> {
 }
 
 /**
- * The first `needed` successes, in order of arrival; fails as soon as that many cannot be reached any more.
- * Nobody waits for the rest then, but what was sent stays sent: a quorum write goes to every replica.
+ * Returns the first `needed` successes in order of arrival, and fails as soon as that number is out of reach. The
+ * remaining operations are cancelled, but their requests have been sent: a quorum write still goes to every replica.
  */
 export class QuorumOp<T> extends Combined<T, T[]> {
   private readonly needed: number;
@@ -112,7 +116,7 @@ export class QuorumOp<T> extends Combined<T, T[]> {
       this.succeed(this.results.slice(0, Math.max(this.needed, 0)));
       this.stop();
     } else if (this.parts.length - this.failures.length < this.needed) {
-      // A part that is still open, or has succeeded, may have taken effect.
+      // An operation that is pending or has succeeded may have taken effect.
       const definite =
         this.failures.length === this.parts.length && this.failures.every((f) => f instanceof CallError && f.definite);
       const message = `${this.results.length} of ${this.needed} answers, ${this.failures.length} of ${this.parts.length} failed`;
@@ -121,7 +125,7 @@ export class QuorumOp<T> extends Combined<T, T[]> {
   }
 }
 
-/** The first success; fails when every part has failed. */
+/** Returns the first success, and fails if every operation fails. */
 export class AnyOp<T> extends Combined<T, T> {
   private winner: Op<T> | undefined = undefined;
   private failures = 0;

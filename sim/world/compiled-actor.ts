@@ -1,4 +1,4 @@
-/** An actor's handlers in arrays by message and timer number, so that dispatch does not look up names. */
+/** An actor's handlers in arrays indexed by message and timer number, so that dispatch needs no lookup by name. */
 import type { Actor, Books, Flow } from './actor.ts';
 import { checkActor } from './check-actor.ts';
 import type { Context } from './context.ts';
@@ -7,7 +7,7 @@ export type Step = (state: unknown, payload: unknown, ctx: Context<unknown>) => 
 export type FlowHandler = (payload: unknown, ctx: Context<unknown>) => Flow<unknown>;
 export type TimerStep = (state: unknown, ctx: Context<unknown>, data: unknown) => void;
 
-/** Message names as numbers: one table per world. */
+/** Interns message names as numbers. Each world has one table. */
 export class MessageNames {
   readonly names: string[] = [];
   private readonly numbers = new Map<string, number>();
@@ -15,7 +15,7 @@ export class MessageNames {
   private lastNumber = -1;
 
   of(name: string): number {
-    // One message often follows another of its kind.
+    // Consecutive messages often have the same name.
     if (name === this.lastName) return this.lastNumber;
     this.lastName = name;
     return (this.lastNumber = this.numberOf(name));
@@ -36,15 +36,15 @@ export class CompiledActor {
   readonly spec: Actor<unknown, Record<string, never>>;
   readonly steps: (Step | undefined)[] = [];
   readonly flows: (FlowHandler | undefined)[] = [];
-  /** By message. */
+  /** The optional flows, by message name. */
   readonly optionalFlows: Readonly<Record<string, FlowHandler>>;
   readonly controlMessages: readonly string[];
   readonly conservation: Books<unknown> | undefined;
-  /** Few: to find one, looking at all of them is quicker than a table. */
+  /** An actor has few timers, so a linear search is faster than a map. */
   readonly timerNames: string[];
   readonly timerSteps: TimerStep[];
 
-  /** Throws ConfigError when it is no actor, or when a step could never run to its end. */
+  /** @throws ConfigError if the actor is malformed. */
   constructor(actor: Actor<never, never>, messages: MessageNames) {
     checkActor(actor);
     this.spec = actor as unknown as Actor<unknown, Record<string, never>>;

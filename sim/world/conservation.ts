@@ -1,4 +1,4 @@
-/** What every run keeps, whatever it simulates: looked at when it has ended. */
+/** Conservation invariants that are asserted at the end of every run. */
 import { assert } from '../base/assert.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
@@ -6,27 +6,29 @@ import type { Books } from './actor.ts';
 import type { World } from './world.ts';
 
 /**
- * Messages: sent + duplicated = delivered + dropped + in flight, the latter as found in the queue, held or stalled. Work: Little's law at each
- * CPU, to the microsecond. Throws AssertionError. Requests: the books of the actors that keep any, whose
- * own they are. Throws SimulationError.
+ * Asserts three invariants. Messages: sent + duplicated = delivered + dropped + in flight, where messages in flight are
+ * counted one by one. CPU work: Little's law holds exactly for each CPU. Requests: each actor's `conservation` rule
+ * holds.
+ * @throws AssertionError if messages or CPU work are not conserved.
+ * @throws SimulationError if an actor's own rule is broken.
  */
 export function assertConserved(world: World, { counters }: MetricsJson): void {
   const { network } = world;
   const scattered = world.countInFlight();
   assert(
     scattered === network.inFlight,
-    `messages are not conserved: ${network.inFlight} in flight by the books, ${scattered} found`,
+    `messages are not conserved: the counters give ${network.inFlight} in flight, but ${scattered} were found`,
   );
   for (const node of world.nodes) {
     const { cpu } = node.used;
     const [over, of] = [cpu?.accounting.workOverTime, cpu?.accounting.timeOfWork];
-    assert(over === of, `the CPU of ${node.id} does not keep Little's law: ${over} is not ${of}`);
+    assert(over === of, `the CPU of ${node.id} violates Little's law: ${over} is not ${of}`);
   }
   assertActorsConserve(world, counters);
 }
 
 function assertActorsConserve({ nodes }: World, counters: MetricsJson['counters']): void {
-  // A crash takes the state, and the counters go on.
+  // Skip nodes that have crashed: they lost their state, but their counters continued.
   const keepers = nodes.filter(
     ({ actor, life, status }) =>
       actor.conservation !== undefined && life === 0 && (status === 'up' || status === 'paused'),
@@ -39,7 +41,7 @@ function assertActorsConserve({ nodes }: World, counters: MetricsJson['counters'
     const { came, left, open } = actor.conservation as Books<unknown>;
     const [received, gone, waiting] = [sumOf(came), sumOf(left), open(state)];
     if (received === gone + waiting) continue;
-    const entries = `${received} came (${came.join(', ')}), ${gone} left (${left.join(', ')}), ${waiting} are open`;
-    throw new SimulationError('books', `the books of ${id} do not balance: ${entries}`);
+    const entries = `${received} arrived (${came.join(', ')}), ${gone} left (${left.join(', ')}), ${waiting} are open`;
+    throw new SimulationError('books', `the conservation rule of ${id} is broken: ${entries}`);
   }
 }

@@ -1,4 +1,4 @@
-/** What an actor sees of the world: its own node, and messages. Nothing else of the engine can be reached from a handler. */
+/** The API of an actor: its own node, and messaging. A handler cannot reach any other part of the engine. */
 import { SimulationError } from '../base/errors.ts';
 import { parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Invocation } from '../history/history.ts';
@@ -26,7 +26,10 @@ import { armTimer } from './timers.ts';
 import type { World } from './world.ts';
 
 export interface SendOptions {
-  /** Size on the wire, for bandwidth limits. Default 512. */
+  /**
+   * The size of the message on the wire, for bandwidth limits.
+   * @defaultValue `512`
+   */
   readonly sizeBytes?: number;
 }
 
@@ -39,14 +42,17 @@ export interface CallOptions extends SendOptions {
   /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   readonly retry?: RetryPolicy;
-  /** Size of the reply on the wire. Default 512. */
+  /**
+   * The size of the response on the wire.
+   * @defaultValue `512`
+   */
   readonly replySizeBytes?: number;
 }
 
 /** The part of NodeClock that an actor may read. */
 export type ClockView = Pick<NodeClock, 'wall' | 'monotonic'>;
 
-/** What the state's own disk offers to its actor. */
+/** The disk operations that an actor may use. */
 export type ActorDisk = Pick<
   Disk,
   'read' | 'log' | 'damage' | 'write' | 'append' | 'truncate' | 'remove' | 'fsync' | 'synced' | 'unsynced'
@@ -70,12 +76,12 @@ export class Context<S = unknown> {
     this.#node = node;
   }
 
-  /** This node. */
+  /** A reference to this node. */
   get self(): NodeRef {
     return this.#node.ref;
   }
 
-  /** This node's clocks: what it believes, never true time. */
+  /** This node's local clocks, which may differ from true time. */
   get clock(): ClockView {
     return this.#node.clock;
   }
@@ -89,20 +95,20 @@ export class Context<S = unknown> {
     return this.#node.disk;
   }
 
-  /** Load faults on this node, for those that generate load. */
+  /** The load faults on this node, for actors that generate load. */
   get load(): Load {
     return this.#node.load;
   }
 
-  /** The state as it is now, to read in a flow; read it afresh after each wait, and change it through `update` only. */
+  /** The current state, for reading in a flow. Read it again after each wait, and change it only through `update`. */
   get state(): S {
-    this.#notInStep('ctx.state', 'a step reads the state that it is given');
+    this.#notInStep('ctx.state', 'in a step, read the state argument');
     return this.#node.state as S;
   }
 
-  /** Changes the state from a flow. `recipe` changes it in place and cannot wait; what it returns is returned. */
+  /** Changes the state from a flow. `recipe` mutates the state and cannot wait. Returns the result of `recipe`. */
   update<R>(recipe: (state: S) => R): R {
-    this.#notInStep('ctx.update', 'a step changes the state that it is given');
+    this.#notInStep('ctx.update', 'in a step, change the state argument');
     return this.#world.step(this.#node, recipe as (state: unknown) => R);
   }
 
@@ -116,8 +122,8 @@ export class Context<S = unknown> {
   }
 
   /**
-   * Calls and waits for the reply: `yield* ctx.call(ref, 'get', { key }, { timeout: ms(5) })`.
-   * Fails with CallError: `timeout` and `reset` (the effect is unknown), `rejected` and `queue-full` (see `definite`).
+   * Sends a request and waits for the response: `yield* ctx.call(ref, 'get', { key }, { timeout: ms(5) })`. It can fail
+   * with a CallError: `timeout` or `reset` (the effect is unknown), or `rejected` or `queue-full` (see `definite`).
    */
   call<P, M extends MessageOf<P>>(
     to: NodeRef<P>,
@@ -140,12 +146,12 @@ export class Context<S = unknown> {
     return new FlowOp(retrying(retry, this.random, (d) => this.sleep(d), attempt)) as Op<unknown> as Op<Reply<P, M>>;
   }
 
-  /** For proxies: calls with a message name that is known only at run time. */
+  /** Like `call`, but with a message name that is known only at run time. Proxies use it. */
   forward(to: NodeRef, message: string, payload: unknown, options: CallOptions = {}): Op<unknown> {
     return this.call(to as NodeRef<Record<string, (p: unknown) => unknown>>, message, payload, options);
   }
 
-  /** Tries `attempt` again as `policy` says. */
+  /** Runs `attempt`, and retries it according to `policy`. */
   retry<T>(policy: RetryPolicy, attempt: (n: number) => Op<T>): Flow<T> {
     return retrying(policy, this.random, (d) => this.sleep(d), attempt);
   }
@@ -155,44 +161,52 @@ export class Context<S = unknown> {
     return new SleepOp(duration(d, 'sleep'));
   }
 
-  /** Occupies one server of this node's CPU for `amount` of work; fails with `queue-full` when the CPU's queue is full. */
+  /** Uses one of this node's CPU cores for `amount` of time. Fails with `queue-full` if the CPU's queue is full. */
   work(amount: Duration): Op<void> {
     return new WorkOp(duration(amount, 'work'));
   }
 
-  /** The same, but when nobody waits for it any more (the loser of a race) it stops at once, and `left` says what is left to do. */
+  /**
+   * Like `work`, but stops immediately when it is cancelled, for example by losing a race. `left` is the remaining
+   * work.
+   */
   interruptibleWork(amount: Duration): Op<void> & { readonly left: Micros } {
     return new InterruptibleWorkOp(duration(amount, 'work'));
   }
 
-  /** Every result, in order; the first failure ends it. */
+  /** Waits for all results, in order. Fails on the first failure. */
   all<T>(parts: readonly Waitable<T>[]): Op<T[]> {
     return new AllOp(parts);
   }
 
-  /** The first success. */
+  /** Waits for the first success. Fails if all fail. */
   any<T>(parts: readonly Waitable<T>[]): Op<T> {
     return new AnyOp(parts);
   }
 
-  /** The first to settle, well or badly. */
+  /** Waits for the first operation to succeed or fail. */
   race<T>(parts: readonly Waitable<T>[]): Op<T> {
     return new RaceOp(parts);
   }
 
-  /** The first `needed` successes, all parts running in parallel; fails with `no-quorum` once they cannot be reached. */
+  /**
+   * Runs all operations concurrently and waits for the first `needed` successes. Fails with `no-quorum` once that is
+   * impossible.
+   */
   quorum<T>(needed: number, parts: readonly Waitable<T>[]): Op<T[]> {
     return new QuorumOp(needed, parts);
   }
 
-  /** Waits until `signal` is given on this node; fails with `timeout` after `deadline` (default 30 s). */
+  /** Waits until `signal` is raised on this node. Fails with the code `timeout` after `timeout`, by default 30 s. */
   wait(signal: string, timeout: Duration = DEFAULT_TIMEOUT): Op<unknown> {
     return new SignalOp(signal, duration(timeout, 'timeout'));
   }
 
-  /** Wakes every flow of this node that waits for `signal` now; a later wait does not see it. */
+  /**
+   * Wakes every flow on this node that is currently waiting for `signal`. The signal is not remembered for later waits.
+   */
   signal(signal: string, value?: unknown): void {
-    // Looking up a name that was just put together costs its hash.
+    // Avoid hashing a newly built string if nothing is waiting.
     if (this.#node.signals.size === 0) return;
     const waiting = this.#node.signals.get(signal);
     if (waiting === undefined) return;
@@ -201,28 +215,28 @@ export class Context<S = unknown> {
   }
 
   /**
-   * Takes one unit of a counted resource of this node, such as a connection of a pool, and keeps it until it is released, however often
-   * the flow waits meanwhile: `const connection = yield* ctx.acquire('connections')`, then `connection.release()` in a `finally`.
-   * First come, first served. Fails with `pool-timeout` after `deadline` (default 30 s).
+   * Acquires one unit of a pool on this node, like a semaphore, and holds it across waits until it is released:
+   * `const connection = yield* ctx.acquire('connections')`, then `connection.release()` in a `finally`. Waiters are
+   * served in FIFO order. Fails with `pool-timeout` after `timeout`, by default 30 s.
    */
   acquire(pool: string, timeout: Duration = DEFAULT_TIMEOUT): Op<Permit> {
     return new AcquireOp(this.#node.pool(pool), duration(timeout, 'timeout'));
   }
 
   /**
-   * Ends this process when the present handler is done, as a program does that cannot reach what it needs. State, timers and flows are
-   * lost; the disk keeps also what was not synced, since the machine runs on. The node's `supervisor` starts it again.
+   * Exits this process when the current handler returns. State, timers and flows are lost. The machine keeps running,
+   * so even unsynced disk writes survive. The node's `supervisor`, if any, restarts the process.
    */
   exit(why: string): void {
     this.#world.later(this.#node, () => exit(this.#world, this.#node, why));
   }
 
-  /** Starts a flow that nobody waits for, when the present handler is done. */
+  /** Starts a background flow when the current handler returns. */
   spawn(flow: Flow<unknown>): void {
     this.#world.spawn(this.#node, flow);
   }
 
-  /** Arms (again) the timer `name`: it fires once, after `delay` on this node's own clock. */
+  /** Sets or resets the timer `name`. It fires once, after `delay` on this node's clock. */
   setTimer(name: string, delay: Duration, payload?: unknown): void {
     const number = this.#timer(name);
     const local = typeof delay === 'number' && delay >= 0 ? delay : parseDuration(delay, `timer ${name}`);
@@ -233,37 +247,43 @@ export class Context<S = unknown> {
     this.#world.cancelTimer(this.#node, this.#timer(name));
   }
 
-  /** Whether the timer is armed. */
+  /** Returns true if the timer is set. */
   timerArmed(name: string): boolean {
     return this.#world.timerArmed(this.#node, this.#timer(name));
   }
 
-  /** A client's operation begins. Returns its id for `completed`. `session` tells apart clients that share a node. */
+  /**
+   * Records the start of a client operation, and returns its id for `completed`. `session` distinguishes clients that
+   * share a node.
+   */
   invoked(invocation: Invocation, session?: string): number {
     return this.#world.invoke(this.#node, invocation, session);
   }
 
-  /** A client's operation ends: ok with its output; fail: it certainly did not happen; info: unknown. */
+  /**
+   * Records the end of a client operation: `ok` with its output, `fail` if it certainly had no effect, or `info` if
+   * that is unknown.
+   */
   completed(id: number, outcome: 'ok' | 'fail' | 'info', output?: unknown, answeredBy?: NodeRef): Operation {
     return this.#world.complete(this.#node, id, outcome, output, answeredBy?.id);
   }
 
-  /** Adds to a counter of this node. */
+  /** Increments a counter of this node. */
   count(name: string, n = 1): void {
     this.#node.meters.count(name, n);
   }
 
-  /** Sets a gauge of this node, which keeps its course; not below 0. */
+  /** Sets a gauge of this node, which is recorded as a time series. The value must not be negative. */
   gauge(name: string, level: number): void {
     this.#node.meters.gauge(name, level);
   }
 
-  /** Says which version of its program the node runs from now on: a `bad-version` fault may be about one of them. */
+  /** Declares the software version that this node now runs. A `bad-version` fault can target that version. */
   runs(version: string): void {
     this.#node.release.runs(version);
   }
 
-  /** Marks which of a few named states something of this node is in from now on, such as a breaker: `ctx.mark('breaker', 'open')`. */
+  /** Records the current state of something on this node, such as a circuit breaker: `ctx.mark('breaker', 'open')`. */
   mark(name: string, state: string): void {
     this.#world.metrics.mark(this.#node.id, name).set(state);
   }
@@ -273,29 +293,40 @@ export class Context<S = unknown> {
     this.#node.meters.observe(name, value);
   }
 
-  /** What this process has measured of itself since it began: what a node answers to `/metrics`, unless its actor has a handler of that name. */
+  /**
+   * This process's metrics since it started. The node serves them at `/metrics`, unless its actor handles that message.
+   */
   get measured(): Measured {
     return this.#node.meters.measured;
   }
 
-  /** What this process has written down since then: what a node answers to `/logs`, unless its actor has a handler of that name. Refused as `no-log` when nobody collects it. */
+  /**
+   * Returns this process's log lines after position `read`. The node serves them at `/logs`, unless its actor handles
+   * that message. Rejects with `no-log` if no actor collects logs.
+   */
   written(read: LogPlace): LogPart {
     const { logs } = this.#world;
-    if (logs === undefined) throw reject('no-log', `nobody collects what ${this.#node.id} writes down`);
+    if (logs === undefined) throw reject('no-log', `no actor collects the log of ${this.#node.id}`);
     return logs.fetch(this.#node, read);
   }
 
-  /** A remark for the trace and the process's log: what the actor decided and why. Free on the fast path. */
+  /**
+   * Adds a note to the trace and the process's log, such as a decision and its reason. It costs nothing in a run
+   * without either.
+   */
   note(text: string): void {
     this.#world.note(this.#node, text);
   }
 
-  /** Something beside the scenario's code on which the run depends, such as a file: repros keep its version or digest, and a replay names what has changed. */
+  /**
+   * Declares an external input of the run, such as a file, with its version or digest. Repros store it, and a replay
+   * reports any change.
+   */
   uses(name: string, version: string): void {
     this.#world.uses.set(name, version);
   }
 
-  /** A line that the node's program writes: reports show it. */
+  /** Prints a line of program output, which reports show. */
   print(text: string, stream: 'stdout' | 'stderr' = 'stdout'): void {
     this.#world.print(this.#node, text, stream);
   }

@@ -1,12 +1,13 @@
 /**
- * A node's CPU: `servers` that each do one piece of work at a time, first come first served, and a bounded queue in front.
- * That makes load, queueing and overload real: an M/M/c/K station when arrivals and work are exponential (K = servers + queue).
+ * A node's CPU: `servers` cores that each run one job at a time, behind a bounded FIFO queue. This models load,
+ * queueing and overload. With exponential arrivals and service times it is an M/M/c/K queue (K = servers + queue).
  *
- * A slow node does all of its work so many times slower while it is slow: what is left of the work in progress is stretched when that
- * begins, and shrinks when it ends. A pause stops the clock of the work in progress. A crash empties everything.
+ * A slow-node fault multiplies all service times while it lasts, including the remainder of running jobs. A pause
+ * suspends running jobs. A crash drops all jobs.
  *
- * Metrics: the gauges `cpu.busy` and `cpu.queue`, the counter `cpu.jobs` (jobs started), and the histogram `cpu.wait` (µs in the queue).
- * The histogram holds only the jobs that were queued, so a CPU that never has a queue does not pay for it.
+ * Metrics: the gauges `cpu.busy` and `cpu.queue`, the counter `cpu.jobs` (jobs started), and the histogram `cpu.wait`
+ * (µs in the queue). The histogram holds only the jobs that were queued, so a CPU that never has a queue does not pay
+ * for it.
  */
 import { SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
@@ -21,9 +22,15 @@ import type { Node } from './node.ts';
 import { Op } from './op.ts';
 
 export interface CpuOptions {
-  /** Pieces of work done at the same time, at least 1. Default 1. */
+  /**
+   * The number of cores, which is the number of jobs that run concurrently. It is at least 1.
+   * @defaultValue `1`
+   */
   servers?: number;
-  /** Places in the queue, not counting the work being done; beyond it work is refused with `queue-full`. Default unbounded. */
+  /**
+   * The maximum number of queued jobs, excluding running ones. Further jobs are rejected with `queue-full`.
+   * @defaultValue No limit.
+   */
   queue?: number;
 }
 
@@ -34,12 +41,12 @@ export class Cpu {
   private busyCount = 0;
   private waiting: WorkOp[] = [];
   private head = 0;
-  /** Work in progress, in no order of its own. */
+  /** The running jobs, in no particular order. */
   private serving: WorkOp[] = [];
   private pace = 1;
   readonly slowEffects: Effect[] = [];
   refused = 0;
-  /** How long the work that has left was here, in sum. */
+  /** The total time that finished jobs spent queued or running. */
   private stayed: Micros = 0;
   private busyGauge: Gauge | undefined = undefined;
   private queueGauge: Gauge | undefined = undefined;
@@ -52,7 +59,7 @@ export class Cpu {
     this.capacity = options.queue ?? Infinity;
   }
 
-  /** Work takes this many times as long now. */
+  /** The factor by which service times are currently multiplied. */
   get slowdown(): number {
     return this.pace;
   }
@@ -73,12 +80,12 @@ export class Cpu {
     return this.waiting.length - this.head;
   }
 
-  /** How long its servers have worked, in sum. */
+  /** The total busy time of all cores. */
   get busyTime(): Micros {
     return this.busyGauge?.area ?? 0;
   }
 
-  /** Takes the work, or refuses it when every server is busy and the queue is full. */
+  /** Starts or queues a job, or rejects it if every core is busy and the queue is full. */
   offer(work: WorkOp): void {
     if (this.busyGauge === undefined) this.openGauges();
     work.offeredAt = this.node.world.now;
@@ -116,7 +123,7 @@ export class Cpu {
     work.serve(duration);
   }
 
-  /** A piece of work is done: the next in the queue begins. */
+  /** Frees the core of a finished job, and starts the next queued one. */
   release(done: WorkOp): void {
     this.busyCount--;
     this.stayed += this.node.world.now - done.offeredAt;
@@ -146,7 +153,7 @@ export class Cpu {
     this.busyGauge?.set(this.busyCount);
   }
 
-  /** Leaves the queue. */
+  /** Removes a job from the queue. */
   withdraw(work: WorkOp): void {
     const at = this.waiting.indexOf(work, this.head);
     if (at < 0) return;
@@ -155,7 +162,7 @@ export class Cpu {
     this.queueGauge?.set(this.queued);
   }
 
-  /** The node crashed: everything in service and in the queue is lost. */
+  /** Drops all running and queued jobs after a crash. */
   reset(): void {
     this.stayed += this.presentFor();
     this.busyCount = 0;
@@ -166,7 +173,7 @@ export class Cpu {
     this.queueGauge?.set(0);
   }
 
-  /** How long the work that is here has been here, in sum. */
+  /** Returns the total time that the current jobs have spent queued or running. */
   private presentFor(): Micros {
     const { now } = this.node.world;
     let sum = 0;
@@ -176,8 +183,8 @@ export class Cpu {
   }
 
   /**
-   * The two sides of Little's law (J. D. C. Little, 1961), which on any stretch of time that is looked at whole are equal to the
-   * microsecond: work here summed over time, as the gauges have it, and time here summed over the work.
+   * The two sides of Little's law (J. D. C. Little, 1961), which must be exactly equal: the number of jobs integrated
+   * over time, from the gauges, and the sum of each job's time in the system.
    */
   get accounting(): { readonly workOverTime: number; readonly timeOfWork: number } {
     return {
@@ -187,10 +194,10 @@ export class Cpu {
   }
 }
 
-/** `yield* ctx.work(duration)`: occupies one server of the node's CPU for `duration` of work. */
+/** The operation of `ctx.work(duration)`: occupies one CPU core for `duration`. */
 export class WorkOp extends Op<void> {
   readonly amount: Micros;
-  /** Its place in the CPU's list of work in progress. */
+  /** The job's index in the CPU's list of running jobs. */
   place = 0;
   offeredAt: Micros = 0;
   protected cpu: Cpu | undefined = undefined;
@@ -210,7 +217,7 @@ export class WorkOp extends Op<void> {
     node.cpu.offer(this);
   }
 
-  /** A server has taken it: done after `duration`. */
+  /** Starts the job on a core. It finishes after `duration`. */
   serve(duration: Micros): void {
     const node = this.waiter?.node as Node;
     this.inService = true;
@@ -219,7 +226,7 @@ export class WorkOp extends Op<void> {
     this.awaitEnd(node);
   }
 
-  /** From now on it takes `times` as long. */
+  /** Multiplies the remaining time by `times`. */
   stretch(times: number): void {
     const node = this.waiter?.node as Node;
     const { world } = node;
@@ -230,7 +237,7 @@ export class WorkOp extends Op<void> {
     this.awaitEnd(node);
   }
 
-  /** How long it would still take at the present pace. */
+  /** Returns the remaining time at the current speed. */
   protected timeLeft(node: Node): Micros {
     const stoppedAt = node.status === 'paused' ? node.pausedAt : node.world.now;
     return Math.max(0, this.due + (node.pausedTotal - this.pausedBefore) - stoppedAt);
@@ -242,7 +249,7 @@ export class WorkOp extends Op<void> {
   }
 
   override wake(): void {
-    // It can have come due in a pause, and then been stretched.
+    // The job may have come due during a pause, and been stretched afterwards.
     if (!this.inService) return;
     const node = this.waiter?.node as Node;
     const due = this.due + (node.pausedTotal - this.pausedBefore);
@@ -253,22 +260,25 @@ export class WorkOp extends Op<void> {
       return;
     }
     this.inService = false;
-    // Release first: the next piece of work begins at this very instant, before what this one's end sets off.
+    // Release the core first, so that the next job starts before the code that waits for this one continues.
     this.cpu?.release(this);
     this.succeed(undefined);
   }
 
-  /** Given up: leaves the queue, but work in service runs to its end and burns its time. */
+  /** On cancellation a queued job is removed, but a running job keeps its core until it finishes. */
   protected override stop(): void {
     if (!this.inService) this.cpu?.withdraw(this);
   }
 }
 
-/** `yield* ctx.interruptibleWork(duration)`: work that stops when it is given up, and can be gone on with later. */
+/**
+ * The operation of `ctx.interruptibleWork(duration)`: a job that stops when it is cancelled, so that the remainder can
+ * run later.
+ */
 export class InterruptibleWorkOp extends WorkOp {
   private rest: Micros | undefined = undefined;
 
-  /** Work that is left: none when it has ended; what it was interrupted at; else as of now. */
+  /** The remaining work: 0 after completion, and otherwise the amount left now or at the interruption. */
   get left(): Micros {
     if (this.succeeded) return 0;
     if (this.rest !== undefined) return this.rest;
@@ -282,7 +292,7 @@ export class InterruptibleWorkOp extends WorkOp {
       return;
     }
     this.rest = this.left;
-    // Also for an end that has come due in a pause and is held.
+    // This also neutralises a completion that came due during a pause and is being held.
     this.inService = false;
     this.waiter?.node.world.queue.cancel(this.end);
     this.cpu?.release(this);

@@ -1,4 +1,4 @@
-/** The loop of a directed run: asks the director, and makes it so. */
+/** The event loop of a directed run, in which a director chooses each next event. */
 import { SimulationError } from '../base/errors.ts';
 import { instantText, type Micros } from '../base/time.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
@@ -17,8 +17,8 @@ export interface DirectedRun {
 }
 
 /**
- * Runs every event up to and including `until` in the order that the director wants; then moves the clock there. The counterpart
- * of `runUntil`, with the same limits.
+ * Runs every event up to and including `until` in the order that the director chooses, then advances the clock to
+ * `until`. It is the counterpart of `runUntil`, with the same limits.
  */
 export function runDirected(
   world: World,
@@ -83,7 +83,7 @@ class Course implements Position {
     return { ...this.rules, taken: this.taken.slice(0, length) };
   }
 
-  /** Runs until nothing is left, or the director's choices are used up: `isCut`. */
+  /** Runs until no event is left, or until the limit on decisions is reached (`isCut`). */
   run(until: Micros, limits: Limits): { readonly engine: EngineStatistics; readonly isCut: boolean } {
     const { world } = this;
     let [events, instant, atInstant, mostAtOneInstant] = [0, -1, 0, 0];
@@ -100,7 +100,7 @@ class Course implements Position {
       if (++events > limits.maxEvents)
         refuse('max-events', `more than ${limits.maxEvents} events, at ${instantText(instant)}`);
       if (atInstant > limits.maxEventsAtOneInstant)
-        refuse('livelock', `time does not move on from ${instantText(instant)}`);
+        refuse('livelock', `virtual time is not advancing beyond ${instantText(instant)}`);
     }
     return { engine: { events, reached: world.now, mostAtOneInstant }, isCut: true };
   }
@@ -148,7 +148,7 @@ class Course implements Position {
     this.pending.update(event);
   }
 
-  /** Schedules again what has just been taken. */
+  /** Reschedules the event that was just taken from the queue. */
   private putBack(at: Micros): number {
     const { queue } = this.world;
     const before = queue.currentCause;
@@ -158,7 +158,7 @@ class Course implements Position {
     return handle;
   }
 
-  /** What the director has made late is due now. */
+  /** Reschedules the events that the director made overdue for the current time. */
   catchUp(): void {
     const { world } = this;
     for (const event of this.pending.all.filter(({ due }) => due < world.now)) {

@@ -1,26 +1,22 @@
 /**
- * Directors: somebody other than luck decides what happens next.
+ * Directors: schedulers that control the order of events.
  *
- * In an ordinary run a message arrives when its sampled latency has passed, and so the order of a run is drawn. Under a director
- * nothing is drawn: at each step there is a list of things that may happen next, and the director picks one. Which orders are
- * possible is said by `OrderRules`:
+ * In a normal run, sampled latencies determine the order in which messages arrive. In a directed run, the director
+ * picks each next event from a list of alternatives. `OrderRules` defines which orders are possible:
  *
- * - *Messages.* One in flight may arrive next, whatever was sent before it, except that a stream keeps its order. It arrives at
- *   the present instant, or `latency.atLeast` after it was sent if that is later; no later than `latency.atMost` after it was
- *   sent. A message to oneself, one that a paused or slow node has let wait, and one over a link without latency is not in flight:
- *   it counts as a timer.
- * - *Timers* (and deadlines, sleeps, CPU work, flushes, faults) move the clock: each happens at max(now, its due time). With
- *   `timers: 'clock'` every one happens exactly when it is due, so only the first of all may come next (on a tie, any node's),
- *   and a message that comes before it arrives no later than it is due: such an order is that of an ordinary run with the right
- *   latencies. With `'node'` only the timers of one node keep their order: a node may be any amount slow, its timers late, never
- *   early. With `'any'` also the order of a node's own timers is free: an abstraction in which timeouts may beat physics.
+ * - *Messages.* Any message in flight may arrive next, except that a stream keeps its order. It arrives at the current
+ *   time, but no earlier than `latency.atLeast` and no later than `latency.atMost` after it was sent. A message is
+ *   treated as a timer if it goes to its own sender, is held by a paused or slow node, or uses a link without latency.
+ * - *Timers* (including timeouts, sleeps, CPU work, flushes and faults) advance the clock to max(now, due time). With
+ *   `timers: 'clock'`, each fires exactly when due, so only the earliest may come next (any node's in a tie), and
+ *   earlier messages arrive no later than that. Each such order is a normal run with suitable latencies. With `'node'`,
+ *   only the timers of one node keep their order: a node may be arbitrarily slow, and its timers late but never early.
+ *   With `'any'`, even one node's timers may fire in any order, including physically impossible ones. Simplification: a
+ *   message arrives as early as its position in the order allows. The timers that it sets are due correspondingly
+ *   early, so `'clock'` misses some races between timers of different nodes.
+ * - *Drops and duplicates.* A limited number of datagrams per run may be lost on arrival, or leave a copy in flight.
  *
- * Simplified: a message arrives at the soonest instant that its place in the order allows. Timers that its arrival arms are
- * due that early and no later, so not every race between timers of different nodes is among the orders of `'clock'`.
- *
- * - *Drops and duplicates.* Up to so many datagrams of a run are lost on arrival, or leave a copy in flight.
- *
- * After `choices` decisions the run goes on undirected, from where it is, with the latencies that it has drawn.
+ * After `choices` decisions, the run continues undirected with its sampled latencies.
  */
 import { wholeNumber } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -29,15 +25,30 @@ import { ConfigError, SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 
 export interface OrderRules {
-  /** See above. Default `clock`. */
+  /**
+   * The ordering constraint on timers: all in time order (`clock`), in order on each node (`node`), or none (`any`).
+   * @defaultValue `'clock'`
+   */
   readonly timers: 'clock' | 'node' | 'any';
-  /** How long a message is in flight, µs: at least 0 by default; without `atMost` there is no bound. */
+  /**
+   * The bounds on a message's time in flight, in µs.
+   * @defaultValue At least 0, with no upper bound.
+   */
   readonly latency: { readonly atLeast: Micros; readonly atMost?: Micros };
-  /** Most datagrams lost in a run, besides those that links and faults lose. Default 0. */
+  /**
+   * The maximum number of datagrams that the director may drop, in addition to losses from links and faults.
+   * @defaultValue `0`
+   */
   readonly drops: number;
-  /** Most datagrams doubled in a run, besides those that links and faults double. Default 0. */
+  /**
+   * The maximum number of datagrams that the director may duplicate, in addition to those from links and faults.
+   * @defaultValue `0`
+   */
   readonly duplicates: number;
-  /** Most decisions of a run, 0 and up; a step with only one thing that may happen is no decision. Default 1,000. */
+  /**
+   * The maximum number of decisions in a run, at least 0. A step with a single alternative is not a decision.
+   * @defaultValue `1_000`
+   */
   readonly choices: number;
 }
 
@@ -51,48 +62,57 @@ const ORDER_OPTIONS: OptionFields<OrderOptions> = {
   latency: true,
 };
 
-/** One thing that may happen next. */
+/** One possible next step of a directed run. */
 export interface Alternative {
-  /** The event arrives or fires; or the message is lost; or it arrives and leaves a copy in flight. */
+  /** The action: deliver or fire the event, drop the message, or deliver it and leave a copy in flight. */
   readonly act: 'happen' | 'drop' | 'duplicate';
-  /** Names the event: the same in every run in which the nodes involved have done the same until now. `a→b#3`, `n2@7`. */
+  /**
+   * The event's name, such as `a→b#3` or `n2@7`. It is the same in every run in which the nodes involved have the same
+   * history.
+   */
   readonly event: string;
-  /** For people: `write reply a→b`, `timer election of n2`. */
+  /** Returns a description, such as `write reply a→b` or `timer election of n2`. */
   text(): string;
-  /** Number of a causal chain: an event and the first message that it sent belong to one, and so do timers that keep their order. */
+  /**
+   * The number of the event's causal chain. An event shares a chain with the first message that it sent, and so do
+   * timers with a fixed order.
+   */
   readonly chain: number;
 }
 
-/** Where a run stands when a decision is due. */
+/** The state of a run at a decision point. */
 export interface Position {
-  /** Decisions taken so far. */
+  /** The number of decisions so far. */
   readonly choices: number;
-  /** Number of causal chains so far. */
+  /** The number of causal chains so far. */
   readonly chains: number;
   /**
-   * A fingerprint of everything that the future depends on: what each node has handled, in its order and at which instants, what
-   * was lost, and how clients' operations overlap.
+   * Returns a fingerprint of everything that determines the rest of the run: the events that each node has handled with
+   * their order and times, the lost messages, and the overlap of client operations.
    */
   state(): string;
 }
 
-/** Decides what happens next. */
+/** A scheduler that chooses the next event of a run. */
 export interface Director {
   readonly rules: OrderRules;
   /**
-   * The index of one of at least two alternatives. The first is what would happen with the latencies that were drawn; but a
-   * message that something else has been preferred to comes after all other messages, just before the clock moves on.
+   * Returns the index of one of two or more alternatives. The first is the event that the sampled latencies would put
+   * next. A message that has been passed over moves behind all other messages, to just before the clock advances.
    */
   choose(alternatives: readonly Alternative[], position: Position): number;
 }
 
-/** The order of a directed run as plain data: it can be run again. */
+/** The decisions of a directed run, as plain data that can be replayed. */
 export interface ChosenOrder extends OrderRules {
-  /** The index taken at each decision; zeros at the end are left out. */
+  /** The index chosen at each decision. Trailing zeros are omitted. */
   readonly taken: readonly number[];
 }
 
-/** Fills in the defaults. Throws ConfigError. */
+/**
+ * Validates ordering rules and fills in the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function orderRules(options: OrderOptions = {}): OrderRules {
   checkOptions(options, ORDER_OPTIONS, 'orderRules');
   const { timers = 'clock', latency = {}, drops = 0, duplicates = 0, choices = 1_000 } = options;
@@ -113,8 +133,8 @@ export function orderRules(options: OrderOptions = {}): OrderRules {
 }
 
 /**
- * Takes the choices of an order again. The run throws SimulationError `order` where there are fewer alternatives than were chosen
- * from: the design is another one then. With `lenient` the first is taken there.
+ * Creates a director that replays a recorded order. If a recorded choice is not available because the design has
+ * changed, the run throws SimulationError `order`. With `lenient`, it takes the first alternative instead.
  */
 export function following(order: ChosenOrder, options: { readonly lenient?: boolean } = {}): Director {
   checkOptions(options, { lenient: true }, 'following');
@@ -127,7 +147,7 @@ export function following(order: ChosenOrder, options: { readonly lenient?: bool
       if (index < alternatives.length) return index;
       if (lenient) return 0;
       const message = `decision ${position.choices} of the order takes alternative ${index}, and there are only ${alternatives.length}`;
-      throw new SimulationError('order', `${message}: it is the order of another design`);
+      throw new SimulationError('order', `${message}: the order was recorded for a different design`);
     },
   };
 }

@@ -1,11 +1,11 @@
 /**
- * A node's disk: files that are either one record (`write`) or a log of records (`append`).
+ * A node's disk. Each file is either a single record (`write`) or a log of records (`append`).
  *
- * Writes go to the page cache: reads see them at once, a crash may not keep them. `fsync` makes everything written before it
- * durable after a latency; flushes that wait for a running one are grouped into the next (group commit). A crash keeps, of
- * what was pending, nothing, a prefix, a subset, or a prefix whose last record is torn; which one is drawn per crash.
- * Records carry checksums: a torn or corrupt record reads as absent (and ends its log), and `damage` tells.
- * After a failed fsync the pages count as clean although they never reached the disk, as on Linux ("fsyncgate", 2018).
+ * Writes go to the page cache: reads see them immediately, but a crash may lose them. `fsync` makes all earlier writes
+ * durable after a latency. Calls that arrive during a flush share the next one (group commit). Of the unsynced writes,
+ * a crash keeps none, a prefix, a subset, or a prefix with a torn last record, chosen at random. Records have
+ * checksums: a torn or corrupt record reads as absent, ends its log, and is listed by `damage`. After a failed fsync,
+ * the pages are marked clean although they never reached the disk, as on Linux ("fsyncgate", 2018).
  */
 import { copyOf } from '../base/json.ts';
 import { NEVER, us, type Micros } from '../base/time.ts';
@@ -24,9 +24,15 @@ import { Op } from './op.ts';
 export type CrashKeeps = 'nothing' | 'prefix' | 'subset' | 'torn';
 
 export interface DiskOptions {
-  /** Latency of one flush. Default exponential with mean 500 µs. */
+  /**
+   * The latency of one flush.
+   * @defaultValue Exponential with a mean of 500 µs.
+   */
   fsync?: Distribution;
-  /** What a crash keeps of the writes that were not synced. Default: drawn at each crash. */
+  /**
+   * The unsynced writes that survive a crash.
+   * @defaultValue Chosen at random for each crash.
+   */
   crashKeeps?: CrashKeeps;
 }
 
@@ -48,24 +54,24 @@ type Write = { readonly file: string; readonly at: Micros } & (
   | { readonly op: 'remove' }
 );
 
-/** What a crash has cost. */
+/** The data that a crash lost. */
 export interface DiskLoss {
-  /** Everything written before is kept; NEVER when all is. */
+  /** All writes before this time survived. It is NEVER if nothing was lost. */
   readonly lostSince: Micros;
-  /** Ids of the faults that made the disk keep less than it should. */
+  /** The ids of the disk faults that caused additional loss. */
   readonly diskFaults: readonly string[];
 }
 
-/** What recovery sees. */
+/** Read-only access to a disk, for recovery. */
 export interface DiskView {
-  /** The record in `file`; undefined when there is none or it is damaged. */
+  /** Returns the record in `file`, or undefined if it is missing or damaged. */
   read<T>(file: string): T | undefined;
   /**
-   * The log in `file`, up to its first damaged record. What is appended behind that one stays hidden, so a recovery cuts it off:
-   * `ctx.disk.truncate(file, log.length)`.
+   * Returns the log in `file` up to its first damaged record. Records appended after that one are unreadable, so
+   * recovery should truncate the log: `ctx.disk.truncate(file, log.length)`.
    */
   log<T>(file: string): T[];
-  /** The damaged records, as `file` or `file[index]`. */
+  /** Lists the damaged records, as `file` or `file[index]`. */
   damage(): string[];
 }
 
@@ -86,20 +92,23 @@ const applyWrite = (files: Map<string, File>, write: Write, condition: Condition
 const copyFiles = (files: Map<string, File>): Map<string, File> =>
   new Map([...files].map(([name, file]) => [name, { record: file.record, entries: file.entries.slice() }]));
 
-/** The faults that can be in force on a disk. */
+/** The faults that are active on a disk. */
 export interface DiskFaults {
   readonly slow: Effect[];
   readonly full: Effect[];
   readonly failing: Effect[];
   readonly lying: Effect[];
-  /** At the next crash the last pending write is torn. */
+  /** Faults that tear the last unsynced write at the next crash. */
   readonly tearing: Effect[];
 }
 
 export class Disk implements DiskView {
   private readonly node: Node;
   private readonly random: RandomStream;
-  /** What crashes keep: a stream of its own, so that a crash more or less moves no flush. */
+  /**
+   * Decides which writes survive a crash. It is a separate stream, so that adding or removing a crash changes no flush
+   * latency.
+   */
   private readonly crashRandom: RandomStream;
   private readonly latency: Sampler;
   private readonly crashKeeps: CrashKeeps | undefined;
@@ -110,10 +119,13 @@ export class Disk implements DiskView {
   private covered = 0;
   private nextGroup: FsyncOp[] = [];
   private pace = 1;
-  /** Since when something counts as durable that is not, and whose doing that is: a crash brings it to light. */
+  /**
+   * The time of the earliest write that appears durable but is not, and the faults responsible. The next crash reveals
+   * the loss.
+   */
   private hiddenSince: Micros = NEVER;
   private readonly hiders = new Set<string>();
-  /** When the flush in progress ends, and its event. */
+  /** The end time and the event of the flush in progress. */
   private due: Micros = 0;
   private end: EventHandle = NO_EVENT;
   readonly faults: DiskFaults = { slow: [], full: [], failing: [], lying: [], tearing: [] };
@@ -152,17 +164,17 @@ export class Disk implements DiskView {
   }
 
   /**
-   * Replaces the record in `file` by a copy of `value`, which takes as long as the value is large. What grows with the run, such as
-   * the ids of all requests, is better appended one by one: then each step costs what it adds. A crash can tear the new record, and
-   * the former one is lost with it. Throws CallError `disk-full` when the disk is full.
+   * Replaces the record in `file` with a copy of `value`. Copying takes linear time, so use `append` for data that
+   * grows during the run, such as request ids. A crash can tear the new record, which also destroys the old one.
+   * @throws CallError `disk-full` if the disk is full.
    */
   write(file: string, value: unknown): void {
     this.put({ op: 'write', file, at: this.now, value: copyOf(value) });
   }
 
   /**
-   * Appends a copy of `value` to the log in `file`; recovery reads them all with `log`. Throws CallError `disk-full` when the disk
-   * is full.
+   * Appends a copy of `value` to the log in `file`. Read the log with `log`.
+   * @throws CallError `disk-full` if the disk is full.
    */
   append(file: string, value: unknown): void {
     this.put({ op: 'append', file, at: this.now, value: copyOf(value) });
@@ -177,17 +189,17 @@ export class Disk implements DiskView {
     this.put({ op: 'remove', file, at: this.now });
   }
 
-  /** Waits until everything written so far is durable. Fails with CallError `fsync-failed`. */
+  /** Waits until all earlier writes are durable. It can fail with CallError `fsync-failed`. */
   fsync(): Op<void> {
     return new FsyncOp<void>(this, undefined);
   }
 
-  /** As `fsync`, with a result: `return ctx.disk.synced({ granted })` replies once the vote is durable. */
+  /** Like `fsync`, but returns `result`: `return ctx.disk.synced({ granted })` replies once the vote is durable. */
   synced<T>(result: T): Op<T> {
     return new FsyncOp<T>(this, result);
   }
 
-  /** Writes that a crash now could lose. */
+  /** The number of writes that a crash could lose now. */
   get unsynced(): number {
     return this.pending.length;
   }
@@ -205,7 +217,7 @@ export class Disk implements DiskView {
     this.pending.push(write);
   }
 
-  /** Part of FsyncOp: joins the running group's successor, or begins a flush. */
+  /** Adds an fsync to the next group commit, and starts a flush if none is running. */
   enqueue(op: FsyncOp): void {
     this.nextGroup.push(op);
     if (this.flushing.length === 0) this.flush();
@@ -230,7 +242,7 @@ export class Disk implements DiskView {
     this.end = queue.push(this.due, EventKind.wake, node.index, 0, 0, 0, this.flushing[0] as FsyncOp);
   }
 
-  /** A flush takes this many times as long now; the one in progress too, as far as it is not done. */
+  /** The factor by which flush times are multiplied, including the remainder of the current flush. */
   get slowdown(): number {
     return this.pace;
   }
@@ -239,14 +251,14 @@ export class Disk implements DiskView {
     const change = times / this.pace;
     this.pace = times;
     const { queue, now } = this.node.world;
-    // Done, when the node is paused and does not know it yet.
+    // A flush whose due time has passed is already complete, even if the paused node has not noticed.
     if (change === 1 || this.flushing.length === 0 || this.due <= now) return;
     if (times !== 1) credit(this.faults.slow);
     queue.cancel(this.end);
     this.awaitEnd(Math.round((this.due - now) * change));
   }
 
-  /** The flush in progress has ended. */
+  /** Completes the flush in progress. */
   flushed(): void {
     const group = this.flushing;
     const written = this.pending.splice(0, this.covered);
@@ -269,7 +281,9 @@ export class Disk implements DiskView {
     for (const { id } of by) if (id !== undefined) this.hiders.add(id);
   }
 
-  /** The process has exited, and its machine goes on: the cache is kept, and who waited for a flush is gone. */
+  /**
+   * Handles a process exit. The machine keeps running, so the page cache survives, but pending fsync calls are dropped.
+   */
   abandon(): DiskLoss {
     if (this.flushing.length > 0) this.node.world.queue.cancel(this.end);
     this.flushing = [];
@@ -277,7 +291,7 @@ export class Disk implements DiskView {
     return { lostSince: NEVER, diskFaults: [] };
   }
 
-  /** Power is lost: the cache is gone, and of what was pending only what the crash keeps. */
+  /** Handles a power loss. The page cache is lost, and only some of the unsynced writes survive. */
   crash(): DiskLoss {
     if (this.pending.length > 0) {
       let keeps = this.crashKeeps ?? this.crashRandom.pick(['nothing', 'prefix', 'subset', 'torn'] as const);
@@ -287,7 +301,7 @@ export class Disk implements DiskView {
         keeps = 'torn';
       }
       const lost = this.pending[this.keep(keeps)];
-      // A torn record takes the former one with it, however old.
+      // A torn write also destroys the previous record, however old.
       this.hide(keeps === 'torn' && lost?.op === 'write' ? 0 : lost?.at, tearing);
     }
     const loss = { lostSince: this.hiddenSince, diskFaults: [...this.hiders] };
@@ -300,7 +314,7 @@ export class Disk implements DiskView {
     return loss;
   }
 
-  /** Returns the place of the first pending write that is not kept whole. */
+  /** Applies the surviving writes, and returns the index of the first one that did not survive intact. */
   private keep(keeps: CrashKeeps): number {
     if (keeps === 'nothing') return 0;
     if (keeps === 'subset') {
@@ -319,8 +333,8 @@ export class Disk implements DiskView {
   }
 
   /**
-   * Bit rot: each durable record is corrupted with `probability`; whether a record is hit depends on the fault and the
-   * record's place alone, so a retry sees the same damage. Returns how many records were hit.
+   * Injects bit rot: corrupts each durable record with `probability`. The choice depends only on the fault and the
+   * record's position, so a retry sees the same damage. Returns the number of corrupted records.
    */
   rot(seed: string, name: string, probability: number, by: Effect): number {
     let hit = 0;
@@ -338,7 +352,7 @@ export class Disk implements DiskView {
     }
     if (hit > 0) {
       this.reread();
-      // A damaged record of a log hides those behind it, however old.
+      // A damaged log record hides all later records, however old they are.
       this.hide(0, [by]);
     }
     return hit;
@@ -353,7 +367,7 @@ export class Disk implements DiskView {
     return this.durable.size === 0;
   }
 
-  /** Everything on the disk is gone for ever. */
+  /** Erases the disk permanently. */
   wipe(): void {
     this.durable = new Map();
     this.cached = new Map();
@@ -362,7 +376,7 @@ export class Disk implements DiskView {
     this.nextGroup = [];
   }
 
-  /** What is durable now, as plain data. */
+  /** Returns the durable contents as plain data. */
   snapshot(): unknown {
     return [...this.durable].map(([name, file]) => [name, file.record ?? null, file.entries]);
   }

@@ -1,11 +1,11 @@
-/** What one planned fault has changed so far. A fault whose count stays 0 had no effect. */
+/** Counts the changes that one fault has caused. A fault whose count stays 0 had no effect. */
 export interface Effect {
   /** The fault's id. */
   readonly id?: string;
   count: number;
 }
 
-/** Credits every effect in the list. */
+/** Increments the count of every effect in the list. */
 export function credit(effects: readonly Effect[]): void {
   for (const effect of effects) effect.count++;
 }

@@ -1,4 +1,4 @@
-/** What the world schedules. The numbers are folded into digests: never reuse one. */
+/** The kinds of event. The numbers are part of digests, so never change or reuse one. */
 export const EventKind = {
   /** A one-way message arrives: node = to, a = message, b = from. */
   message: 1,
@@ -8,13 +8,13 @@ export const EventKind = {
   response: 3,
   /** A named timer: node, a = timer. */
   timer: 4,
-  /** An operation's own event: node, a = code, payload = Op. */
+  /** An event that an operation scheduled for itself: node, a = code, payload = Op. */
   wake: 5,
-  /** Anything that belongs to no node's handler: payload = Control. */
+  /** An engine event that runs no actor's handler: payload = Control. */
   control: 6,
 } as const;
 
-/** A scheduled act of the world itself: a retransmission, the end of a restart, a fault, an NTP poll. */
+/** A scheduled action of the engine, such as a retransmission, the end of a restart, a fault or an NTP poll. */
 export interface Control {
   fire(): void;
 }

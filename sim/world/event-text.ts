@@ -1,17 +1,17 @@
-/** Says in words which event a world is handling: for errors of the simulated program. */
+/** Describes the current event, for error messages about the simulated program. */
 import { SimulationError } from '../base/errors.ts';
 import { instantText } from '../base/time.ts';
 import type { CallOp, Response } from './call.ts';
 import { EventKind } from './event-kind.ts';
 import type { World } from './world.ts';
 
-/** It is the world's own event, such as a fault that begins, and no actor's. */
+/** Returns true if the current event belongs to the engine, such as the start of a fault, and not to an actor. */
 export const isWorldAtWork = ({ queue, nodes }: World): boolean =>
   queue.kind === EventKind.control || nodes[queue.node] === undefined;
 
 const COUNTED = ['livelock', 'max-events'];
 
-/** Does `work`, which handles events. An error that there are too many of them says with which one. */
+/** Runs `work`, and adds the current event to the message of a `livelock` or `max-events` error. */
 export function namingTheLast<T>(world: World, work: () => T): T {
   try {
     return work();
@@ -21,7 +21,7 @@ export function namingTheLast<T>(world: World, work: () => T): T {
   }
 }
 
-/** Such as `n1 (server) handling get at 0.0030 s`. */
+/** Describes the current event: `n1 (server) handling get at 0.0030 s`. */
 export function presentEventText(world: World): string {
   const { queue } = world;
   const at = `at ${instantText(queue.now)}`;

@@ -1,8 +1,8 @@
 /**
- * Runs generators: a flow advances until it waits for an operation, and goes on when that has settled.
+ * Runs flows. A flow is a generator that runs until it waits for an operation, and resumes when that settles.
  *
- * A crash drops a node's flows where they stand, without running `finally`: a crashed process cleans up nothing. A flow that is
- * cancelled, such as the loser of a race, does run its `finally` blocks, so that it gives back what it holds; they cannot wait.
+ * A crash drops a node's flows without running `finally` blocks, because a crashed process cannot clean up. A cancelled
+ * flow, such as the loser of a race, does run them so that it can release its resources. They cannot wait.
  */
 import { SimulationError } from '../base/errors.ts';
 import type { Flow } from './actor.ts';
@@ -11,16 +11,16 @@ import type { Node } from './node.ts';
 import { Op, type Waiter } from './op.ts';
 import { OperationWithheld } from './operation-limits.ts';
 
-/** Told how a flow ended. */
+/** Receives the outcome of a flow. */
 export interface FlowEnd {
   flowEnded(succeeded: boolean, value: unknown): void;
-  /** Who asked for the work, when somebody elsewhere waits for it: told of a reset when the node crashes. */
+  /** The remote call that this flow handles, if any. It gets a reset if the node crashes. */
   readonly caller?: Op<unknown> | undefined;
 }
 
 export class FlowRun implements Waiter {
   readonly node: Node;
-  /** Who asked for this flow; undefined for one that nobody waits for. */
+  /** The receiver of the outcome, or undefined for a background flow. */
   readonly end: FlowEnd | undefined;
   private readonly generator: Flow<unknown>;
   private current: Op<unknown> | undefined = undefined;
@@ -39,7 +39,7 @@ export class FlowRun implements Waiter {
     if (op === this.current && !this.running) this.advance();
   }
 
-  /** Runs to the next wait, or to the end. */
+  /** Runs the flow until its next wait or its end. */
   advance(): void {
     this.running = true;
     for (;;) {
@@ -68,7 +68,7 @@ export class FlowRun implements Waiter {
     this.running = false;
   }
 
-  /** Stops here; nobody is told. */
+  /** Cancels the flow without reporting an outcome. */
   cancel(): void {
     this.current?.cancel();
     this.current = undefined;
@@ -76,7 +76,7 @@ export class FlowRun implements Waiter {
     if (!this.running && this.generator.return(undefined).done !== true) {
       throw new SimulationError(
         'flow',
-        `a cancelled flow of ${this.node.id} waits in its finally: nobody is there any more`,
+        `a cancelled flow of ${this.node.id} waits in its finally block: use ctx.spawn for clean-up that must wait`,
       );
     }
   }
@@ -85,7 +85,7 @@ export class FlowRun implements Waiter {
     this.current = undefined;
     this.node.flows.remove(this);
     if (!succeeded && !(value instanceof CallError)) {
-      // It never goes on, and nobody is told.
+      // A flow whose operation is withheld stops silently.
       if (value instanceof OperationWithheld) return;
       throw value;
     }
@@ -94,7 +94,7 @@ export class FlowRun implements Waiter {
   }
 }
 
-/** The flows of one node: an intrusive list, so that a crash finds them all and a normal end costs nothing. */
+/** The flows of one node, in an intrusive linked list: a crash can find them all, and removal takes constant time. */
 export class FlowList {
   count = 0;
   private head: FlowRun | undefined = undefined;
@@ -116,7 +116,7 @@ export class FlowList {
     this.count--;
   }
 
-  /** Forgets every flow and returns them in order of their start. */
+  /** Removes all flows and returns them in the order they started. */
   drop(): FlowRun[] {
     const dropped: FlowRun[] = [];
     for (let flow = this.head; flow !== undefined; flow = flow.next) dropped.push(flow);
@@ -126,7 +126,7 @@ export class FlowList {
   }
 }
 
-/** A flow as an operation, for `all`, `any` and `quorum`. */
+/** Wraps a flow as an operation, for `all`, `any` and `quorum`. */
 export class FlowOp<T> extends Op<T> implements FlowEnd {
   private readonly generator: Flow<T>;
   private run: FlowRun | undefined = undefined;

@@ -1,4 +1,4 @@
-/** A measure's name that carries labels, as Prometheus writes them: `orders{country="de"}`. */
+/** Parses metric names with Prometheus-style labels: `orders{country="de"}`. */
 
 export type MeasureLabels = readonly (readonly [label: string, value: string])[];
 
@@ -10,7 +10,7 @@ export interface LabelledName {
 const FORM = /^([^{}]+)\{(.+)\}$/s;
 const LABEL = /\s*([a-zA-Z_]\w*)=("(?:[^"\\]|\\.)*")\s*(?:,|$)/y;
 
-/** Undefined: it is a name without labels, whatever else is in it. */
+/** Splits a metric name into its base name and labels. Returns undefined if it has no well-formed labels. */
 export function labelledName(text: string): LabelledName | undefined {
   if (!text.endsWith('}')) return undefined;
   const [, name, inside] = FORM.exec(text) ?? [];

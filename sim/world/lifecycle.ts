@@ -1,4 +1,4 @@
-/** Boot, crash, restart, pause, resume, loss of the disk, and loss for ever. */
+/** The node lifecycle: boot, crash, exit, restart, pause, resume, disk wipe and permanent loss. */
 import { guarded } from '../base/guarded.ts';
 import { instantText } from '../base/time.ts';
 import { giveUpStreamsOf, hangUp } from './broken-connection.ts';
@@ -11,7 +11,7 @@ import { loseUnsent, sendUnsent } from './unsent-messages.ts';
 import { OperationWithheld } from './operation-limits.ts';
 import type { World } from './world.ts';
 
-/** Makes the state and runs `start`. `fresh`: the very first boot; otherwise recovery from the disk. */
+/** Creates the state and runs `start`. `fresh` is true on first boot. Otherwise the state is recovered from disk. */
 export function boot(world: World, node: Node, fresh: boolean): void {
   guarded(
     () => `${node.id} (${node.actor.spec.role}), booting at ${instantText(world.now)},`,
@@ -49,7 +49,7 @@ function pollNtp(world: World, node: Node): void {
   world.after(ntp.every, { fire: () => pollNtp(world, node) });
 }
 
-/** Loses everything volatile. Returns false when there was nothing to crash. */
+/** Crashes a node, which loses all volatile state. Returns false if it was already down. */
 export function crash(world: World, node: Node, by?: Effect): boolean {
   if (node.status === 'gone') return false;
   if (node.status !== 'crashed') {
@@ -57,13 +57,15 @@ export function crash(world: World, node: Node, by?: Effect): boolean {
     return true;
   }
   if (!node.hasExited) return false;
-  // The process is down already, and now its machine is, too: nobody starts it before that is up.
+  // The process had already exited, and now the machine is down too. The supervisor must not restart the process.
   node.hasExited = false;
   tellLoss(world, node, node.used.disk?.crash() ?? ALL_LOST, by);
   return true;
 }
 
-/** The process ends itself; its machine goes on, and what was written is kept. Its supervisor starts it again. */
+/**
+ * Exits the process. The machine keeps running, so all writes survive. The supervisor, if any, restarts the process.
+ */
 export function exit(world: World, node: Node, why: string): void {
   world.note(node, `exits: ${why}`);
   const loss = endProcess(world, node, 'process');
@@ -75,7 +77,7 @@ export function exit(world: World, node: Node, why: string): void {
   world.after(wait, { fire: () => node.hasExited && node.life === life && restart(world, node) });
 }
 
-/** Nothing runs any more. Returns what the disk has lost: nothing when only the process is down. */
+/** Stops everything on a node. Returns the disk's loss, which is nothing if only the process ended. */
 function endProcess(world: World, node: Node, down: 'machine' | 'process'): DiskLoss {
   const wasPaused = node.status === 'paused';
   node.status = 'crashed';
@@ -105,7 +107,7 @@ function endProcess(world: World, node: Node, down: 'machine' | 'process'): Disk
   return loss ?? ALL_LOST;
 }
 
-/** A node without a disk keeps nothing, nor does a lost one. */
+/** The loss of a node that has no disk, or is destroyed. */
 const ALL_LOST: DiskLoss = { lostSince: 0, diskFaults: [] };
 
 function tellLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefined): void {
@@ -113,12 +115,12 @@ function tellLoss(world: World, node: Node, loss: DiskLoss, by: Effect | undefin
   for (const observer of world.observers) observer.crashed?.(node, { ...loss, crashFaults });
 }
 
-/** A client that crashes never learns how its operations ended: they stay open, as unknown. */
+/** Completes the open operations of a crashed client as `info`, because it never learns their outcome. */
 function abandonOperations(world: World, node: Node): void {
   for (const id of [...node.openOperations]) world.complete(node, id, 'info', 'client crashed', undefined);
 }
 
-/** Boots again after the boot time. Returns false when the node is not crashed. */
+/** Restarts a node after its boot time. Returns false if it is not crashed. */
 export function restart(world: World, node: Node): boolean {
   if (node.status !== 'crashed') return false;
   node.hasExited = false;
@@ -137,7 +139,7 @@ export function restart(world: World, node: Node): boolean {
   return true;
 }
 
-/** Nothing runs until `resume`; nested pauses count. Returns false when the node was not running. */
+/** Suspends a node until `resume`. Pauses nest. Returns false if the node was not running. */
 export function pause(world: World, node: Node, effect: Effect): boolean {
   if (node.status !== 'up' && node.status !== 'paused') return false;
   node.pauseEffects.push(effect);
@@ -150,7 +152,7 @@ export function pause(world: World, node: Node, effect: Effect): boolean {
   return true;
 }
 
-/** Ends one pause; the node goes on when the last has ended, and then everything that waited happens, in order. */
+/** Ends one pause. After the last one, the node resumes and handles all held events in order. */
 export function resume(world: World, node: Node, effect?: Effect): void {
   if (effect !== undefined) {
     const at = node.pauseEffects.indexOf(effect);
@@ -175,7 +177,7 @@ function releaseHeld(world: World, node: Node): void {
   node.held = [];
   for (const event of held) {
     queue.currentCause = event.cause;
-    // A timer that a crash swallowed does not come back; what it was is gone.
+    // A crash discards held timers and wake-ups.
     if (node.status === 'crashed' && event.kind >= EventKind.timer) continue;
     const handle = queue.push(world.now, event.kind, node.index, event.a, event.b, event.c, event.payload);
     if (event.kind === EventKind.timer) world.timers.set(node.firstTimer + event.a, handle);
@@ -183,7 +185,7 @@ function releaseHeld(world: World, node: Node): void {
   queue.currentCause = before;
 }
 
-/** Gone for ever, with its disk. Returns false when it was gone already. */
+/** Destroys a node and its disk permanently. Returns false if it was already destroyed. */
 export function destroy(world: World, node: Node, by?: Effect): boolean {
   if (node.status === 'gone') return false;
   crash(world, node, by);
@@ -196,10 +198,10 @@ export function destroy(world: World, node: Node, by?: Effect): boolean {
   return true;
 }
 
-/** Crashes the node, if it is not down already, and empties its disk. Returns false when there was nothing to lose. */
+/** Crashes the node, unless it is already down, and erases its disk. Returns false if there was nothing to lose. */
 export function wipe(world: World, node: Node, by?: Effect): boolean {
   if (node.status === 'gone') return false;
-  // One that boots has read nothing yet.
+  // A node that is still booting has not read its disk yet.
   const hasCrashed = crash(world, node, by);
   const { disk } = node.used;
   if (disk === undefined || disk.isEmpty) return hasCrashed;

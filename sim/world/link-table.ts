@@ -1,7 +1,7 @@
 /**
- * What every directed link has: how many messages it has carried, and the first key of its draws. A link without faults and
- * without a law of its own needs nothing else, and a large network has millions of them: so they are rows of one hash table (open
- * addressing, linear probing), and no objects.
+ * The message count and first random key of every directed link. A link without faults or its own settings needs
+ * nothing else, and a large network has millions of links. They are therefore rows of one hash table (open addressing,
+ * linear probing) instead of objects.
  */
 import type { PairKeys } from '../random/pair-keys.ts';
 
@@ -12,9 +12,9 @@ const KEY = 3;
 const WIDTH = 4;
 
 export class LinkTable {
-  /** Links that have carried anything. */
+  /** The number of links that have carried a message. */
   size = 0;
-  /** [from + 1, to, count, key]; 0 in the first column: free. */
+  /** Each row is [from + 1, to, count, key]. A 0 in the first column marks a free row. */
   private rows = new Int32Array(WIDTH * 256);
   private mask = 255;
   private readonly keys: PairKeys;
@@ -23,7 +23,7 @@ export class LinkTable {
     this.keys = keys;
   }
 
-  /** The link's row, made if need be. Good until another link is looked for. */
+  /** Returns the link's row, creating it if necessary. The index is valid until the next lookup. */
   row(from: number, to: number): number {
     const { rows, mask } = this;
     for (let i = hash(from, to) & mask; ; i = (i + 1) & mask) {
@@ -34,7 +34,7 @@ export class LinkTable {
     }
   }
 
-  /** Counts one more message and returns how many there were before: its index. */
+  /** Counts a message and returns its index on the link. */
   count(row: number): number {
     const count = this.rows[row + COUNT] as number;
     this.rows[row + COUNT] = count + 1;
@@ -78,8 +78,8 @@ export class LinkTable {
 }
 
 /**
- * Four neighbours lie side by side, in one line of the processor's cache: nodes often talk to neighbours. Beyond that both ends are
- * mixed: where every node knows every other, a sum of products makes long runs under linear probing.
+ * Hashes a link. Four adjacent destinations share a cache line, because nodes often talk to their neighbours. The other
+ * bits of both ends are mixed, because in a full mesh a plain sum of products causes long probe sequences.
  */
 function hash(from: number, to: number): number {
   const mixed = Math.imul(from, 0x2545f491) ^ Math.imul(to >>> 2, 0x9e3779b1);

@@ -1,13 +1,15 @@
 /**
- * A directed link and what bends it. A link is made an object when it has anything to remember but its count of messages: a law
- * of its own, faults, what it holds or sends again. Most never need one (network.ts).
+ * A directed link and the faults that affect it. A link gets an object only if it has state beyond its message count:
+ * its own settings, faults, or held or retransmitted messages. Most links never need one (network.ts).
  *
- * Five disturbances are kept apart, and each says what becomes of messages already in flight:
- * - *drop* (partition): sends are lost, and so is what would arrive while it lasts; a stream retransmits.
- * - *hold* (clog): sends and arrivals wait and are released, in order, when it ends. Nothing is lost.
- * - *stop* (stall): the first send stops its sender, which lets go of the message when it goes on. What is in flight is not touched.
- * - *delay* (slow, jitter): sends take longer; what is in flight is not touched.
- * - *loss, duplicate, reorder, bandwidth*: sends only.
+ * The kinds of disturbance differ in how they treat messages that are already in flight:
+ *
+ * - *drop* (partition): messages sent or arriving during the fault are lost. A stream retransmits them.
+ * - *hold* (clog): messages sent or arriving are held, and released in order when the fault ends. None is lost.
+ * - *stop* (stall): the first send pauses the sender, and the message leaves when it resumes. Messages in flight are
+ *   unaffected.
+ * - *delay* (slow, jitter): new messages take longer. Messages in flight are unaffected.
+ * - *loss, duplicate, reorder, bandwidth*: only new messages are affected.
  */
 import type { Micros } from '../base/time.ts';
 import type { Sampler } from '../random/sampler.ts';
@@ -21,14 +23,14 @@ export type Disturbance =
   | { readonly kind: 'hold' }
   | {
       readonly kind: 'stop';
-      /** Stops the sender, unless it has done so before. */
+      /** Pauses the sender, on the first call only. */
       readonly stop: () => void;
     }
   | {
       readonly kind: 'delay';
       readonly extra?: Sampler;
       readonly factor?: number;
-      /** `extra` is drawn once per link, not once per message. */
+      /** Whether `extra` is sampled once per link instead of once per message. */
       readonly perLink?: boolean;
     }
   | { readonly kind: 'loss'; readonly probability: number }
@@ -37,48 +39,48 @@ export type Disturbance =
   | { readonly kind: 'bandwidth'; readonly bytesPerSecond: number }
   | { readonly kind: 'shared-bandwidth'; readonly wire: Wire };
 
-/** What several links share: one message at a time. */
+/** Bandwidth that several links share. It transmits one message at a time. */
 export interface Wire {
   readonly bytesPerSecond: number;
-  /** When the last byte sent so far has left. */
+  /** The time at which all queued bytes have been transmitted. */
   busyUntil: Micros;
 }
 
-/** A disturbance in force on the links that it applies to. */
+/** An active disturbance, with the links that it applies to. */
 export interface Condition {
-  /** Names the stream of its own draws, so that nobody else's draws depend on it: the fault's id. */
+  /** The fault's id. It names the condition's own random stream, so that no other random values depend on it. */
   readonly name: string;
   readonly disturbance: Disturbance;
   readonly effect: Effect;
   applies(from: Node, to: Node): boolean;
 }
 
-/** A condition on one link, with its draws there. */
+/** A condition on one link, with its random generator for that link. */
 export interface Bent {
   readonly condition: Condition;
   readonly draws: KeyedDraws;
 }
 
-/** The law of a link without faults. */
+/** The behaviour of a link without faults. */
 export interface LinkLaw {
   readonly latency: Sampler;
-  /** Probability that a datagram is lost. */
+  /** The probability that a datagram is lost. */
   readonly loss: number;
-  /** Probability that a datagram is delivered twice. */
+  /** The probability that a datagram is delivered twice. */
   readonly duplicate: number;
-  /** Probability that a datagram is late by up to `reorderWindow`. */
+  /** The probability that a datagram is delayed by up to `reorderWindow`. */
   readonly reorder: number;
   readonly reorderWindow: Micros;
-  /** Infinity: no limit. */
+  /** The bandwidth, or Infinity for no limit. */
   readonly bytesPerSecond: number;
   readonly transport: 'datagram' | 'stream';
-  /** A stream link on which each call has a connection of its own. */
+  /** True for a stream link on which each call has its own connection. */
   readonly pooled: boolean;
-  /** True when a send needs nothing but a latency draw. */
+  /** True if a send only needs to sample a latency. */
   readonly plain: boolean;
 }
 
-/** Whether a send under this law needs nothing but a latency draw. */
+/** Returns true if a send on such a link only needs to sample a latency. */
 export const isPlain = (law: Omit<LinkLaw, 'plain'>): boolean =>
   law.transport === 'datagram' &&
   law.loss === 0 &&
@@ -87,15 +89,15 @@ export const isPlain = (law: Omit<LinkLaw, 'plain'>): boolean =>
   law.bytesPerSecond === Infinity;
 
 const NOTHING: readonly never[] = Object.freeze([]);
-/** Frozen too: what is added goes into a list of the link's own, see `hold` and `stall`. */
+/** A shared, frozen empty list. `hold` and `stall` replace it with the link's own list. */
 const EMPTY = NOTHING as unknown as Envelope[];
 
 export class Link {
-  // What every send touches comes first, and lists are made when there is something to put in: there may be very many links.
+  // The fields that every send reads come first. Lists are allocated lazily, because there may be very many links.
   readonly to: Node;
-  /** The network's version at which `bent` was computed; −1 never. */
+  /** The network version for which the conditions were last computed, or −1. */
   version = -1;
-  /** True when a send needs nothing but a latency draw. */
+  /** True if a send only needs to sample a latency. */
   plain = false;
   readonly law: LinkLaw;
   readonly from: Node;
@@ -105,15 +107,18 @@ export class Link {
   holds: readonly Effect[] = NOTHING;
   stops: readonly Condition[] = NOTHING;
   bent: readonly Bent[] = NOTHING;
-  /** When the last byte sent so far has left, under a bandwidth limit. */
+  /** Under a bandwidth limit, the time at which all queued bytes have been transmitted. */
   busyUntil: Micros = 0;
-  /** Held by a clog, in order of sending. */
+  /** The messages held by a clog, in send order. */
   held: Envelope[] = EMPTY;
-  /** Stream transport: the latest delivery, what is stalled behind a lost segment, and the retransmission back-off. */
+  /**
+   * The state of a stream: the time of the last delivery, the messages queued behind a lost segment, and the
+   * retransmission count.
+   */
   lastDelivery: Micros = 0;
   backlog: Envelope[] = EMPTY;
   attempts = 0;
-  /** Counts what was scheduled to retransmit: only the last counts. */
+  /** The number of the latest scheduled retransmission. Earlier ones are ignored. */
   retransmissions = 0;
   stalledSince: Micros = 0;
   /** Lost requests and responses on pooled connections, each of which waits for its own retransmission. */
@@ -126,30 +131,30 @@ export class Link {
     this.law = law;
   }
 
-  /** Draws of loss, duplication and reordering that belong to the link itself. */
+  /** The random generator for the link's own loss, duplication and reordering. */
   get fate(): KeyedDraws {
     return (this.fateDraws ??= new KeyedDraws(this.seed, `net/${this.from.id}→${this.to.id}/fate`));
   }
 
-  /** Adds to `held`. */
+  /** Adds a message to `held`. */
   hold(envelope: Envelope): void {
     if (this.held.length === 0) this.held = [envelope];
     else this.held.push(envelope);
   }
 
-  /** Adds to `backlog`, in order of sending. */
+  /** Adds segments to `backlog`, keeping it in send order. */
   stall(segments: readonly Envelope[]): void {
     this.backlog = [...this.backlog, ...segments].sort((a, b) => a.index - b.index);
   }
 
-  /** Removes and returns what pooled connections were going to retransmit. */
+  /** Removes and returns the messages that pooled connections were going to retransmit. */
   takeRetransmitting(): readonly Envelope[] {
     const taken = [...(this.retransmitting ?? NOTHING)];
     this.retransmitting?.clear();
     return taken;
   }
 
-  /** Works out which conditions apply here. Called when the network's version has moved on. */
+  /** Recomputes the conditions that apply to this link. It is called when the network's version has changed. */
   refresh(version: number, conditions: readonly Condition[]): void {
     this.version = version;
     if (conditions.length === 0) this.drops = this.holds = this.stops = this.bent = NOTHING;
@@ -162,7 +167,7 @@ export class Link {
       this.bent.length === 0;
   }
 
-  /** Draws the fates of all later messages afresh; `seed` is for the draws that are yet to be made. */
+  /** Reseeds the link for all later messages. `seed` is for generators that have not been created yet. */
   redraw(salt: number, seed: string): void {
     this.seed = seed;
     this.fateDraws?.redraw(salt);

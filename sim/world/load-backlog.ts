@@ -1,7 +1,7 @@
 import type { Micros } from '../base/time.ts';
 import type { Node } from './node.ts';
 
-/** By node whose load waits for no answer: when the requests were due, in virtual time, that it has not begun by now. */
+/** Returns, for each open-loop client, the due times of the requests that it has not started yet, in virtual time. */
 export function waitingAt(nodes: readonly Node[], now: Micros): ReadonlyMap<string, readonly Micros[]> {
   const found = new Map<string, readonly Micros[]>();
   for (const { id, actor, status, state, clock } of nodes) {

@@ -1,16 +1,16 @@
-/** What load faults do to the traffic that a client node generates: spikes and hot keys. Clients consult it at each arrival. */
+/** Load faults on a client node: traffic spikes and hot keys. Clients consult them for each new request. */
 import type { RandomStream } from '../random/stream.ts';
 import type { Effect } from './effect.ts';
 
 export interface Spike {
-  /** Arrivals come this many times as often; above 0. */
+  /** The factor by which the arrival rate is multiplied. It is above 0. */
   readonly factor: number;
   readonly effect: Effect;
 }
 
 export interface HotKey {
   readonly key: string;
-  /** Share of the operations that go to the key instead of their own, 0…1. */
+  /** The fraction of operations that are redirected to this key, from 0 to 1. */
   readonly share: number;
   readonly random: RandomStream;
   readonly effect: Effect;
@@ -20,7 +20,7 @@ export class Load {
   readonly spikes: Spike[] = [];
   readonly hotKeys: HotKey[] = [];
 
-  /** The factor on the arrival rate now; 1 without faults. */
+  /** The current factor on the arrival rate. It is 1 without faults. */
   get rate(): number {
     let rate = 1;
     for (const spike of this.spikes) {
@@ -30,10 +30,10 @@ export class Load {
     return rate;
   }
 
-  /** The key that an operation meant for `key` goes to. */
+  /** Returns the key to use for an operation on `key`, which may be redirected to a hot key. */
   key(key: string): string {
     let first: HotKey | undefined;
-    // Each draws, whatever the others do: none moves another's draws.
+    // Every fault samples its stream, so that no fault changes another's random values.
     for (const hot of this.hotKeys) if (hot.random.chance(hot.share)) first ??= hot;
     if (first === undefined || first.key === key) return key;
     first.effect.count++;

@@ -1,8 +1,9 @@
 /**
- * What processes write down of the requests that they get and make, and of what they decide (`ctx.note`), for whoever collects it.
+ * Process logs: the requests that a process receives and sends, and its `ctx.note` calls.
  *
- * A request is written down when it says to which `operation` it belongs: that name is the same on its whole way. Lines stay in the process's memory until they are fetched, so a
- * crash takes with it what nobody has fetched. Nothing is written down unless an actor `collects` it.
+ * A request is logged if it has an `operation` field, which serves as a correlation id across services. Lines stay in
+ * the process's memory until they are fetched, so a crash loses unfetched lines. Nothing is logged unless an actor
+ * `collects` it.
  */
 import type { Micros } from '../base/time.ts';
 import type { CallOp } from './call.ts';
@@ -11,21 +12,21 @@ import type { NodeRef } from './actor.ts';
 import type { Node } from './node.ts';
 
 export interface LogLine {
-  /** By the node's own clock. */
+  /** The timestamp, from the node's wall clock. */
   readonly at: Micros;
-  /** What it is about; '': no request, but something that the process has decided. */
+  /** The id of the operation, or '' for a note that belongs to no request. */
   readonly operation: string;
   readonly text: string;
 }
 
-/** How far somebody has read. */
+/** A reader's position in a node's log. */
 export interface LogPlace {
-  /** The next process on the node has another number, and begins with line 0. */
+  /** The incarnation of the process. After a restart it changes, and lines count from 0 again. */
   readonly process: number;
   readonly line: number;
 }
 
-/** What has been written since: its first line is at `from`, its last one before `next`. Plain data. */
+/** A batch of log lines from position `from` up to, but excluding, `next`. It is plain data. */
 export interface LogPart {
   readonly from: LogPlace;
   readonly next: LogPlace;
@@ -33,7 +34,7 @@ export interface LogPart {
 }
 
 interface ProcessLog {
-  /** Lines that have been fetched and forgotten. */
+  /** The number of lines that have been fetched and discarded. */
   fetched: number;
   lines: LogLine[];
 }
@@ -71,7 +72,7 @@ export class Logs {
     this.about(call, call.callerNode, () => `${call.message} to ${call.to.id} failed: ${reasonOf(failure)}`);
   }
 
-  /** What comes after `read`, which is forgotten: whoever asks has it. */
+  /** Returns the lines after a position, and discards the earlier ones, which the reader already has. */
   fetch({ index, life }: Node, { process, line }: LogPlace): LogPart {
     const log = this.ofNodes.get(index) ?? { fetched: 0, lines: [] };
     if (process === life && line > log.fetched) {
@@ -82,7 +83,7 @@ export class Logs {
     return { from: { process: life, line: log.fetched }, next, lines: [...log.lines] };
   }
 
-  /** The process has ended, with its memory. */
+  /** Discards the log of a process that has ended. */
   forget({ index }: Node): void {
     if (this.ofNodes.has(index)) this.ofNodes.set(index, { fetched: 0, lines: [] });
   }

@@ -1,8 +1,9 @@
 /**
- * What a node's process measures of itself.
+ * The metrics that a node's process records.
  *
- * All of it goes into the run's measurements, which know of no crash; there the series of a counter or a histogram that differ by labels are one. Whoever scrapes the process
- * sees what it has in its memory: each series, counted since the process began, and levels that it has set.
+ * All values go into the run's metrics, which survive crashes and merge the labelled series of a counter or histogram.
+ * A scraper sees only the process's memory: each labelled series separately, counted since the process started, and the
+ * gauges that it has set.
  */
 import { Counter } from '../metrics/counter.ts';
 import type { Gauge } from '../metrics/gauge.ts';
@@ -10,7 +11,7 @@ import { Histogram } from '../metrics/histogram.ts';
 import { labelledName, type LabelledName, type MeasureLabels } from './labelled-name.ts';
 import type { Node } from './node.ts';
 
-/** Upper bounds of the buckets in which a process tells its histograms. */
+/** The upper bounds of the buckets of scraped histograms. */
 const BUCKETS: readonly number[] = [
   1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000, 2_500_000, 5_000_000, 10_000_000,
 ];
@@ -43,13 +44,13 @@ type Measure = readonly [name: string, value: number, labels: MeasureLabels];
 export interface MeasuredHistogram {
   readonly name: string;
   readonly labels: MeasureLabels;
-  /** How many values were no greater than a bound, for each bound in ascending order. */
+  /** The cumulative count of values at or below each bound, in ascending order. */
   readonly buckets: readonly (readonly [bound: number, count: number])[];
   readonly count: number;
   readonly sum: number;
 }
 
-/** What a process tells of itself, in the order in which it was first measured. Plain data. */
+/** The result of scraping a process, as plain data. Metrics are in order of first use. */
 export interface Measured {
   readonly counters: readonly Measure[];
   readonly gauges: readonly Measure[];
@@ -57,11 +58,11 @@ export interface Measured {
 }
 
 interface Kept<T, B> extends LabelledName {
-  /** The run's. */
+  /** The run-wide metric. */
   readonly all: T;
-  /** The same, unless labels set it apart. */
+  /** The metric of this labelled series. Without labels it is `all`. */
   readonly own: T;
-  /** What it had come to before the process began. */
+  /** The value when the process started. */
   readonly before: B;
 }
 
@@ -126,7 +127,7 @@ export class Meters {
     return histogram;
   }
 
-  /** The process has ended, with its memory. */
+  /** Resets the in-memory metrics of a process that has ended. */
   forget(): void {
     for (const name of VOLATILE) this.#gauges.get(name)?.gauge.set(0);
     this.#counters.clear();

@@ -1,15 +1,15 @@
 /**
- * The network: directed links, and the conditions that faults put on them.
+ * The network: directed links, and the conditions that faults impose on them.
  *
- * The usual send is over a link without faults, whose law follows from where its ends are. It needs no object for the link: the
- * count of messages is in a table (link-table.ts), the keys of its draws are mixed from those of its ends (pair-keys.ts). Links
- * are made objects when there is more to say of them.
+ * Most messages use a link without faults, whose behaviour follows from the zones and regions of its ends. Such a link
+ * needs no object: its message count is in a table (link-table.ts), and its random keys derive from those of its ends
+ * (pair-keys.ts). Link objects are created on demand.
  *
- * A *datagram* may be lost, doubled or overtaken. A *stream* (TCP-like) delivers in order without gap or duplicate: a lost
- * segment is retransmitted after 200 ms, 400 ms, ... and everything behind it waits (head-of-line blocking); after
- * 15 s without success the connection is reset, what waited is lost and the calls that waited for it fail with `reset`.
- * Calls may have connections of their own instead (pooled-connections.ts).
- * Simplified: no handshake, no window, acknowledgements are free.
+ * A *datagram* may be lost, duplicated or reordered. A *stream* is like TCP, and delivers in order without gaps or
+ * duplicates. A lost segment is retransmitted after 200 ms, 400 ms and so on, and everything behind it waits
+ * (head-of-line blocking). After 15 s without progress the connection is reset: queued messages are lost, and their
+ * calls fail with `reset`. Alternatively, each call can have its own connection (pooled-connections.ts).
+ * Simplifications: there is no handshake or window, and acknowledgements are free.
  */
 import { NEVER, type Micros } from '../base/time.ts';
 import { KeyedDraws } from '../random/keyed-random.ts';
@@ -26,26 +26,26 @@ import { isPooled, RESET_AFTER, retransmissionDelay, retransmitAlone } from './p
 import { keepsBack } from './unsent-messages.ts';
 import type { World } from './world.ts';
 
-/** A message on its way. */
+/** A message in flight. */
 export interface Envelope {
   readonly kind: number;
   readonly message: number;
   readonly payload: unknown;
   readonly sizeBytes: number;
-  /** Index on its link. */
+  /** The message's sequence number on its link. */
   readonly index: number;
-  /** Trace row of the sending. */
+  /** The trace row of the send. */
   readonly cause: number;
-  /** Held by a clog when it had come all the way. */
+  /** True if the message had already reached its destination when a clog held it. */
   readonly arrived?: boolean;
 }
 
-/** Messages to oneself take this long: they pass through the kernel, and nothing may loop within one instant. */
+/** The latency of a message to its own sender. It is not 0, so that no loop can stay within one instant. */
 const LOOPBACK: Micros = 1;
-/** Draws of retransmission k of message i are keyed by i + k · 2^32. */
+/** The random values of retransmission k of message i use the index i + k · 2^32. */
 const ATTEMPT_STRIDE = 0x1_0000_0000;
 
-/** How long a message takes to leave over a wire that others use, too. */
+/** Queues a message on shared bandwidth, and returns the time until it has been transmitted. */
 function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
   wire.busyUntil = Math.max(now, wire.busyUntil) + Math.ceil((sizeBytes * 1_000_000) / wire.bytesPerSecond);
   return wire.busyUntil - now;
@@ -58,22 +58,28 @@ export class Network {
   private version = 0;
   private readonly keys: PairKeys;
   private readonly table: LinkTable;
-  /** Mixed into all keys by `redraw`. */
+  /** Salts that `redraw` mixes into all keys. */
   private salt0 = 0;
   private salt1 = 0;
-  /** The latency draws of whichever message is being sent. */
+  /** The generator for latencies, which is re-keyed for each message. */
   private readonly draws: KeyedDraws;
-  /** For each node the number of its region and zone. */
+  /** For each node, the number of its combination of region and zone. */
   private places = new Int32Array(64);
-  /** By the places of the two ends; what is missing has not been asked for yet, or is a law of single links. */
+  /**
+   * A cache of link settings, indexed by the places of both ends. Entries are filled on demand, unless single links
+   * have their own settings.
+   */
   private laws: (LinkLaw | undefined)[][] = [];
-  /** The law of all links, while it is plain and nothing bends them; undefined otherwise, or as long as nobody has looked. */
+  /**
+   * The fast path: the settings of all links, if they are uniform, plain and free of faults. It is undefined otherwise,
+   * or until first use.
+   */
   private usual: LinkLaw | undefined = undefined;
-  /** Conditions in force that can stop a message on arrival. */
+  /** The number of active conditions that can stop a message on arrival. */
   private cutting = 0;
-  /** Streams with segments to retransmit. */
+  /** The number of streams with segments to retransmit. */
   private stalled = 0;
-  /** Those that are objects. */
+  /** The links that have an object. */
   readonly links: Link[] = [];
   sent = 0;
   delivered = 0;
@@ -88,7 +94,7 @@ export class Network {
     this.draws = new KeyedDraws(world.seed, 'net');
   }
 
-  /** Takes a new node in. */
+  /** Registers a new node. */
   add(node: Node): void {
     this.keys.set(node.index, node.id);
     if (node.index >= this.places.length) {
@@ -100,7 +106,7 @@ export class Network {
     this.reconsider();
   }
 
-  /** The laws of links have been changed; links that are objects keep theirs. */
+  /** Clears the cached link settings. Existing link objects keep theirs. */
   lawsChanged(): void {
     this.laws = [];
     this.usual = undefined;
@@ -111,19 +117,19 @@ export class Network {
     this.usual = this.conditions.length === 0 && law?.plain === true ? law : undefined;
   }
 
-  /** Draws the fates of all later messages afresh; `seed` is for the draws that are yet to be named. */
+  /** Reseeds the network for all later messages. `seed` is for generators that have not been created yet. */
   redraw(salt: number, seed: string): void {
     this.salt0 = mix(this.salt0 ^ mix(salt + 1));
     this.salt1 = mix(this.salt1 ^ mix(~salt));
     for (const link of this.links) link.redraw(salt, seed);
   }
 
-  /** Links that have carried a message. */
+  /** The number of links that have carried a message. */
   get linksUsed(): number {
     return this.table.size;
   }
 
-  /** Messages sent or duplicated that are neither delivered nor dropped. */
+  /** The number of sent or duplicated messages that are neither delivered nor dropped. */
   get inFlight(): number {
     return this.sent + this.duplicated - this.delivered - this.dropped;
   }
@@ -138,7 +144,7 @@ export class Network {
     return link;
   }
 
-  /** The law of a link that follows from the places of its ends; undefined when it may have one of its own. */
+  /** Returns a link's settings from the places of its ends, or undefined if it may have its own. */
   private lawByPlace(from: number, to: number): LinkLaw | undefined {
     const here = this.places[from] as number;
     const there = this.places[to] as number;
@@ -154,12 +160,12 @@ export class Network {
     return law;
   }
 
-  /** The latency draws of message `index` of a link whose first key is `key`. */
+  /** Returns the latency generator for message `index` on a link whose first key is `key`. */
   private drawsOf(from: number, to: number, key: number, index: number): KeyedDraws {
     return this.draws.under(key ^ this.salt0, this.keys.second(from, to) ^ this.salt1, index);
   }
 
-  /** Sends a message of event kind `kind` between the nodes of these numbers. */
+  /** Sends a message between two nodes, given by index. `kind` is its event kind. */
   send(from: number, to: number, kind: number, message: number, payload: unknown, sizeBytes: number): void {
     this.sent++;
     const { world } = this;
@@ -175,7 +181,7 @@ export class Network {
       const law = this.usual ?? (this.conditions.length === 0 ? this.lawByPlace(from, to) : undefined);
       if (law !== undefined && law.plain) {
         const latency = law.latency.sample(this.drawsOf(from, to, this.table.key(row), index));
-        // A heavy tail can be later than any run.
+        // A heavy-tailed latency can exceed the maximum time.
         queue.push(Math.min(NEVER - 1, queue.now + latency), kind, to, message, from, index, payload);
       } else {
         const envelope = { kind, message, payload, sizeBytes, index, cause: queue.currentCause };
@@ -185,7 +191,7 @@ export class Network {
     queue.currentCause = before;
   }
 
-  /** Brings a link up to date with the conditions in force. */
+  /** Updates a link with the active conditions. */
   refresh(link: Link): void {
     if (link.version !== this.version) link.refresh(this.version, this.conditions);
   }
@@ -195,7 +201,7 @@ export class Network {
     if (link.stops.length === 0 || !keepsBack(this.world, link, envelope)) this.letGo(link, envelope);
   }
 
-  /** The sender has sent the message: it is the network's now. */
+  /** Hands a message to the network, once its sender has released it. */
   letGo(link: Link, envelope: Envelope): void {
     this.refresh(link);
     if (link.plain) this.transmit(link, envelope, envelope.index);
@@ -226,7 +232,7 @@ export class Network {
     }
   }
 
-  /** A copy is made of a message: what becomes of one says nothing of the other. */
+  /** Counts a duplicate, and marks a duplicated request so that its rejection is not treated as definite. */
   noteCopy({ kind, payload }: Pick<Envelope, 'kind' | 'payload'>): void {
     this.duplicated++;
     if (kind === EventKind.request) (payload as CallOp).doubled = true;
@@ -267,7 +273,7 @@ export class Network {
     return copies;
   }
 
-  /** The delay of message `index`: transmission under the bandwidth limits, latency, and what faults add. */
+  /** Returns the delay of message `index`: transmission time under bandwidth limits, latency, and delay from faults. */
   private delay(link: Link, sizeBytes: number, index: number): Micros {
     const { law } = link;
     const now = this.world.now;
@@ -309,7 +315,7 @@ export class Network {
   }
 
   private transmit(link: Link, envelope: Envelope, drawIndex: number): void {
-    // A heavy tail, or a link that is far behind, can be later than any run.
+    // A heavy-tailed latency or a long transmit queue can exceed the maximum time.
     let at = Math.min(NEVER - 1, this.world.now + this.delay(link, envelope.sizeBytes, drawIndex));
     if (link.law.transport === 'stream' && !isPooled(link, envelope.kind)) {
       at = Math.max(at, link.lastDelivery);
@@ -322,13 +328,13 @@ export class Network {
     queue.currentCause = before;
   }
 
-  /** Tries to send a segment of a stream. False: it is lost, and must be sent again. */
+  /** Sends a stream segment. Returns false if it is lost and must be retransmitted. */
   sendSegment(link: Link, envelope: Envelope, attempts: number): boolean {
     if (link.drops.length > 0) {
       credit(link.drops);
       return false;
     }
-    // Each retransmission has draws of its own: index, then attempt.
+    // Each retransmission has its own random values, keyed by index and attempt.
     if (this.isLost(link, envelope.index + attempts * ATTEMPT_STRIDE)) return false;
     this.transmit(link, envelope, envelope.index);
     return true;
@@ -346,7 +352,7 @@ export class Network {
 
   private scheduleRetransmission(link: Link): void {
     const wait = retransmissionDelay(link.attempts++);
-    // After a reset another stall may begin before this is due: then it is not the latest any more.
+    // After a reset, another stall may start before this is due, which makes this retransmission obsolete.
     const number = ++link.retransmissions;
     this.world.after(wait, { fire: () => number === link.retransmissions && this.retransmit(link) });
   }
@@ -356,7 +362,7 @@ export class Network {
     this.refresh(link);
     if (this.world.now - link.stalledSince >= RESET_AFTER) {
       giveUpStream(this.world, link);
-      // No handler runs now that would do it: what the callers left for after this.
+      // No handler is running, so run the callers' deferred work here.
       this.world.drain();
       return;
     }
@@ -377,7 +383,7 @@ export class Network {
     this.stalled--;
   }
 
-  /** Takes away what a stream still had to send: it will not be sent again. */
+  /** Removes and returns a stream's backlog, which will not be retransmitted. */
   takeBacklog(link: Link): readonly Envelope[] {
     const waiting = link.backlog;
     if (waiting.length === 0) return waiting;
@@ -387,14 +393,14 @@ export class Network {
     return waiting;
   }
 
-  /** Takes away what a clog holds. */
+  /** Removes and returns the messages that a clog holds. */
   takeHeld(link: Link): readonly Envelope[] {
     const { held } = link;
     if (held.length > 0) link.held = [];
     return held;
   }
 
-  /** A message on this link will not arrive. */
+  /** Records that a message on this link is lost. */
   drop(link: Link, envelope: Envelope, why: string): void {
     this.dropped++;
     this.world.traffic?.lost(link.from.index, link.to.index, envelope.kind, envelope.payload);
@@ -402,8 +408,8 @@ export class Network {
   }
 
   /**
-   * Asked on every arrival while something cuts or clogs: true when the message must not be delivered now. It has then been
-   * dropped, put back into its stream, or held.
+   * Checks an arriving message while a partition, clog or stall is active. Returns true if it was dropped, queued for
+   * retransmission or held, and so must not be delivered now.
    */
   intercept(
     from: Node,
@@ -424,7 +430,7 @@ export class Network {
     if (link.holds.length > 0) {
       this.hold(link, { ...envelope, arrived: true });
     } else if (link.law.transport === 'stream') {
-      // Also what would overtake a segment that is waiting to be sent again.
+      // This includes messages that would overtake a segment awaiting retransmission.
       credit(link.drops);
       if (pooled) retransmitAlone(this.world, link, envelope);
       else this.stall(link, [envelope]);
@@ -439,7 +445,7 @@ export class Network {
     return this.cutting > 0 || this.stalled > 0;
   }
 
-  /** Puts a condition in force. */
+  /** Activates a condition. */
   impose(condition: Condition): void {
     this.conditions = [...this.conditions, condition];
     this.reconsider();
@@ -447,7 +453,7 @@ export class Network {
     if (condition.disturbance.kind === 'drop' || condition.disturbance.kind === 'hold') this.cutting++;
   }
 
-  /** Ends a condition; what a clog held is released in order. */
+  /** Ends a condition. Messages held by a clog are released in order. */
   lift(condition: Condition): void {
     if (!this.conditions.includes(condition)) return;
     this.conditions = this.conditions.filter((c) => c !== condition);
@@ -457,7 +463,7 @@ export class Network {
     if (condition.disturbance.kind === 'hold') for (const link of this.links) this.release(link);
   }
 
-  /** What had come all the way has paid its latency and cannot be lost or doubled any more. */
+  /** Delivers a held message that had already arrived. It gets no further latency, loss or duplication. */
   private arriveNow(link: Link, envelope: Envelope): void {
     const { queue } = this.world;
     const before = queue.currentCause;
@@ -478,7 +484,7 @@ export class Network {
     if (link.held.length === 0) return;
     link.refresh(this.version, this.conditions);
     if (link.holds.length > 0) return;
-    // In order of sending: what was in flight when the clog began arrived after what was sent into it.
+    // Restore send order: messages in flight when the clog started were held later than those sent into it.
     const released = link.held.sort((a, b) => a.index - b.index);
     link.held = [];
     for (const envelope of released) {

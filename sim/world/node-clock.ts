@@ -1,25 +1,31 @@
 /**
- * What a node believes the time to be.
+ * A node's local clocks, with skew and drift.
  *
- * Two clocks run on one oscillator. The *monotonic* clock starts at 0 with the run and is never set; timers and deadlines run
- * on it. The *wall* clock is the monotonic one plus an offset that operators, NTP steps and faults change, and NTP slews.
- * With oscillator rate r = 1 + drift: monotonic(t) = ∫ r dt; wall(t) = offset + steps + ∫ (r + slew) dt. Frozen means rate 0.
- * True time is never visible to an actor. Readings are whole microseconds.
+ * Two clocks share one oscillator. The *monotonic* clock starts at 0 and is never set, and timers and timeouts use it.
+ * The *wall* clock adds an offset, which operators, faults and NTP can step and NTP can slew. With oscillator rate r =
+ * 1 + drift: monotonic(t) = ∫ r dt, and wall(t) = offset + steps + ∫ (r + slew) dt. A frozen clock has rate 0. Actors
+ * never see true time. Readings are integer microseconds.
  */
 import type { Micros } from '../base/time.ts';
 import { credit, type Effect } from './effect.ts';
 
 export interface ClockOptions {
-  /** Wall clock minus true time at the start, µs, may be negative. Default 0. */
+  /**
+   * The initial clock skew: wall clock minus true time, in µs. It may be negative.
+   * @defaultValue `0`
+   */
   offset?: number;
-  /** Oscillator error in parts per million; 200 means 200 µs fast per second. Above −1,000,000. Default 0. */
+  /**
+   * The clock drift in parts per million: 200 gains 200 µs per second. It must be above −1,000,000.
+   * @defaultValue `0`
+   */
   driftPpm?: number;
 }
 
-/** From instant `at` on: what the two clocks read at it, and local µs per true µs of each. */
+/** A change of a clock: its time, both readings at that time, and the new rate of each in local µs per true µs. */
 export type ClockTurn = readonly [at: Micros, monotonic: number, wall: number, rate: number, wallRate: number];
 
-/** The most turns kept; beyond it every second one goes. */
+/** The maximum number of changes kept. Beyond it, every second one is dropped. */
 const MOST_TURNS = 2_048;
 
 /** A piecewise linear clock. */
@@ -35,7 +41,7 @@ class Segment {
 
   read(now: Micros): number {
     if (this.rate === 1 && this.since === 0 && this.base === 0) return now;
-    // The base is a fraction once the rate has been another.
+    // After a rate change, the base can be fractional.
     return Math.floor(this.base + (now - this.since) * this.rate);
   }
 
@@ -53,23 +59,26 @@ export class NodeClock {
   private readonly wallSegment: Segment;
   private readonly virtual: { readonly now: Micros };
   private readonly ownDrift: number;
-  /** Drifts that faults add, parts per million. */
+  /** The drifts that faults add, in parts per million. */
   private readonly addedDrifts: number[] = [];
   private drift: number;
-  /** What the wall clock reads too much, unseen by NTP. */
+  /** A wall-clock error that NTP cannot detect. */
   private misled = 0;
   private slew = 0;
   private wallFrozen = 0;
   private monotonicFrozen = 0;
-  /** Clock faults in force: each reading of the clock they bend counts for them. */
+  /** The active clock faults. Each reading of the affected clock counts as an effect. */
   readonly wallEffects: Effect[] = [];
   readonly monotonicEffects: Effect[] = [];
-  /** Told when the rate at which timers run has changed, with the old and the new rate. */
+  /** Called with the old and new rate when the rate of timers changes. */
   onRateChange: ((oldRate: number, newRate: number) => void) | undefined = undefined;
-  /** How it went, for reports: empty while it shows true time; undefined when nobody keeps it. */
+  /**
+   * The clock's changes, for reports. It is empty while the clock shows true time, and undefined if changes are not
+   * recorded.
+   */
   readonly turns: ClockTurn[] | undefined;
 
-  /** `kept`: remember every turn. */
+  /** If `kept` is true, the clock records its changes. */
   constructor(virtual: { readonly now: Micros }, options: ClockOptions = {}, kept = false) {
     this.virtual = virtual;
     this.ownDrift = options.driftPpm ?? 0;
@@ -78,33 +87,33 @@ export class NodeClock {
     this.wallSegment = new Segment(options.offset ?? 0, 1 + this.drift);
     const { offset = 0 } = options;
     const rate = 1 + this.drift;
-    // It may be made long after the start, when somebody first looks at it.
+    // The clock is created lazily, possibly long after the start, so the first entry is for time 0.
     this.turns = kept ? (offset === 0 && rate === 1 ? [] : [[0, 0, offset, rate, rate]]) : undefined;
   }
 
-  /** Local monotonic time, µs. */
+  /** The local monotonic time, in µs. */
   get monotonic(): number {
     if (this.monotonicEffects.length > 0) credit(this.monotonicEffects);
     return this.monotonicSegment.read(this.virtual.now);
   }
 
-  /** Local wall-clock time, µs since the start of the run as this node believes it; steps can make it go backwards. */
+  /** The local wall-clock time, in µs since the start of the run. A step can move it backwards. */
   get wall(): number {
     if (this.wallEffects.length > 0) credit(this.wallEffects);
     return this.wallSegment.read(this.virtual.now) + this.misled;
   }
 
-  /** Wall clock minus true time, µs, as NTP measures it; never for actors. */
+  /** The wall clock's offset from true time as NTP measures it, in µs. Actors must not read it. */
   get wallError(): number {
     return this.wallSegment.read(this.virtual.now) - this.virtual.now;
   }
 
-  /** Local microseconds per true microsecond at which timers run; 0 while frozen. */
+  /** The rate of timers, in local microseconds per true microsecond. It is 0 while the clock is frozen. */
   get rate(): number {
     return this.monotonicSegment.rate;
   }
 
-  /** The true duration after which `local` microseconds have passed on the monotonic clock at today's rate. */
+  /** Converts a duration on the monotonic clock to true time, at the current rate. */
   trueDelay(local: Micros): Micros {
     const rate = this.monotonicSegment.rate;
     if (rate === 1) return local;
@@ -118,38 +127,38 @@ export class NodeClock {
     this.keepTurn();
   }
 
-  /** Makes the wall clock read `by` µs more (less, when negative) in a way that NTP cannot see: its source is wrong as well. */
+  /** Shifts the wall clock by `by` µs in a way that NTP cannot detect, as if its time source were wrong too. */
   mislead(by: number): void {
     this.misled += by;
     this.keepTurn();
   }
 
-  /** Adds to the oscillator's error. */
+  /** Adds drift to the oscillator. */
   addDrift(ppm: number): void {
     this.addedDrifts.push(ppm);
     this.sumDrifts();
   }
 
-  /** Takes back what `addDrift` added. */
+  /** Removes a drift that `addDrift` added. */
   removeDrift(ppm: number): void {
     const at = this.addedDrifts.indexOf(ppm);
     if (at >= 0) this.addedDrifts.splice(at, 1);
     this.sumDrifts();
   }
 
-  /** Summed afresh each time, so that a drift taken back leaves no rounding error. */
+  /** Recomputes the sum from scratch, so that removing a drift leaves no rounding error. */
   private sumDrifts(): void {
     this.drift = this.addedDrifts.reduce((sum, ppm) => sum + ppm, this.ownDrift) / 1_000_000;
     this.turn();
   }
 
-  /** NTP's gentle correction: extra wall-clock rate, in parts per million; 0 ends it. */
+  /** Sets NTP's slew: an extra wall-clock rate in parts per million. 0 ends it. */
   setSlew(ppm: number): void {
     this.slew = ppm / 1_000_000;
     this.turn();
   }
 
-  /** Stops a face of the clock; nested freezes count. A frozen monotonic clock fires no timers. */
+  /** Freezes the wall or monotonic clock. Freezes nest. A frozen monotonic clock fires no timers. */
   freeze(face: ClockFace): void {
     if (face === 'wall') this.wallFrozen++;
     else this.monotonicFrozen++;

@@ -1,17 +1,17 @@
 /**
- * What an event touches of its node, side by side for all nodes. With many nodes most of the time goes into fetching memory, and
- * a usual event need not fetch the node itself: a column of 10,000 nodes stays in a processor's cache where the nodes do not.
+ * The hot fields of all nodes, as a struct of arrays. Large runs are limited by memory access, and a typical event then
+ * never loads the node object: a column for 10,000 nodes fits in the CPU cache, but the nodes do not.
  */
 import type { CompiledActor } from './compiled-actor.ts';
 import type { Context } from './context.ts';
 
-/** Marks of a node that is not as usual. */
+/** Flags for nodes that need a slower path. This one means that the node is paused. */
 export const PAUSED = 1;
-/** An arrival cannot be handled at once. */
+/** Arriving messages cannot be handled immediately. */
 export const NOT_PROMPT = 2;
-/** A check reads its state after each event. */
+/** A check reads the node's state after each event. */
 export const WATCHED = 4;
-/** Its timers do not run at the rate of true time. */
+/** The node's timers do not run at the rate of true time. */
 export const SKEWED = 8;
 
 export class NodeColumns {
@@ -21,7 +21,7 @@ export class NodeColumns {
   marks = new Uint8Array(64);
 
   add(index: number, actor: CompiledActor, context: Context<unknown>): void {
-    // Without holes, in whatever order nodes are placed.
+    // Keep the arrays free of holes, whatever the order in which nodes are added.
     while (this.states.length <= index) {
       this.states.push(undefined);
       this.contexts.push(context);

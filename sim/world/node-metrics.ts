@@ -1,11 +1,14 @@
-/** What nodes have come to by the end of a run: asked of the actors that give figures. */
+/** Collects the end-of-run metrics of actors that define `figures`. */
 import { SimulationError } from '../base/errors.ts';
 import { guarded } from '../base/guarded.ts';
 import type { EndOfRun } from './actor.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
-/** Changes nothing but the measurements. Throws SimulationError when a figure is none. */
+/**
+ * Records each node's figures in the run's metrics, and changes nothing else.
+ * @throws SimulationError if a value is neither finite nor undefined.
+ */
 export function measureFigures({ nodes, metrics }: World): void {
   for (const node of nodes) {
     const { id, actor, state, status } = node;
@@ -27,7 +30,7 @@ export function measureFigures({ nodes, metrics }: World): void {
 const endOf = (node: Node): EndOfRun => ({
   total: (counter) => node.world.metrics.counter(node.id, counter).value,
   marked: (mark) => node.world.metrics.mark(node.id, mark).toJSON().changes,
-  // Made when it is asked for: most nodes have none.
+  // Created lazily, because most nodes have no disk.
   get disk() {
     return node.disk;
   },

@@ -1,9 +1,9 @@
 /**
- * A node: the machine that hosts one actor. It is up, paused, crashed, restarting or gone for ever.
+ * A node: the machine that hosts one actor. It is up, paused, crashed, restarting or permanently gone.
  *
- * A crash loses all volatile state: the actor's state, its timers, flows, CPU queue. A restart boots for a while and then
- * recovers from the disk. A paused node (a long garbage collection, a frozen virtual machine) runs nothing; what arrives and
- * what falls due waits, and all of it happens when it resumes.
+ * A crash loses all volatile state: the actor's state, timers, flows and CPU queue. A restart takes the boot time and
+ * then recovers from disk. A paused node, as in a long GC pause or a frozen virtual machine, runs nothing. Its messages
+ * and timers are held until it resumes.
  */
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { SimulationError } from '../base/errors.ts';
@@ -38,26 +38,49 @@ export type Lifecycle = 'up' | 'paused' | 'crashed' | 'restarting' | 'gone';
 
 export interface NodeOptions<S, P> {
   readonly actor: Actor<S, P>;
-  /** Failure domain within a region. Default `zone-a`. */
+  /**
+   * The availability zone, a failure domain within the region.
+   * @defaultValue `'zone-a'`
+   */
   readonly zone?: string;
-  /** Default `region-1`. */
+  /**
+   * The region.
+   * @defaultValue `'region-1'`
+   */
   readonly region?: string;
   readonly cpu?: CpuOptions;
   readonly disk?: DiskOptions;
   readonly clock?: ClockOptions;
-  /** Wall clock kept by NTP; absent: nobody corrects it. */
+  /**
+   * Synchronises the wall clock with NTP.
+   * @defaultValue No synchronisation.
+   */
   readonly ntp?: NtpOptions;
   /**
-   * Counted resources that its flows share, by name, each with its size: `{ connections: 10 }`. `ctx.acquire` takes one. Default none.
+   * The resource pools that the node's flows share, with their sizes: `{ connections: 10 }`. `ctx.acquire` takes one
+   * unit.
+   * @defaultValue None.
    */
   readonly pools?: Readonly<Record<string, number>>;
-  /** Starts the process again after `ctx.exit`, with a back-off. Default: it stays down until a `restart` fault. */
+  /**
+   * Restarts the process after `ctx.exit`, with exponential backoff.
+   * @defaultValue The process stays down until a `restart` fault.
+   */
   readonly supervisor?: SupervisorOptions;
-  /** From restart to running again. Default 100 ms. */
+  /**
+   * The time from a restart until the node runs again.
+   * @defaultValue `'100ms'`
+   */
   readonly bootTime?: Duration;
-  /** CPU work charged before each message or request is handled. Default none. */
+  /**
+   * The CPU time spent before each message or request is handled.
+   * @defaultValue None.
+   */
   readonly perMessage?: Distribution;
-  /** Callees to which this node has one multiplexed connection, even on links with `connections: 'pooled'`. Default none. */
+  /**
+   * The callees to which this node has one multiplexed connection, even on links with `connections: 'pooled'`.
+   * @defaultValue None.
+   */
   readonly multiplexed?: readonly NodeRef[];
 }
 
@@ -74,12 +97,12 @@ export interface HeldEvent {
 /** Extra handling delay from a slow-node fault. */
 export interface Sluggishness {
   readonly delay: Sampler;
-  /** Draws for messages from `sender`, by index on their link. */
+  /** Returns the random generator for messages from `sender`, which is indexed by their position on the link. */
   drawsFor(sender: Node): KeyedDraws;
   readonly effect: Effect;
 }
 
-/** A dependency brown-out: a share of the requests is refused. */
+/** A brownout: the node rejects a fraction of its requests. */
 export interface Brownout {
   readonly probability: number;
   readonly random: RandomStream;
@@ -87,18 +110,18 @@ export interface Brownout {
 }
 
 export class Node {
-  // What the usual event touches of a node is not here but in the world's columns.
+  // The fields that a typical event needs are in the world's columns (node-columns.ts).
   readonly world: World;
   readonly index: number;
-  /** How often it has crashed; events and operations of an earlier life are void. */
+  /** The incarnation: the number of crashes so far. Events and operations of earlier incarnations are ignored. */
   life = 0;
   readonly actor: CompiledActor;
   readonly ctx: Context<unknown>;
   private lifecycle: Lifecycle = 'up';
   private isWatched = false;
-  /** True when an arrival can be handled at once: up, not slow, no cost per message. */
+  /** True if arriving messages can be handled immediately: the node is up, not slow, and has no per-message cost. */
   prompt = true;
-  /** The place of its timer number 0 among all nodes' armed timers. */
+  /** The index of this node's timer 0 in the array of all timers. */
   readonly firstTimer: number;
   private rate = 1;
   readonly flows = new FlowList();
@@ -109,13 +132,13 @@ export class Node {
   readonly ntp: NtpClient | undefined;
   readonly bootTime: Micros;
   readonly supervisor: Supervisor | undefined;
-  /** Its process has exited, and the machine runs. */
+  /** True if the process has exited while the machine is still running. */
   hasExited = false;
   readonly perMessage: Sampler | undefined;
   /** The indices of the callees in the option `multiplexed`. */
   readonly multiplexed: ReadonlySet<number> | undefined;
   private readonly options: NodeOptions<never, never>;
-  // Made when first used: a run with 100,000 nodes pays only for what they have.
+  // These are created lazily, so that a run with 100,000 nodes pays only for the features in use.
   private clockUnit: NodeClock | undefined = undefined;
   private cpuUnit: Cpu | undefined = undefined;
   private diskUnit: Disk | undefined = undefined;
@@ -128,16 +151,16 @@ export class Node {
   private poolsUsed: Map<string, Pool> | undefined = undefined;
   private open: Set<number> | undefined = undefined;
   private linkTable: Map<number, Link> | undefined = undefined;
-  /** Total time spent paused: work in progress is due that much later. */
+  /** The total time spent paused, by which running jobs are delayed. */
   pausedTotal: Micros = 0;
   pausedAt: Micros = 0;
   pauses = 0;
   held: HeldEvent[] = [];
-  /** Messages that it had decided to send when it stopped. */
+  /** The messages that the node was about to send when it stalled. */
   unsent: Unsent[] | undefined = undefined;
   readonly sluggish: Sluggishness[] = [];
   readonly brownouts: Brownout[] = [];
-  /** Pause faults in force. */
+  /** The active pause faults. */
   readonly pauseEffects: Effect[] = [];
 
   constructor(world: World, index: number, ref: NodeRef, actor: CompiledActor, options: NodeOptions<never, never>) {
@@ -188,7 +211,7 @@ export class Node {
     this.world.columns.mark(this.index, WATCHED, watched);
   }
 
-  /** Local microseconds per true microsecond at which its timers run: its clock's rate. */
+  /** The rate of the node's timers, in local microseconds per true microsecond. */
   get timerRate(): number {
     return this.rate;
   }
@@ -215,37 +238,37 @@ export class Node {
     return (this.stream ??= new RandomStream(this.world.seed, `node/${this.id}`));
   }
 
-  /** What load faults do to the workload that this node generates. */
+  /** The load faults on the workload that this node generates. */
   get load(): Load {
     return (this.loadFaults ??= new Load());
   }
 
-  /** The version of its program, and what is bad about it. */
+  /** The node's software version, and the faults of that version. */
   get release(): Release {
     return (this.releaseUnit ??= new Release());
   }
 
-  /** What its process measures of itself. */
+  /** The metrics of the node's process. */
   get meters(): Meters {
     return (this.metersUsed ??= new Meters(this));
   }
 
-  /** Alarms stopped by a frozen clock: the local time left on each. */
+  /** The timers that a frozen clock has stopped, with the local time left on each. */
   get frozen(): Map<EventHandle, Micros> {
     return (this.frozenAlarms ??= new Map());
   }
 
-  /** Flows that wait for a signal, by its name. */
+  /** The operations that wait for a signal, by signal name. */
   get signals(): Map<string, SignalOp[]> {
     return (this.signalWaits ??= new Map());
   }
 
-  /** Operations of this client that are not complete. */
+  /** The ids of this client's pending operations. */
   get openOperations(): Set<number> {
     return (this.open ??= new Set());
   }
 
-  /** Links from here, by the index of the node they lead to. */
+  /** The outgoing links, by destination index. */
   get links(): Map<number, Link> {
     return (this.linkTable ??= new Map());
   }
@@ -262,7 +285,10 @@ export class Node {
     return (this.diskUnit ??= new Disk(this, new RandomStream(this.world.seed, `disk/${this.id}`), this.options.disk));
   }
 
-  /** Its pool called so. Throws SimulationError when it has none. */
+  /**
+   * Returns the pool with this name.
+   * @throws SimulationError if the node has no such pool.
+   */
   pool(name: string): Pool {
     const known = this.poolsUsed?.get(name);
     if (known !== undefined) return known;
@@ -279,17 +305,17 @@ export class Node {
     return pool;
   }
 
-  /** Nobody is left who holds anything. */
+  /** Releases all permits after a crash. */
   resetPools(): void {
     for (const pool of this.poolsUsed?.values() ?? []) pool.reset();
   }
 
-  /** The CPU and disk as far as they have been used. */
+  /** The CPU and the disk, each undefined until it is first used. */
   get used(): { readonly cpu: Cpu | undefined; readonly disk: Disk | undefined } {
     return { cpu: this.cpuUnit, disk: this.diskUnit };
   }
 
-  /** Whatever this node draws from now on is drawn afresh. */
+  /** Reseeds all of this node's random streams. */
   redraw(salt: number): void {
     this.stream?.redraw(salt);
     this.ntp?.redraw(salt);
@@ -310,7 +336,7 @@ export class Node {
     this.world.columns.mark(this.index, NOT_PROMPT, !this.prompt);
   }
 
-  /** The phase that its actor says it is in; the lifecycle when it is not running. */
+  /** The phase that the actor reports, or the lifecycle status if the node is not running. */
   get phase(): string {
     if (this.status !== 'up' && this.status !== 'paused') return this.status;
     return this.actor.spec.phase?.(this.state) ?? this.actor.spec.role;

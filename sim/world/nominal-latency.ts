@@ -1,17 +1,19 @@
-/** Links without luck in their latency: every message takes what it takes on average. For runs in which noise must not matter. */
+/** Links without jitter: every message has the mean latency. This shows whether a failure depends on latency noise. */
 import { NEVER } from '../base/time.ts';
 import { constant } from '../random/distribution.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
 import type { LinkLaw } from './link.ts';
 
-/** The mean in whole microseconds; the middle draw of a distribution whose mean is infinite. */
+/** Returns a constant sampler for the rounded mean, or for the median if the mean is infinite. */
 function nominal(latency: Sampler): Sampler {
   const { mean } = latency;
   const typical = mean < NEVER ? Math.round(mean) : latency.sample({ next: () => 0.5 });
   return compile(constant(typical));
 }
 
-/** Replaces latencies by their nominal values; each law is converted once. Loss, duplication and reordering stay as they are. */
+/**
+ * Returns a memoised function that fixes a link's latency at its mean. Loss, duplication and reordering are unchanged.
+ */
 export function nominalLatencies(): (law: LinkLaw) => LinkLaw {
   const known = new Map<LinkLaw, LinkLaw>();
   return (law) => {

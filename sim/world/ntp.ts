@@ -1,8 +1,9 @@
 /**
- * A client of the network time protocol, as far as simulations need it (RFC 5905 without the packet exchange).
+ * A simplified NTP client (RFC 5905 without the packet exchange).
  *
- * Every `every` it measures the wall clock's error, wrong by up to `uncertainty` either way. An error above `stepAbove` is
- * stepped away at once; a smaller one is slewed at up to `slewPpm` until it is gone or the next measurement comes.
+ * At each poll it measures the wall clock's offset, with an error of up to ±`uncertainty`. An offset above `stepAbove`
+ * is corrected immediately by a step. A smaller one is slewed at up to `slewPpm`, until it is gone or until the next
+ * poll.
  */
 import type { Micros } from '../base/time.ts';
 import { ms, s } from '../base/time.ts';
@@ -11,13 +12,25 @@ import { credit, type Effect } from './effect.ts';
 import type { NodeClock } from './node-clock.ts';
 
 export interface NtpOptions {
-  /** Time between measurements. Default 64 s. */
+  /**
+   * The poll interval.
+   * @defaultValue 64 s.
+   */
   every?: Micros;
-  /** Largest error of a measurement, µs. Default 1 ms. */
+  /**
+   * The maximum error of a measurement, in µs.
+   * @defaultValue 1 ms.
+   */
   uncertainty?: Micros;
-  /** The fastest slew, parts per million. Default 500. */
+  /**
+   * The maximum slew rate, in parts per million.
+   * @defaultValue `500`
+   */
   slewPpm?: number;
-  /** Errors above this are stepped. Default 128 ms. */
+  /**
+   * The offset above which the clock is stepped instead of slewed.
+   * @defaultValue 128 ms.
+   */
   stepAbove?: Micros;
 }
 
@@ -28,7 +41,7 @@ export class NtpClient {
   private readonly stepAbove: Micros;
   private readonly clock: NodeClock;
   private readonly random: RandomStream;
-  /** Faults that keep this client from its servers. */
+  /** The faults that cut this client off from its servers. */
   readonly cutOff: Effect[] = [];
 
   constructor(clock: NodeClock, random: RandomStream, options: NtpOptions = {}) {
@@ -44,7 +57,7 @@ export class NtpClient {
     this.random.redraw(salt);
   }
 
-  /** One measurement. Returns after how long the slew must end, or undefined when there is none. */
+  /** Measures and corrects the clock. Returns the duration of the slew, or undefined if there is none. */
   poll(): Micros | undefined {
     const noise = this.uncertainty === 0 ? 0 : this.random.between(-this.uncertainty, this.uncertainty);
     this.clock.setSlew(0);
@@ -62,7 +75,7 @@ export class NtpClient {
     return Math.min(this.every, Math.ceil(Math.abs(error) / (this.slewPpm / 1_000_000)));
   }
 
-  /** The slew is over. */
+  /** Ends the slew. */
   settle(): void {
     this.clock.setSlew(0);
   }

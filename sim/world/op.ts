@@ -1,18 +1,18 @@
 /**
- * Operations: what a flow can wait for.
+ * Operations: the things that a flow can wait for, similar to lazy promises.
  *
- * `yield* op` gives the operation's result, or throws its failure inside the flow. An operation starts when somebody waits for
- * it, settles at most once, and is its own iterator and iterator result, so that waiting allocates nothing more.
+ * `yield* op` returns the operation's result, or throws its failure inside the flow. An operation starts when it is
+ * awaited, and settles at most once. It is its own iterator and iterator result, so waiting allocates nothing.
  */
 import { SimulationError } from '../base/errors.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
 import type { Node } from './node.ts';
 
-/** Whoever waits for an operation: a flow, a combinator, or a reply. */
+/** The flow, combinator or reply that waits for an operation. */
 export interface Waiter {
-  /** The node whose clock, stream and life the operation belongs to. */
+  /** The node on which the operation runs. */
   readonly node: Node;
-  /** Called once, when `op` has settled; never after a crash of the waiting node. */
+  /** Called once when `op` settles, unless the node has crashed. */
   opSettled(op: Op<unknown>): void;
 }
 
@@ -23,10 +23,10 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
   done = false;
   /** Iterator protocol: the operation itself while it waits, then its result. */
   value: unknown = undefined;
-  /** The life of the node in which the wait began: events from an earlier life are void. */
+  /** The node's incarnation when the wait started. Events of earlier incarnations are ignored. */
   life = -1;
   protected waiter: Waiter | undefined = undefined;
-  /** The event on the node's clock that would wake it. */
+  /** The pending timer event of this operation, if any. */
   protected alarm: EventHandle = NO_EVENT;
   private stage: Stage = 'new';
   private failure: unknown = undefined;
@@ -42,10 +42,10 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
     return this;
   }
 
-  /** Starts the operation on behalf of `waiter`; it may settle at once. */
+  /** Starts the operation for `waiter`. It may settle immediately. */
   begin(waiter: Waiter): void {
     if (this.stage !== 'new') {
-      throw new SimulationError('flow', 'an operation can be waited for once only: make a new one for each wait');
+      throw new SimulationError('flow', 'an operation can be awaited only once: create a new one for each wait');
     }
     this.stage = 'waiting';
     this.waiter = waiter;
@@ -55,15 +55,15 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
 
   protected abstract start(node: Node): void;
 
-  /** An event that this operation scheduled on its node has come due. */
+  /** Called when an event that this operation scheduled is due. */
   wake(_code: number): void {}
 
-  /** The node's clock has changed its rate: the alarm stands elsewhere now. */
+  /** Called with the new handle when the timer event is rescheduled, for example because the clock's rate changed. */
   alarmMoved(alarm: EventHandle): void {
     this.alarm = alarm;
   }
 
-  /** Nobody waits any longer: releases timers and places in queues. */
+  /** Cancels the operation, which releases its timers and queue positions. */
   cancel(): void {
     if (this.stage !== 'waiting') return;
     this.stage = 'cancelled';
@@ -84,12 +84,12 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
     return this.stage === 'succeeded';
   }
 
-  /** Why it failed, if it did. */
+  /** The failure, if the operation failed. */
   get error(): unknown {
     return this.failure;
   }
 
-  /** Settles with a result; a settled or cancelled operation stays as it is. */
+  /** Settles with a result. It does nothing if the operation is already settled or cancelled. */
   succeed(value: T): void {
     if (this.stage !== 'waiting') return;
     this.stage = 'succeeded';
@@ -97,7 +97,7 @@ export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
     this.waiter?.opSettled(this);
   }
 
-  /** Settles with a failure; a settled or cancelled operation stays as it is. */
+  /** Settles with a failure. It does nothing if the operation is already settled or cancelled. */
   fail(failure: unknown): void {
     if (this.stage !== 'waiting') return;
     this.stage = 'failed';

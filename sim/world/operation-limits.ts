@@ -1,20 +1,26 @@
 /**
- * Operations withheld from clients: a run without them, to see whether a failure needs them.
+ * Limits on client operations. The shrinker uses them to find out which operations a failure needs.
  *
- * A client that asks to begin a withheld operation stops there: the flow that asked never goes on, and a step that asked ends at
- * that point. Nobody else's draws move. A client that works in one flow thus falls silent for good; one that starts a flow for
- * each operation loses these operations alone.
+ * A client that tries to start a withheld operation stops at that point: a flow never continues, and a step ends. No
+ * other random values change. A client that runs in a single flow therefore stops permanently, while one that starts a
+ * flow per operation loses only those operations.
  */
 import type { Micros } from '../base/time.ts';
 
 export interface OperationLimits {
-  /** No operation begins at or after this instant of virtual time. */
+  /**
+   * No operation starts at or after this virtual time.
+   * @defaultValue No limit.
+   */
   readonly before?: Micros;
-  /** By name of a client node: how many operations it may begin in the whole run, its restarts included. */
+  /**
+   * The maximum number of operations for each client node, by name, across restarts.
+   * @defaultValue No limit.
+   */
   readonly perClient?: Readonly<Record<string, number>>;
 }
 
-/** Ends the handler that asked for a withheld operation. Actors do not catch it. */
+/** Aborts the handler that tried to start a withheld operation. Actors must not catch it. */
 export class OperationWithheld extends Error {}
 
 export class Withholding {
@@ -26,7 +32,10 @@ export class Withholding {
     this.left = new Map(Object.entries(perClient));
   }
 
-  /** Counts an operation of `node` that is about to begin. Throws OperationWithheld when it must not. */
+  /**
+   * Counts an operation that `node` is about to start.
+   * @throws OperationWithheld if it exceeds a limit.
+   */
   admit(node: string, now: Micros): void {
     const left = this.left.get(node);
     if (now >= this.before || left === 0) throw new OperationWithheld(`an operation of ${node} is withheld`);

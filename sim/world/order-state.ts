@@ -1,14 +1,14 @@
 /**
- * The fingerprint of a directed run's present.
+ * The state fingerprint of a directed run.
  *
- * A node is a function of what it has handled: which events, in which order, at which instants. What it has sent, armed, written,
- * drawn, and where its flows stand follow from that. So two orders that agree on this for every node have come to the same place
- * (they are one Mazurkiewicz trace), although their steps interleaved otherwise. What happens to the world as a whole (faults)
- * counts as handled by every node. For checks that read the history it also matters which of the clients' operations
- * completed before which others began.
+ * A node's state is a function of the events that it has handled, with their order and times. Its messages, timers,
+ * writes, random values and flows all follow from those. Two orders that agree on this for every node have reached the
+ * same state (they are one Mazurkiewicz trace), however their steps interleaved. Global events such as faults count as
+ * handled by every node. For checks of the history, the fingerprint also covers which client operations completed
+ * before which others started.
  *
- * Not covered: actors that share something behind the engine's back, and a check that remembers in which *joint* states it has
- * seen several nodes.
+ * It does not cover actors that share state outside the engine, or checks that remember *joint* states of several
+ * nodes.
  */
 import type { Micros } from '../base/time.ts';
 import type { History } from '../history/history.ts';
@@ -27,9 +27,9 @@ export class OrderState {
     this.history = history;
   }
 
-  /** `node` (−1: the world) has handled the event `name` at `at`. */
+  /** Records that `node` (−1 for the engine) has handled the event `name` at time `at`. */
   handled(node: number, name: string, at: Micros): void {
-    // Ids of operations are given in the order in which clients anywhere begin them.
+    // Operation ids depend on the global order in which clients start operations.
     const { length } = this.history.operations;
     const begun = length === this.operations ? 0 : length;
     this.operations = length;
@@ -40,12 +40,12 @@ export class OrderState {
     }
   }
 
-  /** A message will not arrive. */
+  /** Records that a message was dropped. */
   dropped(name: string): void {
     this.lost = [...this.lost, name].sort();
   }
 
-  /** 16 hexadecimal digits. */
+  /** Returns the fingerprint as 16 hexadecimal digits. */
   fingerprint(now: Micros): string {
     const { operations } = this.history;
     const all = new Digest();

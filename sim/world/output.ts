@@ -1,9 +1,9 @@
-/** What nodes print: lines as a program writes them, in the order in which they came. The last ones are kept, and the others counted. */
+/** The output that nodes print, in order. Only the most recent lines are kept, and the rest are counted. */
 import type { Micros } from '../base/time.ts';
 
 export interface PrintedLine {
   readonly at: Micros;
-  /** Name of the node. */
+  /** The node's name. */
   readonly node: string;
   readonly stream: 'stdout' | 'stderr';
   readonly text: string;
@@ -11,7 +11,7 @@ export interface PrintedLine {
 
 export interface PrintedLines {
   readonly lines: readonly PrintedLine[];
-  /** Lines before these that are not kept. */
+  /** The number of earlier lines that were dropped. */
   readonly omitted: number;
 }
 
@@ -26,7 +26,7 @@ export class Output {
     if (this.lines.length >= 2 * KEPT) this.forget();
   }
 
-  /** Undefined when nobody has printed anything. */
+  /** Returns the output, or undefined if there is none. */
   toJSON(): PrintedLines | undefined {
     this.forget();
     return this.lines.length === 0 ? undefined : { lines: this.lines, omitted: this.omitted };

@@ -1,4 +1,4 @@
-/** What is pending in a directed run, and what of it may happen next. The rules are those of director.ts. */
+/** Tracks the pending events of a directed run, and which of them may happen next under the rules in director.ts. */
 import { NEVER, type Micros } from '../base/time.ts';
 import type { EventHandle } from '../kernel/event-queue.ts';
 import { CallOp, type Response } from './call.ts';
@@ -11,29 +11,31 @@ import type { World } from './world.ts';
 export interface PendingEvent {
   readonly handle: EventHandle;
   readonly sequence: number;
-  /** As it was drawn or armed. */
+  /** The originally scheduled time. */
   readonly due: Micros;
   readonly kind: number;
-  /** Index of the node, −1 for the world. */
+  /** The node's index, or −1 for an engine event. */
   readonly node: number;
   readonly a: number;
-  /** The sender, of a message. */
+  /** The sender's index, for a message. */
   readonly from: number;
-  /** Index on its link, of a message. */
+  /** The position on its link, for a message. */
   readonly index: number;
   readonly payload: unknown;
-  /** A message in flight. */
+  /** True for a message in flight. */
   readonly travels: boolean;
-  /** Events of one line keep their order: a stream's that of sending, the timers of a node that of their due times. '' for none. */
+  /**
+   * The event's FIFO group, or '' for none. A stream keeps its send order, and a node's timers keep their time order.
+   */
   readonly line: string;
-  /** When it began to be pending. */
+  /** The time at which the event was scheduled. */
   readonly since: Micros;
   /** See `Alternative.event`. */
   readonly name: string;
   readonly chain: number;
 }
 
-/** Something that may happen next, and when it would. */
+/** An event that may happen next, and the time at which it would. */
 export interface Candidate {
   readonly event: PendingEvent;
   readonly at: Micros;
@@ -44,14 +46,14 @@ type Found = Omit<PendingEvent, 'travels' | 'line' | 'since' | 'name' | 'chain'>
 export class PendingEvents {
   private readonly world: World;
   private readonly rules: OrderRules;
-  /** In order of their scheduling. */
+  /** The pending events, in scheduling order. */
   private events: PendingEvent[] = [];
   private lastSequence = 0;
   private readonly serials = new Map<string, number>();
   private readonly timerChains = new Map<string, number>();
-  /** Messages in flight that something else has been preferred to. */
+  /** The messages in flight that the director has passed over. */
   private readonly delayed = new Set<PendingEvent>();
-  /** Causal chains so far. */
+  /** The number of causal chains so far. */
   chains = 0;
 
   constructor(world: World, rules: OrderRules) {
@@ -59,7 +61,7 @@ export class PendingEvents {
     this.rules = rules;
   }
 
-  /** Takes in what has become pending, and lets go what is not any more. `handled` is what has just happened. */
+  /** Adds newly scheduled events and removes those that are no longer pending. `handled` is the event that just ran. */
   update(handled: PendingEvent | undefined): void {
     const { queue } = this.world;
     const found: Found[] = [];
@@ -82,11 +84,11 @@ export class PendingEvents {
     return this.events;
   }
 
-  /** `by`: the node whose step has scheduled it, −1 for the world. */
+  /** Creates the entry for a new event. `by` is the node whose step scheduled it, or −1 for the engine. */
   private entry(event: Found, open: number | undefined, by: number): PendingEvent {
     const { world } = this;
     const { handle, sequence, due, kind, node, a, from, index, payload } = event;
-    // What is due at the instant at which it is scheduled, or has waited on its node, has come all the way.
+    // A message that is due immediately, or was held at its destination, is no longer in flight.
     const travels = kind <= EventKind.response && from !== node && index >= 0 && due > world.now;
     const timers = this.timersOf(node, by);
     const place = travels ? `${world.nodes[from]?.id}→${world.nodes[node]?.id}` : timers;
@@ -100,7 +102,7 @@ export class PendingEvents {
     return { handle, sequence, due, kind, node, a, from, index, payload, travels, line, since: world.now, name, chain };
   }
 
-  /** Named by whose doing they are, so that a name means the same in every order. */
+  /** Names a group of timers after the node that owns or caused them, so that the name is the same in every order. */
   private timersOf(node: number, by: number): string {
     const { nodes } = this.world;
     return nodes[node]?.id ?? (by < 0 ? 'world' : `world(${nodes[by]?.id})`);
@@ -112,17 +114,17 @@ export class PendingEvents {
     return chain;
   }
 
-  /** A timer that need not wait for its node's others. */
+  /** Returns true for a timer that may overtake the other timers of its node. */
   private isFree({ kind }: { readonly kind: number }): boolean {
     return this.rules.timers === 'any' && (kind === EventKind.timer || kind === EventKind.wake);
   }
 
-  /** These were passed by: from now on they come after the other messages, but before the clock moves on. */
+  /** Moves messages that were passed over behind the other messages, but before the next clock advance. */
   delay(passed: readonly Candidate[]): void {
     for (const { event } of passed) if (event.travels) this.delayed.add(event);
   }
 
-  /** In the order in which the latencies drawn would have it, but for what has been delayed. */
+  /** Sorts the events by their scheduled times, except for messages that were passed over. */
   private inOrder(): PendingEvent[] {
     const { now } = this.world;
     let next = Infinity;
@@ -140,12 +142,12 @@ export class PendingEvents {
     return travels ? since + this.rules.latency.atLeast : due;
   }
 
-  /** What may happen next, no later than `until`; what is to be expected first comes first. */
+  /** Returns the events that may happen next, no later than `until`, in default order. */
   candidates(until: Micros): Candidate[] {
     const { now } = this.world;
     const { atMost = NEVER } = this.rules.latency;
     const candidates: Candidate[] = [];
-    // Nothing may happen after the instant at which something else has to have happened.
+    // No event may happen after the deadline of another pending event.
     let latest = until;
     const heads = this.heads();
     for (const event of this.inOrder()) {
@@ -157,7 +159,7 @@ export class PendingEvents {
     return candidates.filter(({ at }) => at <= latest);
   }
 
-  /** The first event of each line. */
+  /** Returns the first event of each FIFO group. */
   private heads(): Map<string, PendingEvent> {
     const heads = new Map<string, PendingEvent>();
     for (const event of this.events) {
@@ -169,14 +171,14 @@ export class PendingEvents {
   }
 }
 
-/** What an event is, for people. */
+/** Returns a readable description of an event. */
 export function eventText(world: World, { kind, node, a, from, payload }: PendingEvent): string {
   const receiver = world.nodes[node];
   if (receiver === undefined) return 'the world: a fault, a restart, a retransmission';
   if (kind === EventKind.timer) return `timer ${receiver.actor.timerNames[a]} of ${receiver.id}`;
   if (kind === EventKind.wake) {
     return payload instanceof CallOp
-      ? `deadline of ${receiver.id} for ${payload.message} to ${payload.to.id}`
+      ? `timeout of ${receiver.id} for ${payload.message} to ${payload.to.id}`
       : `wake of ${receiver.id}`;
   }
   const path = `${world.nodes[from]?.id}→${receiver.id}`;

@@ -1,8 +1,8 @@
 /**
- * Counted resources of a node: the connections of a pool, threads, file handles. A flow keeps what it has acquired over as many waits as
- * it likes, so flows can block each other for good: each holds one connection of the pool and waits for a second.
+ * Resource pools (semaphores) of a node, such as connections, threads or file handles. A flow holds a permit across
+ * waits, so flows can deadlock: each holds one connection and waits for a second.
  *
- * First come, first served. A crash gives everything back, since nobody is left who holds it.
+ * Waiters are served in FIFO order. A crash releases all permits.
  */
 import { SimulationError } from '../base/errors.ts';
 import { durationText, type Micros } from '../base/time.ts';
@@ -12,9 +12,9 @@ import { CallError } from './call-error.ts';
 import type { Node } from './node.ts';
 import { Op } from './op.ts';
 
-/** One unit of a pool, for the flow that has acquired it. */
+/** One unit of a pool, held by the flow that acquired it. */
 export interface Permit {
-  /** Gives it back, once: best in a `finally`, which also runs when the flow is cancelled. */
+  /** Releases the permit. Call it exactly once, preferably in a `finally`, which also runs if the flow is cancelled. */
   release(): void;
 }
 
@@ -37,20 +37,20 @@ export class Pool {
     this.queued = metrics.gauge(node.id, `${name}.queue`, { series: true });
   }
 
-  /** Part of AcquireOp: settles it at once when there is a free unit and nobody else waits. */
+  /** Queues a request, and grants it immediately if a unit is free and no other request is waiting. */
   enter(op: AcquireOp): void {
     this.waiting.push(op);
     this.serve();
   }
 
-  /** Part of AcquireOp: it does not wait any longer. */
+  /** Removes a request from the queue. */
   leave(op: AcquireOp): void {
     const at = this.waiting.indexOf(op);
     if (at >= 0) this.waiting.splice(at, 1);
     this.queued.set(this.waiting.length);
   }
 
-  /** The node has crashed. */
+  /** Releases all permits and drops all waiters after a crash. */
   reset(): void {
     this.free = this.size;
     this.waiting = [];
@@ -79,14 +79,14 @@ export class Pool {
         if (node.life !== life) return;
         this.free++;
         this.taken.set(this.size - this.free);
-        // Who waits goes on when the present handler is done.
+        // Waiters continue after the current handler returns.
         if (this.waiting.length > 0) node.world.later(node, () => this.serve());
       },
     };
   }
 }
 
-/** `yield* ctx.acquire(pool)`: until a unit of the pool is free, or the deadline passes. */
+/** The operation of `ctx.acquire(pool)`: waits until a unit is free, or until the timeout. */
 export class AcquireOp extends Op<Permit> {
   private readonly pool: Pool;
   private readonly timeout: Micros;
@@ -115,7 +115,7 @@ export class AcquireOp extends Op<Permit> {
     this.pool.leave(this);
     const { name, size } = this.pool;
     const message = `none of ${size} ${name} was free within ${durationText(this.timeout)}`;
-    // Whatever it was wanted for has not begun.
+    // The failure is definite, because the work that needed the permit never started.
     this.fail(new CallError('timeout', 'pool-timeout', message, true));
   }
 

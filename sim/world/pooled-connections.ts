@@ -21,11 +21,11 @@ const LONGEST_RETRANSMISSION = s(3);
 /** A connection is reset after this long without progress. */
 export const RESET_AFTER = s(15);
 
-/** The wait before the next retransmission, after this many earlier ones. */
+/** Returns the delay before the next retransmission, given the number of earlier ones. */
 export const retransmissionDelay = (attempts: number): Micros =>
   Math.min(LONGEST_RETRANSMISSION, FIRST_RETRANSMISSION * (1 << Math.min(attempts, 10)));
 
-/** Whether a message of this event kind travels on a connection of its own. */
+/** Returns true if a message of this event kind travels on its own connection. */
 export function isPooled({ law, from, to }: Link, kind: number): boolean {
   if (!law.pooled) return false;
   if (kind === EventKind.request) return from.multiplexed?.has(to.index) !== true;

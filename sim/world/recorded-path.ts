@@ -1,8 +1,8 @@
 /**
- * The recorded path: steps go through immer, and the patches become the node's history in the trace.
+ * Executes steps in a recorded run. They go through immer, and the patches become the node's history in the trace.
  *
- * It also guards the rules that the fast path cannot afford to check: a payload must not hold a draft (a piece of the state),
- * and is frozen when it is sent, so that a handler that changes what it received is caught.
+ * It also enforces rules that unrecorded runs cannot afford to check. A payload must not contain a draft (a part of the
+ * state). It is frozen when sent, which catches handlers that mutate a received message.
  */
 import { byName } from '../base/by-name.ts';
 import { enableMapSet, enablePatches, isDraft, produceWithPatches, setAutoFreeze, type Patch } from 'immer';
@@ -23,24 +23,27 @@ const DEEPEST = 100;
 
 export class RecordedPath {
   private readonly trace: Trace;
-  /** States when the recording began. */
+  /** The state of each node when recording started. */
   readonly initial = byName<unknown>();
 
   constructor(trace: Trace) {
     this.trace = trace;
   }
 
-  /** Begins: what the states are now is the base that patches build on. */
+  /** Starts recording, with the current states as the base for patches. */
   open(nodes: readonly Node[]): void {
     for (const node of nodes) this.initial[node.id] = copyOf(node.state);
   }
 
-  /** Ends: the fast path may change states in place again, so they must share nothing with what was recorded. */
+  /** Stops recording. Steps mutate states in place again, so the states must share nothing with the trace. */
   close(nodes: readonly Node[]): void {
     for (const node of nodes) node.state = copyOf(node.state);
   }
 
-  /** Runs a recipe on the node's state. A refusal (CallError) keeps the changes made before it, as on the fast path. */
+  /**
+   * Runs a recipe on the node's state. A rejection (CallError) keeps the changes made before it, as in an unrecorded
+   * run.
+   */
   step<R>(node: Node, queue: Pick<EventQueue, 'now' | 'currentCause'>, recipe: (state: unknown) => R): R {
     let result: R | undefined;
     let refusal: CallError | OperationWithheld | undefined;
@@ -49,7 +52,7 @@ export class RecordedPath {
     const run = (state: unknown): void => {
       try {
         result = recipe(state);
-        // Now, while drafts can still be told from plain data.
+        // Check now, while drafts can still be distinguished from plain data.
         rejectDrafts(result, `the reply of ${node.id}`, 0);
       } catch (error) {
         if (!(error instanceof CallError || error instanceof OperationWithheld)) throw error;
@@ -69,8 +72,8 @@ export class RecordedPath {
   }
 
   /**
-   * The row of what happens now. A flow that goes on after a pause has none of its own: it was scheduled long ago, and its
-   * changes belong to the present instant, so it gets one.
+   * Returns the trace row of the current event. A flow that resumes after a wait has only the old row that scheduled
+   * it, so it gets a new row for the current time.
    */
   private rowOf(node: Node, queue: Pick<EventQueue, 'now' | 'currentCause'>): number {
     const row = queue.currentCause;
@@ -79,12 +82,12 @@ export class RecordedPath {
     return queue.currentCause;
   }
 
-  /** A whole new state: a boot. */
+  /** Records that the whole state was replaced at boot. */
   replaced(node: Node, row: number): void {
     this.trace.change(row, [{ op: 'replace', path: [], value: copyOf(node.state) }]);
   }
 
-  /** Checks and freezes what is about to be sent. */
+  /** Checks and freezes a payload before it is sent. */
   seal(payload: unknown, node: string, message: string): void {
     rejectDrafts(payload, `${node} sends ${message}: the payload`, 0);
     deepFreeze(payload, 0);
@@ -100,7 +103,7 @@ const copyPatch = (patch: Patch): StatePatch => ({
 function rejectDrafts(value: unknown, what: string, depth: number): void {
   if (typeof value !== 'object' || value === null || depth > 20) return;
   if (isDraft(value)) {
-    throw new SimulationError('aliasing', `${what} holds a piece of the state: copy it out first, with copyOf`);
+    throw new SimulationError('aliasing', `${what} contains a part of the state: copy it first with copyOf`);
   }
   if (Object.isFrozen(value)) return;
   if (Array.isArray(value)) for (const item of value) rejectDrafts(item, what, depth + 1);
@@ -118,7 +121,10 @@ const isPlain = (value: object): boolean => {
 function deepFreeze(value: unknown, depth: number): void {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return;
   if (depth > DEEPEST) {
-    throw new SimulationError('plain-data', `payloads are plain data: nested over ${DEEPEST} deep, or a cycle`);
+    throw new SimulationError(
+      'plain-data',
+      `payloads must be plain data: found a cycle, or more than ${DEEPEST} levels of nesting`,
+    );
   }
   if (Array.isArray(value)) for (const item of value) deepFreeze(item, depth + 1);
   else if (isPlain(value))

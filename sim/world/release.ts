@@ -1,8 +1,8 @@
-/** The version of its program that a node runs, and what is bad about it. */
+/** The software version that a node runs, and the faults of that version. */
 import type { RandomStream } from '../random/stream.ts';
 import type { Effect } from './effect.ts';
 
-/** A version that fails a share of the requests, after they have been done. */
+/** A bad version that returns errors for a fraction of the requests, after processing them. */
 export interface Spoiling {
   readonly probability: number;
   readonly random: RandomStream;
@@ -10,23 +10,23 @@ export interface Spoiling {
 }
 
 export class Release {
-  /** '' until the actor has said it. */
+  /** The current version. It is '' until the actor calls `ctx.runs`. */
   version = '';
   readonly spoilings: Spoiling[] = [];
-  /** Told whenever another version runs. */
+  /** Callbacks for version changes. */
   readonly watchers: (() => void)[] = [];
 
   runs(version: string): void {
     if (version === this.version) return;
     this.version = version;
-    // One that does something about it may end others.
+    // Iterate over a copy, because a callback may remove others.
     for (const watcher of [...this.watchers]) watcher();
   }
 
-  /** Whether one more request ends in an error. */
+  /** Decides whether the next request fails. */
   spoils(): boolean {
     let isSpoilt = false;
-    // Each draws, whatever the others do: none moves another's draws.
+    // Every fault samples its stream, so that no fault changes another's random values.
     for (const { probability, random, effect } of this.spoilings) {
       if (!random.chance(probability)) continue;
       effect.count++;

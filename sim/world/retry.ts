@@ -15,22 +15,38 @@ import { CallError } from './call-error.ts';
 import type { Op } from './op.ts';
 
 export interface RetryPolicy {
-  /** Attempts in all, the first one included; at least 1. */
+  /** The maximum number of attempts, including the first. It is at least 1. */
   readonly attempts: number;
-  /** The wait before retry `n` (1, 2, …), given the wait before the one before it (0 at first). */
+  /** Returns the delay before retry `n` (1, 2, …). `previous` is the preceding delay, or 0. */
   delay(n: number, previous: Micros, random: RandomStream): Micros;
-  /** What the failure itself asks to wait besides: `delay` knows nothing of it, and makes nothing of it the next time. Default 0. */
+  /**
+   * Returns an extra delay that the failure requests, like a Retry-After header. It is added to `delay` and does not
+   * affect later backoff.
+   * @defaultValue No extra delay.
+   */
   readonly told?: (error: CallError) => Micros;
-  /** Whether this failure is worth another attempt. Default: every CallError. */
+  /**
+   * Returns true if a failure should be retried.
+   * @defaultValue Every CallError is retried.
+   */
   readonly retryable?: (error: CallError) => boolean;
 }
 
 export interface BackoffOptions {
-  /** Attempts in all, the first one included. Default 3. */
+  /**
+   * The maximum number of attempts, including the first.
+   * @defaultValue `3`
+   */
   attempts?: number;
-  /** Default 50 ms. */
+  /**
+   * The base delay of the backoff.
+   * @defaultValue `'50ms'`
+   */
   base?: Duration;
-  /** Longest wait, at least `base`. Default 5 s. */
+  /**
+   * The maximum delay, at least `base`.
+   * @defaultValue `'5s'`
+   */
   cap?: Duration;
   retryable?: (error: CallError) => boolean;
 }
@@ -65,28 +81,34 @@ const policy =
     };
   };
 
-/** The same wait each time. */
+/** Creates a retry policy with a constant delay of `base`. */
 export const fixedBackoff = policy((_n, _previous, _random, base) => base);
-/** Doubling, without jitter: clients that failed together retry together. */
+/** Creates a retry policy with exponential backoff and no jitter. Clients that fail together also retry together. */
 export const exponentialBackoff = policy((n, _previous, _random, base, cap) => growth(n, base, cap));
-/** Anywhere between nothing and the doubled wait. */
+/** Creates a retry policy with exponential backoff and full jitter: a random delay from 0 to the backoff. */
 export const fullJitter = policy((n, _previous, random, base, cap) => random.between(0, growth(n, base, cap)));
-/** Half of the doubled wait, and anywhere up to the other half. */
+/**
+ * Creates a retry policy with exponential backoff and equal jitter: a random delay from half of the backoff to all of
+ * it.
+ */
 export const equalJitter = policy((n, _previous, random, base, cap) => {
   const half = Math.floor(growth(n, base, cap) / 2);
   return half + random.between(0, half);
 });
-/** Anywhere between base and three times the last wait. */
+/** Creates a retry policy with decorrelated jitter: a random delay from `base` to three times the previous delay. */
 export const decorrelatedJitter = policy((_n, previous, random, base, cap) =>
   Math.min(cap, random.between(base, Math.max(base, 3 * Math.max(previous, base)))),
 );
-/** At once, without waiting. */
+/** Creates a retry policy without any delay. */
 export function immediateRetry(options: Pick<BackoffOptions, 'attempts' | 'retryable'> = {}): RetryPolicy {
   checkOptions(options, IMMEDIATE_OPTIONS, 'retry');
   return fixedBackoff({ ...options, base: 0, cap: 0 });
 }
 
-/** Runs `attempt` until it succeeds, is not worth retrying, or the attempts are used up; then fails with the last failure. */
+/**
+ * Runs `attempt` until it succeeds, fails with a non-retryable error, or has no attempts left. It rethrows the last
+ * failure.
+ */
 export function* retrying<T>(
   retry: RetryPolicy,
   random: RandomStream,

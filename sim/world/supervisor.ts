@@ -1,21 +1,33 @@
 /**
- * Starts a process again that has exited, and waits longer each time: so a short failure of a dependency keeps a node down for much longer
- * than it lasted. The wait is forgotten once the process has run for a while.
+ * A process supervisor that restarts an exited process with exponential backoff. A short outage of a dependency can
+ * therefore keep a node down for much longer. The backoff resets once the process has run for a while.
  */
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
 import { parseDuration, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 
 export interface SupervisorOptions {
-  /** From the first exit to the restart; the node's `bootTime` comes on top. Default 10 s. */
+  /**
+   * The delay before the first restart, in addition to the node's `bootTime`.
+   * @defaultValue `'10s'`
+   */
   readonly first?: Duration;
-  /** Each wait is this many times as long as the one before, at least 1. Default 2. */
+  /**
+   * The factor by which each delay grows, at least 1.
+   * @defaultValue `2`
+   */
   readonly factor?: number;
-  /** The longest wait, at least `first`. Default 5 min. */
+  /**
+   * The maximum delay, at least `first`.
+   * @defaultValue `'5m'`
+   */
   readonly max?: Duration;
   /** @deprecated Use `max`. */
   readonly most?: Duration;
-  /** A process that has run for this long has recovered: the next wait is the first again. Default 10 min. */
+  /**
+   * The uptime after which the delay is reset to `first`.
+   * @defaultValue `'10m'`
+   */
   readonly forgetAfter?: Duration;
 }
 
@@ -35,7 +47,7 @@ export class Supervisor {
   private next: Micros;
   private runsSince: Micros = 0;
 
-  /** `field` names the options in errors. Throws ConfigError. */
+  /** @throws ConfigError for `field` if an option is invalid. */
   constructor(given: SupervisorOptions, field: string) {
     const options = checkOptions(given, SUPERVISOR, field);
     this.first = parseDuration(options.first ?? '10s', `${field}.first`);
@@ -48,12 +60,12 @@ export class Supervisor {
     this.next = this.first;
   }
 
-  /** The process runs. */
+  /** Records that the process has started. */
   started(now: Micros): void {
     this.runsSince = now;
   }
 
-  /** The process has exited: how long to wait before it is started again. */
+  /** Records that the process has exited, and returns the delay before its restart. */
   exited(now: Micros): Micros {
     if (now - this.runsSince >= this.forgetAfter) this.next = this.first;
     const wait = this.next;

@@ -1,4 +1,4 @@
-/** Timers and alarms on a node's own clock. A change of its rate moves those that are armed; a frozen clock stops them. */
+/** Timers and timeouts on a node's local clock. A rate change reschedules them, and a frozen clock stops them. */
 import type { Micros } from '../base/time.ts';
 import { NEVER } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
@@ -9,15 +9,15 @@ import { SKEWED } from './node-columns.ts';
 import type { Op } from './op.ts';
 import type { World } from './world.ts';
 
-/** While the clock is frozen an alarm stands this far away; it is moved back when the clock goes on. */
+/** The due time at which timers are parked while the clock is frozen. */
 const FROZEN_AT: Micros = NEVER - 1;
 
-/** The handles of all nodes' armed timers side by side: rearming one of 10,000 should not fetch a list of its node's own. */
+/** The event handles of all nodes' timers in one array, so that resetting a timer needs no per-node memory access. */
 export class ArmedTimers {
   private handles = new Float64Array(256);
   private used = 0;
 
-  /** Makes room for `count` timers and returns the place of the first. */
+  /** Reserves `count` entries and returns the index of the first. */
   reserve(count: number): number {
     const first = this.used;
     this.used += count;
@@ -29,7 +29,7 @@ export class ArmedTimers {
     return first;
   }
 
-  /** NO_EVENT when it is not armed. */
+  /** Returns a timer's handle, or NO_EVENT if it is not set. */
   at(place: number): EventHandle {
     return this.handles[place] as number;
   }
@@ -49,7 +49,7 @@ const dueAfter = (world: World, node: Node, local: Micros): Micros => {
   return Math.min(FROZEN_AT, world.now + node.clock.trueDelay(local));
 };
 
-/** Codes of a wake event: 0 belongs to true time (CPU, disk), 1 to the node's clock. */
+/** The code of a wake event that follows the node's clock. Code 0 follows true time (CPU, disk). */
 const LOCAL_ALARM = 1;
 
 export function alarm(world: World, node: Node, local: Micros, op: Op<unknown>): EventHandle {
@@ -59,7 +59,7 @@ export function alarm(world: World, node: Node, local: Micros, op: Op<unknown>):
   return handle;
 }
 
-/** Arms timer `number` of node `index`, whose place among all nodes' timers is `place`. */
+/** Sets timer `number` of node `index`. `place` is its index in the array of all timers. */
 export function armTimer(
   world: World,
   index: number,
@@ -87,7 +87,7 @@ export function cancelTimer(world: World, node: Node, number: number): void {
   world.timers.set(place, NO_EVENT);
 }
 
-/** Moves everything armed on the node's clock: what is left of it now runs at the new rate. */
+/** Reschedules all of a node's timers so that their remaining time elapses at the new rate. */
 export function retimeNode(world: World, node: Node, oldRate: number, newRate: number): void {
   const { queue, now } = world;
   const armed: {
@@ -106,7 +106,7 @@ export function retimeNode(world: World, node: Node, oldRate: number, newRate: n
       armed.push({ handle, at, kind, a, b, c, payload, cause: 0 });
     }
   });
-  // In order of their due times, so that events that stay simultaneous keep their order.
+  // Sort by due time, so that events that remain simultaneous keep their order.
   armed.sort((x, y) => x.at - y.at || x.handle - y.handle);
   for (const event of armed) {
     const left =
@@ -122,7 +122,9 @@ export function retimeNode(world: World, node: Node, oldRate: number, newRate: n
   for (const effect of node.clock.monotonicEffects) effect.count += armed.length;
 }
 
-/** The node crashed: its timers are gone. Alarms of its operations are void because the life has changed. */
+/**
+ * Cancels the timers of a crashed node. The timeouts of its operations are ignored because its incarnation has changed.
+ */
 export function disarmAll(world: World, node: Node): void {
   for (let number = 0; number < node.actor.timerNames.length; number++) cancelTimer(world, node, number);
   node.frozen.clear();

@@ -1,9 +1,9 @@
 /**
- * Zones, regions, and the laws of the links between them.
+ * Zones, regions, and the settings of the links between them.
  *
- * The law of a link is the default, overridden by what is said for the pair's relation (same zone, same region, between two
- * regions), overridden by what is said for the pair. The defaults are of today's data centres: 250 µs median within a zone,
- * 800 µs between zones, 40 ms between regions, each log-normal with a light tail.
+ * A link's settings are the defaults, overridden by those for its relation (between zones or regions), overridden by
+ * those for the specific pair. The default latencies are typical of current data centres: a median of 250 µs within a
+ * zone, 800 µs between zones and 40 ms between regions, each log-normal with a light tail.
  */
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -17,23 +17,46 @@ import { isPlain, type LinkLaw } from './link.ts';
 import type { Node } from './node.ts';
 
 export interface LinkOptions {
-  /** One-way delay. */
+  /**
+   * The one-way latency.
+   * @defaultValue Log-normal, with a median of 250 µs within a zone, 800 µs between zones and 40 ms between regions.
+   */
   readonly latency?: Distribution;
-  /** Probability that a datagram is lost, 0…1. Default 0. A stream retransmits instead. */
+  /**
+   * The probability of packet loss, from 0 to 1. A stream retransmits lost packets.
+   * @defaultValue `0`
+   */
   readonly loss?: number;
-  /** Probability that a datagram arrives twice, 0…1. Default 0. */
+  /**
+   * The probability that a datagram arrives twice, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly duplicate?: number;
-  /** Probability that a datagram is late by up to `reorderWindow`, 0…1. Default 0. */
+  /**
+   * The probability that a datagram is delayed by up to `reorderWindow`, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly reorder?: number;
-  /** Default 10 ms. */
+  /**
+   * The maximum extra delay of a reordered datagram.
+   * @defaultValue 10 ms.
+   */
   readonly reorderWindow?: Micros;
-  /** Default unlimited. */
+  /**
+   * The bandwidth of each link.
+   * @defaultValue No limit.
+   */
   readonly bytesPerSecond?: number;
-  /** Default `datagram`. */
+  /**
+   * The transport: unreliable `datagram` like UDP, or ordered, reliable `stream` like TCP.
+   * @defaultValue `'datagram'`
+   */
   readonly transport?: 'datagram' | 'stream';
   /**
-   * How calls share a stream link. `multiplexed`: all messages use one ordered connection, so a lost packet delays everything behind it.
-   * `pooled`: each call has a connection of its own, and only one-way messages keep their order. Default `multiplexed`.
+   * The way in which calls share a stream link. `multiplexed`: all messages use one ordered connection, so a lost
+   * packet delays everything behind it. `pooled`: each call has its own connection, and only one-way messages keep
+   * their order.
+   * @defaultValue `'multiplexed'`
    */
   readonly connections?: 'multiplexed' | 'pooled';
 }
@@ -41,9 +64,15 @@ export interface LinkOptions {
 export interface NetworkOptions extends LinkOptions {
   readonly betweenZones?: LinkOptions;
   readonly betweenRegions?: LinkOptions;
-  /** Laws between two named regions, both ways. */
+  /**
+   * Overrides for the links between two named regions, in both directions.
+   * @defaultValue None.
+   */
   readonly regions?: readonly (LinkOptions & { readonly between: readonly [string, string] })[];
-  /** Laws of single directed links. */
+  /**
+   * Overrides for single directed links.
+   * @defaultValue None.
+   */
   readonly pairs?: readonly (LinkOptions & { readonly from: NodeRef; readonly to: NodeRef })[];
 }
 
@@ -67,7 +96,10 @@ const NETWORK_OPTIONS: OptionFields<NetworkOptions> = {
 const REGIONS = { ...LINK_OPTIONS, between: 'a list of two regions' };
 const PAIR = { ...LINK_OPTIONS, from: 'the node that sends', to: 'the node that receives' };
 
-/** Throws ConfigError naming the field. */
+/**
+ * Validates network options.
+ * @throws ConfigError if a field is unknown or missing.
+ */
 function checkNetwork({ betweenZones, betweenRegions, regions = [], pairs = [], ...options }: NetworkOptions): void {
   checkOptions(options, NETWORK_OPTIONS, 'links');
   if (betweenZones !== undefined) checkOptions(betweenZones, LINK_OPTIONS, 'links.betweenZones');
@@ -120,7 +152,7 @@ export class Topology {
       this.pairs.set(key, { ...this.pairs.get(key), ...pair });
     }
     this.laws.clear();
-    // Compiled once now, so that bad options fail while the scenario is being built.
+    // Compile the settings now, so that invalid options fail while the scenario is being built.
     lawOf(options);
     for (const part of [
       options.betweenZones,
@@ -132,7 +164,7 @@ export class Topology {
     }
   }
 
-  /** Whether a single link has a law of its own; else the law follows from the places of its ends. */
+  /** True if any link has its own settings. Otherwise they follow from the zones and regions of its ends. */
   get hasPairs(): boolean {
     return this.pairs.size > 0;
   }
@@ -141,7 +173,7 @@ export class Topology {
     return this.places.size;
   }
 
-  /** A number for each combination of region and zone, from 0. */
+  /** Returns the index of a combination of region and zone, counted from 0. */
   placeOf(region: string, zone: string): number {
     const name = `${region.length}:${region}/${zone}`;
     let place = this.places.get(name);

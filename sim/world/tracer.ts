@@ -1,4 +1,4 @@
-/** Writes the world's events into a trace, in the world's terms. */
+/** Translates the world's events into trace rows. */
 import { canonicalJson } from '../base/json.ts';
 import type { Trace, TraceKind } from '../trace/trace.ts';
 import { EventKind } from './event-kind.ts';
@@ -70,7 +70,7 @@ export class Tracer {
     );
   }
 
-  /** `why`: partition, loss, reset, crashed. The row belongs to the node that did not get the message. */
+  /** Records a lost message on its destination node. `why` is partition, loss, reset or crashed. */
   dropped(from: Node, to: Node, e: Envelope, why: string): void {
     const label = this.label(e.kind, e.message, e.payload);
     this.trace.add('drop', this.world.now, to.index, from.index, label, e.cause, e.cause, why);
@@ -80,12 +80,12 @@ export class Tracer {
     return this.trace.add('deliver', this.world.now, to.index, from, this.label(kind, message, payload), cause, cause);
   }
 
-  /** Anything that concerns one node. */
+  /** Records an event of a single node. */
   at(kind: TraceKind, node: Node | undefined, label: string, cause: number, detail?: string): number {
     return this.trace.add(kind, this.world.now, node?.index ?? -1, -1, label, cause, 0, detail);
   }
 
-  /** Adds a row when the node's phase has changed since it was last asked. */
+  /** Adds a row if the node's phase has changed since the last call. */
   phase(node: Node, cause: number): void {
     const phase = node.phase;
     if (this.phases[node.index] === phase) return;

@@ -1,8 +1,8 @@
 /**
- * Who asks whom, how often, and with what luck: counts for each pair of nodes and interval of time.
+ * Traffic statistics: counts of calls, outcomes and messages for each pair of nodes and time interval.
  *
- * A trace tells the same of each message, and grows with their number. Counts grow with pairs × intervals only, so that runs of any length
- * can have them. Nothing here is drawn, scheduled or folded into a digest.
+ * A trace grows with the number of messages. These counts grow only with pairs × intervals, so runs of any length can
+ * have them. Counting uses no randomness, schedules nothing and does not affect the digest.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ms, parsePeriod, type Duration, type Micros } from '../base/time.ts';
@@ -13,48 +13,57 @@ import type { CallOp, Response } from './call.ts';
 import type { Node } from './node.ts';
 
 export interface TrafficOptions {
-  /** Width of an interval. Default: what makes 128 to 256 of them. */
+  /**
+   * The length of an interval.
+   * @defaultValue The length that gives 128 to 256 intervals.
+   */
   readonly every?: Duration;
 }
 
-/** What is counted, each in the interval in which it happened. Calls end where they began to: an answer counts from caller to callee, too. */
+/**
+ * The counted events, each in the interval in which it happened. Responses count in the direction of their call, from
+ * caller to callee.
+ */
 const COUNT = { calls: 0, answered: 1, refused: 2, failed: 3, timedOut: 4, messages: 5, lost: 6 } as const;
 type Count = keyof typeof COUNT;
 
-/** From one node to another. Each list has one number for each interval from time 0; what follows its last is 0, and a list without numbers is absent. */
+/**
+ * The traffic from one node to another. Each list has one count per interval from time 0. Trailing zeros and empty
+ * lists are omitted.
+ */
 export interface LinkTraffic {
   readonly from: string;
   readonly to: string;
-  /** Calls that began: a retry is another call. */
+  /** The calls started. Each retry counts as a call. */
   readonly calls?: readonly number[];
   readonly answered?: readonly number[];
-  /** Failures that say that the request had no effect: rejected, overloaded. */
+  /** The definite failures, such as rejections and overload. */
   readonly refused?: readonly number[];
-  /** Other failures that the caller heard of: a connection that broke, a callee that gave up. */
+  /** The indefinite failures other than timeouts, such as connection resets. */
   readonly failed?: readonly number[];
-  /** The caller waited in vain. */
+  /** The calls that timed out. */
   readonly timedOut?: readonly number[];
-  /** One-way messages that were sent. */
+  /** The one-way messages sent. */
   readonly messages?: readonly number[];
-  /** One-way messages, requests and their replies that did not arrive. */
+  /** The one-way messages, requests and responses that were lost. */
   readonly lost?: readonly number[];
 }
 
-/** Who a node was, where it was not the same all the time: seen once in each interval in which anything was sent. */
+/** The phase changes of a node, sampled once in each interval that has events. Nodes that never change are omitted. */
 export interface NodePhases {
   readonly node: string;
   readonly changes: readonly (readonly [at: Micros, phase: string])[];
 }
 
 /**
- * The traffic of a run. It grows with pairs of nodes × intervals, not with events: when there are more than 262,144 of them, or more than
- * 4,096 intervals, neighbouring intervals are merged and `every` doubles.
+ * The traffic statistics of a run. If pairs × intervals exceeds 262,144, or there are more than 4,096 intervals,
+ * adjacent intervals are merged and `every` doubles.
  */
 export interface Traffic {
-  /** Width of an interval, µs. */
+  /** The length of an interval, in µs. */
   readonly every: Micros;
   readonly links: readonly LinkTraffic[];
-  /** Of at most 1,024 nodes. */
+  /** The phase changes. They are recorded only in runs with at most 1,024 nodes. */
   readonly phases: readonly NodePhases[];
 }
 
@@ -65,7 +74,7 @@ const MOST_INTERVALS = 4_096;
 const USUAL_INTERVALS = 256;
 const MOST_NODES = 1_024;
 
-/** Interval by interval, `WIDTH` counts each. */
+/** The counts of one link: `WIDTH` values for each interval. */
 type Cells = number[];
 
 export class TrafficCounts {
@@ -73,7 +82,7 @@ export class TrafficCounts {
   private readonly nodes: readonly Node[];
   private readonly mostIntervals: number;
   private every: Micros;
-  /** By the numbers of the two nodes, with holes: quicker to reach than entries of a map. */
+  /** A sparse array indexed by both nodes, which is faster than a map. */
   private readonly cells: Cells[][] = [];
   private pairs = 0;
   private offset = 0;
@@ -88,7 +97,7 @@ export class TrafficCounts {
     this.every = parsePeriod(options.every ?? ms(10), 'traffic.every');
   }
 
-  /** Called before each event: between events every node is in a state that it means. */
+  /** Called before each event, when every node's state is consistent. */
   tick(): void {
     if (this.clock.now >= this.until) this.moveOn();
   }
@@ -110,7 +119,7 @@ export class TrafficCounts {
     this.count(from, to, COUNT.messages);
   }
 
-  /** A message between these nodes will not arrive; of a reply its call lost it. */
+  /** Counts a lost message. A lost response counts in the direction of its call. */
   lost(from: number, to: number, kind: number, payload: unknown): void {
     if (kind !== EventKind.response) this.count(from, to, COUNT.lost);
     else this.lostReply((payload as Response).call);
@@ -150,7 +159,7 @@ export class TrafficCounts {
     this.until = (interval + 1) * this.every;
   }
 
-  /** Merges neighbours until there are few enough. */
+  /** Merges adjacent intervals until the size limits are met. */
   private coarsen(): void {
     const intervals = (): number => this.offset / WIDTH + 1;
     while (intervals() > 1 && (intervals() > this.mostIntervals || intervals() * this.pairs > MOST_CELLS)) {
@@ -181,7 +190,7 @@ export class TrafficCounts {
   }
 }
 
-/** One count in each interval, up to the last in which it is not 0. */
+/** Returns one count's value in each interval, without trailing zeros. */
 function columnOf(cells: Cells, what: number): number[] {
   let last = cells.length - WIDTH + what;
   while (last >= 0 && cells[last] === 0) last -= WIDTH;
@@ -199,7 +208,7 @@ function halve(cells: Cells): void {
   cells.length = half;
 }
 
-/** Undefined when nothing is to be counted. */
+/** Creates the traffic counts, or returns undefined if they are disabled. */
 export const trafficCounts = (
   asked: boolean | TrafficOptions = false,
   clock: Clock,

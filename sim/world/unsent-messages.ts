@@ -1,8 +1,10 @@
 /**
- * A machine that stops between deciding and sending: a virtual machine that is frozen after it has looked at its lease and before its
- * write leaves. Steps take no time, so a pause that begins at an instant of its own never comes between the two; this one begins
- * with a send. What the step does besides sending is done; its messages leave when the node goes on, before anything else happens there,
- * and a crash loses them.
+ * Stalls between a decision and its send, such as a virtual machine that freezes after checking its lease but before
+ * its write leaves.
+ *
+ * Steps take no time, so a pause with a fixed start time can never fall between the two. A stall is triggered by the
+ * send instead. The step's other effects happen normally. Its messages leave when the node resumes, before any other
+ * event there, and a crash loses them.
  */
 import { hangUp } from './broken-connection.ts';
 import type { Response } from './call.ts';
@@ -12,17 +14,17 @@ import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
 
-/** A message that its sender has not let go of. */
+/** A message that a stalled sender has not released yet. */
 export interface Unsent {
   readonly link: Link;
   readonly envelope: Envelope;
 }
 
-/** Asked on every send of a node that is to stop before one: true when it keeps the message. */
+/** Called for every send of a node that has a stall fault. Returns true if the message is held back. */
 export function keepsBack(world: World, link: Link, envelope: Envelope): boolean {
   const node = link.from;
   for (const { disturbance } of link.stops) if (disturbance.kind === 'stop') disturbance.stop();
-  // Otherwise it has stopped before and goes on, or its machine speaks for a process that is down.
+  // If the node is not paused, its stall is over, or its machine is sending a reset for a process that is down.
   if (node.status !== 'paused') return false;
   for (const { effect } of link.stops) if (node.pauseEffects.includes(effect)) effect.count++;
   (node.unsent ??= []).push({ link, envelope });
@@ -30,14 +32,14 @@ export function keepsBack(world: World, link: Link, envelope: Envelope): boolean
   return true;
 }
 
-/** The node goes on: what it had decided to send leaves, in order. */
+/** Sends the held messages in order when the node resumes. */
 export function sendUnsent(world: World, node: Node): void {
   const { unsent = [] } = node;
   node.unsent = undefined;
   for (const { link, envelope } of unsent) world.network.letGo(link, envelope);
 }
 
-/** The node has crashed, and what it had not sent is lost. Who waits for an answer over a connection hears that this is gone. */
+/** Drops the held messages of a crashed node. Callers that wait for one of them on a stream get a reset. */
 export function loseUnsent(world: World, node: Node): void {
   const { unsent = [] } = node;
   node.unsent = undefined;

@@ -1,8 +1,8 @@
 /**
- * The world: nodes, the network between them, and what happens when an event comes due.
+ * The simulated world: its nodes, the network between them, and event dispatch.
  *
- * Scenarios build one (`refs`, `node`, `network`), the run drives it, faults change it through the lifecycle and network
- * methods. Actors never see it: they get a Context.
+ * A scenario builds it (`refs`, `node`, `links`), `run` drives it, and faults change it through the lifecycle and
+ * network functions. Actors never see it, and get a Context instead.
  */
 import { canonicalJson } from '../base/json.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
@@ -40,40 +40,55 @@ import { Output, type PrintedLine } from './output.ts';
 import { OperationWithheld, Withholding, type OperationLimits } from './operation-limits.ts';
 
 export interface WorldOptions {
-  /** Everything that is drawn derives from it. */
+  /** The seed from which all randomness derives. */
   readonly seed: string;
-  /** Present: the recorded path, into this trace. */
+  /**
+   * The trace to record into.
+   * @defaultValue No recording.
+   */
   readonly trace?: Trace | undefined;
-  /** Most events that may be pending. */
+  /**
+   * The maximum number of pending events.
+   * @defaultValue 2^24 − 1
+   */
   readonly maxPending?: number | undefined;
-  /** Latencies drawn from their distributions, or each at its mean. Default `drawn`. */
+  /**
+   * Whether network latencies are sampled (`drawn`) or fixed at their means (`nominal`).
+   * @defaultValue `'drawn'`
+   */
   readonly noise?: 'drawn' | 'nominal' | undefined;
-  /** Operations that clients may begin. Default: all. */
+  /**
+   * Limits the operations that clients may start.
+   * @defaultValue No limit.
+   */
   readonly operations?: OperationLimits | undefined;
-  /** Calls and messages are counted by link and time. Default false. */
+  /**
+   * Whether to count calls and messages by link and time.
+   * @defaultValue `false`
+   */
   readonly traffic?: boolean | TrafficOptions | undefined;
 }
 
-/** Sees the world as it runs: checks and coverage. */
+/** Observes a running world, for checks and coverage. */
 export interface Observer {
-  /** An event has been handled on `node`. Called for watched nodes only. */
+  /** Called after a watched node has handled an event. */
   handled(node: Node): void;
-  /** Any node has lost what it had in memory, and perhaps more. */
+  /** Called when any node has lost its memory, and possibly data on disk. */
   crashed?(node: Node, loss: CrashLoss): void;
-  /** A fault has begun, or ended. */
+  /** Called when a fault starts or ends. */
   disturbed?(): void;
 }
 
-/** What a crash has cost a node, and whose doing it was. */
+/** The data that a crash lost, and the faults responsible. */
 export interface CrashLoss extends DiskLoss {
-  /** Ids of the faults that crashed it. */
+  /** The ids of the faults that crashed the node. */
   readonly crashFaults: readonly string[];
 }
 
-/** What a handler left for after its end: an act, or a flow to start. */
+/** A callback or flow that runs after the current handler returns. */
 interface Deferred {
   readonly node: Node;
-  /** Its life then: a crash takes it along. */
+  /** The node's incarnation when it was deferred. A crash cancels it. */
   readonly life: number;
   readonly act: (() => void) | undefined;
   readonly flow: Flow<unknown> | undefined;
@@ -82,7 +97,7 @@ interface Deferred {
 const LONGEST_NAME = 100;
 
 export class World {
-  /** What is drawn from now on derives from it. `redraw` changes it. */
+  /** The seed of generators that are created from now on. `redraw` changes it. */
   seed: string;
   readonly queue: EventQueue;
   readonly nodes: Node[] = [];
@@ -96,19 +111,19 @@ export class World {
   readonly columns = new NodeColumns();
   /** Present when traffic is counted. */
   readonly traffic: TrafficCounts | undefined;
-  /** Present when an actor collects what others write down. */
+  /** Present if an actor collects logs. */
   logs: Logs | undefined = undefined;
   /** Present while recording. */
   recorder: RecordedPath | undefined = undefined;
   trace: Tracer | undefined = undefined;
   readonly observers: Observer[] = [];
-  /** What the run depends on beside the scenario's code, by name: the version or the digest of each. */
+  /** The run's inputs other than the scenario's code, each with its version or digest. */
   readonly uses = new Map<string, string>();
-  /** What nodes have printed. */
+  /** The output that nodes have printed. */
   readonly output = new Output();
-  /** True while a step runs: a flow's means are then forbidden. */
+  /** True while a step runs. `ctx.state` and `ctx.update` are then forbidden. */
   inStep = false;
-  /** Flows that nobody waited for and that ended with a failure they did not handle. */
+  /** The background flows that ended with an unhandled failure. */
   readonly unhandled: { count: number; first: string | undefined } = { count: 0, first: undefined };
   private started = false;
   private readonly recording: RecordedPath | undefined;
@@ -116,7 +131,7 @@ export class World {
   private readonly compiled = new Map<Actor<never, never>, CompiledActor>();
   private readonly reserved = new Map<string, NodeRef>();
   private readonly deferred: Deferred[] = [];
-  /** How many of them are done. */
+  /** The number of deferred entries that have already run. */
   private drained = 0;
   private readonly withholding: Withholding | undefined;
 
@@ -137,36 +152,39 @@ export class World {
     }
   }
 
-  /** Whether this run is recorded, now or at another time. */
+  /** True if any part of this run is recorded. */
   get keepsTrace(): boolean {
     return this.tracer !== undefined;
   }
 
-  /** Virtual time. */
+  /** The current virtual time. */
   get now(): Micros {
     return this.queue.now;
   }
 
   // ── Building ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Reserves names `n1` … `n<count>` so that actors can know their peers before these are placed with `node`. */
+  /**
+   * Reserves the names `<prefix>1` … `<prefix><count>`, so that actors can refer to their peers before those are added
+   * with `node`.
+   */
   refs<P>(prefix: string, count: number): NodeRef<P>[] {
     return Array.from({ length: count }, (_, i) => this.ref<P>(`${prefix}${i + 1}`));
   }
 
-  /** Reserves one name. */
+  /** Reserves a node name and returns its reference. */
   ref<P>(id: string): NodeRef<P> {
     const known = this.reserved.get(id);
     if (known !== undefined) return known as NodeRef<P>;
     if (typeof id !== 'string' || id === '' || id.length > LONGEST_NAME) {
-      throw new ConfigError('node name', id, `a text of 1 to ${LONGEST_NAME} characters`);
+      throw new ConfigError('node name', id, `a string of 1 to ${LONGEST_NAME} characters`);
     }
     const ref: NodeRef<P> = Object.freeze({ id, index: this.reserved.size });
     this.reserved.set(id, ref as NodeRef);
     return ref;
   }
 
-  /** Places an actor on a node. */
+  /** Adds a node that runs an actor. */
   node<S, P>(name: string | NodeRef<P>, options: NodeOptions<S, P>): NodeRef<P> {
     const ref = typeof name === 'string' ? this.ref<P>(name) : name;
     if (this.nodes[ref.index] !== undefined) throw new SimulationError('topology', `node ${ref.id} is placed twice`);
@@ -182,18 +200,23 @@ export class World {
     return ref;
   }
 
-  /** Sets the laws of links: defaults, per zone and region, per pair. Later calls add to earlier ones. */
+  /**
+   * Configures the network links: defaults, and overrides by zone, region and pair. Later calls add to earlier ones.
+   */
   links(options: NetworkOptions): void {
     this.topology.set(options);
     this.network.lawsChanged();
   }
 
-  /** A random stream for building: topologies, initial data. */
+  /** Returns a random stream for building the scenario, such as for topologies or initial data. */
   random(name: string): RandomStream {
     return new RandomStream(this.seed, `build/${name}`);
   }
 
-  /** The node called `id`. Throws SimulationError when there is none. */
+  /**
+   * Returns the node with this name.
+   * @throws SimulationError if there is none.
+   */
   named(id: string): Node {
     const ref = this.reserved.get(id);
     const node = ref === undefined ? undefined : this.nodes[ref.index];
@@ -201,7 +224,7 @@ export class World {
     return node;
   }
 
-  /** Boots every node, in order of their reservation. */
+  /** Boots every node, in the order in which their names were reserved. */
   start(): void {
     for (const [id, ref] of this.reserved) {
       if (this.nodes[ref.index] === undefined)
@@ -236,7 +259,10 @@ export class World {
     queue.currentCause = 0;
   }
 
-  /** As `dispatch`, when operations may be withheld: a step that asked for one ends there, and the run goes on. */
+  /**
+   * Like `dispatch`, for runs with operation limits. A step that starts a withheld operation is aborted, and the run
+   * continues.
+   */
   dispatchWithholding(): void {
     const { queue } = this;
     const index = queue.node;
@@ -252,7 +278,10 @@ export class World {
     }
   }
 
-  /** Draws everything from now on afresh: the same past, another future. What is already on its way arrives as it would have. */
+  /**
+   * Reseeds all randomness, so that the run has the same past and a different future. Messages in flight are
+   * unaffected.
+   */
   redraw(salt: number): void {
     this.seed = `${this.seed}/redrawn/${salt}`;
     for (const node of this.nodes) node.redraw(salt);
@@ -275,12 +304,12 @@ export class World {
     }
   }
 
-  /** States when the recording began; empty without one. */
+  /** The state of each node when recording started. It is empty in an unrecorded run. */
   get initialStates(): Readonly<Record<string, unknown>> {
     return this.recording?.initial ?? {};
   }
 
-  /** Keeps the popped event for when the node resumes. */
+  /** Holds the popped event until the node resumes. */
   hold(node: Node): void {
     const { kind, a, b, c, payload, cause } = this.queue;
     node.held.push({ kind, a, b, c, payload, cause });
@@ -319,7 +348,7 @@ export class World {
     if (this.deferred.length > 0) this.drain();
   }
 
-  /** Changes a node's state by a recipe, on whichever path the run is. */
+  /** Applies a recipe to a node's state, and records the changes if the run is being recorded. */
   step<R>(node: Node, recipe: (state: unknown) => R): R {
     this.inStep = true;
     try {
@@ -329,7 +358,7 @@ export class World {
     }
   }
 
-  /** The first step of a life. */
+  /** Runs the `start` step of a new incarnation. */
   begin(node: Node, start: (state: unknown) => void): void {
     try {
       this.step(node, start);
@@ -338,12 +367,12 @@ export class World {
     }
   }
 
-  /** Runs `act` when the present handler is done, unless the node has crashed by then. */
+  /** Runs `act` after the current handler returns, unless the node has crashed by then. */
   later(node: Node, act: () => void): void {
     this.deferred.push({ node, life: node.life, act, flow: undefined });
   }
 
-  /** A flow that nobody waits for has ended with a failure that it did not handle. */
+  /** Records that a background flow ended with an unhandled failure. */
   abandoned(node: Node, failure: CallError): void {
     this.trace?.at('note', node, `a flow ended with an unhandled failure: ${failure.message}`, this.queue.currentCause);
     this.unhandled.first ??= `${node.id} at ${instantText(this.now)}: ${failure.message}`;
@@ -358,7 +387,7 @@ export class World {
     return this.deferred.length > 0;
   }
 
-  /** Runs what handlers left for after their end, in order, until nothing is left. */
+  /** Runs all deferred work in order, including any that it adds. */
   drain(): void {
     const { deferred } = this;
     while (this.drained < deferred.length) {
@@ -367,14 +396,14 @@ export class World {
       if (flow !== undefined) new FlowRun(node, flow, undefined).advance();
       else act?.();
     }
-    // One by one: to set the length to 0 would give its memory away, and the next handler would ask for it again.
+    // Pop the entries, because setting the length to 0 would free memory that the next handler has to allocate again.
     while (deferred.length > 0) deferred.pop();
     this.drained = 0;
   }
 
   // ── Messages ──────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** The callee's answer goes back. */
+  /** Sends the response to a call. */
   respond(call: CallOp, succeeded: boolean, value: unknown): void {
     const caller = call.callerNode as Node;
     this.logs?.replied(call, succeeded, value);
@@ -383,7 +412,10 @@ export class World {
     this.network.send(call.to.index, caller.index, EventKind.response, 0, response, call.replySizeBytes);
   }
 
-  /** Messages on their way, counted one by one: in the queue, held by a clog, a paused node or one that stopped before it sent them, stalled in a stream. */
+  /**
+   * Counts the messages in flight one by one: in the event queue, held by a clog or a paused or stalled node, or
+   * awaiting retransmission.
+   */
   countInFlight(): number {
     let found = 0;
     this.queue.forEachPending((_handle, _at, kind) => {
@@ -398,7 +430,7 @@ export class World {
 
   // ── Time ──────────────────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Schedules an act of the world itself. */
+  /** Schedules an engine action after a delay. */
   after(delay: Micros, control: Control): EventHandle {
     return this.at(this.now + delay, control);
   }
