@@ -70,7 +70,7 @@ export const ISOLATION_MUTANTS: readonly Mutant[] = [
   {
     name: 'no-delay-means-no-search',
     bug: 'Who is to look for a deadlock at once never looks.',
-    file: 'models/isolation/transaction-desk.ts',
+    file: 'models/isolation/transaction-manager.ts',
     find: "if (deadlocks === 'graph' && !looksAgain && isOpen()) look();",
     replace: '',
     scenario: 'half-transfer-whole',

@@ -5,7 +5,7 @@ const LATE = {
   scenario: 'late-samples-window',
   profile: 'mixed',
   property: 'no acknowledged write is lost',
-  file: 'models/engines/time-series-work.ts',
+  file: 'models/engines/time-series-background.ts',
 } as const;
 
 export const TIME_SERIES_MUTANTS: readonly Mutant[] = [

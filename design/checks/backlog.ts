@@ -1,10 +1,10 @@
 /** Reads the work that still waits in queues, outboxes and logs when a run ends. Checks report it as pending, not as lost. */
 import type { NodeRef, RunView } from '../../sim/index.ts';
 import type { EventStoreState } from '../../models/event-sourcing/event-store.ts';
-import { hasFollowed } from '../../models/event-sourcing/followed.ts';
+import { hasFollowed } from '../../models/event-sourcing/subscription-position.ts';
 import type { ReactorState } from '../../models/event-sourcing/reaction.ts';
 import type { GroupCoordinatorState } from '../../models/log/group-state.ts';
-import { leadingReplica } from '../../models/log/log-readings.ts';
+import { leadingReplica } from '../../models/log/log-inspection.ts';
 import type { LogConsumerState } from '../../models/log/partition-reader.ts';
 import { eventsIn } from '../../models/outbox/outbox-event.ts';
 import type { Delivery, QueueState } from '../../models/queue/queue-state.ts';

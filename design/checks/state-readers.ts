@@ -6,7 +6,7 @@ import { valuesIn, type EngineStoreState } from '../../models/engines/engine-sto
 import type { EngineState, StorageEngine } from '../../models/engines/engine.ts';
 import { rowsAfter } from '../../models/isolation/replicated-database.ts';
 import type { TransactionalStoreState } from '../../models/isolation/transactional-store.ts';
-import { messagesIn } from '../../models/log/log-readings.ts';
+import { messagesIn } from '../../models/log/log-inspection.ts';
 import type { QueueState } from '../../models/queue/queue-state.ts';
 import type { ReplicaState } from '../../models/replication/replica-state.ts';
 import type { KvStoreState } from '../../models/storage/kv-store.ts';

@@ -13,7 +13,7 @@ import {
 } from '../../sim/index.ts';
 import type { BackupServerState, Drill } from './backup-server.ts';
 import type { Point } from './protocol.ts';
-import type { ProxyState } from './service-record.ts';
+import type { ProxyState } from './proxy-state.ts';
 import type { ProtectedStoreState } from './store-state.ts';
 
 /** The default check names. A scenario uses them to expect a violation. */

@@ -47,6 +47,6 @@ export {
   type RecoveryProxyProtocol,
 } from './recovery-proxy.ts';
 export type { ArchiveProtocol, ProtectedStoreProtocol, SourceProtocol } from './protocol.ts';
-export type { ProxyState } from './service-record.ts';
+export type { ProxyState } from './proxy-state.ts';
 export type { ProtectedStoreState } from './store-state.ts';
 export * from './deprecated.ts';

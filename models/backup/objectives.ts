@@ -17,7 +17,7 @@ import {
   type RunView,
   type Verdict,
 } from '../../sim/index.ts';
-import type { ProxyState } from './service-record.ts';
+import type { ProxyState } from './proxy-state.ts';
 
 /** The default check names. A scenario uses them to expect a violation. */
 export const LOSS_WITHIN = 'loss is within the objective';

@@ -42,7 +42,7 @@ import {
   type Assignment,
   type ProxyContext,
   type ProxyState,
-} from './service-record.ts';
+} from './proxy-state.ts';
 
 export interface PlannedRestore {
   /** The time of the restore, on the proxy's clock. */

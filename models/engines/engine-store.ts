@@ -34,7 +34,7 @@ import {
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { ScanProtocol } from './scan-protocol.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
-import { isNew, memoryFrom, noteAsked, type Memory } from '../storage/remembered.ts';
+import { isNew, memoryFrom, noteAsked, type Memory } from '../storage/request-memory.ts';
 import {
   committed,
   flushed,

@@ -12,7 +12,7 @@ import {
   type Manifest,
   type StoredTable,
 } from './lsm-state.ts';
-import { withFilters, type LsmSettings } from './lsm-work.ts';
+import { withFilters, type LsmSettings } from './lsm-background.ts';
 import { dropSegments, recoverLog, settleLog } from './write-ahead-log.ts';
 
 /** Recovers the state from the manifest, the SSTables and the WAL. */

@@ -1,7 +1,7 @@
 /** The in-memory and on-disk state of an LSM tree. */
 import type { SortedTable } from '../storage/sorted-table.ts';
 import type { EngineRow, EngineState, EngineValue } from './engine.ts';
-import { isRemoved, joined, type RemovedRange } from './removed-ranges.ts';
+import { isRemoved, joined, type RemovedRange } from './range-tombstones.ts';
 import type { LogEnd, LoggedChange, LogStart } from './write-ahead-log.ts';
 
 /** A stored value, or null for a tombstone. The value is wrapped because it may itself be null. */

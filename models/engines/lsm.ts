@@ -28,13 +28,13 @@ import {
   type EngineWork,
   type StorageEngine,
 } from './engine.ts';
-import { cellOf, noteRead, rowsIn, type Read } from './lsm-reading.ts';
+import { cellOf, noteRead, rowsIn, type Read } from './lsm-read.ts';
 import { recovered, settle } from './lsm-recovery.ts';
 import { applyRecord, rowsOf, type LsmRecord, type LsmState } from './lsm-state.ts';
-import { expire, flush, isFull, mergeRuns, type LsmSettings } from './lsm-work.ts';
-import { removedRange } from './removed-ranges.ts';
+import { expire, flush, isFull, mergeRuns, type LsmSettings } from './lsm-background.ts';
+import { removedRange } from './range-tombstones.ts';
 import { nextUniversalMerge, universalSettings, type UniversalOptions } from './universal-compaction.ts';
-import { agedRuns, crowded, expired, nextWindowMerge, windowNow } from './windows.ts';
+import { agedRuns, crowded, expired, nextWindowMerge, windowNow } from './time-window-compaction.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface LsmOptions {

@@ -3,7 +3,7 @@
  * time.
  */
 import type { Cell, StoredRow, Table } from './lsm-state.ts';
-import { isRemoved, joined, type RemovedRange } from './removed-ranges.ts';
+import { isRemoved, joined, type RemovedRange } from './range-tombstones.ts';
 
 export interface MergedRows {
   /** The rows, in key order. */

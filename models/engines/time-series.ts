@@ -52,7 +52,7 @@ import {
   type TimeSeriesSettings,
   type TimeSeriesState,
 } from './time-series-state.ts';
-import { dueWork, isCutDue } from './time-series-work.ts';
+import { dueWork, isCutDue } from './time-series-background.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface TimeSeriesOptions {

@@ -38,7 +38,7 @@ import type {
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { Fold } from './fold.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
-import { seal } from './sealed.ts';
+import { seal } from './encryption.ts';
 import type { Appended, EventStoreProtocol, NewEvent, StoredEvent } from './stored-event.ts';
 
 /** An event that a command produces. */

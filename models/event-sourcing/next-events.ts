@@ -1,6 +1,6 @@
 /** Long-polls an event store for new events, on behalf of projections and reactors. */
 import { ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
-import { giveUpGaps, type Followed } from './followed.ts';
+import { giveUpGaps, type Followed } from './subscription-position.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface Following<S> {

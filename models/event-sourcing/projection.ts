@@ -44,12 +44,12 @@ import type {
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentProtocol } from '../base/component-request.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
-import { fresh, isAsFar, take, type Course, type Rebuilt } from './course.ts';
+import { fresh, isAsFar, take, type Course, type Rebuilt } from './tracked-view.ts';
 import type { Fold } from './fold.ts';
-import { hasFollowed, type Followed } from './followed.ts';
+import { hasFollowed, type Followed } from './subscription-position.ts';
 import { nextEvents } from './next-events.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
-import { opened } from './sealed.ts';
+import { opened } from './encryption.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ProjectionOptions<V> extends Fold<V> {

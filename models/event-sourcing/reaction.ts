@@ -15,7 +15,7 @@ import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guarded } from '../server/server-state.ts';
 import type { DecidedEvent } from './command-server.ts';
-import type { Followed } from './followed.ts';
+import type { Followed } from './subscription-position.ts';
 import type { StoredEvent } from './stored-event.ts';
 
 export interface ReactorState extends Guarded {

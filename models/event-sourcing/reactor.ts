@@ -23,7 +23,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { follows, hasFollowed, type Followed } from './followed.ts';
+import { follows, hasFollowed, type Followed } from './subscription-position.ts';
 import { nextEvents } from './next-events.ts';
 import { Errands, type Errand, type Reaction, type ReactorContext, type ReactorState } from './reaction.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';

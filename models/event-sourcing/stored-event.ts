@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { ExpectedVersion } from './expected-version.ts';
-import type { Personal } from './sealed.ts';
+import type { Personal } from './encryption.ts';
 
 /** An event as a writer submits it. */
 export interface NewEvent {

@@ -64,7 +64,7 @@ export {
   type ReplicatedDatabaseProtocol,
   type ReplicatedDatabaseState,
 } from './replicated-database.ts';
-export type { TransactionOptions } from './transaction-desk.ts';
+export type { TransactionOptions } from './transaction-manager.ts';
 export {
   committed,
   transact,
@@ -87,5 +87,5 @@ export {
   type IncrementBy,
   type ListTransactionsOptions,
   type TransfersOptions,
-} from './transaction-works.ts';
+} from './transaction-workloads.ts';
 export { rowsShownOnce, type RowsShownOnceOptions } from './rows-shown-once.ts';

@@ -45,7 +45,7 @@ import {
   transactionHandlers,
   type CommitLog,
   type TransactionOptions,
-} from './transaction-desk.ts';
+} from './transaction-manager.ts';
 import type { Rows } from './transaction-table.ts';
 
 export interface ReplicatedDatabaseProtocol extends TransactionalStoreProtocol, ReplicationProtocol {}

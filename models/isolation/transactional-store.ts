@@ -24,7 +24,7 @@ import {
   transactionHandlers,
   type CommitLog,
   type TransactionOptions,
-} from './transaction-desk.ts';
+} from './transaction-manager.ts';
 
 export type { TransactionalStoreState } from './store-state.ts';
 

@@ -18,7 +18,7 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { criteriaOf, type Criteria } from './criteria.ts';
+import { criteriaOf, type Criteria } from './message-filter.ts';
 import {
   askForLeaders,
   findLeader,

@@ -29,8 +29,8 @@ import {
   byName,
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
-import type { Assignor } from './assignors/assignor.ts';
-import { rangeAssignor } from './assignors/range.ts';
+import type { Assignor } from './assignor.ts';
+import { rangeAssignor } from './range-assignor.ts';
 import {
   allJoined,
   groupIn,

@@ -16,10 +16,10 @@
  *
  * @module orrery/models/log
  */
-export type { Assignment, Assignor, MemberSubscription } from './assignors/assignor.ts';
-export { rangeAssignor } from './assignors/range.ts';
-export { roundRobinAssignor } from './assignors/round-robin.ts';
-export { stickyAssignor } from './assignors/sticky.ts';
+export type { Assignment, Assignor, MemberSubscription } from './assignor.ts';
+export { rangeAssignor } from './range-assignor.ts';
+export { roundRobinAssignor } from './round-robin-assignor.ts';
+export { stickyAssignor } from './sticky-assignor.ts';
 export {
   partitionsOf,
   type ControllerRef,
@@ -27,7 +27,7 @@ export {
   type PartitionMetadata,
 } from './cluster-metadata.ts';
 export type { LogControllerState } from './controller-state.ts';
-export type { Criteria, Criterion } from './criteria.ts';
+export type { Criteria, Criterion } from './message-filter.ts';
 export {
   ephemeralSubscriber,
   type EphemeralSubscriberOptions,
@@ -64,4 +64,4 @@ export {
 } from './transaction-coordinator.ts';
 export type { TransactionalId, TransactionCoordinatorState } from './transaction-state.ts';
 export { logPublisher, type LogPublisherOptions } from './log-publisher.ts';
-export { leadingReplica, messagesIn } from './log-readings.ts';
+export { leadingReplica, messagesIn } from './log-inspection.ts';

@@ -43,7 +43,7 @@ import {
   type Brokers,
   type KnowsLeaders,
 } from './partition-leaders.ts';
-import { MOST_UNDER_WAY, newLane, settle, startOver, takeNext, type Lane } from './producer-lanes.ts';
+import { MOST_UNDER_WAY, newLane, settle, startOver, takeNext, type Lane } from './producer-queues.ts';
 
 export interface LogProducerState extends KnowsLeaders {
   /** The id of this producer until its next crash. */

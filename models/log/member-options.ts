@@ -13,7 +13,7 @@ import {
   type Duration,
   type OptionFields,
 } from '../../sim/index.ts';
-import { criteriaOf, type Criteria } from './criteria.ts';
+import { criteriaOf, type Criteria } from './message-filter.ts';
 import type { CoordinatorRef } from './group-coordinator.ts';
 import type { MemberSettings } from './group-member.ts';
 import type { Brokers } from './partition-leaders.ts';

@@ -34,7 +34,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, DiskView, Distribution, Flow, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { isNew, memoryFrom, noteAsked, recordOf, type Memory, type MemoryRecord } from './remembered.ts';
+import { isNew, memoryFrom, noteAsked, recordOf, type Memory, type MemoryRecord } from './request-memory.ts';
 import type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
 
 export interface KvStoreOptions {

@@ -16,7 +16,7 @@ import {
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { AccountChange, CommitOutcome } from './commit-protocol.ts';
-import { noteLately, type Lately } from './lately.ts';
+import { noteLately, type Lately } from './recent-transactions.ts';
 import { DECISIONS } from './participant-state.ts';
 
 export interface Coordination {

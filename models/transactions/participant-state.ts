@@ -16,7 +16,7 @@ import {
   byName,
 } from '../../sim/index.ts';
 import { apply, lock, obstacle, unlock, type AccountTable } from './account-table.ts';
-import { noteLately, type Lately } from './lately.ts';
+import { noteLately, type Lately } from './recent-transactions.ts';
 import type { AccountChange, CommitOutcome, Proposal } from './commit-protocol.ts';
 
 /** The stage of a transaction. In the stages that end in `ing`, the log record is written but not durable yet. */

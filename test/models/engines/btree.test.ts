@@ -8,7 +8,7 @@ import {
   type StorageEngine,
 } from '../../../models/index.ts';
 import { CrashingDisk } from './crashing-disk.ts';
-import { crashLaw } from './crash-law.ts';
+import { crashLaw } from './crash-property.ts';
 import { driven, rest, type Driven } from './driven-engine.ts';
 
 type Page = BtreeState['pool'] extends Map<number, infer P> ? P : never;

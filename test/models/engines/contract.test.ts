@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import type { ScanRange } from '../../../models/index.ts';
-import { crashLaw } from './crash-law.ts';
+import { crashLaw } from './crash-property.ts';
 import { driven, rest } from './driven-engine.ts';
 import { ALL_ENGINES } from './engines.ts';
 

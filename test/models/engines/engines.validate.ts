@@ -2,7 +2,7 @@
 import { describe, test } from '@jest/globals';
 import { bloomFilter, mayContain, sharedBits } from '../../../models/index.ts';
 import { judge } from '../oracle-table.ts';
-import { crashLaw } from './crash-law.ts';
+import { crashLaw } from './crash-property.ts';
 import { ALL_ENGINES } from './engines.ts';
 
 /** Filters that say "maybe" to an absent key, of one for each level. */

@@ -11,7 +11,12 @@ import {
   type ProjectionProtocol,
   type ProjectionState,
 } from '../../../models/index.ts';
-import { follows, giveUpGaps, hasFollowed, type Followed } from '../../../models/event-sourcing/followed.ts';
+import {
+  follows,
+  giveUpGaps,
+  hasFollowed,
+  type Followed,
+} from '../../../models/event-sourcing/subscription-position.ts';
 import { drive } from '../../support/bare-world.ts';
 import { codeOr, linesOf, storeBench, type Asking, type Store } from './store-bench.ts';
 

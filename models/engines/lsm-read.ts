@@ -5,7 +5,7 @@
 import { mayContain } from '../storage/bloom-filter.ts';
 import type { EngineRow, ScanRange } from './engine.ts';
 import type { Cell, LsmState, Table, Tables } from './lsm-state.ts';
-import { isRemoved, type RemovedRange } from './removed-ranges.ts';
+import { isRemoved, type RemovedRange } from './range-tombstones.ts';
 import { placeOf } from './sorted-keys.ts';
 
 /** The result of a read, and the blocks that it touched. */

@@ -17,7 +17,7 @@ import {
 } from './lsm-state.ts';
 import { mergedRows, type MergedRows } from './merged-rows.ts';
 import type { UniversalOptions } from './universal-compaction.ts';
-import { windowsAfter, type WindowSettings } from './windows.ts';
+import { windowsAfter, type WindowSettings } from './time-window-compaction.ts';
 import { beginSegment, dropSegments, type LogRecovery } from './write-ahead-log.ts';
 
 /** The options of `lsm`, with defaults applied. */

@@ -1,6 +1,6 @@
 /** Partition assignment strategies for consumer groups (Kafka's `partition.assignment.strategy`). */
-import { byName } from '../../../sim/index.ts';
-import { partitionsOf } from '../cluster-metadata.ts';
+import { byName } from '../../sim/index.ts';
+import { partitionsOf } from './cluster-metadata.ts';
 
 export interface MemberSubscription {
   readonly member: string;

@@ -1,7 +1,7 @@
 /** A view together with its position in the log. A projection has one, and a second one during a rebuild. */
 import { copyOf, type Micros } from '../../sim/index.ts';
 import type { Fold } from './fold.ts';
-import { follows, hasFollowed, type Followed } from './followed.ts';
+import { follows, hasFollowed, type Followed } from './subscription-position.ts';
 import type { StoredEvent } from './stored-event.ts';
 
 export interface Course<V> {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { criteriaOf } from '../../../models/log/criteria.ts';
+import { criteriaOf } from '../../../models/log/message-filter.ts';
 
 const order = { key: 'k1', body: { country: 'de', total: 120, gift: null } };
 

@@ -4,7 +4,7 @@
  * topics go to the same member. So do the extras, so the first members can have one more partition per topic than the
  * last.
  */
-import { partitionsOf } from '../cluster-metadata.ts';
+import { partitionsOf } from './cluster-metadata.ts';
 import { emptyAssignment, sortedMembers, sortedTopics, type Assignor } from './assignor.ts';
 
 export const rangeAssignor: Assignor = {
