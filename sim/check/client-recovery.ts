@@ -1,4 +1,4 @@
-/** The recovery time of each client group, as the result of a run reports it. */
+/** The recovery time of one client group, as reported in the result of a run. */
 import type { Micros } from '../base/time.ts';
 import type { FaultlessRun, RunView } from './core/check.ts';
 import { answerableRequests } from './goodput.ts';

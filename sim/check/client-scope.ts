@@ -1,4 +1,4 @@
-/** Restricts a check to some clients, or evaluates it for several scopes separately. */
+/** Restricts a check to some clients, or evaluates it separately for several scopes. */
 import { ConfigError } from '../base/errors.ts';
 import { clientNodeOf } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
@@ -6,7 +6,10 @@ import type { NodeRef } from '../world/actor.ts';
 import type { Check, CheckRun, RunView } from './core/check.ts';
 import type { Verdict } from './core/verdict.ts';
 
-/** Returns a view of the same run in which a check sees other operations. `select` is called when the check reads them. */
+/**
+ * Returns a view of the same run with a different list of operations. `select` is called each time a check reads the
+ * operations.
+ */
 export function withOperations(view: RunView, select: (all: readonly Operation[]) => readonly Operation[]): RunView {
   return Object.create(view, { operations: { get: () => select(view.operations) } }) as RunView;
 }
@@ -113,7 +116,10 @@ export function forEachScope(checks: Readonly<Record<string, Check>>): Check {
 
 type ScopeVerdict = NonNullable<Verdict['scopes']>[number];
 
-/** How far a measurement is from its threshold, on the passing side. The scope with the least margin represents the check. */
+/**
+ * Returns the distance between a measurement and its threshold, positive if the check passes. The scope with the
+ * smallest margin is the one reported.
+ */
 function marginOf({ measured }: Verdict): number {
   if (measured === undefined) return 0;
   const { value, comparison, threshold } = measured;

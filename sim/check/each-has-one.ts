@@ -1,8 +1,7 @@
 /**
- * That two lists agree, item by item, when the run ends: each order has its bill, and each bill its order.
+ * Reconciles two lists at the end of a run: for example, each order has exactly one bill, and each bill has an order.
  *
- * For what one part of a system owes another over queues and logs. Violated by a cause without an effect, by one with several, and by an effect without
- * a cause. O(causes + effects).
+ * Use it for work that one component passes to another through queues or logs. It takes O(causes + effects).
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Check, RunView } from './core/check.ts';
@@ -12,27 +11,31 @@ import type { Verdict } from './core/verdict.ts';
 
 export interface EachHasOneOptions {
   readonly name: string;
-  /** What one of the first list is called: `order`. */
+  /** The noun for an item of the first list, such as `order`. */
   readonly cause: string;
-  /** What one of the second is called: `bill`. */
+  /** The noun for an item of the second list, such as `bill`. */
   readonly effect: string;
-  /** Names of the first. undefined: nobody can tell, all are down. */
+  /** Returns the ids of the causes, or undefined if they cannot be read because all nodes are down. */
   readonly causes: (view: RunView) => Iterable<string> | undefined;
-  /** For each of the second the name that it belongs to, as often as there are any. undefined: nobody can tell. */
+  /**
+   * Returns, for each effect, the id of its cause, including duplicates. Return undefined if the effects cannot be
+   * read.
+   */
   readonly effects: (view: RunView) => Iterable<string> | undefined;
   /**
-   * Returns the causes that still wait in a queue or log at the end of the run. They are reported as pending, not as lost. Return undefined if that cannot be read.
-   * @defaultValue nothing is pending
+   * Returns the causes that are still waiting in a queue or log at the end of the run. They are reported as pending,
+   * not as lost. Return undefined if the backlog cannot be read.
+   * @defaultValue Nothing is pending.
    */
   readonly pending?: (view: RunView) => Iterable<string> | undefined;
 }
 
 const OPTIONS: OptionFields<EachHasOneOptions> = {
   name: 'the name of the check',
-  cause: 'what the first are called, such as order',
-  effect: 'what the second are called, such as bill',
-  causes: 'a function from the view of a run to names',
-  effects: 'a function from the view of a run to names',
+  cause: 'the noun for a cause, such as order',
+  effect: 'the noun for an effect, such as bill',
+  causes: 'a function from the view of a run to ids',
+  effects: 'a function from the view of a run to ids',
   pending: true,
 };
 
@@ -43,7 +46,11 @@ export function eachHasOne(options: EachHasOneOptions): Check {
     const common = { check: name, kind: 'history' } as const;
     const [causes, effects] = [options.causes(view), options.effects(view)];
     if (causes === undefined || effects === undefined)
-      return { ...common, status: 'undecided', message: `nobody is up at the end to say what has its ${effect}` };
+      return {
+        ...common,
+        status: 'undecided',
+        message: `no node is up at the end of the run, so the ${effect}s cannot be read`,
+      };
     const counts = new Map<string, number>();
     for (const id of causes) counts.set(id, 0);
     const strays: string[] = [];
@@ -64,15 +71,15 @@ export function eachHasOne(options: EachHasOneOptions): Check {
     const [twice] = several;
     if (twice !== undefined) wrong.push(`${cause} ${twice[0]} has ${twice[1]} ${effect}s${others(several.length)}`);
     if (strays.length > 0)
-      wrong.push(`there is a ${effect} for ${strays[0]}, and no such ${cause}${others(strays.length)}`);
+      wrong.push(`there is a ${effect} for ${strays[0]}, but no such ${cause}${others(strays.length)}`);
     if (wrong.length === 0) {
       const done = counts.size - open.length;
-      const held = `each of ${done} ${cause}s has one ${effect}, and there is no other`;
+      const held = `each of ${done} ${cause}s has exactly one ${effect}, and there are no others`;
       const work = { pending: open.length, done, isKnown: backlog !== undefined };
       return withPending({ ...common, status: 'held', message: held }, work);
     }
     const message = wrong.join('; ');
-    // Those of the first ones: their ways through the system say what went wrong.
+    // Include the operations of the first mismatch of each kind, because their traces show what went wrong.
     const first = [without[0], twice?.[0], strays[0]];
     const operations = view.operations.filter(({ input }) => first.includes(String(input))).map(({ id }) => id);
     const facts = { without: without.length, several: several.length, strays: strays.length };
@@ -86,10 +93,10 @@ export function eachHasOne(options: EachHasOneOptions): Check {
   return {
     name,
     kind: 'history',
-    promise: `each ${cause} has one ${effect} when the run ends, and no ${effect} is of anything else`,
+    promise: `each ${cause} has exactly one ${effect} when the run ends, and each ${effect} has its ${cause}`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** How many more are wrong in the same way. */
+/** Formats the number of further mismatches of the same kind. */
 const others = (count: number): string => (count === 1 ? '' : ` (and ${count - 1} more)`);

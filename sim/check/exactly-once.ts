@@ -1,9 +1,8 @@
 /**
- * Effects at most once, and at least once where that was answered: the promise of an idempotent operation.
+ * Checks exactly-once processing, the guarantee of an idempotent operation.
  *
- * Looks at the end of the run into what the operations have left behind, such as the lines of a ledger. Violated by an operation with
- * two effects, by one that ended ok without any, by one that certainly failed with one, and by an effect that nobody asked for. An
- * operation of unknown outcome may have had one or none. O(operations + effects).
+ * At the end of the run, the check compares the operations with their effects, such as the entries of a ledger. It
+ * takes O(operations + effects).
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
@@ -13,19 +12,28 @@ import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface EffectsOptions {
-  /** For each effect, in their order, the operation that it is of, as `idOf` names it. undefined: nobody can tell, all are down. */
+  /**
+   * Returns, for each effect in order, the id of the operation that caused it, as `idOf` defines it. Return undefined
+   * if the effects cannot be read because all nodes are down.
+   */
   readonly effects: (view: RunView) => Iterable<string> | undefined;
-  /** What the operation calls itself in the effects. Default: its input, which then is text. */
+  /**
+   * Returns the id by which the effects refer to an operation, such as its idempotency key.
+   * @defaultValue The operation's input, as a string.
+   */
   readonly idOf?: (op: Operation) => string;
   /**
-   * Returns the operations, as `idOf` names them, that still wait in a queue or log at the end of the run. They are reported as pending, not as lost.
-   * Return undefined if that cannot be read, for example because a queue is down.
-   * @defaultValue nothing is pending
+   * Returns the ids of the operations that are still waiting in a queue or log at the end of the run. They are reported
+   * as pending, not as lost. Return undefined if the backlog cannot be read, for example because a queue is down.
+   * @defaultValue Nothing is pending.
    */
   readonly pending?: (view: RunView) => Iterable<string> | undefined;
-  /** The operations that have effects. */
+  /** The name of the operation to check. */
   readonly f: string;
-  /** Default `no operation takes effect twice`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'no operation takes effect twice'`
+   */
   readonly name?: string;
 }
 
@@ -51,11 +59,16 @@ export function exactlyOnce(options: EffectsOptions): Check {
     const base = { check: name, kind: 'history' } as const;
     const effects = options.effects(view);
     if (effects === undefined)
-      return { ...base, status: 'undecided', message: 'nobody is up at the end to say what has been done' };
+      return {
+        ...base,
+        status: 'undecided',
+        message: 'no node is up at the end of the run, so the effects cannot be read',
+      };
     const backlog = options.pending === undefined ? [] : options.pending(view);
     const books = balance(view, options, effects, backlog && new Set(backlog));
     const { asked, ok, done, pending } = books;
-    // Nobody asked by that name: what took effect cannot be held against them.
+    // No operation has this name, so the effects cannot be attributed. That is probably a mismatched name, not a
+    // violation.
     if (asked === 0 && (view.operations.length > 0 || done === 0))
       return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
     if (books.fault === undefined) {
@@ -75,7 +88,7 @@ export function exactlyOnce(options: EffectsOptions): Check {
   return {
     name,
     kind: 'history',
-    promise: `every ${f} that ended ok took effect once, and none twice`,
+    promise: `every successful ${f} takes effect exactly once, and none takes effect twice`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
@@ -115,21 +128,17 @@ function balance(
   ): Fault | undefined => op && { kind, sentence: sentence(op), at: op.invokedAt, operations: [op.id] };
   const fault =
     about('twice', twice[0], (op) => {
-      const ended = op.outcome === 'ok' ? 'was told of one' : `knows only that it ended "${op.outcome}"`;
+      const ended = op.outcome === 'ok' ? 'received one acknowledgement' : `saw the outcome "${op.outcome}"`;
       const more = twice.length === 1 ? '' : `; ${twice.length} operations took effect more than once`;
       return `${f} ${idOf(op)} took effect ${counts.get(idOf(op))} times: ${op.client} ${ended}${more}`;
     }) ??
-    about(
-      'missing',
-      missing[0],
-      (op) => `${op.client} was told that ${f} ${idOf(op)} is done, and it took no effect`,
-    ) ??
-    about('failed', undead[0], (op) => `${op.client} was told that ${f} ${idOf(op)} has failed, and it took effect`) ??
+    about('missing', missing[0], (op) => `${f} ${idOf(op)} was acknowledged to ${op.client} but had no effect`) ??
+    about('failed', undead[0], (op) => `${f} ${idOf(op)} was reported to ${op.client} as failed but took effect`) ??
     (stray === undefined
       ? undefined
       : {
           kind: 'from-nowhere',
-          sentence: `${f} ${stray} took effect, which nobody asked for`,
+          sentence: `${f} ${stray} took effect but no client requested it`,
           at: view.end,
           operations: [],
         });

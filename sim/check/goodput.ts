@@ -1,8 +1,8 @@
 /**
- * The recovery check: after the last fault, goodput returns in time and stays.
+ * The recovery check: goodput must recover soon after the last fault and stay up.
  *
- * A system can stay down after its trigger has gone (metastable failure: Bronson et al., HotOS 2021): retries, cold caches and
- * full queues keep it busy with requests that have already timed out. Safety checks do not detect that; this one does.
+ * A system can stay down after the trigger has gone (metastable failure: Bronson et al., HotOS 2021), because retries,
+ * cold caches and full queues keep it busy with requests that have already timed out. Safety checks do not detect this.
  */
 import { numberWithin } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -15,18 +15,22 @@ import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.
 import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
-/** The check's name, by which a scenario can expect it to be violated. */
-export const GOODPUT_RETURNS = 'goodput returns';
+/** The default title of the recovery check. Pass it to `violates` to expect a violation. */
+export const GOODPUT_RETURNS = 'goodput recovers';
 
 export interface GoodputOptions {
   /** The longest acceptable recovery time. It is counted from the end of the last fault, or from the start of a fault that never heals. */
   readonly within: Duration;
   /**
-   * The share of the goodput before the first fault that must be back, above 0 and at most 1.
-   * @defaultValue 0.5
+   * The fraction of the baseline goodput, measured before the first fault, that counts as recovered. It must be above 0
+   * and at most 1.
+   * @defaultValue `0.5`
    */
   readonly share?: number;
-  /** Default `goodput returns`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'goodput recovers'`
+   */
   readonly name?: string;
 }
 
@@ -36,7 +40,7 @@ const GOODPUT_OPTIONS: OptionFields<GoodputOptions> = {
   name: true,
 };
 
-/** Operations that clients wanted done in the window: begun in it, or still open at its start. */
+/** Counts the operations that were invoked in the window or were still open at its start. */
 export const wantedIn = (operations: readonly Operation[], from: Micros, to: Micros): number =>
   operations.filter((op) => op.invokedAt < to && (op.invokedAt >= from || op.completedAt >= from)).length;
 
@@ -57,9 +61,11 @@ interface Target {
 }
 
 /**
- * Checks that goodput is back at `share` of its baseline within `within` after the last fault, and stays there. The check does not apply
- * to a run without faults. It is undecided if no request succeeded before the first fault, if the run or its load ends before the outcome
- * is known, or if goodput falls as far in the same run without faults.
+ * Checks that goodput recovers after the last fault, which detects metastable failures such as retry storms. Goodput
+ * must reach `share` of its baseline within `within` and stay there.
+ *
+ * The check does not apply to a run without faults. It is undecided if no request succeeded before the first fault, if
+ * the run or its load ends before the outcome is known, or if goodput falls as far in the same run without faults.
  */
 export function goodputReturns(options: GoodputOptions): Check {
   checkOptions(options, GOODPUT_OPTIONS, 'goodputReturns');
@@ -135,10 +141,13 @@ function violationText(
     status === 'recovered'
       ? `it was back at ${goal} after ${roundedText(time)}`
       : `it was still below ${goal} when the load ended, after ${roundedText(observedUntil - from)}`;
-  return `goodput did not return within ${durationText(within)} after the last fault: ${outcome}`;
+  return `goodput did not recover within ${durationText(within)} after the last fault: ${outcome}`;
 }
 
-/** Returns a view without the requests that were sent from a second before until `after` a request that failed or stalled in `faultless`. */
+/**
+ * Returns a view without the requests that were sent during outages of the fault-free run. An outage lasts from one
+ * second before a failed or stalled request until `after` past its end.
+ */
 function withoutSharedOutages(view: RunView, faultless: readonly Operation[], after: Micros): RunView {
   const troubled = faultless.filter(
     ({ outcome, invokedAt, completedAt }) => outcome !== 'ok' || completedAt - invokedAt > s(1),
@@ -157,8 +166,8 @@ function withoutSharedOutages(view: RunView, faultless: readonly Operation[], af
 }
 
 /**
- * Returns undefined if the faults caused the violation. An outage that the run without faults has too, such as a planned restart, is
- * left out. If goodput stays as low in that run, the verdict is undecided.
+ * Returns undefined if the faults caused the violation. Outages that also occur without faults, such as a planned
+ * restart, are ignored. If goodput is as low without faults, the verdict is undecided.
  */
 function unlessCausedByFaults(view: RunView, faultless: FaultlessRun, target: Target): Verdict | undefined {
   const { name, within, share } = target;

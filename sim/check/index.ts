@@ -1,5 +1,6 @@
 /**
- * Checks: what a run is to keep, from states and histories to invariants of protocols.
+ * Checks for the guarantees of a run: state predicates, consistency models, service level objectives and protocol
+ * invariants.
  *
  * @module orrery/check
  */

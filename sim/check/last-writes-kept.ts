@@ -1,8 +1,8 @@
 /**
- * Nobody has to go back: of each key the end shows the last write that was acknowledged, or one that may have come after it.
+ * Checks that each key ends with its last acknowledged write, or with a write that may have come later.
  *
- * For stores that keep one value a key, where a lost write that was overwritten later has left no trace. Values written are unique.
- * O(operations).
+ * Use it for stores that keep one value per key, where a lost write leaves no trace once it is overwritten. Written
+ * values must be unique. The check takes O(operations).
  */
 import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -13,11 +13,17 @@ import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface LastWritesOptions {
-  /** What each key holds at the end; undefined while nobody can say. */
+  /** Returns the final value of each key, or undefined if the values cannot be read. */
   readonly values: (view: RunView) => ReadonlyMap<string, unknown> | undefined;
-  /** The operation that writes: its key and, as its input, the value. Default `write`. */
+  /**
+   * The name of the write operation, whose input is the value.
+   * @defaultValue `'write'`
+   */
   readonly f?: string;
-  /** Default `the last acknowledged write is there`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'the last acknowledged write is kept'`
+   */
   readonly name?: string;
 }
 
@@ -27,15 +33,22 @@ const LAST_WRITES_OPTIONS: OptionFields<LastWritesOptions> = {
   name: true,
 };
 
-/** Violated when a key is back at a value that was replaced, or at none. */
+/**
+ * Checks that no key loses its last acknowledged write: at the end of the run, no key has reverted to an overwritten
+ * value or to no value.
+ */
 export function lastWritesKept(options: LastWritesOptions): Check {
   checkOptions(options, LAST_WRITES_OPTIONS, 'lastWritesKept');
-  const { values, f = 'write', name = 'the last acknowledged write is there' } = options;
+  const { values, f = 'write', name = 'the last acknowledged write is kept' } = options;
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
     const held = values(view);
     if (held === undefined)
-      return { ...base, status: 'undecided', message: 'nobody is up at the end to say what is there' };
+      return {
+        ...base,
+        status: 'undecided',
+        message: 'no node is up at the end of the run, so the values cannot be read',
+      };
     const written = view.operations.filter((op) => op.f === f && op.key !== undefined);
     const last = lastAcknowledged(written);
     if (last.size === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
@@ -43,7 +56,8 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);
       const writer = writers.get(`${op.key} ${canonicalJson(value ?? null)}`);
-      // Who wrote what is there now was done before the lost write began: nothing can have put them in the other order.
+      // The write is lost if the final value was acknowledged before the write started, because no valid order puts
+      // that value last.
       return (
         value === undefined || (writer !== undefined && writer.outcome === 'ok' && writer.completedAt < op.invokedAt)
       );
@@ -74,12 +88,12 @@ export function lastWritesKept(options: LastWritesOptions): Check {
   return {
     name,
     kind: 'history',
-    promise: `of each key the last acknowledged ${f}, or a later one, is there at the end`,
+    promise: `at the end, each key holds its last acknowledged ${f} or a later one`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** By key the write that began last among those acknowledged. */
+/** Returns, for each key, the acknowledged write that started last. */
 function lastAcknowledged(written: readonly Operation[]): ReadonlyMap<string, Operation> {
   const last = new Map<string, Operation>();
   for (const op of written) {

@@ -1,7 +1,9 @@
 /**
- * Requests are answered in time: a service level objective, "99 % within 100 ms", over the whole run. A request that fails, or is
- * never answered, is one that was not answered in time: otherwise refusing everything would be the quickest service. So is one that was due and never begun,
- * because its client still waited: otherwise a dead service would be asked little, and look well.
+ * Checks a latency service level objective (SLO), such as "99 % within 100 ms", over the whole run.
+ *
+ * A request that fails or gets no response counts as late. Otherwise rejecting everything would meet the objective. So
+ * does a request that was due but never sent because its client was still waiting (coordinated omission). Otherwise a
+ * dead service would receive few requests and look healthy.
  */
 import { numberWithin } from '../base/numbers.ts';
 import { oneOf } from '../base/one-of.ts';
@@ -13,17 +15,27 @@ import type { Check, RunView } from './core/check.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
-/** The check's name, by which a scenario can expect it to be violated. */
-export const ANSWERED_IN_TIME = 'requests are answered in time';
+/** The default title of the latency check. Pass it to `violates` to expect a violation. */
+export const ANSWERED_IN_TIME = 'latency SLO';
 
 export interface AnsweredInTimeOptions {
-  /** Longest time from when the client meant to ask to the answer. */
+  /** The latency threshold, measured from the time at which the client intended to send the request. */
   readonly within: Duration;
-  /** Share of the requests that must have been answered by then, above 0 and at most 1. Default 0.99. */
+  /**
+   * The fraction of requests that must succeed within the threshold, above 0 and at most 1. For example, 0.99 bounds
+   * the p99 latency.
+   * @defaultValue `0.99`
+   */
   readonly share?: number;
-  /** `faults`: requests that were to be answered while a fault was in force are left out. Default: none is. */
+  /**
+   * Set it to `'faults'` to ignore requests whose latency budget overlaps an active fault.
+   * @defaultValue All requests count.
+   */
   readonly excuse?: 'faults';
-  /** Default `requests are answered in time`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'latency SLO'`
+   */
   readonly name?: string;
 }
 
@@ -34,7 +46,11 @@ const ANSWERED_IN_TIME_OPTIONS: OptionFields<AnsweredInTimeOptions> = {
   name: true,
 };
 
-/** Undecided when no request was due before the end of the run. Throws ConfigError. */
+/**
+ * Checks a latency SLO: a given fraction of requests succeed within a time limit. Failed and unsent requests count as
+ * late. It is undecided if no request was due before the end of the run.
+ * @throws ConfigError if an option is invalid.
+ */
 export function latencySlo(options: AnsweredInTimeOptions): Check {
   checkOptions(options, ANSWERED_IN_TIME_OPTIONS, 'latencySlo');
   const { share = 0.99, name = ANSWERED_IN_TIME, excuse } = options;
@@ -58,8 +74,8 @@ export function latencySlo(options: AnsweredInTimeOptions): Check {
       return { ...nothingJudged({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
     const late = due.filter((one) => one.outcome !== 'ok' || one.completedAt - awaitedFrom(one) > within);
     const reached = (requests - late.length - missing) / requests;
-    const unbegun = missing === 0 ? '' : ` (${missing} of them were due and never begun)`;
-    const sentence = `${percent(reached)} of ${requests} requests were answered within ${durationText(within)}${unbegun}`;
+    const unbegun = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
+    const sentence = `${percent(reached)} of ${requests} requests succeeded within ${durationText(within)}${unbegun}`;
     const metric = `requests within ${durationText(within)}`;
     const measured = { metric, value: reached, comparison: '>=', threshold: share, unit: 'ratio' } as const;
     if (reached >= share) return { ...base, status: 'held', message: sentence, measured };
@@ -67,10 +83,10 @@ export function latencySlo(options: AnsweredInTimeOptions): Check {
     return {
       ...base,
       status: 'violated',
-      message: `${sentence}, ${percent(share)} were promised`,
+      message: `${sentence}; the SLO is ${percent(share)}`,
       measured,
       witness: {
-        sentence: `${sentence}, ${percent(share)} were promised`,
+        sentence: `${sentence}; the SLO is ${percent(share)}`,
         at: first?.invokedAt ?? end,
         operations: late.slice(0, 20).map(({ id }) => id),
         facts: { late: late.length + missing, requests, share: reached },
@@ -80,7 +96,7 @@ export function latencySlo(options: AnsweredInTimeOptions): Check {
   return {
     name,
     kind: 'slo',
-    promise: `${percent(share)} of the requests are answered within ${durationText(within)}`,
+    promise: `${percent(share)} of requests succeed within ${durationText(within)}`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }

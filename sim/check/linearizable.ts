@@ -1,4 +1,7 @@
-/** Linearizability as a check of a scenario: the sequential specification says which operations are judged, and how. */
+/**
+ * Linearizability as a scenario check. A sequential specification determines which operations are checked and how they
+ * must behave.
+ */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
@@ -10,19 +13,26 @@ import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 
 export interface LinearizableOptions {
   /**
-   * An order that should explain the history: operation ids, such as the model knows them from its log. Operations that only
-   * observe may be left out: they are placed where they fit. It is validated first, in O(n log n); when it is legal, nothing
-   * is searched. One that is not legal is reported with the verdict, and is not in itself a violation: clients may have seen
-   * nothing of it. Default: none.
+   * Returns a proposed linearization as operation ids, for example from the model's own log. Read-only operations may
+   * be omitted, and are then inserted where they fit. The order is validated in O(n log n), and no search is needed if
+   * it is valid. An invalid order is reported in the verdict but is not itself a violation, because clients may not
+   * have observed it.
+   * @defaultValue The checker searches for an order.
    */
   readonly order?: (view: RunView) => readonly number[];
-  /** Default `linearizable`, and the name of the specification. */
+  /**
+   * The title of the check.
+   * @defaultValue `linearizable`, followed by the name of the specification.
+   */
   readonly name?: string;
 }
 
 const LINEARIZABLE_OPTIONS: OptionFields<LinearizableOptions> = { order: true, name: true };
 
-/** Every operation takes effect at one instant between its invocation and its completion (Herlihy and Wing, 1990). */
+/**
+ * Checks linearizability against a sequential specification: every operation appears to take effect at one instant
+ * between its invocation and its completion (Herlihy and Wing, 1990).
+ */
 export function linearizable(specification: Specification, options: LinearizableOptions = {}): Check {
   checkOptions(options, LINEARIZABLE_OPTIONS, 'linearizable');
   const { name = `linearizable ${specification.name}` } = options;
@@ -46,11 +56,14 @@ export function linearizable(specification: Specification, options: Linearizable
 const tellingOf = ({ operations, blind = [] }: Specification): readonly string[] =>
   operations.filter((f) => !blind.includes(f));
 
-/** Its answer could have contradicted the object. */
+/** Returns whether the operation's result could have revealed a violation. */
 const isTelling = ({ f, outcome, output }: Operation, specification: Specification): boolean =>
   outcome === 'ok' && tellingOf(specification).includes(f) && (output !== undefined || !specification.observes(f));
 
-/** Judges the operations of one specification, by `order` if that explains them. */
+/**
+ * Checks a list of operations for linearizability against a specification. If `order` is a valid linearization, no
+ * search is needed.
+ */
 export function judgeLinearizable(
   specification: Specification,
   operations: readonly Operation[],
@@ -66,7 +79,7 @@ export function judgeLinearizable(
     };
   const result = specification.decide(operations);
   const { witness } = result;
-  const message = `${result.message}; the model's own order is not a legal one: ${refused}`;
+  const message = `${result.message}; the model's own order is not valid: ${refused}`;
   if (witness === undefined) return { ...result, message };
   return { ...result, message, witness: { ...witness, facts: { ...witness.facts, refusedOrder: refused } } };
 }

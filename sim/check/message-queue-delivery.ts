@@ -1,9 +1,11 @@
 /**
- * Delivery by a message queue: nothing acknowledged is lost, nothing comes from nowhere, nothing is left over.
+ * Checks the delivery guarantees of a message queue.
  *
- * At least once: every publish that was acknowledged is processed, or is in the dead-letter queue, by the end of the run; what is
- * still queued then is late, not lost, and leaves the answer open if need be. At most once, where it is promised: nothing is processed
- * twice. Producers record `publish`, consumers `process`, each with the message's id as input.
+ * At-least-once delivery: by the end of the run, every acknowledged message has been processed or dead-lettered. A
+ * message that is still queued is late, not lost, and by default makes the check undecided. At-most-once delivery is
+ * optional: no message is processed twice. No consumer may process a message that was never published.
+ *
+ * Producers must record `publish` operations and consumers `process` operations, each with the message id as input.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
@@ -15,31 +17,51 @@ import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface QueueContents {
-  /** Ids of messages that wait or are in flight. */
+  /** The ids of the messages that are waiting or in flight. */
   readonly queued: Iterable<string>;
-  /** Ids of messages set aside for good. */
+  /** The ids of the messages in the dead-letter queue. */
   readonly dead: Iterable<string>;
-  /** Ids of messages that a consumer has acknowledged. They count as processed even if the consumer records no operations. */
+  /**
+   * The ids of the messages that a consumer has acknowledged. They count as processed even if the consumer records no
+   * operations.
+   */
   readonly finished?: Iterable<string>;
 }
 
 export interface QueueDeliveryOptions {
-  /** What the broker holds at the end; undefined while it is down. */
+  /** Returns the broker's contents at the end of the run, or undefined if it is down. */
   readonly contents: (view: RunView) => QueueContents | undefined;
-  /** Also promised: no message is processed twice. Default false. */
+  /**
+   * Whether to also check that no message is processed twice.
+   * @defaultValue `false`
+   */
   readonly atMostOnce?: boolean;
-  /** Of several subscribers that each get every message: the one that is judged, by the key of its `process` operations. Default: all. */
+  /**
+   * If several subscribers each receive every message, the one to check, identified by the key of its `process`
+   * operations.
+   * @defaultValue All subscribers.
+   */
   readonly subscriber?: string;
-  /** What is still queued at the end leaves the answer `open`, or is `allowed`: the business of another check. Default `open`. */
+  /**
+   * How to treat messages that are still queued at the end. `'open'` makes the check undecided. `'allowed'` reports
+   * them as pending, for another check to handle.
+   * @defaultValue `'open'`
+   */
   readonly late?: 'open' | 'allowed';
-  /** What clients call the operation that hands a message over. Default `publish`. */
+  /**
+   * The name of the operation that publishes a message.
+   * @defaultValue `'publish'`
+   */
   readonly published?: string;
-  /** Default `no acknowledged message is lost`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'no acknowledged message is lost'`
+   */
   readonly name?: string;
 }
 
 const QUEUE_DELIVERY_OPTIONS: OptionFields<QueueDeliveryOptions> = {
-  contents: 'a function from the view of a run to what the broker holds',
+  contents: 'a function from the view of a run to the contents of the broker',
   atMostOnce: true,
   subscriber: true,
   late: true,
@@ -50,7 +72,10 @@ const QUEUE_DELIVERY_OPTIONS: OptionFields<QueueDeliveryOptions> = {
 const SHOWN = 5;
 const idOf = (op: Operation): string => (typeof op.input === 'string' ? op.input : canonicalJson(op.input));
 
-/** Violated by a lost message, one that nobody published, or, with `atMostOnce`, one processed twice. */
+/**
+ * Checks at-least-once delivery by a message queue: no acknowledged message is lost, and none is processed that was
+ * never published. With `atMostOnce`, it also checks for duplicates.
+ */
 export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
   checkOptions(options, QUEUE_DELIVERY_OPTIONS, 'messageQueueDelivery');
   const {
@@ -65,7 +90,11 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
     const base = { check: name, kind: 'history' } as const;
     const held = contents(view);
     if (held === undefined)
-      return { ...base, status: 'undecided', message: 'the broker is down at the end: nobody can say what it holds' };
+      return {
+        ...base,
+        status: 'undecided',
+        message: 'the broker is down at the end of the run, so its contents cannot be read',
+      };
     const judged =
       subscriber === undefined
         ? view.operations
@@ -87,7 +116,7 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
       return { ...base, status: 'violated', message: fault.sentence, witness };
     }
     const { acknowledged, processed, dead, late, duplicates } = books.facts;
-    const numbers = `${acknowledged} acknowledged, ${processed} processed, ${dead} dead, ${duplicates} processed again`;
+    const numbers = `${acknowledged} acknowledged, ${processed} processed, ${dead} dead-lettered, ${duplicates} processed again`;
     if (late > 0 && lateness === 'open')
       return {
         ...base,
@@ -105,7 +134,7 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
     name,
     kind: 'history',
     findsLosses: true,
-    promise: `every acknowledged message is processed or set aside${atMostOnce ? ', none twice' : ''}`,
+    promise: `every acknowledged message is processed or dead-lettered${atMostOnce ? ', none twice' : ''}`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
@@ -133,7 +162,8 @@ function balance(operations: readonly Operation[], f: string, held: QueueContent
   for (const op of operations) {
     if (op.f !== 'process') continue;
     const id = idOf(op);
-    // A consumer that crashed over a message, or stands still over it to the end, may have done it: nobody can call that lost.
+    // A consumer that crashed or stalled while processing a message may have finished it, so the message does not count
+    // as lost.
     if (op.outcome === 'info' || op.outcome === 'pending') unknown.add(id);
     if (op.outcome !== 'ok') continue;
     if (!known.has(id)) strays.push(op);
@@ -176,15 +206,15 @@ function atFault({ lost, strays, again, facts }: Books, atMostOnce: boolean, vie
   if (gone !== undefined) {
     const when = instantText(gone.completedAt);
     const sentence =
-      `${facts.lost} of ${facts.acknowledged} acknowledged messages are lost: ${gone.client} was told at ${when} that ${idOf(gone)} is queued, ` +
-      `and at ${instantText(view.end)} it was neither processed nor set aside nor waiting`;
+      `${facts.lost} of ${facts.acknowledged} acknowledged messages are lost: ${idOf(gone)} was acknowledged to ${gone.client} at ${when}, ` +
+      `and at ${instantText(view.end)} it was not processed, dead-lettered or queued`;
     return { kind: 'lost', sentence, at: gone.completedAt, operations: lost };
   }
   const [stray] = strays;
   if (stray !== undefined) {
     return {
       kind: 'from-nowhere',
-      sentence: `${stray.client} processed ${idOf(stray)}, which nobody published`,
+      sentence: `${stray.client} processed ${idOf(stray)}, which was never published`,
       at: stray.completedAt,
       operations: strays,
     };

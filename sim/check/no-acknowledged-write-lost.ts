@@ -1,10 +1,9 @@
 /**
- * No acknowledged write is lost: what clients were told is done is there at the end.
+ * Checks durability: every acknowledged write is present at the end of the run.
  *
- * The books must balance (Kingsbury's first Jepsen counts, 2013):
- *   acknowledged = survivors − unacknowledged survivors + lost,
- * each counted in distinct values. A survivor without acknowledgement is no error: its outcome was unknown. A survivor that
- * nobody wrote is one. Judged at the end of the run: leave time after the last fault for the system to settle.
+ * The counts of distinct values must balance, as in Kingsbury's first Jepsen tests (2013): acknowledged = survivors −
+ * unacknowledged survivors + lost. An unacknowledged survivor is fine, because its outcome was unknown. A survivor that
+ * no client wrote is a violation. Leave time after the last fault for the system to settle.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
@@ -15,23 +14,35 @@ import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface AcknowledgedWritesOptions {
-  /** Every value that the system still holds, overwritten ones included (a log, a set); undefined: it cannot be read. */
+  /**
+   * Returns every value that the system still stores, including overwritten ones, as in a log or a set. Return
+   * undefined if the values cannot be read.
+   */
   readonly survivors: (view: RunView) => Iterable<unknown> | undefined;
-  /** The operation that writes; its input is the value, unique. Default `write`. */
+  /**
+   * The name of the write operation. Its input is the value, which must be unique.
+   * @defaultValue `'write'`
+   */
   readonly f?: string;
-  /** Default `no acknowledged write is lost`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'no acknowledged write is lost'`
+   */
   readonly name?: string;
 }
 
 const ACKNOWLEDGED_WRITES_OPTIONS: OptionFields<AcknowledgedWritesOptions> = {
-  survivors: 'a function from the view of a run to the values that are left',
+  survivors: 'a function from the view of a run to the surviving values',
   f: true,
   name: true,
 };
 
 const SHOWN = 5;
 
-/** Held when every acknowledged value is among the survivors. Undecided when the survivors cannot be read at the end. */
+/**
+ * Checks durability: every acknowledged write is still stored at the end of the run. It is undecided if the stored
+ * values cannot be read.
+ */
 export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Check {
   checkOptions(options, ACKNOWLEDGED_WRITES_OPTIONS, 'noAcknowledgedWriteLost');
   const { survivors, f = 'write', name = 'no acknowledged write is lost' } = options;
@@ -39,12 +50,17 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     const base = { check: name, kind: 'history' } as const;
     const found = survivors(view);
     if (found === undefined)
-      return { ...base, status: 'undecided', message: 'nobody was left at the end to say what survived' };
+      return {
+        ...base,
+        status: 'undecided',
+        message: 'no node is up at the end of the run, so the surviving values cannot be read',
+      };
     const surviving = new Set<string>();
     for (const value of found) surviving.add(canonicalJson(value));
     const written = view.operations.filter((op) => op.f === f);
     const acknowledged = written.filter((op) => op.outcome === 'ok');
-    // Nobody wrote by that name: what is there cannot be held against them.
+    // No operation has this name, so the stored values cannot be attributed. That is probably a mismatched name, not a
+    // violation.
     if (written.length === 0 && view.operations.length > 0)
       return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
     const lost = acknowledged.filter((op) => !surviving.has(canonicalJson(op.input)));
@@ -61,7 +77,7 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     name,
     kind: 'history',
     findsLosses: true,
-    promise: `every ${f} that was acknowledged is there at the end`,
+    promise: `every acknowledged ${f} is present at the end`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
@@ -101,8 +117,8 @@ function lossWitness(lost: readonly Operation[], facts: Balance, view: RunView):
   const first = lost[0] as Operation;
   const by = first.node === undefined ? '' : ` by ${first.node}`;
   const sentence =
-    `${lost.length} of ${facts.acknowledged} acknowledged writes are gone: ${first.client} wrote ${canonicalJson(first.input)}, ` +
-    `acknowledged${by} at ${instantText(first.completedAt)}, and at ${instantText(view.end)} it is nowhere`;
+    `${lost.length} of ${facts.acknowledged} acknowledged writes are lost: ${first.client} wrote ${canonicalJson(first.input)}, ` +
+    `acknowledged${by} at ${instantText(first.completedAt)}, and at ${instantText(view.end)} it is missing`;
   const shown = lost.slice(0, SHOWN);
   return {
     sentence,
@@ -116,7 +132,7 @@ function lossWitness(lost: readonly Operation[], facts: Balance, view: RunView):
 }
 
 const strayWitness = (facts: Balance, view: RunView): Witness => ({
-  sentence: `${facts.fromNowhere} values are there at the end that nobody wrote`,
+  sentence: `${facts.fromNowhere} values are present at the end that no client wrote`,
   at: view.end,
   operations: [],
   facts: { kind: 'from-nowhere', ...facts },

@@ -1,9 +1,10 @@
 /**
- * No request is lost while somebody could serve it: what redundancy promises.
+ * Checks that redundancy works: no request fails while a replica is available to serve it.
  *
- * Of each role that a request needs (balancer, server) at least one node has to be up. Then every request ends ok, except those
- * that are in progress when a node of such a role goes, or within the time that the design takes to notice and to turn to
- * another one. What a crash, a pause or a loss of nodes does is judged; links that fail show in no node, and so are not excused.
+ * While at least one node is up in each role that a request needs (such as load balancer and server), every request
+ * must succeed. Requests are exempt if they are in progress when such a node goes down, or within the failover time
+ * after that. Only crashes, pauses and the loss of nodes count as a node going down. Network faults do not change any
+ * node's status, so they exempt no request.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -14,15 +15,21 @@ import { nodesOfRoles } from './core/roles.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
-/** The check's name, by which a scenario can expect it to be violated. */
-export const NO_REQUEST_LOST = 'no request is lost while somebody could serve it';
+/** The default title of the `noRequestLost` check. Pass it to `violates` to expect a violation. */
+export const NO_REQUEST_LOST = 'no request is lost while a replica is available';
 
 export interface NoRequestLostOptions {
-  /** Roles that a request needs a node of. */
+  /** The roles that a request depends on. At least one node of each must be up. */
   readonly needs: readonly string[];
-  /** How long after a node has gone, or after nobody was there, requests may still be lost. */
+  /**
+   * The failover time: how long requests may still fail after a node has gone down, or after a role with no running
+   * node has one again.
+   */
   readonly within: Duration;
-  /** Default `no request is lost while somebody could serve it`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'no request is lost while a replica is available'`
+   */
   readonly name?: string;
 }
 
@@ -32,13 +39,17 @@ const NO_REQUEST_LOST_OPTIONS: OptionFields<NoRequestLostOptions> = {
   name: true,
 };
 
-/** Requests in progress at some instant of it may be lost. */
+/** An interval in which requests may fail. It exempts every request that overlaps it. */
 interface Excuse {
   readonly from: Micros;
   to: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Checks failover: no request fails while every role that it needs has a running node, except shortly after a node goes
+ * down.
+ * @throws ConfigError if an option is invalid.
+ */
 export function noRequestLost(options: NoRequestLostOptions): Check {
   checkOptions(options, NO_REQUEST_LOST_OPTIONS, 'noRequestLost');
   const { needs, within, name = NO_REQUEST_LOST } = options;
@@ -47,8 +58,8 @@ export function noRequestLost(options: NoRequestLostOptions): Check {
   return {
     name,
     kind: 'history',
-    promise: `while a ${needs.join(' and a ')} is up, every request ends ok, at the latest ${durationText(grace)} after one has gone`,
-    // A pause shows at the next event of anybody.
+    promise: `while a ${needs.join(' and a ')} is up, every request succeeds, except within ${durationText(grace)} after one goes down`,
+    // Watch all nodes, because a pause becomes visible only at the next event on any node.
     watches: (view) => view.nodes.map(({ id }) => id),
     begin: (view) => new Watch(view, needs, grace, name),
   };
@@ -109,11 +120,11 @@ class Watch implements CheckRun {
     const [first] = lost;
     if (operations.length === 0) return nothingJudged({ name: this.name, kind: 'history' }, 'there was no request');
     if (first === undefined) {
-      const excused = failed.length === 0 ? '' : `, ${failed.length} lost while a node was going`;
+      const excused = failed.length === 0 ? '' : `, ${failed.length} lost during a failover`;
       return { ...base, status: 'held', message: `${operations.length} requests${excused}` };
     }
     const up = this.needed.map(({ id }) => id).join(', ');
-    const sentence = `${first.client} lost its ${f(first)} of ${instantText(first.invokedAt)}, although somebody could serve it (one of ${up}); ${lost.length} of ${operations.length} requests were lost so`;
+    const sentence = `${first.client} lost its ${f(first)} at ${instantText(first.invokedAt)}, although a replica was available (one of ${up}); ${lost.length} of ${operations.length} requests were lost in this way`;
     const witness = {
       sentence,
       at: first.completedAt,

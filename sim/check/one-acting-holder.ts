@@ -1,9 +1,9 @@
 /**
- * At most one holder acts: seen from the protected resource, no holder acts after a later one has acted.
+ * Checks mutual exclusion at the resource that a lock protects: no holder acts after a later holder has acted.
  *
- * Who *holds* a lock at an instant cannot be told without true time; who *acts* can, at the resource. The stretches in which
- * two holders act overlap exactly when a token below the highest so far is let through, so that one comparison decides
- * both rules: no stale token is accepted, and no two holders act in turns.
+ * Without synchronised clocks it is impossible to tell who *holds* a lock at an instant, but the resource sees who
+ * *acts*. The activity of two holders overlaps exactly when the resource accepts a token below the highest so far. One
+ * comparison therefore checks both that no stale token is accepted and that holders do not interleave.
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
@@ -12,23 +12,29 @@ import { nodesOfRoles } from './core/roles.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
-/** One access that the resource let through. */
+/** One access that the resource accepted. */
 export interface TokenUse {
   readonly holder: string;
   readonly token: number;
 }
 
 export interface ActingHolderOptions<S> {
-  /** The accesses that the resource has let through since it booted, in order; it only grows. */
+  /** Returns the accesses that the resource has accepted since it booted, in order. The list must be append-only. */
   readonly accepted: (state: S) => readonly TokenUse[];
-  /** Roles of the protected resources; each is judged by itself. Default `['resource']`. */
+  /**
+   * The roles of the protected resources. Each node is checked separately.
+   * @defaultValue `['resource']`
+   */
   readonly roles?: readonly string[];
-  /** Default `at most one holder acts`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'at most one holder acts'`
+   */
   readonly name?: string;
 }
 
 const ACTING_HOLDER_OPTIONS: OptionFields<ActingHolderOptions<never>> = {
-  accepted: "a function from a resource's state to the accesses that it let through",
+  accepted: "a function from a resource's state to the accesses that it accepted",
   roles: true,
   name: true,
 };
@@ -40,7 +46,7 @@ interface Seen {
   since: number;
 }
 
-/** Violated when a resource lets a token through that is below one it has let through before. */
+/** Checks fencing: a protected resource never accepts a token that is lower than one it has already accepted. */
 export function atMostOneActingHolder<S>(options: ActingHolderOptions<S>): Check {
   checkOptions(options, ACTING_HOLDER_OPTIONS, 'atMostOneActingHolder');
   const { accepted, roles = ['resource'], name = 'at most one holder acts' } = options;
@@ -82,7 +88,7 @@ export function atMostOneActingHolder<S>(options: ActingHolderOptions<S>): Check
         finish(): Verdict {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };
-          if (accesses === 0) return nothingJudged({ name, kind: 'always' }, 'no access was let through');
+          if (accesses === 0) return nothingJudged({ name, kind: 'always' }, 'no access was accepted');
           return { check: name, kind: 'always', status: 'held', message: `in ${accesses} accesses` };
         },
       };

@@ -1,5 +1,6 @@
 /**
- * Election safety (Raft §5.2; Paxos: one proposer a ballot): in one term at most one node ever leads, at the same time or not.
+ * Checks election safety: at most one node ever leads in each term, even at different times (Raft §5.2; in Paxos, one
+ * proposer per ballot).
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
@@ -9,21 +10,29 @@ import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface OneLeaderOptions<S> {
-  /** The term that a node with this state leads in; undefined when it does not lead. */
+  /** Returns the term in which a node with this state is the leader, or undefined if it is not a leader. */
   readonly leader: (state: S) => number | undefined;
-  /** Watch the nodes of these roles only. Default: all. */
+  /**
+   * The roles of the nodes to watch.
+   * @defaultValue All nodes.
+   */
   readonly roles?: readonly string[];
-  /** Default `one leader per term`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'one leader per term'`
+   */
   readonly name?: string;
 }
 
 const ONE_LEADER_OPTIONS: OptionFields<OneLeaderOptions<never>> = {
-  leader: "a function from a node's state to the term that it leads in",
+  leader: "a function from a node's state to the term in which it leads",
   roles: true,
   name: true,
 };
 
-/** Violated when two nodes lead in the same term, however far apart in time. */
+/**
+ * Checks that leader election never causes split brain: no two nodes lead in the same term, even at different times.
+ */
 export function oneLeaderPerTerm<S>(options: OneLeaderOptions<S>): Check {
   checkOptions(options, ONE_LEADER_OPTIONS, 'oneLeaderPerTerm');
   const { leader, roles, name = 'one leader per term' } = options;
@@ -50,7 +59,7 @@ export function oneLeaderPerTerm<S>(options: OneLeaderOptions<S>): Check {
         finish(): Verdict {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };
-          if (leaders.size === 0) return nothingJudged({ name, kind: 'always' }, 'nobody ever led');
+          if (leaders.size === 0) return nothingJudged({ name, kind: 'always' }, 'no node ever became leader');
           return { check: name, kind: 'always', status: 'held', message: `${leaders.size} terms with a leader` };
         },
       };

@@ -13,11 +13,13 @@ import type { Operation } from '../history/operation.ts';
 import { awaitedFrom } from '../metrics/latency-start.ts';
 import type { NeverBegun } from './core/unsent-requests.ts';
 
-/** The share of baseline goodput that counts as recovered. The manual documents these values in docs/checks.md. */
+/** The fraction of baseline goodput that counts as recovered. */
 export const RECOVERY_SHARE = {
-  /** The `recovery` check of a YAML design, the run summary and `weak-points`. */
+  /** The value for the `recovery` check of a YAML design, the run summary and `weak-points`. */
   measured: 0.9,
-  /** `goodputReturns` without a `share`, including the check that a TypeScript scenario gets by default. */
+  /**
+   * The value for `goodputReturns` without a `share`, including the check that a TypeScript scenario gets by default.
+   */
   scenarioDefault: 0.5,
 } as const;
 
@@ -38,7 +40,7 @@ export type Recovery =
       readonly status: 'recovered' | 'not recovered';
       /** The recovery time. If the system has not recovered, the time until goodput was last seen below the target. */
       readonly time: Micros;
-      /** The last instant at which a client wanted a response. */
+      /** The last instant at which a client was waiting for a response. */
       readonly observedUntil: Micros;
       /** Successful requests per second before the first fault. */
       readonly baselineGoodput: number;
@@ -50,11 +52,16 @@ interface Baseline {
   /** Requests per microsecond. */
   readonly rate: number;
   readonly longestLatency: Micros;
-  /** A success counts when its request was due if it takes at most this long, and that much later if it takes longer. */
+  /**
+   * The latency up to which a success is credited at the time its request was due. A slower success is credited later
+   * by the excess.
+   */
   readonly latencyAllowance: Micros;
 }
 
-/** The baseline leaves out the first half of the time before the fault, as warm-up, if the second half has this many requests. */
+/**
+ * If the second half of the time before the first fault has this many requests, the first half is treated as warm-up.
+ */
 const STEADY_REQUESTS = 20;
 /** A later dip must lose at least this many requests to count as a relapse. */
 const RELAPSE_REQUESTS = 5;
@@ -71,7 +78,7 @@ export function measureRecovery(input: RecoveryInput): Recovery {
   const observedUntil = requests.reduce((last, { completedAt }) => Math.max(last, Math.min(completedAt, end)), 0);
   const steps = deficitSteps(input, baseline);
   if (steps.length === 0) return notMeasured('the clients sent no request after the last fault');
-  // Random failures that the baseline has too move the deficit by up to this much.
+  // Random failures at the baseline's own rate can move the deficit by up to this much.
   const noise = (4 * (1 - baseline.successRate)) / Math.max(0.05, 1 - share);
   const tolerated = Math.max(RELAPSE_REQUESTS, (1 - share) * baseline.rate * s(1));
   const relapse = Math.max(2 * noise, share * baseline.successRate * tolerated);
@@ -131,7 +138,7 @@ function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, bas
   const { latencyAllowance, successRate } = baseline;
   const demand: { readonly at: Micros; readonly success?: Operation; readonly slow?: number }[] = [];
   const lateSuccesses: Step[] = [];
-  // Whether later requests succeed in time is unknown when the run ends.
+  // For a request this close to the end of the run, it is unknown whether it would succeed in time.
   const isObservable = (at: Micros): boolean => at + latencyAllowance <= end;
   for (const request of requests) {
     const at = awaitedFrom(request);
@@ -155,12 +162,15 @@ function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, bas
     const change = share * successRate * baselineFraction(demand, i, baseline);
     return success === undefined ? { at, change, slow } : { at, change: change - 1, success };
   });
-  // Any backlog drains once the load has ended. That is no recovery.
+  // Any backlog drains once the load has ended, which does not count as a recovery.
   const underLoad = lateSuccesses.filter(({ at }) => at <= (demand.at(-1)?.at ?? -1));
   return underLoad.length === 0 ? steps : [...steps, ...underLoad].sort((a, b) => a.at - b.at);
 }
 
-/** Returns 1, or the baseline's fraction of the load around request `i` if that load is significantly higher: only baseline goodput is required. */
+/**
+ * Returns the ratio of the baseline load to the load around request `i` if that load is significantly higher, otherwise
+ * 1. Only the baseline goodput is required.
+ */
 function baselineFraction(demand: readonly { readonly at: Micros }[], i: number, baseline: Baseline): number {
   const fractionIn = (low: number, high: number): number => {
     const span = (demand[high]?.at ?? 0) - (demand[low]?.at ?? 0);
@@ -195,7 +205,10 @@ function lastOutage(
   return { first, peakIndex, last: deficits.findIndex((value, i) => i >= first && value >= peak - noiseAtPeak) };
 }
 
-/** The number of requests in progress varies by its square root. A rise must exceed this many times that. */
+/**
+ * The standard deviation of the number of requests in progress is its square root. A rise must exceed this many
+ * standard deviations.
+ */
 const BURST_ERRORS = 4;
 const ROUNDING = 1e-9;
 

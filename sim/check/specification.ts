@@ -1,4 +1,4 @@
-/** Sequential specifications: what the objects promise when they are used by one client at a time. */
+/** Sequential specifications, which define how an object behaves when one client uses it at a time. */
 import { wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { canonicalJson } from '../base/json.ts';
@@ -20,26 +20,42 @@ import type { LinearizabilityResult } from './linearizability/per-object.ts';
 import { casArguments } from './linearizability/register-step.ts';
 import { valueKey } from './linearizability/span.ts';
 
-/** An object's sequential specification, with the decision procedure that knows it. Objects are told apart by their key. */
+/**
+ * An object's sequential specification, together with its decision procedure. Operations with different keys apply to
+ * independent objects.
+ */
 export interface Specification extends Replay {
   readonly name: string;
-  /** Operations of other kinds are left out. */
+  /** The names of the operations to check. Other operations are ignored. */
   readonly operations: readonly string[];
-  /** Those of them whose answers say nothing of the object: by themselves they contradict nothing. Default: none. */
+  /**
+   * The operations whose results reveal nothing about the object, so that they cannot cause a violation by themselves.
+   * @defaultValue None.
+   */
   readonly blind?: readonly string[];
-  /** Throws ConfigError for an operation that the object does not know. */
+  /**
+   * Checks operations for linearizability.
+   * @throws ConfigError for an operation that the object does not support.
+   */
   decide(operations: readonly Operation[]): LinearizabilityResult;
 }
 
 export interface SearchBudget {
-  /** Search steps over all objects before the answer is `undecided`; a step is about a microsecond. Default: 2,000,000. */
+  /**
+   * The maximum number of search steps for all objects together, after which the result is `undecided`. A step takes
+   * about a microsecond.
+   * @defaultValue `2_000_000`
+   */
   readonly budget?: number;
 }
 
 const SEARCH_BUDGET_OPTIONS: OptionFields<SearchBudget> = { budget: true };
 const INITIAL_OPTIONS: OptionFields<SearchBudget & { readonly initial?: unknown }> = { budget: true, initial: true };
 
-/** Registers with `read`, `write` and `cas` (input `[from, to]`). */
+/**
+ * Specifies a register with `read`, `write` and `cas` (compare-and-set, with input `[from, to]`). With keys, it is a
+ * key-value store.
+ */
 export function register(options: RegisterOptions = {}): Specification {
   checkOptions(options, REGISTER_OPTIONS, 'register');
   return {
@@ -91,8 +107,8 @@ function stepping<S>(model: ObjectModel<S>): (call: Call) => boolean {
 }
 
 /**
- * Values that grow by `append` (its input), are replaced by `write` or `put`, and returned whole by `read` or `get`.
- * `initial`: a text, or a list for a store of lists. Default: ''.
+ * Specifies a store of appendable values: `append` adds its input to the end, `write` or `put` replaces the value, and
+ * `read` or `get` returns it. `initial` is a string, or a list for a store of lists, and defaults to `''`.
  */
 export function appendStore(
   options: SearchBudget & { readonly initial?: string | readonly unknown[] } = {},
@@ -102,8 +118,8 @@ export function appendStore(
 }
 
 /**
- * A number that `add` increases by its input (1 when there is none; it may be negative) and `read` returns: null, as stores answer before
- * anything is there, is the initial one. Default initial: 0.
+ * Specifies a counter: `add` adds its input, which may be negative and defaults to 1, and `read` returns the sum. A
+ * read of null counts as the `initial` value, which defaults to 0.
  */
 export function counter(options: SearchBudget & { readonly initial?: number } = {}): Specification {
   checkOptions(options, INITIAL_OPTIONS, 'counter');
@@ -112,60 +128,84 @@ export function counter(options: SearchBudget & { readonly initial?: number } = 
   return specificationOf(counterModel(initial), options, ['add']);
 }
 
-/** A set that `add` extends by its input, and `read` returns whole, as a list in any order. Default initial: empty. */
+/**
+ * Specifies a grow-only set: `add` inserts its input, and `read` returns all elements as a list in any order. `initial`
+ * defaults to the empty set.
+ */
 export function growOnlySet(options: SearchBudget & { readonly initial?: readonly unknown[] } = {}): Specification {
   checkOptions(options, INITIAL_OPTIONS, 'growOnlySet');
   return specificationOf(growOnlySetModel(options.initial ?? []), options, ['add']);
 }
 
-/** A set with `add`, `remove` and `contains` of the element in their input; the first two may return whether they changed it. */
+/**
+ * Specifies a set with `add`, `remove` and `contains`, each with the element as input. `add` and `remove` may return
+ * whether they changed the set.
+ */
 export function elementSet(options: SearchBudget = {}): Specification {
   checkOptions(options, SEARCH_BUDGET_OPTIONS, 'elementSet');
   return specificationOf(elementSetModel, options);
 }
 
-/** First in, first out: `enqueue` of its input, `dequeue`, which returns null when the queue is empty. */
+/**
+ * Specifies a FIFO queue: `enqueue` appends its input, and `dequeue` returns the oldest value, or null if the queue is
+ * empty.
+ */
 export function fifoQueue(options: SearchBudget = {}): Specification {
   checkOptions(options, SEARCH_BUDGET_OPTIONS, 'fifoQueue');
   return specificationOf(fifoQueueModel, options, ['enqueue']);
 }
 
-/** A lock that anybody may release: `acquire` and `release` alternate. */
+/** Specifies a mutex that any client may release: `acquire` and `release` alternate. */
 export function mutex(options: SearchBudget = {}): Specification {
   checkOptions(options, SEARCH_BUDGET_OPTIONS, 'mutex');
   return specificationOf(mutexModel, options);
 }
 
-/** A lock that only its holder releases: the operation's input where it names an owner, else the client. */
+/**
+ * Specifies a lock that only its holder may release. The holder is the operation's input if it has one, otherwise the
+ * client.
+ */
 export function ownedLock(options: SearchBudget = {}): Specification {
   checkOptions(options, SEARCH_BUDGET_OPTIONS, 'ownedLock');
   return specificationOf(ownedLockModel, options);
 }
 
-/** Fencing: tokens that `acquire` returns grow, and `use` (of the token in its input) is accepted in their order only. */
+/**
+ * Specifies a lock with fencing tokens: `acquire` returns increasing tokens, and `use`, with a token as input, is
+ * accepted only in token order.
+ */
 export const fencedLock = (): Specification => specificationOf(fencedLockModel, {});
 
-/** No two `generate` return the same id. */
+/** Specifies an id generator: no two `generate` operations return the same id. */
 export const uniqueIds = (): Specification => specificationOf(uniqueIdsModel, {});
 
-/** Each `timestamp` is greater than all that were returned before it was invoked. */
+/**
+ * Specifies a timestamp oracle: each `timestamp` returns a value greater than all that were returned before it was
+ * invoked.
+ */
 export const timestampOracle = (): Specification => specificationOf(timestampOracleModel, {});
 
 export interface SpecificationOptions<S> extends SearchBudget {
-  /** The object's name, in verdicts and sentences. */
+  /** The name of the object, as shown in verdicts. */
   readonly name: string;
-  /** Names of the operations that it knows. */
+  /** The names of the operations that the object supports. */
   readonly operations: readonly string[];
   init(): S;
   /**
-   * The state after `call`, or undefined when the call could not have had its outcome in `state`. Pure: it changes neither.
-   * States are plain data, equal when their canonical JSON is. An outcome of 'info' means that the call may have taken
-   * effect with any output (which is then undefined). Failed operations never get here.
+   * Returns the state after `call`, or undefined if the call could not have had its result in `state`. It must not
+   * modify its arguments. States are plain data, compared by canonical JSON. An outcome of 'info' means that the call
+   * may have taken effect with any output, and `output` is then undefined. Failed operations are never passed in.
    */
   step(state: S, call: Call): S | undefined;
-  /** Operations that never change a state: they need no choice in the search. Default: none. */
+  /**
+   * The read-only operations. The search places them without branching.
+   * @defaultValue None.
+   */
   readonly observers?: readonly string[];
-  /** Whether `step` looks at the client. If not, the search is quicker. Default: true. */
+  /**
+   * Whether `step` depends on the client. The search is faster if it does not.
+   * @defaultValue `true`
+   */
   readonly byClient?: boolean;
 }
 
@@ -173,13 +213,16 @@ const SPECIFICATION_OPTIONS: OptionFields<SpecificationOptions<never>> = {
   ...SEARCH_BUDGET_OPTIONS,
   name: 'a short name',
   operations: 'a list of names',
-  init: 'a function that makes the first state',
+  init: 'a function that returns the initial state',
   step: 'a function of a state and a call',
   observers: true,
   byClient: true,
 };
 
-/** A specification of one's own, decided by the general search. Throws ConfigError for an empty name or no operations. */
+/**
+ * Creates a custom sequential specification, which is checked by the general search.
+ * @throws ConfigError if the name is empty or there are no operations.
+ */
 export function specification<S>(options: SpecificationOptions<S>): Specification {
   checkOptions(options, SPECIFICATION_OPTIONS, 'specification');
   const { name, operations, observers = [], byClient = true } = options;

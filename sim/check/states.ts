@@ -1,9 +1,9 @@
 /**
- * Properties of states: `always` (safety), `sometimes` (a run in which it never happens proves nothing), `eventually`
- * (liveness: within a bound after the last fault has healed).
+ * Checks on the state of a run: `always` (safety), `sometimes` (coverage: a run in which the situation never arises
+ * proves nothing about it) and `eventually` (liveness, within a bound after the last fault heals).
  *
- * They are evaluated whenever an event has been handled on a node that they watch: between two such instants the states that they
- * read cannot change. `eventually` also looks when its time begins, as the last fault heals.
+ * A predicate is evaluated after each event on a watched node, because the states that it reads cannot change in
+ * between. `eventually` is also evaluated when the last fault heals.
  */
 import { atOnce } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
@@ -14,7 +14,10 @@ import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface StateCheckOptions {
-  /** Watch the nodes of these roles only. Default: all nodes. */
+  /**
+   * The roles of the nodes to watch.
+   * @defaultValue All nodes.
+   */
   readonly roles?: readonly string[];
 }
 
@@ -31,7 +34,7 @@ const witnessOf = (answer: Answer, name: string, at: Micros): Witness => {
       throw new ConfigError(
         `the check “${name}”`,
         answer,
-        'true, or why not: a sentence, or an object with a sentence',
+        'true, or the reason for the violation: a string, or an object with a sentence',
       );
     return { ...answer, at, operations: [] };
   }
@@ -42,7 +45,10 @@ const witnessOf = (answer: Answer, name: string, at: Micros): Witness => {
   };
 };
 
-/** `predicate` holds in every state of the run. A string (or a sentence with facts) instead of true says what is wrong. */
+/**
+ * Checks an invariant (a safety property): `predicate` holds in every state of the run. To explain a violation, return
+ * a string, or an object with a sentence and facts, instead of true.
+ */
 export function always(name: string, predicate: (view: RunView) => Answer, options: StateCheckOptions = {}): Check {
   checkOptions(options, STATE_CHECK_OPTIONS, 'always');
   return {
@@ -73,7 +79,10 @@ export function always(name: string, predicate: (view: RunView) => Answer, optio
   };
 }
 
-/** `predicate` is true at least once in the run. */
+/**
+ * Checks coverage: `predicate` is true at least once in the run. Use it to confirm that the run reached the situation
+ * under test.
+ */
 export function sometimes(name: string, predicate: (view: RunView) => boolean, options: StateCheckOptions = {}): Check {
   checkOptions(options, STATE_CHECK_OPTIONS, 'sometimes');
   return {
@@ -92,7 +101,7 @@ export function sometimes(name: string, predicate: (view: RunView) => boolean, o
           if (first !== undefined) {
             return { check: name, kind: 'sometimes', status: 'held', message: `first at ${instantText(first)}` };
           }
-          const sentence = `${name} never happened in ${instantText(view.end)}: the run shows nothing about what follows from it`;
+          const sentence = `${name} never happened in ${instantText(view.end)}, so the run did not test this situation`;
           return {
             check: name,
             kind: 'sometimes',
@@ -107,7 +116,7 @@ export function sometimes(name: string, predicate: (view: RunView) => boolean, o
 }
 
 export interface EventuallyOptions extends StateCheckOptions {
-  /** How long after the last fault has healed. */
+  /** The time limit, counted from when the last fault heals. */
   readonly within: Duration;
 }
 
@@ -116,7 +125,10 @@ const EVENTUALLY_OPTIONS: OptionFields<EventuallyOptions> = {
   within: 'a duration such as "250ms"',
 };
 
-/** `predicate` is true at some instant from when the last fault has healed to a bound after it. Undecided when a fault never heals. */
+/**
+ * Checks liveness: `predicate` becomes true within a time limit after the last fault heals. It is undecided if a fault
+ * never heals.
+ */
 export function eventually(name: string, predicate: (view: RunView) => boolean, options: EventuallyOptions): Check {
   checkOptions(options, EVENTUALLY_OPTIONS, 'eventually');
   const within = parseDuration(options.within, `${name}: within`);
@@ -135,12 +147,12 @@ export function eventually(name: string, predicate: (view: RunView) => boolean, 
       };
       return {
         handled: evaluate,
-        // What has come true before the last fault heals, and stays, needs no event after it.
+        // Also evaluate when a fault heals, because the predicate may already be true and no further event may follow.
         disturbed: evaluate,
         finish(): Verdict {
           const base = { check: name, kind: 'eventually' } as const;
           if (deadline === undefined)
-            return { ...base, status: 'undecided', message: 'a fault never heals: nothing is owed' };
+            return { ...base, status: 'undecided', message: 'a fault never heals, so liveness is not required' };
           evaluate();
           if (met !== undefined) return { ...base, status: 'held', message: `at ${instantText(met)}` };
           if (view.end < deadline) {
@@ -150,7 +162,7 @@ export function eventually(name: string, predicate: (view: RunView) => boolean, 
               message: `the run ended at ${instantText(view.end)}, before the deadline ${instantText(deadline)}`,
             };
           }
-          const sentence = `${name} had not come true by ${instantText(deadline)}, ${durationText(within)} after the last fault healed`;
+          const sentence = `${name} had not become true by ${instantText(deadline)}, ${durationText(within)} after the last fault healed`;
           return {
             ...base,
             status: 'violated',

@@ -1,8 +1,10 @@
 /**
- * That a view says what its log adds up to, when the run ends: the sales report has every sale once.
+ * Checks that a materialised view matches its event log at the end of a run: for example, the sales report counts every
+ * sale once.
  *
- * For projections, caches and read models, whatever keeps them up to date. Views that are Maps or records are compared entry by entry, and the witness
- * names the first that differs. A view that still lags behind at the end says something else than the log, so writers stop a while before. O(events).
+ * Use it for projections, caches and CQRS read models, however they are updated. Maps and records are compared entry by
+ * entry, and the witness names the first difference. A view that still lags at the end counts as wrong, so stop the
+ * writers some time earlier. The check takes O(events).
  */
 import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
@@ -12,31 +14,34 @@ import type { Verdict } from './core/verdict.ts';
 
 export interface ViewIsFoldOptions<V, E> {
   readonly name: string;
-  /** What the view is called: `sales report`. */
+  /** The noun for the view, such as `sales report`. */
   readonly view: string;
-  /** What the events are called, several of them: `sales`. */
+  /** The plural noun for the events, such as `sales`. */
   readonly events: string;
-  /** The view as it is. undefined: nobody can tell, all are down. */
+  /** Returns the actual view, or undefined if it cannot be read because all nodes are down. */
   readonly viewed: (run: RunView) => V | undefined;
-  /** All events in their order. undefined: nobody can tell. */
+  /** Returns all events in order, or undefined if they cannot be read. */
   readonly logged: (run: RunView) => Iterable<E> | undefined;
-  /** How many events there were, where `logged` has several of them in one. Default: as many as it has. */
+  /**
+   * Returns the number of events to report, if `logged` combines several events in one item.
+   * @defaultValue The number of items.
+   */
   readonly count?: (run: RunView) => number;
-  /** The view before the first event. */
+  /** Creates the view as it is before the first event. */
   readonly initial: () => V;
-  /** Changes a view by an event, in place. */
+  /** Applies an event to a view, in place. */
   readonly apply: (view: V, event: E) => void;
 }
 
 const OPTIONS: OptionFields<ViewIsFoldOptions<unknown, unknown>> = {
   name: 'the name of the check',
-  view: 'what the view is called, such as sales report',
-  events: 'what the events are called, such as sales',
-  viewed: 'a function from the view of a run to what is judged',
+  view: 'the noun for the view, such as sales report',
+  events: 'the plural noun for the events, such as sales',
+  viewed: 'a function from the view of a run to the materialised view',
   logged: 'a function from the view of a run to events',
   count: true,
-  initial: 'a function that makes the view before the first event',
-  apply: 'a function that changes a view by an event',
+  initial: 'a function that creates the empty view',
+  apply: 'a function that applies an event to a view',
 };
 
 export function viewIsFold<V, E>(options: ViewIsFoldOptions<V, E>): Check {
@@ -46,7 +51,11 @@ export function viewIsFold<V, E>(options: ViewIsFoldOptions<V, E>): Check {
     const common = { check: name, kind: 'history' } as const;
     const [viewed, logged] = [options.viewed(run), options.logged(run)];
     if (viewed === undefined || logged === undefined)
-      return { ...common, status: 'undecided', message: `nobody is up at the end to say what the ${view} is to say` };
+      return {
+        ...common,
+        status: 'undecided',
+        message: `no node is up at the end of the run, so the ${view} cannot be checked`,
+      };
     const fold = options.initial();
     let count = 0;
     for (const event of logged) {
@@ -59,23 +68,23 @@ export function viewIsFold<V, E>(options: ViewIsFoldOptions<V, E>): Check {
       const [key, said, truth] = first;
       const about = key === '' ? '' : ` for ${key}`;
       const more = differences.length === 1 ? '' : ` (and ${differences.length - 1} more differ)`;
-      const message = `the ${view} says ${said}${about}, and the ${events} add up to ${truth}${more}`;
+      const message = `the ${view} shows ${said}${about}, but the ${events} add up to ${truth}${more}`;
       const witness = { sentence: message, at: run.end, operations: [], facts: { differences: differences.length } };
       return { ...common, status: 'violated', message, witness };
     }
     if (count === 0) return nothingJudged({ name, kind: 'history' }, `there were no ${events}`);
     const all = options.count?.(run) ?? count;
-    return { ...common, status: 'held', message: `the ${view} says what ${all} ${events} add up to` };
+    return { ...common, status: 'held', message: `the ${view} matches ${all} ${events}` };
   };
   return {
     name,
     kind: 'history',
-    promise: `the ${view} says what all ${events} add up to when the run ends`,
+    promise: `the ${view} matches all ${events} when the run ends`,
     begin: (run) => ({ finish: () => verdict(run) }),
   };
 }
 
-/** What a view says, by key; under '' what has no keys. */
+/** Returns the entries of a view by key. A view without keys has one entry, under ''. */
 function entriesOf(view: unknown): ReadonlyMap<string, string> {
   if (view instanceof Map) return new Map([...view].map(([key, value]) => [String(key), canonicalJson(value)]));
   if (typeof view !== 'object' || view === null || Array.isArray(view) || view instanceof Set)

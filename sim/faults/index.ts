@@ -1,5 +1,5 @@
 /**
- * Faults as data, schedules of them, profiles that draw them, and the injector.
+ * Fault injection: fault constructors, schedules, random schedule generation (the nemesis) and the injector.
  *
  * @module orrery/faults
  */

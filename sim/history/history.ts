@@ -1,7 +1,7 @@
 /**
- * What clients saw: invocations and completions, ordered by one sequence that counts both.
+ * The history of a run: the invocations and completions that clients observed, numbered in one sequence.
  *
- * Two history events at the same virtual time are still ordered, so that ties do not turn into concurrency and hide bugs.
+ * Events at the same virtual time are still ordered, so that ties do not look like concurrency and hide bugs.
  */
 import { SimulationError } from '../base/errors.ts';
 import { NEVER, type Micros } from '../base/time.ts';
@@ -9,17 +9,21 @@ import type { Operation, Outcome } from './operation.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** What a client says when it begins an operation. */
+/** The description of an operation that a client gives when it invokes it. */
 export interface Invocation {
-  /** `read`, `write`, `cas`, `add`, ... */
+  /** The name of the operation, such as `read`, `write`, `cas` or `add`. */
   f: string;
   key?: string;
   input?: unknown;
-  /** When it was meant to begin, µs on the client's monotonic clock; not after now. Default: now. */
+  /**
+   * The time at which the operation was meant to start, in µs on the client's monotonic clock. It must not be in the
+   * future.
+   * @defaultValue The current time.
+   */
   intended?: Micros;
   /**
    * Marks a background job. Latency checks, recovery checks and experiments count only user requests.
-   * @defaultValue false
+   * @defaultValue `false`
    */
   background?: boolean;
 }
@@ -28,7 +32,7 @@ export class History {
   readonly operations: Mutable<Operation>[] = [];
   private sequence = 0;
 
-  /** `late`: how long after the intended instant, µs. */
+  /** Records an invocation and returns the operation's id. `late` is its delay after the intended start, in µs. */
   invoke(client: string, at: Micros, invocation: Invocation, late = 0): number {
     const id = this.operations.length;
     const operation: Mutable<Operation> = {
@@ -50,7 +54,10 @@ export class History {
     return id;
   }
 
-  /** Completes an operation, once. Throws SimulationError when it was complete already. */
+  /**
+   * Records the completion of an operation.
+   * @throws SimulationError if it has already completed.
+   */
   complete(id: number, at: Micros, outcome: Exclude<Outcome, 'pending'>, output: unknown, node?: string): Operation {
     const operation = this.operations[id];
     if (operation === undefined || operation.outcome !== 'pending') {

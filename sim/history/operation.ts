@@ -1,34 +1,47 @@
 import type { Micros } from '../base/time.ts';
 
-/** What a client knows of an operation: ok (it happened), fail (it certainly did not), info (unknown: for ever concurrent with what follows). */
+/**
+ * The outcome of an operation as its client knows it. `ok`: it happened. `fail`: it definitely did not. `info`: it is
+ * unknown, so the operation is concurrent with all later ones. `pending`: it has not completed.
+ */
 export type Outcome = 'ok' | 'fail' | 'info' | 'pending';
 
-/** One operation of one client against one object: its interval, in events and in virtual time, and what came back. */
+/** One operation by one client on one object, with its interval (in events and in virtual time) and its result. */
 export interface Operation {
-  /** Index in the history, in order of invocation. */
+  /** The index of the operation in the history, in invocation order. */
   readonly id: number;
-  /** One sequential session: its operations never overlap, except that one left `info` stays open for ever. */
+  /**
+   * The name of a sequential session. Its operations never overlap, except that one with the outcome `info` stays open
+   * for ever.
+   */
   readonly client: string;
   /** The operation's name: 'read', 'write', 'cas', 'add', 'acquire' and so on. */
   readonly f: string;
-  /** The object; '' where there is only one. */
+  /** The key of the object, or '' if there is only one. */
   readonly key: string;
-  /** write: the value; cas: `[from, to]`; read: undefined. */
+  /** The argument: the value for a write, `[from, to]` for a compare-and-set, and undefined for a read. */
   readonly input: unknown;
-  /** read: the value read; undefined when unknown; for a failed operation the error code. */
+  /**
+   * The result: the value for a read, or undefined if it is unknown. For a failed operation, it may be the error code.
+   */
   readonly output: unknown;
   readonly outcome: Outcome;
-  /** Sequence number of the invocation, in the total order of all events of the history. */
+  /** The sequence number of the invocation among all events of the history. */
   readonly invoked: number;
-  /** Sequence number of the completion; Number.MAX_SAFE_INTEGER when info or pending. */
+  /** The sequence number of the completion, or Number.MAX_SAFE_INTEGER if the outcome is `info` or `pending`. */
   readonly completed: number;
-  /** Virtual time of the invocation. */
+  /** The virtual time of the invocation. */
   readonly invokedAt: Micros;
-  /** When the client meant to invoke it, if that is before `invokedAt`: it had no connection free, or its last answer was late. */
+  /**
+   * The time at which the client intended to invoke the operation, if that is before `invokedAt`: for example, because
+   * it had no free connection or its previous response was late.
+   */
   readonly intendedAt?: Micros;
-  /** Virtual time of the completion: NEVER when pending; the time the client gave up when info. */
+  /**
+   * The virtual time of the completion. It is NEVER for `pending`, and the time at which the client gave up for `info`.
+   */
   readonly completedAt: Micros;
-  /** Who answered, when known. */
+  /** The node that responded, if known. */
   readonly node?: string;
   readonly error?: string;
   /** Set for a background job, such as a worker processing a message. No user waits for it. */

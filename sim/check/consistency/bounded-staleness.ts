@@ -1,14 +1,14 @@
 /**
- * Bounded staleness, in time or in versions, per key.
+ * Checks bounded staleness per key, with a bound in time or in versions.
  *
- * In time (Δ-atomicity; Golab, Li and Shah, "Analyzing consistency properties for fun and profit", PODC 2011): the history is
- * linearizable once every read is allowed to look up to Δ into the past, that is, after its invocation has been moved back by
- * Δ. Δ = 0 is linearizability. It is decided so, with values repeated or not; a compare-and-set is not a read.
+ * Time bound (Δ-atomicity; Golab, Li and Shah, "Analyzing consistency properties for fun and profit", PODC 2011): the
+ * history must be linearizable after the invocation of every read is moved Δ earlier. Δ = 0 is linearizability. Values
+ * may repeat. A compare-and-set does not count as a read.
  *
- * In versions: when a read began, at most k writes had certainly come after the one that it returned. A write certainly came
- * after another when it began after the other had completed, or, with the store's version numbers, when it has a higher one;
- * only writes that had completed before the read began count. (Whether one order of the writes makes all reads so at once is
- * k-atomicity, for which no quick test is known.) O(n log n).
+ * Version bound: when a read starts, at most k writes are known to be newer than the write that it returns. A write is
+ * known to be newer if it started after the other completed, or if the store gave it a higher version number. Only
+ * writes that completed before the read started count. This takes O(n log n). It is weaker than k-atomicity, which
+ * requires a single write order for all reads and has no known fast test.
  */
 import { checkOptions } from '../../base/options.ts';
 import { durationText, instantText, NEVER, type Micros } from '../../base/time.ts';
@@ -22,7 +22,10 @@ import { grouped } from './group-by.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { VersionedStep, VersionOptions } from './session-versions.ts';
 
-/** Reads, writes and compare-and-sets; `within` in virtual time. `budget`: search steps, for repeated values. */
+/**
+ * Checks that no read in a history of reads, writes and compare-and-sets is staler than `within`, in virtual time.
+ * `budget` limits the search steps that repeated values need.
+ */
 export function checkStaleness(
   operations: readonly Operation[],
   within: Micros,
@@ -45,7 +48,10 @@ export function checkStaleness(
   return { status, steps, message: witness.sentence, witness };
 }
 
-/** The history with the reads' invocations moved back; events in order of time, then as they were. */
+/**
+ * Returns the history with the invocation of each read moved `within` earlier. Events are renumbered by time; ties keep
+ * their original order.
+ */
 function lookingBack(operations: readonly Operation[], within: Micros): Operation[] {
   const events = operations.flatMap((op, index) => {
     const began = op.f === 'read' ? op.invokedAt - within : op.invokedAt;
@@ -78,7 +84,10 @@ function staleSentence(culprit: Operation, shown: readonly Operation[], within: 
 const observed = (op: Operation): string =>
   JSON.stringify(op.f === 'cas' ? (op.input as unknown[])[1] : op.f === 'write' ? op.input : op.output) ?? 'null';
 
-/** At most `versions` versions behind. Undecided when a value that was read was written twice and no versions are given. */
+/**
+ * Checks that no read is more than `versions` versions behind. The result is undecided if a value that was read was
+ * written twice and the `version` option is not set.
+ */
 export function checkVersionsBehind(
   operations: readonly Operation[],
   versions: number,
@@ -89,14 +98,14 @@ export function checkVersionsBehind(
   const { version, ...rest } = options;
   const versionOf =
     version === undefined ? {} : { version: (op: Operation) => version(original.get(op.id) as Operation) };
-  // Each operation by itself: sessions play no part here, and may overlap.
+  // Give each operation its own session, because session order is irrelevant here and operations may overlap.
   const alone = operations.map((op) => ({ ...op, client: `${op.client}#${op.id}` }));
   const history = versionedHistory(alone, { ...rest, ...versionOf });
   if (history.kind === 'ambiguous') return { status: 'undecided', message: history.reason, steps: 0 };
   if (history.kind === 'unexplained')
     return {
       status: 'undecided',
-      message: `${placedText(history.read)}: nobody wrote it, so it has no version`,
+      message: `${placedText(history.read)}: no client wrote this value, so it has no version`,
       steps: 0,
     };
   let worst = 0;
@@ -115,13 +124,16 @@ export function checkVersionsBehind(
   };
 }
 
-/** By which a write is after what a read returned: the version number, or when it began. */
+/**
+ * Returns the value that a write must exceed to count as newer than the read's result: a version number, or the
+ * completion of the write that was read.
+ */
 const threshold = (read: VersionedStep, numbered: boolean): number =>
   numbered ? (read.saw?.rank ?? 0) : read.saw?.line === -1 ? -1 : (read.source?.op.completed ?? Infinity);
 const standing = (write: VersionedStep, numbered: boolean): number =>
   numbered ? (write.made?.rank ?? 0) : write.op.invoked;
 
-/** Each read with the number of writes that had certainly replaced what it returned. */
+/** Pairs each read with the number of writes that are known to be newer than the value it returned. */
 function countsBehind(part: readonly VersionedStep[], numbered: boolean): [VersionedStep, number][] {
   const writes = part.filter((step) => step.made !== undefined && step.definite);
   const reads = part
@@ -159,7 +171,7 @@ function behindWitness(
   const culprit = original.get(read.op.id) as Operation;
   const last = enough.at(-1)?.op as Operation;
   return {
-    sentence: `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)}), ${behind} versions behind where ${versions} are allowed: ${placedText(original.get(last.id) as Operation)} is number ${versions + 1} after it`,
+    sentence: `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)}), ${behind} versions behind where ${versions} are allowed: ${placedText(original.get(last.id) as Operation)} is newer write number ${versions + 1}`,
     at: culprit.completedAt === NEVER ? culprit.invokedAt : culprit.completedAt,
     operations: shown.map(({ id }) => id),
     mandatory: shown.filter(({ outcome }) => outcome === 'ok').map(({ id }) => id),

@@ -1,17 +1,23 @@
 /**
- * The causal family and PRAM, for histories in which every value that was read was written once.
+ * Checks causal consistency and PRAM, for histories in which every value that is read was written once.
  *
- * The causal order is: a session's order, and a write before the reads of its value, and what follows from both.
- *   causal (CC): every read returns a value that no write in its causal past has replaced, each read judged by itself.
- *   causal+ (CCv): besides, all replicas agree on one order of the writes (convergence; Lloyd et al., COPS, SOSP 2011).
- *   causal memory (CM): each session sees all writes in one order that extends the causal one (Ahamad et al., 1995).
- *   PRAM: each session sees all writes in one order that extends the session orders (Lipton and Sandberg, 1988).
- * CM and causal+ are incomparable; both are stronger than causal. CM is stronger than PRAM.
+ * The causal order is the transitive closure of session order and reads-from (a write precedes the reads of its value).
  *
- * Decided by bad patterns (Bouajjani et al., POPL 2017), in O(n × sessions × rounds): ThinAirRead, CyclicCO, WriteCOInitRead,
- * WriteCORead; CyclicCF for causal+; WriteHBInitRead and CyclicHB for CM and, on the session order, for PRAM. With repeated
- * values the question is NP-complete: then the answer is `undecided`, never a guess. A compare-and-set is a read and a write in
- * one; that nothing comes between them is judged by `sequential` and `linearizable`.
+ * Causal (CC): no read returns a value that was overwritten in its causal past. Each read is checked separately.
+ *
+ * Causal+ (CCv): in addition, all replicas agree on one order of the writes (convergence; Lloyd et al., COPS, SOSP
+ * 2011).
+ *
+ * Causal memory (CM): each session sees all writes in one order that extends the causal order (Ahamad et al., 1995).
+ *
+ * PRAM: each session sees all writes in one order that extends the session orders (Lipton and Sandberg, 1988).
+ *
+ * CM and causal+ are incomparable, and both are stronger than causal. CM is stronger than PRAM.
+ *
+ * The checker looks for the bad patterns of Bouajjani et al. (POPL 2017) in O(n × sessions × rounds): ThinAirRead,
+ * CyclicCO, WriteCOInitRead and WriteCORead; CyclicCF for causal+; WriteHBInitRead and CyclicHB for CM and, over the
+ * session order, for PRAM. With repeated values the problem is NP-complete, and the result is `undecided`. A
+ * compare-and-set counts as a read and a write; only `sequential` and `linearizable` check its atomicity.
  */
 import { KeyWrites } from './key-writes.ts';
 import { PartialOrder } from './partial-order.ts';
@@ -24,7 +30,7 @@ import type { Sessions, SessionStep } from './session-steps.ts';
 
 export type CausalModel = 'causal' | 'causal+' | 'causal memory' | 'pram';
 
-/** What refutes the model; undefined when it holds. */
+/** Returns a contradiction that violates the model, or undefined if the model holds. */
 export function refuteCausal(sessions: Sessions, readsFrom: ReadsFrom, model: CausalModel): Contradiction | undefined {
   const writes = new KeyWrites(sessions, readsFrom);
   const { writer } = readsFrom;
@@ -35,7 +41,8 @@ export function refuteCausal(sessions: Sessions, readsFrom: ReadsFrom, model: Ca
     if (contradiction !== undefined || model === 'causal') return contradiction;
     if (model === 'causal+') return conflictCircle(order, readsFrom, writes);
   }
-  // What all reads together force is more than what one session's do: when that is no contradiction, no session's is.
+  // Fast path: all reads together impose more constraints than one session's reads. If they are consistent, so is every
+  // session.
   const all = sessions.steps.filter((step) => step.definite && writer[step.index] !== NONE).map((step) => step.index);
   const everything = orderOf(sessions, readsFrom, () => true);
   if (saturate(everything, { writes, writer, reads: all, total: false }) === undefined) return undefined;
@@ -49,7 +56,7 @@ export function refuteCausal(sessions: Sessions, readsFrom: ReadsFrom, model: Ca
   return undefined;
 }
 
-/** The session orders, with the reads-from edges of the readers that count. */
+/** Builds the order that consists of the session orders and the reads-from edges of the steps that `counts` selects. */
 export function orderOf(
   sessions: Sessions,
   { writer, happened }: ReadsFrom,
@@ -67,7 +74,7 @@ export function orderOf(
   return order;
 }
 
-/** WriteCOInitRead or WriteCORead. */
+/** Finds a read of a value that was overwritten in its causal past (patterns WriteCOInitRead and WriteCORead). */
 function replacedRead(order: PartialOrder, { writer }: ReadsFrom, writes: KeyWrites): Contradiction | undefined {
   for (const step of order.steps) {
     const source = writer[step.index] as number;
@@ -82,7 +89,7 @@ function replacedRead(order: PartialOrder, { writer }: ReadsFrom, writes: KeyWri
   return undefined;
 }
 
-/** CyclicCF: what each read's causal past says about the order of writes, put together once. */
+/** Finds a cycle in the write order that the causal pasts of all reads imply (pattern CyclicCF). */
 function conflictCircle(order: PartialOrder, { writer }: ReadsFrom, writes: KeyWrites): Contradiction | undefined {
   const conflicts = order.steps.flatMap((step) => {
     const source = writer[step.index] as number;

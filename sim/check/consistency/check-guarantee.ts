@@ -1,4 +1,4 @@
-/** A session guarantee's answer for a whole history, with the operations that break it. */
+/** Checks a session guarantee against a whole history, and reports the operations that violate it. */
 import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Witness } from '../core/verdict.ts';
@@ -9,7 +9,10 @@ import type { BrokenGuarantee, SessionGuarantee } from './session-guarantees.ts'
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { VersionedStep, VersionOptions } from './session-versions.ts';
 
-/** Checks reads, writes and compare-and-sets. Undecided when a value that was read was written twice and no versions are given. */
+/**
+ * Checks one session guarantee against a history of reads, writes and compare-and-sets. The result is undecided if a
+ * value that was read was written twice and the `version` option is not set.
+ */
 export function checkGuarantee(
   operations: readonly Operation[],
   guarantee: SessionGuarantee,
@@ -19,7 +22,8 @@ export function checkGuarantee(
   const history = versionedHistory(operations, options);
   if (history.kind === 'ambiguous') return { status: 'undecided', message: history.reason, steps: 0 };
   if (history.kind === 'unexplained') {
-    const reason = history.failed === undefined ? 'nobody had written it' : `${operationText(history.failed)} failed`;
+    const reason =
+      history.failed === undefined ? 'no client wrote this value' : `${operationText(history.failed)} failed`;
     return { status: 'undecided', message: `${placedText(history.read)}: ${reason}, so it has no version`, steps: 0 };
   }
   const broken = brokenGuarantee(history.steps, history.clients, guarantee);
@@ -59,7 +63,7 @@ function edgesOf(steps: readonly VersionedStep[]): Edge[] {
   for (const [i, after] of steps.entries()) {
     const before = steps.slice(0, i).findLast((step) => step.client === after.client && step.definite);
     if (before !== undefined)
-      edges.push({ before: before.op.id, after: after.op.id, reason: `${after.op.client} did one after the other` });
+      edges.push({ before: before.op.id, after: after.op.id, reason: `session order of ${after.op.client}` });
     if (after.source !== undefined && steps.includes(after.source)) {
       edges.push({ before: after.source.op.id, after: after.op.id, reason: `${after.op.client} saw it` });
     }
@@ -70,15 +74,13 @@ function edgesOf(steps: readonly VersionedStep[]): Edge[] {
 function sentenceOf({ culprit, newer, through }: BrokenGuarantee, guarantee: SessionGuarantee): string {
   const { op } = culprit;
   if (culprit.saw === undefined)
-    return `${placedText(op)} made an older version than its client knew by then: ${placedText(newer.op)}`;
+    return `${placedText(op)} created a version older than one that its client already knew: ${placedText(newer.op)}`;
   const subject = `${op.client} read ${observedText(op)} (${intervalText(op)})`;
   const newest = placedText(newer.op);
-  if (guarantee === 'read your writes')
-    return `${subject} although it had itself written something newer before: ${newest}`;
-  if (guarantee === 'monotonic reads')
-    return `${subject} although it had itself read something newer before: ${newest}`;
+  if (guarantee === 'read your writes') return `${subject} although it had already written a newer value: ${newest}`;
+  if (guarantee === 'monotonic reads') return `${subject} although it had already read a newer value: ${newest}`;
   const write = through?.source;
   const seen = `${subject} although it had already seen ${write === undefined ? 'a later write' : placedText(write.op)}`;
-  if (write === newer) return `${seen}, which replaced that`;
-  return `${seen}, and before that write its client had ${guarantee === 'monotonic writes' ? 'written' : 'read'} something newer: ${newest}`;
+  if (write === newer) return `${seen}, which overwrote that value`;
+  return `${seen}, and before that write its client had ${guarantee === 'monotonic writes' ? 'written' : 'read'} a newer value: ${newest}`;
 }

@@ -1,4 +1,4 @@
-/** Decides a session model for a whole history, and reduces a violation to the few operations that contradict it. */
+/** Checks sequential or causal consistency of a whole history, and shrinks a violation to a few operations. */
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -16,7 +16,10 @@ import { explained, shrinkHistory } from './shrink-history.ts';
 import type { Status } from '../core/verdict.ts';
 
 export interface SequentialOptions extends SessionOptions {
-  /** Branching moves of the search before the answer is `undecided`. Default: 1,000,000, a few seconds. */
+  /**
+   * The maximum number of branching steps in the search. If the search needs more, the result is `undecided`.
+   * @defaultValue `1_000_000`, which takes a few seconds.
+   */
   readonly budget?: number;
 }
 
@@ -30,26 +33,32 @@ interface Decision {
   readonly contradiction?: Contradiction;
 }
 
-/** Trials of a counterexample: at most, and operations in all of them; moves of each. */
+/**
+ * Limits for shrinking a counterexample: the number of trials, the operations in all trials together, and the search
+ * steps per trial.
+ */
 const TRIALS = 400;
 const TRIED_OPERATIONS = 1_000_000;
 const TRIAL_BUDGET = 20_000;
 
-/** Sequential consistency of reads, writes and compare-and-sets, values repeated or not. */
+/** Checks a history of reads, writes and compare-and-sets for sequential consistency. Values may repeat. */
 export function checkSequential(operations: readonly Operation[], options: SequentialOptions = {}): ConsistencyResult {
   checkOptions(options, SEQUENTIAL_OPTIONS, 'checkSequential');
   const budget = options.budget ?? 1_000_000;
-  wholeNumber(budget, 'budget', {}, 'a whole number of moves');
+  wholeNumber(budget, 'budget', {}, 'an integer number of search steps');
   const decide = (part: readonly Operation[], moves: number): Decision =>
     decideSequential(sessionsOf(part, options), moves);
-  const reason = `${budget} moves were not enough to find or to refute an order`;
+  const reason = `the search budget of ${budget} steps ran out before an order was found or ruled out`;
   return judged(operations, 'sequentially consistent', options, (part, trial) => ({
     reason,
     ...decide(part, trial ? TRIAL_BUDGET : budget),
   }));
 }
 
-/** One of the causal family, or PRAM. Undecided when a value that was read was written twice. */
+/**
+ * Checks a history for causal, causal+, causal memory or PRAM consistency. The result is undecided if a value that was
+ * read was written twice.
+ */
 export function checkCausal(
   operations: readonly Operation[],
   model: CausalModel,
@@ -119,7 +128,10 @@ function reducedWitness(
   return contradiction === undefined ? exhaustedWitness(part) : contradictionWitness(part, contradiction);
 }
 
-/** The operations of the edges, the reads that they rest on, and the writers of what these read. */
+/**
+ * Returns the operations that prove a contradiction: the ends of its edges, the reads that imply those edges, and the
+ * writes that they read.
+ */
 function provingOperations(sessions: Sessions, { edges, read, write }: Contradiction): readonly Operation[] {
   const { steps } = sessions;
   const resolved = readsFromOf(sessions);

@@ -1,4 +1,7 @@
-/** Builds the witness of a session model's violation: the sentence, the operations and why each comes before another. */
+/**
+ * Builds the witness of a consistency violation: a description, the operations involved and the reason for each
+ * ordering constraint.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Status, Witness } from '../core/verdict.ts';
 import { assignedText, intervalText, observedText, operationText, placedText } from './format-operation.ts';
@@ -9,9 +12,9 @@ import type { Sessions, SessionStep } from './session-steps.ts';
 
 export interface ConsistencyResult {
   readonly status: Status;
-  /** For people; when violated, the witness's sentence. */
+  /** A human-readable summary. For a violation, it is the sentence of the witness. */
   readonly message: string;
-  /** Branching moves of a search; 0 where none was needed. */
+  /** The number of branching steps that the search took, or 0 if no search was needed. */
   readonly steps: number;
   readonly witness?: Witness;
 }
@@ -23,7 +26,7 @@ export function unexplainedWitness({ read, observers, failed }: UnexplainedRead)
   const subject = `${op.client} read ${observedText(op)} (${intervalText(op)})${via}`;
   const sentence =
     failed === undefined
-      ? `${subject}, but nobody had written it`
+      ? `${subject}, but no client wrote that value`
       : `${subject} although ${placedText(failed)} failed and nothing else wrote it`;
   const shown = [...(failed === undefined ? [] : [failed]), op, ...observers.map((step) => step.op)];
   return {
@@ -35,7 +38,7 @@ export function unexplainedWitness({ read, observers, failed }: UnexplainedRead)
   };
 }
 
-/** `sessions`: the operations shown, and no others. */
+/** Builds the witness of a contradiction. `sessions` must contain only the operations to show. */
 export function contradictionWitness(sessions: Sessions, contradiction: Contradiction): Witness {
   const opOf = (index: number): Operation => (sessions.steps[index] as SessionStep).op;
   const edges = contradiction.edges.map((edge): Edge => ({
@@ -54,13 +57,16 @@ export function contradictionWitness(sessions: Sessions, contradiction: Contradi
   };
 }
 
-/** For what no pattern explains: the operations that no order explains. */
+/**
+ * Builds the witness of a violation that matches no known pattern: it lists the operations for which the search found
+ * no valid order.
+ */
 export function exhaustedWitness(sessions: Sessions): Witness {
   const { steps, chains } = sessions;
   const edges = chains.flatMap((chain) =>
     chain.slice(1).map((index, i): Edge => {
       const [before, after] = [(steps[chain[i] as number] as SessionStep).op, (steps[index] as SessionStep).op];
-      return { before: before.id, after: after.id, reason: `${after.client} did one after the other` };
+      return { before: before.id, after: after.id, reason: `session order of ${after.client}` };
     }),
   );
   const lines = chains
@@ -89,7 +95,7 @@ function sentenceOf({ kind, read, write, edges }: Contradiction, opOf: (index: n
     const links = edges.map(
       (edge) => `${operationText(opOf(edge.from))} → ${operationText(opOf(edge.to))} (${reasonOf(edge, opOf)})`,
     );
-    return `no order explains what was seen, each of these would have to come before the next, round in a circle: ${links.join('; ')}`;
+    return `no order explains the results, because these ordering constraints form a cycle: ${links.join('; ')}`;
   }
   const culprit = opOf(read);
   const subject = `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)})`;
@@ -108,12 +114,12 @@ function reasonOf({ from, to, reason, because }: OrderEdge, opOf: (index: number
   const after = opOf(to);
   switch (reason) {
     case 'session':
-      return `${after.client} did one after the other`;
+      return `session order of ${after.client}`;
     case 'reads-from':
       return `${after.client} saw it`;
     case 'overwritten': {
       const read = opOf(because as number);
-      return `${read.client} returned ${assignedText(read.key, read.f === 'cas' ? (read.input as unknown[])[0] : read.output)} (${intervalText(read)}) with the other in its past`;
+      return `${read.client} returned ${assignedText(read.key, read.f === 'cas' ? (read.input as unknown[])[0] : read.output)} (${intervalText(read)}) with the other write in its causal past`;
     }
     case 'overwrites':
       return `it replaced the value that ${opOf(from).client} returned`;

@@ -1,4 +1,4 @@
-/** Convergence of replicas as checks of a scenario. */
+/** Scenario checks for eventual consistency and strong eventual consistency. */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration } from '../../base/time.ts';
@@ -8,13 +8,23 @@ import { nothingJudged } from '../core/not-evaluated.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
 
 export interface ConvergesOptions {
-  /** What must be equal in the end: one entry per replica; leave out those that are down. */
+  /** Returns the states that must be equal at the end of the run, one per replica. Leave out replicas that are down. */
   readonly states: (view: RunView) => Iterable<ReplicaState>;
-  /** How long after the last fault healed and the last operation ended the replicas may take. Default: 1 s. */
+  /**
+   * The time that replicas have to converge after the last fault has healed and the last operation has ended.
+   * @defaultValue `'1s'`
+   */
   readonly within?: Duration;
-  /** For replicas that hold a collection: what is accounted for. Default: only equality is judged. */
+  /**
+   * For replicas that store a collection, describes how to compare its elements with the adds and removes in the
+   * history.
+   * @defaultValue Only equality is checked.
+   */
   readonly elements?: Elements;
-  /** Default: `the replicas converge`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'the replicas converge'`
+   */
   readonly name?: string;
 }
 
@@ -25,7 +35,10 @@ const CONVERGES_OPTIONS: OptionFields<ConvergesOptions> = {
   name: true,
 };
 
-/** The replicas end in the same state. Undecided when the run ends before it is owed, or a fault never heals. */
+/**
+ * Checks eventual consistency: all replicas are in the same state at the end of the run. The result is undecided if the
+ * run ends too early or a fault never heals.
+ */
 export function converges(options: ConvergesOptions): Check {
   checkOptions(options, CONVERGES_OPTIONS, 'converges');
   const { states, within = '1s', elements, name = 'the replicas converge' } = options;
@@ -38,13 +51,13 @@ export function converges(options: ConvergesOptions): Check {
       finish() {
         const base = { check: name, kind: 'eventually' } as const;
         if (view.healedAt === undefined)
-          return { ...base, status: 'undecided', message: 'a fault never heals: nothing is owed' };
+          return { ...base, status: 'undecided', message: 'a fault never heals, so convergence is not required' };
         const open = view.operations.filter(({ outcome }) => outcome === 'pending').length;
         if (open > 0)
           return {
             ...base,
             status: 'undecided',
-            message: `${open} operations were still open at the end: nothing had come to rest`,
+            message: `${open} operations were still open at the end, so the system was not quiescent`,
           };
         const busy = view.operations.reduce((latest, op) => Math.max(latest, op.completedAt), view.healedAt);
         if (view.end < busy + rest) {
@@ -61,21 +74,33 @@ export function converges(options: ConvergesOptions): Check {
 }
 
 export interface StronglyConvergesOptions {
-  /** What a replica has been delivered, and its state; undefined: not a replica, or not now. Both are compared as canonical JSON, so sort sets. */
+  /**
+   * Returns the updates delivered to a replica and its state, or undefined if the node is not currently a replica. Both
+   * are compared as canonical JSON, so sort any sets.
+   */
   readonly view: (node: NodeView) => { readonly delivered: unknown; readonly state: unknown } | undefined;
-  /** Watch the nodes of these roles only. Default: all nodes. */
+  /**
+   * The roles of the nodes to watch.
+   * @defaultValue All nodes.
+   */
   readonly roles?: readonly string[];
-  /** Default: `same deliveries, same state`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'same deliveries, same state'`
+   */
   readonly name?: string;
 }
 
 const STRONGLY_CONVERGES_OPTIONS: OptionFields<StronglyConvergesOptions> = {
-  view: 'a function from a node to what it was delivered and its state',
+  view: 'a function from a node to its delivered updates and its state',
   roles: true,
   name: true,
 };
 
-/** Replicas that were delivered the same updates are in the same state, at any time; looked at after every event of theirs. */
+/**
+ * Checks strong eventual consistency: replicas that have received the same updates are in the same state. It is
+ * evaluated after every event on a replica.
+ */
 export function stronglyConverges(options: StronglyConvergesOptions): Check {
   checkOptions(options, STRONGLY_CONVERGES_OPTIONS, 'stronglyConverges');
   const { view: look, roles, name = 'same deliveries, same state' } = options;

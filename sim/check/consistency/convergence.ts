@@ -1,12 +1,13 @@
 /**
- * Convergence of replicas.
+ * Checks that replicas converge.
  *
- * Eventual (Vogels, 2009): once no updates are in flight and nothing is broken, all replicas end in the same state, and, where
- * the state is a collection of what was added, it holds what it must: everything acknowledged and not removed since, nothing
- * that certainly failed, nothing from nowhere, nothing removed and not added since. Operations of unknown outcome may show or not.
+ * Eventual consistency (Vogels, 2009): once no updates are in flight and no fault is active, all replicas reach the
+ * same state. If the state is a collection, it must contain every element that was acknowledged and not removed since.
+ * It must not contain an element whose add failed, that was never added, or that was removed and not added again.
+ * Operations with an unknown outcome may or may not be visible.
  *
- * Strong eventual (Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types", SSS 2011): two replicas that
- * have been delivered the same set of updates are in the same state, at any time.
+ * Strong eventual consistency (Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types", SSS
+ * 2011): two replicas that have received the same set of updates are in the same state, at any time.
  */
 import { canonicalJson } from '../../base/json.ts';
 import { instantText, type Micros } from '../../base/time.ts';
@@ -18,20 +19,29 @@ import { placedText, valueText } from './format-operation.ts';
 
 export interface ReplicaState {
   readonly replica: string;
-  /** Plain data; replicas agree when their canonical JSON is equal. */
+  /** The replica's state, as plain data. Two replicas agree if their canonical JSON is equal. */
   readonly state: unknown;
 }
 
 export interface Elements {
-  /** The elements that the replicas hold, for the accounting. */
+  /** Returns the elements that a replica's state contains. */
   readonly of: (state: unknown) => Iterable<unknown>;
-  /** The operation whose input is added. Default `add`. */
+  /**
+   * The name of the operation that adds its input to the collection.
+   * @defaultValue `'add'`
+   */
   readonly add?: string;
-  /** The operation whose input is removed. Default `remove`. */
+  /**
+   * The name of the operation that removes its input from the collection.
+   * @defaultValue `'remove'`
+   */
   readonly remove?: string;
 }
 
-/** `at`: when the states were read, after the system had come to rest. */
+/**
+ * Checks that the given replica states are equal and, with `elements`, that they match the history. `at` is the time at
+ * which the states were read, after the system became quiescent.
+ */
 export function checkConvergence(
   states: readonly ReplicaState[],
   operations: readonly Operation[],
@@ -39,13 +49,13 @@ export function checkConvergence(
   elements?: Elements,
 ): ConsistencyResult {
   if (states.length === 0)
-    return { status: 'undecided', message: 'no replica was left at the end to be compared', steps: 0 };
+    return { status: 'undecided', message: 'no replica was left to compare at the end of the run', steps: 0 };
   const groups = [...grouped(states, ({ state }) => canonicalJson(state))];
   if (groups.length > 1) {
     const texts = groups.map(
       ([text, replicas]) => `${replicas.map(({ replica }) => replica).join(', ')}: ${cut(text)}`,
     );
-    const sentence = `at ${instantText(at)}, after everything had come to rest, ${groups.length} different states remained: ${texts.join(' · ')}`;
+    const sentence = `at ${instantText(at)}, after the system became quiescent, ${groups.length} different states remained: ${texts.join(' · ')}`;
     const nodes = groups.map(([, replicas]) => (replicas[0] as ReplicaState).replica);
     const witness = {
       sentence,
@@ -62,7 +72,7 @@ export function checkConvergence(
   const agreed = `${states.length} replicas agree`;
   if (elements === undefined) return { status: 'held', message: agreed, steps: 0 };
   const books = account(elements.of((states[0] as ReplicaState).state), operations, elements);
-  const message = `${agreed}; ${books.acknowledged} acknowledged, ${books.indeterminate} indeterminate (${books.indeterminatePresent} there), ${books.failed} failed, ${books.present} there`;
+  const message = `${agreed}; ${books.acknowledged} acknowledged, ${books.indeterminate} indeterminate (${books.indeterminatePresent} present), ${books.failed} failed, ${books.present} present`;
   if (books.wrong === undefined) return { status: 'held', message, steps: 0 };
   const { sentence, operations: ids } = books.wrong;
   const witness: Witness = {
@@ -121,15 +131,19 @@ function account(
       if (isPresent) counts.indeterminatePresent++;
     }
     if (!isPresent && kept !== undefined)
-      wrong ??= { kind: 'lost', sentence: `${placedText(kept)} was acknowledged, and is gone`, operations: [kept.id] };
+      wrong ??= {
+        kind: 'lost',
+        sentence: `${placedText(kept)} was acknowledged but is missing`,
+        operations: [kept.id],
+      };
     if (!isPresent) continue;
     const failed = added[0] as Operation;
     if (may.length === 0)
-      wrong ??= { kind: 'failed', sentence: `${placedText(failed)} failed, and is there`, operations: [failed.id] };
+      wrong ??= { kind: 'failed', sentence: `${placedText(failed)} failed but is present`, operations: [failed.id] };
     else if (gone !== undefined)
       wrong ??= {
         kind: 'resurrected',
-        sentence: `${valueText(gone.input)} is there although ${placedText(gone)} was acknowledged, after every ${add} of it had completed`,
+        sentence: `${valueText(gone.input)} is present although ${placedText(gone)} was acknowledged, after every ${add} of it had completed`,
         operations: [(may[0] as Operation).id, gone.id],
       };
   }
@@ -137,23 +151,25 @@ function account(
     if (!adds.has(name))
       wrong ??= {
         kind: 'from-nowhere',
-        sentence: `${valueText(element)} is there, and nobody added it`,
+        sentence: `${valueText(element)} is present but no client added it`,
         operations: [],
       };
   return wrong === undefined ? counts : { ...counts, wrong };
 }
 
-/** A replica at one instant. */
+/** A sample of one replica at one instant. */
 export interface DeliveredState {
   readonly replica: string;
   readonly at: Micros;
-  /** The set of updates delivered, in a text that is equal for equal sets: sorted ids, or a digest of them. */
+  /**
+   * The set of delivered updates, as a string that is equal for equal sets: for example, sorted ids or their digest.
+   */
   readonly delivered: string;
-  /** The state, likewise. */
+  /** The state, as a string that is equal for equal states. */
   readonly state: string;
 }
 
-/** Watches replicas for two of them that were delivered the same and differ. */
+/** Collects samples of replicas and detects two that have received the same updates but differ in state. */
 export class StrongConvergence {
   private readonly seen = new Map<string, DeliveredState>();
   private samples = 0;
@@ -177,7 +193,10 @@ export class StrongConvergence {
   }
 }
 
-/** The same for samples at hand. */
+/**
+ * Checks strong eventual consistency on a list of samples: replicas that have received the same updates must be in the
+ * same state.
+ */
 export function checkStrongConvergence(samples: Iterable<DeliveredState>): ConsistencyResult {
   const watch = new StrongConvergence();
   for (const sample of samples) watch.note(sample);

@@ -1,4 +1,7 @@
-/** How many of the numbers added so far are above a bound: a Fenwick tree over numbers known beforehand. */
+/**
+ * Counts how many of the numbers added so far exceed a bound. It is a Fenwick tree over a set of numbers that is known
+ * in advance.
+ */
 export class CountAbove {
   private readonly sorted: readonly number[];
   private readonly tree: Int32Array;
@@ -9,7 +12,7 @@ export class CountAbove {
     this.tree = new Int32Array(numbers.length + 1);
   }
 
-  /** Adds one of the known numbers. */
+  /** Adds a number, which must be one of those passed to the constructor. */
   add(number: number): void {
     this.added++;
     for (let i = this.upTo(number - 1) + 1; i < this.tree.length; i += i & -i)
@@ -22,7 +25,7 @@ export class CountAbove {
     return this.added - below;
   }
 
-  /** How many of the known numbers are at most `bound`. */
+  /** Returns how many of the constructor's numbers are at most `bound`. */
   private upTo(bound: number): number {
     let low = 0;
     let high = this.sorted.length;

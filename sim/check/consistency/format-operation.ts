@@ -1,8 +1,8 @@
-/** Operations in the words of the people who use them: clients, values, instants. */
+/** Formats operations for witness sentences, with their clients, values and times. */
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 
-/** Longer values are cut. */
+/** Values longer than this number of characters are truncated. */
 const LONGEST_VALUE = 40;
 
 export function valueText(value: unknown): string {
@@ -12,17 +12,17 @@ export function valueText(value: unknown): string {
 
 const seconds = (t: number): string => (t / 1_000_000).toFixed(4);
 
-/** `0.5000–0.6000 s`, or `from 0.5000 s, never completed`. */
+/** Formats the interval of an operation: `0.5000–0.6000 s`, or `from 0.5000 s, never completed`. */
 export function intervalText({ outcome, invokedAt, completedAt }: Operation): string {
   if (outcome === 'pending') return `from ${seconds(invokedAt)} s, never completed`;
   return `${seconds(invokedAt)}–${seconds(completedAt)} s`;
 }
 
-/** `x=5`, or `5` when there is one key only. */
+/** Formats a key and value as `x=5`, or as `5` if the history has no keys. */
 export const assignedText = (key: string, value: unknown): string =>
   key === '' ? valueText(value) : `${key}=${valueText(value)}`;
 
-/** `c1's write of x=5`, `c2's compare-and-set of x from 5 to 7`, `c3's read of x=7`. */
+/** Describes an operation: `c1's write of x=5`, `c2's compare-and-set of x from 5 to 7` or `c3's read of x=7`. */
 export function operationText(op: Operation): string {
   if (op.f === 'cas') {
     const [from, to] = op.input as [unknown, unknown];
@@ -31,9 +31,9 @@ export function operationText(op: Operation): string {
   return `${op.client}'s ${op.f} of ${assignedText(op.key, op.f === 'read' ? op.output : op.input)}`;
 }
 
-/** The same with its interval. */
+/** Describes an operation, followed by its interval in parentheses. */
 export const placedText = (op: Operation): string => `${operationText(op)} (${intervalText(op)})`;
 
-/** The value that an operation returned. */
+/** Formats the value that a read or compare-and-set observed. */
 export const observedText = (op: Operation): string =>
   assignedText(op.key, op.f === 'cas' ? (op.input as unknown[])[0] : op.output);

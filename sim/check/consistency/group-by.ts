@@ -1,4 +1,4 @@
-/** The items by a name of theirs, groups and items in order of appearance. */
+/** Groups items by key. Groups and items stay in order of first appearance. */
 export function grouped<T, K>(items: Iterable<T>, nameOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {

@@ -1,4 +1,7 @@
-/** The writes of each key, chain by chain: the latest before a step and the first after one, by binary search. */
+/**
+ * Indexes the writes of each key by chain, so that binary search finds the last write before a step and the first write
+ * after it.
+ */
 import type { PartialOrder } from './partial-order.ts';
 import { INITIAL_WRITER } from './reads-from.ts';
 import type { ReadsFrom } from './reads-from.ts';
@@ -7,7 +10,7 @@ import type { Sessions, SessionStep } from './session-steps.ts';
 
 export class KeyWrites {
   private readonly steps: readonly SessionStep[];
-  /** By key: per chain that writes it, its writes in order. */
+  /** For each key, maps a chain to its writes of that key, in order. */
   private readonly byKey: Map<number, number[]>[];
 
   constructor({ steps, keys }: Sessions, { happened }: ReadsFrom) {
@@ -22,7 +25,10 @@ export class KeyWrites {
     }
   }
 
-  /** Of every chain, the last write of the read's key that comes before the read: the earlier ones come before it in turn. */
+  /**
+   * Returns, for each chain, the last write of the read's key that precedes the read. Earlier writes precede it by
+   * transitivity.
+   */
   latestBefore(read: SessionStep, order: PartialOrder): number[] {
     const found: number[] = [];
     for (const [chain, list] of this.byKey[read.key] as Map<number, number[]>) {
@@ -33,7 +39,9 @@ export class KeyWrites {
     return found;
   }
 
-  /** Of every chain, the first write of the key that comes after the step `writer`, which may be the initial write. */
+  /**
+   * Returns, for each chain, the first write of the key that follows the step `writer`, which may be the initial write.
+   */
   firstAfter(key: number, writer: number, order: PartialOrder): number[] {
     const found: number[] = [];
     for (const list of (this.byKey[key] as Map<number, number[]>).values()) {
@@ -44,7 +52,7 @@ export class KeyWrites {
     return found;
   }
 
-  /** Index of the first write for which `holds`; it holds for all later ones too. */
+  /** Returns the index of the first write that satisfies `holds`. All later writes must satisfy it too. */
   private firstWhere(list: readonly number[], holds: (write: SessionStep) => boolean): number {
     let low = 0;
     let high = list.length;

@@ -1,26 +1,26 @@
-/** The newest versions that a session has made or seen, as of each of its operations. */
+/** Tracks the newest versions that a session has written or read, as of each of its operations. */
 import { INITIAL_LINE } from './session-versions.ts';
 import type { Version, VersionedStep } from './session-versions.ts';
 
-/** Of one key and one line: operations in order, each with the newest version up to it. */
+/** An operation that raised the newest version of one key and one version line, with the new rank. */
 interface Entry {
   readonly step: VersionedStep;
   readonly rank: number;
 }
 
 export class LatestSeen {
-  /** By key and line. */
+  /** The entries in session order, by key and version line. */
   private readonly lines = new Map<string, Entry[]>();
-  /** By key: the first operation with a version that is not the initial one. */
+  /** For each key, the first operation whose version is not the initial one. */
   private readonly first = new Map<number, VersionedStep>();
-  /** By key, line and rank: the first operation with that version. */
+  /** For each key, version line and rank, the first operation with that version. */
   private readonly exactly = new Map<string, VersionedStep>();
 
   static perClient(clients: number): LatestSeen[] {
     return Array.from({ length: clients }, () => new LatestSeen());
   }
 
-  /** Notes the session's next operation. */
+  /** Records the session's next operation. */
   note(step: VersionedStep, version: Version): void {
     const name = `${step.key} ${version.line} ${version.rank}`;
     if (!this.exactly.has(name)) this.exactly.set(name, step);
@@ -32,7 +32,9 @@ export class LatestSeen {
     else if (version.rank > (entries.at(-1) as Entry).rank) entries.push({ step, rank: version.rank });
   }
 
-  /** The first noted operation, of those before `limit` in the session, whose version is newer than `version`. */
+  /**
+   * Returns the first recorded operation before position `limit` in the session whose version is newer than `version`.
+   */
   newerThan(key: number, version: Version, limit: number): VersionedStep | undefined {
     if (version.line === INITIAL_LINE) {
       const first = this.first.get(key);
@@ -51,7 +53,9 @@ export class LatestSeen {
     return found !== undefined && found.rank < limit ? found : undefined;
   }
 
-  /** The first noted operation with that very version, if it comes before `limit`. */
+  /**
+   * Returns the first recorded operation with exactly this version, if it is before position `limit` in the session.
+   */
   with(key: number, version: Version, limit: number): VersionedStep | undefined {
     const step = this.exactly.get(`${key} ${version.line} ${version.rank}`);
     return step !== undefined && step.rank < limit ? step : undefined;

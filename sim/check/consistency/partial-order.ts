@@ -1,27 +1,34 @@
 /**
- * An order on steps that are already in chains: edges between chains are added, and "comes before" is answered by one
- * comparison, from a vector per step (how much of each chain comes before it or is it). Fidge and Mattern's vector clocks,
- * 1988, with chains instead of processes. O((n + edges) × chains) to compute.
+ * A partial order over steps that are already arranged in chains. The caller adds edges between chains.
+ *
+ * Each step has a vector clock (Fidge and Mattern, 1988) with one entry per chain: the number of that chain's steps up
+ * to and including the step. A precedence query then takes one comparison. Computing the clocks takes O((n + edges) ×
+ * chains).
  */
 import type { SessionStep } from './session-steps.ts';
 
-/** How many starts are tried for a short cycle. */
+/** The number of start steps to try when looking for a short cycle. */
 const STARTS = 300;
 
 /**
- * session, reads-from: given. overwritten: the read `because` has `from` in its past and returned what `to` wrote, so `to` came
- * later. overwrites: `because` (that is `from`) returned a value that `to` replaced. initial: it returned the initial value.
+ * The reason for an edge. `session` and `reads-from` come directly from the history; the others are inferred.
+ *
+ * `overwritten`: the read `because` has `from` in its past but returned the value of `to`, so `to` is the later write.
+ *
+ * `overwrites`: the read `from` (also `because`) returned a value that `to` overwrote.
+ *
+ * `initial`: the read `from` returned the initial value.
  */
 export type OrderReason = 'session' | 'reads-from' | 'overwritten' | 'overwrites' | 'initial';
 
-/** `from` comes before `to`. */
+/** An ordering constraint: step `from` precedes step `to`. */
 export interface OrderEdge {
   readonly from: number;
   readonly to: number;
   readonly reason: OrderReason;
-  /** The read that forces the edge, for an edge that was concluded. */
+  /** For an inferred edge, the read that implies it. */
   readonly because?: number;
-  /** In which round it was concluded; 0: given. */
+  /** The round in which the edge was inferred, or 0 if it comes directly from the history. */
   readonly round: number;
 }
 
@@ -31,7 +38,9 @@ export class PartialOrder {
   readonly width: number;
   private readonly out: OrderEdge[][];
   private readonly known = new Set<number>();
-  /** reach[step × width + chain]: how many steps of the chain come before the step, itself included. */
+  /**
+   * The vector clocks: `reach[step × width + chain]` is the number of the chain's steps up to and including the step.
+   */
   private reach: Int32Array;
 
   constructor(steps: readonly SessionStep[], chains: readonly (readonly number[])[]) {
@@ -46,7 +55,7 @@ export class PartialOrder {
     }
   }
 
-  /** Whether the edge is new. */
+  /** Adds an edge. Returns false if it was already present. */
   add(edge: OrderEdge): boolean {
     const name = edge.from * this.steps.length + edge.to;
     if (this.known.has(name)) return false;
@@ -55,23 +64,23 @@ export class PartialOrder {
     return true;
   }
 
-  /** The edges that begin at a step. */
+  /** Returns the outgoing edges of a step. */
   after(step: number): readonly OrderEdge[] {
     return this.out[step] as OrderEdge[];
   }
 
-  /** How many steps of `chain` come before `step` or are it. Valid after `settle`. */
+  /** Returns the number of steps of `chain` that precede or equal `step`. Call `settle` first. */
   reached(step: number, chain: number): number {
     return this.reach[step * this.width + chain] as number;
   }
 
-  /** Whether `a` comes before `b`, and is not it. Valid after `settle`. */
+  /** Returns whether `a` strictly precedes `b`. Call `settle` first. */
   before(a: number, b: number): boolean {
     const { chain, place } = this.steps[a] as SessionStep;
     return a !== b && this.reached(b, chain) > place;
   }
 
-  /** Computes the order. False when it is none: then there is a cycle. */
+  /** Computes the vector clocks. Returns false if the edges contain a cycle. */
   settle(): boolean {
     const { width, reach } = this;
     const waiting = new Int32Array(this.steps.length);
@@ -94,7 +103,10 @@ export class PartialOrder {
     return done === this.steps.length;
   }
 
-  /** A shortest way from `from` to `to` over edges of rounds before `round`; undefined when there is none. */
+  /**
+   * Returns a shortest path from `from` to `to` that uses only edges from rounds before `round`, or undefined if there
+   * is none.
+   */
   way(from: number, to: number, round = Infinity): OrderEdge[] | undefined {
     const via = new Map<number, OrderEdge>();
     let edge: OrderEdge | undefined;
@@ -112,7 +124,7 @@ export class PartialOrder {
     return way.length === 0 ? undefined : way;
   }
 
-  /** A short cycle. Only after `settle` was false. */
+  /** Returns a short cycle. Call it only after `settle` has returned false. */
   cycle(): OrderEdge[] {
     let best: OrderEdge[] | undefined;
     let left = STARTS;
@@ -124,7 +136,7 @@ export class PartialOrder {
     return best ?? [];
   }
 
-  /** Steps among which the cycles are: what is left when sources and sinks are taken away again and again. */
+  /** Returns the steps that may lie on a cycle: those that remain after repeatedly removing sources and sinks. */
   private cyclic(): number[] {
     const incoming = new Int32Array(this.steps.length);
     const outgoing = new Int32Array(this.steps.length);

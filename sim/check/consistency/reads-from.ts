@@ -1,28 +1,36 @@
 /**
- * Who read from whom. It is known when every value that was read has one writer and is not the initial value again: that is
- * verified here, since histories that look unique often are not.
+ * Computes the reads-from relation: which write each read observed.
  *
- * An indefinite write happened if and only if its value was read (transitively, through compare-and-sets); the others are
- * left out, as nothing can depend on them.
+ * The relation is known if every value that is read has exactly one writer and differs from the initial value. This
+ * module verifies that, because histories that look unique often are not.
+ *
+ * A write with an unknown outcome is treated as having happened if and only if its value was read, directly or through
+ * compare-and-sets. The others are dropped, because nothing can depend on them.
  */
 import type { Operation } from '../../history/operation.ts';
 import { NONE, slotOf } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
 
-/** The writer of the initial value: before everything. */
+/** The virtual write of the initial value, which precedes every step. */
 export const INITIAL_WRITER = -2;
 
 export interface ReadsFrom {
-  /** By step: the step whose value it read, INITIAL_WRITER, or NONE for a step that reads nothing. */
+  /**
+   * For each step, the step whose value it read. It is INITIAL_WRITER for the initial value and NONE if the step reads
+   * nothing.
+   */
   readonly writer: Int32Array;
-  /** By step: 1 when it certainly happened. */
+  /** For each step, 1 if it is known to have happened. */
   readonly happened: Uint8Array;
 }
 
-/** A read of what nobody wrote, or of what a failed write would have written. */
+/** A read of a value that was never written, or that only a failed write tried to write. */
 export interface UnexplainedRead {
   readonly read: SessionStep;
-  /** When the reader is an indefinite compare-and-set: who shows that it happened, down to an operation that completed. */
+  /**
+   * If the reader is a compare-and-set with an unknown outcome, the chain of steps that proves it happened. The chain
+   * ends in a completed operation.
+   */
   readonly observers: readonly SessionStep[];
   readonly failed: Operation | undefined;
 }
@@ -32,7 +40,10 @@ export type ReadsFromResult =
   | { readonly kind: 'unexplained'; readonly found: UnexplainedRead }
   | { readonly kind: 'ambiguous'; readonly reason: string };
 
-/** Resolves every read. `ambiguous`: some value that was read has two writers, or is also the initial value. */
+/**
+ * Finds the write that each read observed. The result is `ambiguous` if a value that was read has two writers or is
+ * also the initial value.
+ */
 export function readsFromOf(sessions: Sessions): ReadsFromResult {
   const { steps } = sessions;
   const writers = new Map<string, number>();
@@ -78,6 +89,6 @@ function observersOf(steps: readonly SessionStep[], observer: Int32Array, read: 
 function ambiguity({ values }: Sessions, { op, from }: SessionStep): string {
   const value = JSON.stringify(values.valueOf(from));
   const name = op.key === '' ? value : `${op.key}=${value}`;
-  const why = from === 0 ? 'is the initial value and was written too' : 'was written more than once';
-  return `${name} ${why}, and read by ${op.client} (operation ${op.id}): who read from whom is not known; write unique values`;
+  const why = from === 0 ? 'is the initial value and was also written' : 'was written more than once';
+  return `${name} ${why}, and read by ${op.client} (operation ${op.id}): the write that it observed is ambiguous; write unique values`;
 }

@@ -1,24 +1,25 @@
 /**
- * What a set of reads forces on the order of writes, followed until nothing new follows.
+ * Infers the write order that a set of reads implies, repeating until a fixed point is reached.
  *
- * If a read returned what w2 wrote and another write w1 of the key comes before the read, then w1 comes before w2 (else the
- * read would have returned w1's value or a later one). For a single global order also: what comes after w2 comes after the
- * read. A cycle, or a write before a read of the initial value, refutes the model. With one session's reads only, an order
- * without a cycle is also enough: CyclicHB and WriteHBInitRead of Bouajjani, Enea, Guerraoui and Hamza, "On verifying causal
- * consistency", POPL 2017; the same argument with the session order instead of the causal one is Wei et al., "Verifying PRAM
- * consistency over read/write traces of data replicas", TPDS 2016. With all reads it is necessary only (Zennou et al.,
- * "Gradual consistency checking", CAV 2019).
+ * If a read returns the value of w2, and another write w1 of the same key precedes the read, then w1 precedes w2.
+ * Otherwise the read would have returned w1's value or a later one. If a single global order is required, every write
+ * after w2 also follows the read. A cycle, or a write before a read of the initial value, violates the model.
+ *
+ * For the reads of a single session, the absence of a cycle is also sufficient: see CyclicHB and WriteHBInitRead in
+ * Bouajjani, Enea, Guerraoui and Hamza, "On verifying causal consistency", POPL 2017. Wei et al., "Verifying PRAM
+ * consistency over read/write traces of data replicas", TPDS 2016, make the same argument for the session order. For
+ * all reads together it is only necessary (Zennou et al., "Gradual consistency checking", CAV 2019).
  */
 import type { KeyWrites } from './key-writes.ts';
 import type { OrderEdge, PartialOrder } from './partial-order.ts';
 import { INITIAL_WRITER } from './reads-from.ts';
 import type { SessionStep } from './session-steps.ts';
 
-/** Why no order exists. */
+/** A proof that no valid order exists. */
 export interface Contradiction {
   /**
-   * circle: the edges close. initial: `read` returned the initial value although `write` comes before it. overwritten: `read`
-   * returned a value that `write`, which comes before it, had replaced.
+   * `circle`: the edges form a cycle. `initial`: `read` returned the initial value although `write` precedes it.
+   * `overwritten`: `read` returned a value that the preceding `write` had overwritten.
    */
   readonly kind: 'circle' | 'initial' | 'overwritten';
   readonly read?: number;
@@ -29,13 +30,16 @@ export interface Contradiction {
 export interface Saturation {
   readonly writes: KeyWrites;
   readonly writer: Int32Array;
-  /** The reads that have to be explained. */
+  /** The reads that the order must explain. */
   readonly reads: readonly number[];
-  /** One order for everybody: what replaces a value comes after everybody who read it. */
+  /** Whether all sessions share one total order. If so, a write follows every read of the value that it overwrites. */
   readonly total: boolean;
 }
 
-/** Extends `order` by all that follows; what refutes it, or undefined when it stands. Then `order` is settled. */
+/**
+ * Adds all implied edges to `order`. Returns a contradiction, or undefined if there is none, in which case `order` is
+ * ready for queries.
+ */
 export function saturate(order: PartialOrder, saturation: Saturation): Contradiction | undefined {
   for (let round = 1; ; round++) {
     if (!order.settle()) return { kind: 'circle', edges: provenEdges(order, order.cycle(), saturation.writer) };
@@ -68,7 +72,7 @@ export function initialContradiction(
   return { kind: 'initial', read, write, edges: provenEdges(order, order.way(write, read) ?? [], writer) };
 }
 
-/** The edges with all that their conclusions rest on. */
+/** Returns the edges together with all edges from which they were inferred. */
 export function provenEdges(order: PartialOrder, edges: readonly OrderEdge[], writer: Int32Array): OrderEdge[] {
   const proven = new Set<OrderEdge>(edges);
   for (const edge of proven) {

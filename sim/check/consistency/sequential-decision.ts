@@ -1,9 +1,9 @@
 /**
- * Sequential consistency (Lamport, 1979): there is one order of all operations of all sessions, in which each session's are in
- * its own order and every read returns the latest write. It is not local: all keys are judged together.
+ * Decides sequential consistency (Lamport, 1979): all operations have a total order that respects each session's order
+ * and in which every read returns the latest write. The property is not local, so all keys are checked together.
  *
- * First what follows from known reads-from, which is polynomial and refutes with a short proof; what that leaves open is
- * searched, with the conclusions as constraints.
+ * The checker first infers constraints from the reads-from relation, which takes polynomial time and yields short
+ * proofs of violations. If that finds no contradiction, it searches for an order that satisfies those constraints.
  */
 import { orderOf } from './causal.ts';
 import { KeyWrites } from './key-writes.ts';
@@ -24,7 +24,7 @@ export interface SequentialDecision {
   readonly contradiction?: Contradiction;
 }
 
-/** `budget`: branching moves of the search. */
+/** Decides whether the sessions are sequentially consistent, in at most `budget` branching steps of the search. */
 export function decideSequential(sessions: Sessions, budget: number): SequentialDecision {
   const resolved = readsFromOf(sessions);
   if (resolved.kind === 'unexplained') return { status: 'violated', steps: 0, unexplained: resolved.found };

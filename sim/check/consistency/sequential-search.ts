@@ -1,16 +1,23 @@
 /**
- * Sequential consistency by depth-first search over merges of the sessions, when values repeat or when what the reads force
- * leaves the order open. The question is NP-complete (Gibbons and Korach, 1997).
+ * Checks sequential consistency by a depth-first search over interleavings of the sessions. It is needed when values
+ * repeat or the reads do not determine the order. The problem is NP-complete (Gibbons and Korach, 1997).
  *
- * A configuration is how far each chain has been taken, and the value of each key that somebody still has to read. Rules, all
- * sound and complete:
- *   1. memo: a configuration that failed is not entered again;
- *   2. reads first: a read that can be placed is placed at once, it changes nothing;
- *   3. silent writes: a write that nobody will read, over a value that nobody will read, is placed at once;
- *   4. liveness: a value that somebody has to read, and nobody can write again, is not overwritten;
- *   5. observers: an indefinite write is placed only where somebody still has to read its value;
- *   6. given edges: a step waits for what is known to come before it;
- *   7. order: what completed first is tried first, so that histories of good stores go straight through.
+ * A configuration consists of the position in each chain and the value of each key that a remaining step may read. All
+ * pruning rules are sound and complete:
+ *
+ * 1. Memoisation: a configuration that has failed is not visited again.
+ *
+ * 2. Reads first: a read that can be placed is placed immediately, because it changes nothing.
+ *
+ * 3. Silent writes: a write is placed immediately if no remaining step reads its value or the value that it overwrites.
+ *
+ * 4. Needed values: a value is not overwritten if a remaining step must read it and none can write it again.
+ *
+ * 5. Observers: a write with an unknown outcome is placed only if a remaining step reads its value.
+ *
+ * 6. Known edges: a step is placed only after its known predecessors.
+ *
+ * 7. Move order: the step that completed first is tried first, so histories of correct stores need no backtracking.
  */
 import type { PartialOrder } from './partial-order.ts';
 import { NONE } from './session-steps.ts';
@@ -19,20 +26,23 @@ import type { Status } from '../core/verdict.ts';
 
 export interface MergeResult {
   readonly status: Status;
-  /** Branching moves made. */
+  /** The number of branching steps that the search took. */
   readonly steps: number;
-  /** When held: the steps in an order that explains everything. */
+  /** If the history is consistent, the steps in a valid order. */
   readonly order?: readonly number[];
 }
 
 interface Frame {
-  /** Length of the trail when the frame was entered. */
+  /** The length of the trail when the frame was entered. */
   readonly trail: number;
   readonly moves: readonly number[];
   next: number;
 }
 
-/** Searches for a merge. `order`: what is known to come before what. `happened`: which indefinite steps must be in it. */
+/**
+ * Searches for a valid interleaving of the sessions. `order` holds the known constraints, and `happened` marks the
+ * steps with an unknown outcome that must be included.
+ */
 export function searchMerge(
   sessions: Sessions,
   order: PartialOrder,
@@ -45,12 +55,12 @@ export function searchMerge(
 class MergeSearch {
   private readonly steps: readonly SessionStep[];
   private readonly order: PartialOrder;
-  /** Must be placed. */
+  /** For each step, 1 if the order must include it. */
   private readonly required: Uint8Array;
   private readonly waiting: Int32Array;
   private readonly placed: Uint8Array;
   private readonly values: Int32Array;
-  /** By key × values: steps still to come that must read it, that may, and that can write it. */
+  /** For each key and value, the number of remaining steps that must read it, may read it and may write it. */
   private readonly mustRead: Int32Array;
   private readonly mayRead: Int32Array;
   private readonly mayWrite: Int32Array;
@@ -98,13 +108,16 @@ class MergeSearch {
     }
   }
 
-  /** Places what costs nothing, and lists the moves from there. A frame of a configuration that failed before has none. */
+  /**
+   * Places all steps that need no branching, then lists the possible moves. A configuration that has already failed has
+   * no moves.
+   */
   private enter(): Frame {
     for (let free = this.freeStep(); free !== undefined; free = this.freeStep()) this.place(free);
     const trail = this.trail.length;
     const name = this.name();
     if (this.failed.has(name)) return { trail, moves: [], next: 0 };
-    // Entered means: it succeeds now, or it has failed by the time that it is met again.
+    // Mark it as failed now: if it succeeds, the search ends before it is visited again.
     this.failed.add(name);
     const moves = [...this.ready].filter((index) => this.mayMove(this.steps[index] as SessionStep));
     return {
@@ -180,7 +193,10 @@ class MergeSearch {
     }
   }
 
-  /** The configuration: how far each chain has come, and each value that somebody may still read. */
+  /**
+   * Returns the memoisation key of the configuration: the position in each chain, and each current value that may still
+   * be read.
+   */
   private name(): string {
     const places: number[] = [];
     for (const chain of this.order.chains) {

@@ -1,4 +1,7 @@
-/** The session models as checks of a scenario: `read`, `write` and `cas` are judged, other operations are left out. */
+/**
+ * Scenario checks for session and causal consistency models. They consider `read`, `write` and `cas`, and ignore other
+ * operations.
+ */
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, parseDuration, type Duration } from '../../base/time.ts';
@@ -13,7 +16,7 @@ import { SESSION_OPTIONS, type SessionOptions } from './session-steps.ts';
 import { VERSION_OPTIONS, type VersionOptions } from './session-versions.ts';
 
 const JUDGED: readonly string[] = ['read', 'write', 'cas'];
-/** Writes by themselves contradict nothing, unless they return versions. */
+/** The operations that can reveal a violation. Writes alone cannot, unless they return version numbers. */
 const TELLING: readonly string[] = ['read', 'cas'];
 
 function historyCheck(
@@ -40,33 +43,47 @@ function historyCheck(
 
 const tellingWith = ({ version }: VersionOptions): readonly string[] => (version === undefined ? TELLING : JUDGED);
 
-/** All operations in one order that keeps each session's own; every read returns the latest write (Lamport, 1979). */
+/**
+ * Checks sequential consistency (Lamport, 1979): all operations have a total order that respects each session's order
+ * and in which every read returns the latest write.
+ */
 export function sequential(options: SequentialOptions = {}): Check {
   checkOptions(options, SEQUENTIAL_OPTIONS, 'sequential');
   return historyCheck(
     'sequentially consistent',
-    'one order of all operations keeps every session’s order and explains every read',
+    'all operations have a total order that respects each session’s order and explains every read',
     (ops) => checkSequential(ops, options),
   );
 }
 
-/** No read returns a value that a write in its causal past had replaced (CC). Needs unique values. */
+/**
+ * Checks causal consistency (CC): no read returns a value that was overwritten in its causal past. Written values must
+ * be unique.
+ */
 export function causal(options: SessionOptions = {}): Check {
   checkOptions(options, SESSION_OPTIONS, 'causal');
-  return historyCheck('causally consistent', 'no read returns what a write in its causal past had replaced', (ops) =>
+  return historyCheck('causally consistent', 'no read returns a value that was overwritten in its causal past', (ops) =>
     checkCausal(ops, 'causal', options),
   );
 }
 
-/** Causal, and all replicas agree on one order of the writes (CCv, causal+). Needs unique values. */
+/**
+ * Checks causal+ consistency (CCv): the history is causally consistent, and all replicas agree on one order of the
+ * writes. Written values must be unique.
+ */
 export function causalPlus(options: SessionOptions = {}): Check {
   checkOptions(options, SESSION_OPTIONS, 'causalPlus');
-  return historyCheck('causal+ consistent', 'causal, and one order of the writes for all', (ops) =>
-    checkCausal(ops, 'causal+', options),
+  return historyCheck(
+    'causal+ consistent',
+    'the history is causally consistent, and all sessions agree on one order of the writes',
+    (ops) => checkCausal(ops, 'causal+', options),
   );
 }
 
-/** Each session sees all writes in one order that extends the causal order (CM). Needs unique values. */
+/**
+ * Checks causal memory (CM): each session sees all writes in one order that extends the causal order. Written values
+ * must be unique.
+ */
 export function causalMemory(options: SessionOptions = {}): Check {
   checkOptions(options, SESSION_OPTIONS, 'causalMemory');
   return historyCheck(
@@ -76,7 +93,10 @@ export function causalMemory(options: SessionOptions = {}): Check {
   );
 }
 
-/** Each session sees all writes in one order that extends the session orders (pipelined RAM). Needs unique values. */
+/**
+ * Checks PRAM (pipelined RAM, or FIFO) consistency: each session sees all writes in one order that extends the session
+ * orders. Written values must be unique.
+ */
 export function pram(options: SessionOptions = {}): Check {
   checkOptions(options, SESSION_OPTIONS, 'pram');
   return historyCheck(
@@ -86,29 +106,38 @@ export function pram(options: SessionOptions = {}): Check {
   );
 }
 
-/** A session's reads return nothing older than its own writes. Needs unique values, or `version`. */
+/**
+ * Checks read-your-writes consistency: a session never reads a value older than its own latest write. It needs unique
+ * values or the `version` option.
+ */
 export function readYourWrites(options: VersionOptions = {}): Check {
   checkOptions(options, VERSION_OPTIONS, 'readYourWrites');
   return historyCheck(
     'read your writes',
-    'a session reads nothing older than what it wrote',
+    'a session never reads a value older than its own writes',
     (ops) => checkGuarantee(ops, 'read your writes', options),
     tellingWith(options),
   );
 }
 
-/** A session's reads of a key never go back. Needs unique values, or `version`. */
+/**
+ * Checks monotonic reads: a session never reads a value of a key that is older than one it has already read. It needs
+ * unique values or the `version` option.
+ */
 export function monotonicReads(options: VersionOptions = {}): Check {
   checkOptions(options, VERSION_OPTIONS, 'monotonicReads');
   return historyCheck(
     'monotonic reads',
-    'a session reads nothing older than what it had read',
+    'a session never reads a value older than one it has already read',
     (ops) => checkGuarantee(ops, 'monotonic reads', options),
     tellingWith(options),
   );
 }
 
-/** A session's writes are seen in the order in which it made them. Needs unique values, or `version`. */
+/**
+ * Checks monotonic writes: a session's writes become visible in the order in which it made them. It needs unique values
+ * or the `version` option.
+ */
 export function monotonicWrites(options: VersionOptions = {}): Check {
   checkOptions(options, VERSION_OPTIONS, 'monotonicWrites');
   return historyCheck(
@@ -119,12 +148,15 @@ export function monotonicWrites(options: VersionOptions = {}): Check {
   );
 }
 
-/** A write is seen only after what its session had read before it. Needs unique values, or `version`. */
+/**
+ * Checks writes-follow-reads consistency: a write becomes visible only after the writes that its session had read
+ * before it. It needs unique values or the `version` option.
+ */
 export function writesFollowReads(options: VersionOptions = {}): Check {
   checkOptions(options, VERSION_OPTIONS, 'writesFollowReads');
   return historyCheck(
     'writes follow reads',
-    'a write is seen after what its session had read',
+    'a write becomes visible only after the writes that its session had read',
     (ops) => checkGuarantee(ops, 'writes follow reads', options),
     tellingWith(options),
   );
@@ -132,11 +164,13 @@ export function writesFollowReads(options: VersionOptions = {}): Check {
 
 export type StalenessOptions =
   | {
-      /** How old a read may be, in virtual time. */ readonly within: Duration;
+      /** The maximum staleness of a read, in virtual time. */ readonly within: Duration;
       readonly initial?: unknown;
-      /** Search steps, for repeated values. Default: 2,000,000. */ readonly budget?: number;
+      /** The maximum number of search steps, which are needed only if values repeat. @defaultValue `2_000_000` */ readonly budget?: number;
     }
-  | ({ /** How many versions behind a read may be: 0 or more. */ readonly versions: number } & VersionOptions);
+  | ({
+      /** The maximum number of versions that a read may be behind: 0 or more. */ readonly versions: number;
+    } & VersionOptions);
 
 const STALENESS_OPTIONS: OptionFields<StalenessOptions> = {
   within: true,
@@ -146,7 +180,10 @@ const STALENESS_OPTIONS: OptionFields<StalenessOptions> = {
   version: true,
 };
 
-/** Reads are at most so old, or so many versions behind. Throws ConfigError for a bound that is none. */
+/**
+ * Checks bounded staleness: no read is more than a given time, or a given number of versions, out of date.
+ * @throws ConfigError if the bound is invalid.
+ */
 export function boundedStaleness(options: StalenessOptions): Check {
   checkOptions(options, STALENESS_OPTIONS, 'boundedStaleness');
   if ('within' in options) {
@@ -160,7 +197,7 @@ export function boundedStaleness(options: StalenessOptions): Check {
   }
   const { versions, ...others } = options;
   checkOptions(others, VERSION_OPTIONS, 'boundedStaleness');
-  wholeNumber(versions, 'boundedStaleness.versions', { least: 0 }, 'a whole number of versions');
+  wholeNumber(versions, 'boundedStaleness.versions', { least: 0 }, 'an integer number of versions');
   const bound = `${versions} ${versions === 1 ? 'version' : 'versions'}`;
   return historyCheck(
     `staleness within ${bound}`,

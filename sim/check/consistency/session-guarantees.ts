@@ -1,18 +1,23 @@
 /**
- * The four session guarantees of Terry, Demers, Petersen, Spreitzer, Theimer and Welch, "Session guarantees for weakly
- * consistent replicated data", PDIS 1994, seen from outside. "Older" is as far as it is known (session-versions.ts).
+ * Checks the four session guarantees from the clients' point of view (Terry, Demers, Petersen, Spreitzer, Theimer and
+ * Welch, "Session guarantees for weakly consistent replicated data", PDIS 1994). "Older" means known to be older: see
+ * session-versions.ts.
  *
- *   read your writes: a read returns nothing older than what its session had written to the key before.
- *   monotonic reads: a read returns nothing older than what its session had read of the key before, and never goes back to
- *     a version that it had already seen replaced.
- *   monotonic writes: a session's writes are seen in order. Who has read one of them does not afterwards read, of any key, a
- *     version older than what that session had written to it before, nor an earlier write of that session to that key. (Going back to what the reader itself had read before
- *     is a matter of monotonic reads, and not counted.) With the store's version numbers also: they grow along the session.
- *   writes follow reads: a write comes after what its session had read. Who has read the write does not afterwards read, of
- *     any key, a version older than what the writer had read of it before the write, nor the very version that it replaced.
- *     With version numbers also: the write's is higher than what its session had read of the key.
+ * Read your writes: a read returns nothing older than its session's earlier writes to the key.
  *
- * PRAM implies the first three, and causal memory all four. O(n × sessions × log n).
+ * Monotonic reads: a read returns nothing older than its session's earlier reads of the key, and never a version that
+ * the session has already seen replaced.
+ *
+ * Monotonic writes: a session's writes become visible in order. After a client has read one of them, it never reads a
+ * version of any key that is older than the writer's earlier writes to that key, nor an earlier write of that session
+ * to the same key. Returning to a version that the reader itself had read violates monotonic reads and is not counted
+ * here. If the store has version numbers, they must also increase within a session.
+ *
+ * Writes follow reads: after a client has read a write, it never reads a version of any key that is older than the one
+ * the writer had read before that write, nor the version that the write replaced. If the store has version numbers, the
+ * write's must also exceed those that its session had read for the key.
+ *
+ * PRAM implies the first three guarantees, and causal memory implies all four. The check takes O(n × sessions × log n).
  */
 import { LatestSeen } from './latest-seen.ts';
 import { isOlder, isSame } from './session-versions.ts';
@@ -20,16 +25,22 @@ import type { Version, VersionedStep } from './session-versions.ts';
 
 export type SessionGuarantee = 'read your writes' | 'monotonic reads' | 'monotonic writes' | 'writes follow reads';
 
-/** `culprit` must not have seen (or made) what it did, because of `newer`; its session knew by its own read `through`. */
+/**
+ * A violation: `culprit` read or wrote a version that is older than that of `newer`. If another session made `newer`,
+ * the culprit's session learnt of it through its read `through`.
+ */
 export interface BrokenGuarantee {
   readonly culprit: VersionedStep;
   readonly newer: VersionedStep;
   readonly through?: VersionedStep;
-  /** That `newer` replaced what the culprit saw is known because its session had read that here. */
+  /**
+   * The read which proves that `newer` replaced the culprit's version: here the session of `newer` had read that
+   * version.
+   */
   readonly replacing?: VersionedStep;
 }
 
-/** The first operation that breaks the guarantee. `steps` in order of invocation. */
+/** Returns the first violation of the guarantee, if any. `steps` must be in invocation order. */
 export function brokenGuarantee(
   steps: readonly VersionedStep[],
   clients: number,
@@ -52,7 +63,7 @@ type Aspect = (step: VersionedStep) => Version | undefined;
 const madeOf: Aspect = (step) => step.made;
 const sawOf: Aspect = (step) => step.saw;
 
-/** A read older than what its own session had made, or seen, before. */
+/** Finds a read that is older than a version that its own session had written or read before, depending on `aspect`. */
 function staleBy(steps: readonly VersionedStep[], clients: number, aspect: Aspect): BrokenGuarantee | undefined {
   const before = LatestSeen.perClient(clients);
   for (const step of steps) {
@@ -66,7 +77,7 @@ function staleBy(steps: readonly VersionedStep[], clients: number, aspect: Aspec
   return undefined;
 }
 
-/** A read of a version that its session had already seen replaced by another. */
+/** Finds a read of a version that its session had already seen replaced. */
 function returned(steps: readonly VersionedStep[], clients: number): BrokenGuarantee | undefined {
   const latest = Array.from({ length: clients }, () => new Map<number, VersionedStep>());
   const replaced = new Map<string, { readonly newer: VersionedStep; readonly replacing: VersionedStep }>();
@@ -85,7 +96,10 @@ function returned(steps: readonly VersionedStep[], clients: number): BrokenGuara
 
 const nameOf = (step: VersionedStep, { line, rank }: Version): string => `${step.client} ${step.key} ${line} ${rank}`;
 
-/** With one line for all: a write whose number is not above what its session had made, or seen, of the key. */
+/**
+ * Finds a write whose version number is lower than one that its session had written or read for the key. It applies
+ * only if the store has version numbers.
+ */
 function shrinkingWrite(steps: readonly VersionedStep[], clients: number, aspect: Aspect): BrokenGuarantee | undefined {
   const before = LatestSeen.perClient(clients);
   for (const step of steps) {
@@ -98,14 +112,20 @@ function shrinkingWrite(steps: readonly VersionedStep[], clients: number, aspect
   return undefined;
 }
 
-/** Of a reader's session: per writer's session the read that saw its latest write, of any key and by key. */
+/**
+ * A reader's knowledge of other sessions: for each writer, the read that observed its latest write, overall and per
+ * key.
+ */
 interface Acquainted {
   readonly latest: Map<number, VersionedStep>;
   readonly byKey: Map<string, VersionedStep>;
   readonly own: LatestSeen;
 }
 
-/** A read older than what the writer of something seen before had made (or seen, for `reads`) before it wrote that. */
+/**
+ * Finds a read that is older than a version that an observed writer had written (or read, if `reads` is set) before the
+ * observed write.
+ */
 function outOfOrder(
   steps: readonly VersionedStep[],
   clients: number,

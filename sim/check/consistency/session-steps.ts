@@ -1,38 +1,43 @@
 /**
- * What the session models need of a history: per client the chain of what it did, with small numbers for keys and values.
+ * Converts a history to the form that the consistency checkers use: one chain of steps per client, with keys and values
+ * numbered.
  *
- * A session's order is "completed before the next was invoked". An indefinite write comes after what its client had done
- * before, and before nothing: it may take effect late. So it is a chain of its own. Reads without a known value, writes that
- * failed and indefinite reads are gone; failed writes are remembered, to name an aborted read.
+ * Within a session, an operation precedes another if it completed before the other was invoked. A write with an unknown
+ * outcome follows its client's earlier operations but precedes nothing, because it may take effect late. It therefore
+ * gets a chain of its own. Reads without a known result and failed writes are dropped, but failed writes are kept
+ * separately to identify aborted reads.
  */
 import type { OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import { casArguments, ValueNumbers } from '../linearizability/register-step.ts';
 
-/** `from` of a step that reads nothing, `to` of a step that writes nothing. */
+/** The `from` of a step that reads nothing, and the `to` of a step that writes nothing. */
 export const NONE = -1;
 
 export interface SessionStep {
   readonly op: Operation;
-  /** Index among the steps, in order of invocation. */
+  /** The index of the step, in invocation order. */
   readonly index: number;
   readonly key: number;
-  /** Number of the value read (read, cas), or NONE. 0 is the initial value. */
+  /** The number of the value that a read or compare-and-set observed, or NONE. The initial value has number 0. */
   readonly from: number;
-  /** Number of the value written (write, cas), or NONE. */
+  /** The number of the value that a write or compare-and-set stored, or NONE. */
   readonly to: number;
-  /** It certainly happened. */
+  /** Whether the operation is known to have happened. */
   readonly definite: boolean;
-  /** Number of the client. */
+  /** The number of the client. */
   readonly client: number;
   readonly chain: number;
-  /** Place in the chain. */
+  /** The position of the step in its chain. */
   readonly place: number;
 }
 
 export interface SessionOptions {
-  /** Every key's value before the first write. Default: null. */
+  /**
+   * The value of every key before its first write.
+   * @defaultValue `null`
+   */
   readonly initial?: unknown;
 }
 
@@ -40,25 +45,31 @@ export const SESSION_OPTIONS: OptionFields<SessionOptions> = { initial: true };
 
 export interface Sessions {
   readonly steps: readonly SessionStep[];
-  /** Chains of step indexes. The first `clients` are the clients' own, the others hold one indefinite write each. */
+  /**
+   * The chains of step indexes. The first `clients` chains are the sessions. Each further chain holds one write with an
+   * unknown outcome.
+   */
   readonly chains: readonly (readonly number[])[];
   readonly clients: number;
   readonly keys: number;
   readonly values: ValueNumbers;
-  /** For an indefinite step: what its client had done before, or NONE. */
+  /** For each step with an unknown outcome, its client's previous step. Otherwise NONE. */
   readonly after: readonly number[];
-  /** Failed writes by key and value number: `key values.size + value`. */
+  /** The failed writes, keyed by `slotOf(key, value)`. */
   readonly failed: ReadonlyMap<string, Operation>;
-  /** Why the history is none of sequential sessions, if so. */
+  /** The reason why the history does not consist of sequential sessions, or undefined if it does. */
   readonly flaw: string | undefined;
 }
 
 type Draft = { -readonly [K in keyof SessionStep]: SessionStep[K] };
 
-/** Names a key and a value number together. */
+/** Combines a key number and a value number into a map key. */
 export const slotOf = (key: number, value: number): string => `${key}/${value}`;
 
-/** Reads the sessions out of a history of reads, writes and compare-and-sets. Throws ConfigError for another operation. */
+/**
+ * Extracts the sessions from a history of reads, writes and compare-and-sets.
+ * @throws ConfigError if it contains any other operation.
+ */
 export function sessionsOf(operations: readonly Operation[], { initial }: SessionOptions = {}): Sessions {
   const ordered = operations.toSorted((a, b) => a.invoked - b.invoked);
   const values = new ValueNumbers(initial);
@@ -101,7 +112,7 @@ function chained(
     after.push(step.definite ? NONE : previous);
     const before = drafts[previous];
     if (before !== undefined && before.op.completed > step.op.invoked) {
-      flaw ??= `${step.op.client} had operations ${before.op.id} and ${step.op.id} open at once: that is no session`;
+      flaw ??= `${step.op.client} ran operations ${before.op.id} and ${step.op.id} concurrently, but a session must be sequential`;
     }
     step.chain = step.definite ? step.client : chains.length;
     if (!step.definite) chains.push([]);

@@ -1,9 +1,9 @@
 /**
- * Which version of a key each operation made or saw, and which of two versions is known to be the older.
+ * Determines which version of a key each operation wrote or read, and which of two versions is known to be older.
  *
- * With the store's own version numbers that is a comparison. Without, only two things are known: the initial value is older
- * than every write, and of two writes of one session the first is the older (an indefinite write may take effect late, so it
- * is older than nothing).
+ * If the store has version numbers, they are compared. Otherwise only two facts are known: the initial value is older
+ * than every write, and a session's earlier write is older than its later one. A write with an unknown outcome may take
+ * effect late, so it is never known to be older.
  */
 import type { OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -13,8 +13,9 @@ import type { SessionOptions, SessionStep } from './session-steps.ts';
 
 export interface VersionOptions extends SessionOptions {
   /**
-   * The store's number of the version that a write made or a read saw, growing along each key's order; undefined when not
-   * known, then the operation is left out. Default: read off the values, which must be unique.
+   * Returns the store's version number for the value that an operation wrote or read. Numbers must increase with each
+   * write of a key. Return undefined to ignore the operation.
+   * @defaultValue Versions are inferred from the values, which must be unique.
    */
   readonly version?: (operation: Operation) => number | undefined;
 }
@@ -23,27 +24,30 @@ export const VERSION_OPTIONS: OptionFields<VersionOptions> = { ...SESSION_OPTION
 
 /** A version of a key. */
 export interface Version {
-  /** Versions of one line are ordered by rank; of different lines nothing is known. INITIAL is older than all others. */
+  /**
+   * Identifies a sequence of comparable versions. Versions in one line are ordered by rank, and different lines are
+   * incomparable. INITIAL_LINE is older than all others.
+   */
   readonly line: number;
   readonly rank: number;
-  /** False for an indefinite write's: older than nothing. */
+  /** False if the write has an unknown outcome. Such a version is never known to be older than another. */
   readonly settled: boolean;
 }
 
 export const INITIAL_LINE = -1;
 
-/** An operation of a session as the session guarantees see it. */
+/** An operation together with the versions that it read and wrote. */
 export interface VersionedStep {
   readonly op: Operation;
   readonly client: number;
-  /** Place among the client's operations, in order of invocation. */
+  /** The position among the client's operations, in invocation order. */
   readonly rank: number;
   readonly key: number;
-  /** Indefinite steps precede nothing. */
+  /** Whether the operation is known to have happened. If not, it precedes no other step. */
   readonly definite: boolean;
   readonly saw?: Version;
   readonly made?: Version;
-  /** The step that wrote what this one saw, when known. */
+  /** The step that wrote the value that this step read, if known. */
   readonly source?: VersionedStep;
 }
 
@@ -111,7 +115,10 @@ const placeOf = (
   definite,
 });
 
-/** With the store's numbers: one line per key, whoever wrote. A compare-and-set's number is that of what it made. */
+/**
+ * Assigns versions from the store's version numbers, which form one line per key. The number of a compare-and-set is
+ * that of the version it wrote.
+ */
 function numbered(
   steps: readonly SessionStep[],
   ranks: readonly number[],

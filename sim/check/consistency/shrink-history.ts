@@ -1,15 +1,18 @@
 /**
- * The smallest part of a history that still refutes a model of reads and writes.
+ * Shrinks a history to a small subset that still violates a consistency model.
  *
- * Sound steps: leaving out a read, and leaving out a write that no remaining operation read. Whatever explains the history
- * explains what is left, so if what is left has no explanation the history has none. (Leaving out a write that was read would
- * make a violation of our own.) Halves first, then smaller and smaller pieces, so that a few operations are found in a long
- * history in a few dozen trials.
+ * Two reductions are sound: removing a read, and removing a write that no remaining operation reads. Any valid order of
+ * the history is also valid for the subset, so a violation in the subset is a violation in the history. Removing a
+ * write that is still read would create a false violation. The shrinker removes halves first and then smaller chunks,
+ * so it reduces a long history to a few operations in a few dozen trials.
  */
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 
-/** `refuted`: whether the model is certainly violated. `trials`: how often it may be asked. */
+/**
+ * Shrinks a history. `refuted` returns whether a candidate definitely violates the model, and is called at most
+ * `trials` times.
+ */
 export function shrinkHistory(
   operations: readonly Operation[],
   refuted: (operations: readonly Operation[]) => boolean,
@@ -37,7 +40,7 @@ export function shrinkHistory(
   return core;
 }
 
-/** `part` without the operations that read a value which something in `whole` wrote and nothing in `part` does. */
+/** Removes from `part` the operations that read a value which is written in `whole` but not in `part`. */
 export function explained(part: readonly Operation[], whole: readonly Operation[]): readonly Operation[] {
   const writtenBy = (ops: readonly Operation[]): Set<string> => new Set(ops.flatMap((op) => writtenValue(op) ?? []));
   const everWritten = writtenBy(whole);

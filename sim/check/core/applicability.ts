@@ -10,7 +10,10 @@ import type { Verdict } from './verdict.ts';
 export const applicableChecks = (checks: readonly Check[], hasFaults: boolean): readonly Check[] =>
   hasFaults ? checks : checks.filter(({ needsFaults }) => needsFaults !== true);
 
-/** Leaves out unmet `sometimes` checks. They confirm that a scenario's faults caused what it is about, so they do not apply to its baseline run. */
+/**
+ * Removes unmet `sometimes` checks. They confirm that the faults triggered the behaviour under test, so they do not
+ * apply to a baseline run without faults.
+ */
 export const withoutUnmetCoverage = (verdicts: readonly Verdict[]): readonly Verdict[] =>
   verdicts.filter(({ kind, status }) => kind !== 'sometimes' || status !== 'violated');
 
@@ -21,14 +24,15 @@ export function withoutVacuousPasses(
   firstFaultAt: Micros | undefined,
 ): readonly Verdict[] {
   const why = whyIdle(world, firstFaultAt);
-  return why === undefined ? verdicts : verdicts.map((verdict) => undecidedIfHeld(verdict, `nothing to judge: ${why}`));
+  return why === undefined ? verdicts : verdicts.map((verdict) => undecidedIfHeld(verdict, `not evaluated: ${why}`));
 }
 
 function whyIdle({ history, network, nodes }: World, firstFaultAt: Micros | undefined): string | undefined {
   const requests = userRequests(history.operations);
   if (requests.some(({ outcome }) => outcome === 'ok')) return undefined;
   if (requests.length > 0) return `none of ${requests.length} requests succeeded`;
-  // A node that works alone needs no messages, unless it is down from the start.
+  // A run without delivered messages is not idle in itself: a single node can work alone, unless it is down from the
+  // start.
   const isDown = nodes.some(({ status }) => status !== 'up') && (network.sent > 0 || firstFaultAt === 0);
   return isDown && network.delivered === 0 ? 'nodes are down and no message was delivered' : undefined;
 }

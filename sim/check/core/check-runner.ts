@@ -1,4 +1,4 @@
-/** The checks of one run, at work: each is told of the nodes that it watches, and of no others. */
+/** Runs the checks of one simulation run, and notifies each check of events on the nodes that it watches. */
 import { guarded } from '../../base/guarded.ts';
 import type { Micros } from '../../base/time.ts';
 import { neverBegun, type NeverBegun } from './unsent-requests.ts';
@@ -12,7 +12,7 @@ import { Setbacks } from './disruptions.ts';
 import type { Verdict } from './verdict.ts';
 import { beginning, verdictFrom } from './validation.ts';
 
-/** What is known of a run before it begins. */
+/** The facts about a run that are known before it starts. */
 export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults'>;
 
 class WorldView implements RunView {
@@ -74,7 +74,7 @@ export class CheckBoard implements Observer {
   private readonly setbacks: Setbacks | undefined;
   private readonly checks: readonly Check[];
   private readonly runs: CheckRun[];
-  /** By node index: the checks that watch it. */
+  /** For each node index, the checks that watch the node. */
   private readonly watchers: CheckRun[][] = [];
 
   constructor(world: World, span: RunSpan, checks: readonly Check[]) {
@@ -106,7 +106,10 @@ export class CheckBoard implements Observer {
     for (const run of this.runs) run.disturbed?.();
   }
 
-  /** `faults`: what became of those that were planned. `faultless`: makes the same run without them; undefined when that breaks off. */
+  /**
+   * Returns the verdicts. `faults` describes the effects of the scheduled faults. `faultless` repeats the run without
+   * faults, and returns undefined if that run aborts.
+   */
   finish(faults: readonly Disturbance[], faultless: () => FaultlessRun | undefined): readonly Verdict[] {
     let other: FaultlessRun | undefined;
     const verdicts = this.runs.map((run, i) => {

@@ -1,4 +1,4 @@
-/** What a check is: something that watches a run and ends with a verdict. */
+/** The interface of a check: it observes a run and returns a verdict at the end. */
 import type { DiskView } from '../../world/disk.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -8,7 +8,7 @@ import type { NodeRef } from '../../world/actor.ts';
 import type { Lifecycle } from '../../world/node.ts';
 import type { Verdict } from './verdict.ts';
 
-/** A node as a check sees it. `state` is live: read it, keep nothing of it, change nothing. */
+/** A check's view of a node. `state` is the live object: do not modify it or keep references into it. */
 export interface NodeView {
   readonly id: string;
   readonly role: string;
@@ -16,53 +16,62 @@ export interface NodeView {
   readonly status: Lifecycle;
   readonly zone: string;
   readonly region: string;
-  /** How often it has booted. */
+  /** The node's incarnation: the number of times that it has booted. */
   readonly life: number;
   readonly state: unknown;
-  /** What it would read from its disk now. */
+  /** The current contents of the node's disk, as the node would read them. */
   readonly disk?: DiskView;
 }
 
-/** A run as a check sees it. */
+/** A check's view of a run. */
 export interface RunView {
   readonly now: Micros;
-  /** When the run ends. */
+  /** The time at which the run ends. */
   readonly end: Micros;
-  /** When the last fault has healed: 0 without faults, undefined when one never heals. */
+  /** The time at which the last fault heals. It is 0 without faults, and undefined if a fault never heals. */
   readonly healedAt: Micros | undefined;
-  /** When the last fault ends, where a fault that never heals counts from its start. Undefined if a fault ends after the run does. */
+  /**
+   * The time from which recovery is measured: the end of the last fault, where a permanent fault counts from its start.
+   * Undefined if a fault ends after the run does.
+   */
   readonly recoveryFrom?: Micros | undefined;
-  /** When the first fault begins; undefined without faults. */
+  /** The time at which the first fault starts, or undefined without faults. */
   readonly firstFaultAt: Micros | undefined;
   readonly nodes: readonly NodeView[];
   readonly operations: readonly Operation[];
   readonly metrics: Metrics;
-  /** While each fault is in force, in the order of their beginnings; what never ends is so to the end of the run. */
+  /** The active interval of each fault, sorted by start time. A permanent fault is active until the end of the run. */
   readonly faults: readonly { readonly at: Micros; readonly until: Micros }[];
-  /** Requests that were due and never begun, because an answer took longer than `longest`. Pass `among` to look at only these operations. */
+  /**
+   * Returns the requests that were due but never sent, because their client waited longer than `longest` for an earlier
+   * response (coordinated omission). Pass `among` to consider only those operations.
+   */
   neverBegun(longest: Micros, among?: readonly Operation[]): readonly NeverBegun[];
-  /** The node called so. Throws SimulationError when there is none. */
+  /**
+   * Returns the node with this name.
+   * @throws SimulationError if there is no such node.
+   */
   node(ref: NodeRef | string): NodeView;
-  /** Its state, typed by the caller; undefined while it is down. */
+  /** Returns a node's state, cast to `S`, or undefined while the node is down. */
   state<S>(ref: NodeRef | string): S | undefined;
 }
 
-/** A check at work in one run. */
+/** The callbacks of a check during one run. */
 export interface CheckRun {
-  /** An event has been handled on a watched node, or it has crashed or booted. */
+  /** Called after a watched node has handled an event, crashed or booted. */
   handled?(node: NodeView): void;
-  /** A fault has begun, or ended. */
+  /** Called when a fault starts or ends. */
   disturbed?(): void;
-  /** The run is over. */
+  /** Called when the run ends. Returns the verdict. */
   finish(): Verdict;
   /**
-   * It blames the faults when it is violated. Then it is shown the same run without them, and says what it says instead; undefined:
-   * the faults did it.
+   * Called after a violation with the result of the same run without faults. Returns a replacement verdict, or
+   * undefined if the faults caused the violation. Implement it for checks that attribute violations to faults.
    */
   withoutFaults?(faultless: FaultlessRun): Verdict | undefined;
 }
 
-/** What the same run came to without faults. */
+/** The result of the same run without faults. */
 export interface FaultlessRun {
   readonly nodes: readonly { readonly id: string; readonly status: string }[];
   readonly operations: readonly Operation[];
@@ -73,25 +82,32 @@ export interface Check {
   readonly name: string;
   /**
    * The stable name by which repros, search files and expectations refer to the check. Set it with `withId`.
-   * @defaultValue the title
+   * @defaultValue The title.
    */
   readonly id?: string;
   /**
-   * The check is about faults, so it does not apply to a run that has none.
-   * @defaultValue false
+   * Whether the check is about faults, and is therefore skipped in a run that has none.
+   * @defaultValue `false`
    */
   readonly needsFaults?: boolean;
   readonly kind: Verdict['kind'];
-  /** One line for people: what is promised. */
+  /** A one-line description of the guarantee that the check verifies. */
   readonly promise: string;
-  /** Its witness can say what is `lost`: then the run watches for what may have lost it. Default false. */
+  /**
+   * Whether the witness may report lost operations in `lost`. If so, the run records crashes and failovers to identify
+   * the cause.
+   * @defaultValue `false`
+   */
   readonly findsLosses?: boolean;
-  /** Names of the nodes whose states it reads while the run goes on; absent: none, it judges at the end. */
+  /**
+   * Returns the names of the nodes whose state the check reads during the run. Omit it if the check only runs at the
+   * end.
+   */
   watches?(view: RunView): readonly string[];
   begin(view: RunView): CheckRun;
 }
 
-/** What a state predicate answers: true, or why not. */
+/** The result of a state predicate: true if it holds, otherwise false or an explanation of the violation. */
 export type Answer =
   | boolean
   | string

@@ -1,4 +1,4 @@
-/** What befalls nodes and can undo what they have acknowledged: crashes, and the loss of the lead. */
+/** An event that can undo what a node has acknowledged: a crash or a loss of leadership. */
 import { phaseRank, type PhaseRank } from '../../base/phases.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Node } from '../../world/node.ts';
@@ -13,7 +13,7 @@ export class Setbacks implements Observer {
   readonly all: Setback[] = [];
   private readonly world: World;
   private readonly ranks = new Map<string, PhaseRank>();
-  /** By node index: its phase, and the one in which it leads or led last. */
+  /** For each node index, the current phase, and the phase in which the node leads or last led. */
   private readonly phases: string[] = [];
   private readonly led: (string | undefined)[] = [];
 
@@ -29,7 +29,7 @@ export class Setbacks implements Observer {
     this.phases[index] = phase;
     const rank = this.rankOf(phase);
     const was = this.led[index];
-    // Who led when it went down gives up the lead by coming back as something else.
+    // A leader that crashes loses leadership only when it restarts in a non-leading phase.
     if (rank === 'leading') this.led[index] = phase;
     else if (rank !== 'down' && was !== undefined) {
       this.led[index] = undefined;

@@ -1,44 +1,50 @@
 /**
- * Losses have two instants: a client was told that its operation is done, and later something undid it. The check knows the
- * first; the second follows from what befell the node that acknowledged.
+ * Finds the cause of a lost operation. A check knows when the operation was acknowledged. The event that undid it is
+ * found among the later crashes and failovers of the node that acknowledged it.
  */
 import { NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Setback } from './disruptions.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Operations that clients were told are done, and that left nothing. */
+/** Describes operations that were acknowledged to clients but whose effects are missing. */
 export interface Loss {
-  /** Id of the first. */
+  /** The id of the first lost operation. */
   readonly operation: number;
-  /** How many there are, and of how many that clients were told are done. */
+  /** The number of lost operations. `acknowledged` is the total number of acknowledged operations. */
   readonly count: number;
   readonly acknowledged: number;
-  /** What lost the first; absent when that is not known. */
+  /** The cause of the first loss, if known. */
   readonly by?: LossCause;
 }
 
-/** What befell the node that had acknowledged. */
+/** The event on the acknowledging node that caused a loss. */
 export type LossCause = {
   readonly at: Micros;
   readonly node: string;
-  /** Ids of the faults that did it; of a failover, those in force on the node since the acknowledgement. */
+  /**
+   * The ids of the faults responsible. For a failover, these are the faults that were active on the node after the
+   * acknowledgement.
+   */
   readonly faults: readonly string[];
 } & (
   | {
-      /** crash: it was only in memory, or not synced. disk: a fault of the disk took it, which a crash brought to light. */
+      /**
+       * `crash`: the data was only in memory or not synced. `disk`: a disk fault destroyed the data, and a crash
+       * revealed it.
+       */
       readonly kind: 'crash' | 'disk';
     }
   | {
-      /** The node gave up the lead, and with it what the others do not have. */
+      /** The node lost leadership, and with it the data that it had not replicated. */
       readonly kind: 'failover';
-      /** Its phases before and after. */
+      /** The node's phase before the failover. `became` is its phase afterwards. */
       readonly was: string;
       readonly became: string;
     }
 );
 
-/** What of a planned fault says whether it touched a node. */
+/** The fields of a scheduled fault that show whether it affected a node. */
 export interface Disturbance {
   readonly id: string;
   readonly at: Micros;
@@ -47,7 +53,7 @@ export interface Disturbance {
   readonly effects: number;
 }
 
-/** The verdicts, with what lost the operations that they call lost. */
+/** Returns the verdicts with the cause added to each reported loss. */
 export function withCauses(
   verdicts: readonly Verdict[],
   operations: readonly Operation[],
@@ -69,7 +75,8 @@ function causeOf(
   faults: readonly Disturbance[],
 ): LossCause | undefined {
   const later = setbacks.filter((setback) => setback.node === node && setback.at >= completedAt);
-  // A crash that kept all that the node had written by then lost what was in memory alone, unless a failover explains it.
+  // Prefer a failover, or a crash that lost writes made before the acknowledgement. Any other crash can only have lost
+  // data held in memory.
   const found =
     later.find((setback) => setback.kind === 'failover' || setback.lostSince <= completedAt) ??
     later.find((setback) => setback.kind === 'crash');

@@ -1,23 +1,26 @@
-/** What a check says that found nothing to judge: never that its promise held. */
+/** Verdicts for checks that had nothing to evaluate. Such a check is undecided and never counts as held. */
 import { hint } from '../../base/nearest.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Undecided, because nothing in the run was of the check's concern; `why` says what was missing. */
+/** Returns an undecided verdict for a check to which nothing in the run was relevant. `why` states what was missing. */
 export const nothingJudged = ({ name, kind }: { name: string; kind: Verdict['kind'] }, why: string): Verdict => ({
   check: name,
   kind,
   status: 'undecided',
   unjudged: true,
-  message: `nothing to judge: ${why}`,
+  message: `not evaluated: ${why}`,
 });
 
-/** Who holds in a run that ended before these faults (ids) began has not been judged under them. What happened, happened. */
+/**
+ * Changes `held` to `undecided` if the run ended before the faults with the ids in `late` started. Violations and
+ * `sometimes` checks are unchanged.
+ */
 export function withoutFaults(verdicts: readonly Verdict[], late: readonly string[]): readonly Verdict[] {
   if (late.length === 0) return verdicts;
-  const why = `${listed(late, 'and')} would have begun after the end of the run`;
+  const why = `${listed(late, 'and')} would have started after the end of the run`;
   return verdicts.map((verdict) =>
-    verdict.kind === 'sometimes' ? verdict : undecidedIfHeld(verdict, `${why}; without, ${verdict.message}`),
+    verdict.kind === 'sometimes' ? verdict : undecidedIfHeld(verdict, `${why}; until then: ${verdict.message}`),
   );
 }
 
@@ -33,15 +36,18 @@ const listed = (names: readonly string[], last: string): string =>
 
 const MOST_NAMES = 6;
 
-/** That none of these operations was answered, and what clients did instead: a name that differs shows at once. */
+/**
+ * Explains that none of the `wanted` operations succeeded. It lists the operations that clients did invoke, so that a
+ * mismatched name is obvious.
+ */
 export function noneAnswered(wanted: readonly string[], operations: readonly Operation[]): string {
   const counts = new Map<string, number>();
   for (const { f } of operations) counts.set(f, (counts.get(f) ?? 0) + 1);
-  const none = `no ${listed(wanted, 'or')} was answered`;
-  if (counts.size === 0) return `${none}, clients began no operation`;
+  const none = `no ${listed(wanted, 'or')} succeeded`;
+  if (counts.size === 0) return `${none}; clients invoked no operations`;
   const names = [...counts.keys()];
   const done = names.slice(0, MOST_NAMES).map((name) => `${counts.get(name)} ${name}`);
   if (names.length > MOST_NAMES) done.push(`${names.length - MOST_NAMES} other kinds`);
   const near = names.map((name) => (wanted.includes(name) ? '' : hint(name, wanted))).find((text) => text !== '');
-  return `${none}, clients began ${listed(done, 'and')}${near ?? ''}`;
+  return `${none}; clients invoked ${listed(done, 'and')}${near ?? ''}`;
 }

@@ -1,4 +1,4 @@
-/** How a check reports work that is still waiting when the run ends: a backlog is not a loss. */
+/** Lets a check report work that is still waiting when the run ends, so that a backlog does not count as a loss. */
 import { undecidedIfHeld } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -1,9 +1,15 @@
-/** Roles that checks name: a misspelt one would watch nobody, and hold. */
+/**
+ * Resolves the roles that a check names. A misspelt role is an error, because the check would otherwise watch no node
+ * and pass.
+ */
 import { ConfigError } from '../../base/errors.ts';
 import { hint } from '../../base/nearest.ts';
 import type { NodeView, RunView } from './check.ts';
 
-/** The nodes of these roles, in the order of the world; all of them when no role is named. Throws ConfigError for a role that nobody has. */
+/**
+ * Returns the nodes that have one of these roles, in creation order, or all nodes if `roles` is undefined.
+ * @throws ConfigError if no node has one of the roles.
+ */
 export function nodesOfRoles(
   { nodes }: Pick<RunView, 'nodes'>,
   roles: readonly string[] | undefined,

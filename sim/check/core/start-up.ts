@@ -1,4 +1,4 @@
-/** A run in which a node never got past its start-up tested nothing of that node, so it must not pass. */
+/** Reports nodes that never finished starting up. The run has not tested such a node, so it must not pass. */
 import { durationText, type Micros } from '../../base/time.ts';
 import type { Verdict } from './verdict.ts';
 import type { World } from '../../world/world.ts';

@@ -1,17 +1,23 @@
 /**
- * Requests that were due and never begun, because who was to make them still waited for an answer.
+ * Estimates the requests that were due but never sent, because their client was still waiting for an earlier response.
  *
- * Without them a service that is dead for most of a run looks well: its users ask once, and wait (coordinated omission: G. Tene). Load
- * that waits for no answer says itself what it has not begun. Everybody else is taken for a user: one whose operations never overlap,
- * and who begins one every so often. While an operation takes much longer, as many are missing as would have begun meanwhile; that is how
- * HdrHistogram corrects a latency for an expected interval, only that here the interval is measured: the median of those that
- * follow an operation that ended ok.
+ * This corrects for coordinated omission (G. Tene). Without it, a service that is down for most of a run looks healthy,
+ * because each user sends one request and waits.
+ *
+ * Open-loop load generators report their own unsent requests. Any other client whose operations never overlap is
+ * treated as a closed-loop user with a regular request interval. While one of its operations takes much longer than
+ * usual, the requests that it would have sent in that time count as unsent. HdrHistogram applies the same correction
+ * with a given expected interval. Here the interval is measured: it is the median of the intervals that follow a
+ * successful operation.
  */
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import { awaitedFrom } from '../../metrics/latency-start.ts';
 
-/** Evenly spaced requests of one client, due at `first`, `first + every`, …; none is answered by `until`. */
+/**
+ * A series of evenly spaced requests that one client never sent. They were due at `first`, `first + every` and so on,
+ * and had no response by `until`.
+ */
 export interface NeverBegun {
   readonly client: string;
   readonly first: Micros;
@@ -22,17 +28,20 @@ export interface NeverBegun {
 
 export interface NeverBegunOptions {
   readonly operations: readonly Operation[];
-  /** By node, for load that waits for no answer: when the requests were due that it has not begun. */
+  /** For each open-loop load generator, the times at which its unsent requests were due. */
   readonly waiting: ReadonlyMap<string, readonly Micros[]>;
   readonly end: Micros;
-  /** An operation stands in the way of others when it takes longer than this, given the user's usual interval, and whether it ended ok. */
+  /**
+   * Returns the latency above which an operation counts as blocking later requests, given the client's usual interval
+   * and whether the operation succeeded.
+   */
   readonly longest: (every: Micros, isOk: boolean) => Micros;
 }
 
-/** Intervals that have to be known before anything is said of a user. */
+/** The number of intervals needed to estimate a client's request rate. */
 const ENOUGH = 3;
 
-/** O(operations · log operations). */
+/** Returns the requests that were due but never sent. It takes O(n log n) for n operations. */
 export function neverBegun({ operations, waiting, end, longest }: NeverBegunOptions): readonly NeverBegun[] {
   const found: NeverBegun[] = [];
   for (const [client, instants] of waiting) {
@@ -53,7 +62,8 @@ export function neverBegun({ operations, waiting, end, longest }: NeverBegunOpti
       const from = awaitedFrom(one);
       const until = Math.min(one.completedAt, end);
       if (until - from <= longest(every, one.outcome === 'ok')) continue;
-      // Who keeps to a beat makes up for what was late: those are operations of their own.
+      // A client on a fixed schedule sends late requests afterwards. Those are in the history already, so do not count
+      // them twice.
       const next = own[i + 1];
       const open = Math.min(until, next === undefined ? end : awaitedFrom(next)) - from;
       const count = Math.floor(open / every) - 1;
@@ -63,7 +73,7 @@ export function neverBegun({ operations, waiting, end, longest }: NeverBegunOpti
   return found;
 }
 
-/** Undefined when it is no user: its operations overlap, or it has made too few. */
+/** Returns a client's median request interval, or undefined if its operations overlap or it has made too few. */
 function usualInterval(own: readonly Operation[]): Micros | undefined {
   const intervals: Micros[] = [];
   for (let i = 1; i < own.length; i++) {

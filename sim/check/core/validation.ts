@@ -1,4 +1,4 @@
-/** The form of checks and of their verdicts, looked at wherever an author's come in: a check that answers nonsense must not count as held. */
+/** Validates user-supplied checks and their verdicts, so that a malformed verdict never counts as held. */
 import { atOnce } from '../../base/synchronous.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { guarded } from '../../base/guarded.ts';
@@ -9,7 +9,10 @@ import type { Verdict } from './verdict.ts';
 const KINDS: readonly Verdict['kind'][] = ['always', 'sometimes', 'eventually', 'history', 'slo'];
 const STATUSES: readonly Verdict['status'][] = ['held', 'violated', 'undecided'];
 
-/** Throws ConfigError naming the field, unless it is a list of checks. */
+/**
+ * Returns the value as a list of checks.
+ * @throws ConfigError that names the field if it is not one.
+ */
 export function checksFrom(value: unknown, field: string): readonly Check[] {
   if (!Array.isArray(value)) throw new ConfigError(field, value, 'a list of checks');
   for (const [i, check] of (value as readonly unknown[]).entries()) {
@@ -17,20 +20,27 @@ export function checksFrom(value: unknown, field: string): readonly Check[] {
     if (typeof begin !== 'function')
       throw new ConfigError(`${field}[${i}]`, check, 'a check, such as always(…) or linearizable(…)');
     if (typeof name !== 'string' || name === '')
-      throw new ConfigError(`${field}[${i}].name`, name, 'the property’s name, a non-empty text');
+      throw new ConfigError(`${field}[${i}].name`, name, 'the name of the check, a non-empty string');
   }
   return value as readonly Check[];
 }
 
-/** The check at work in a run. Throws ConfigError when it could give no verdict, SimulationError when it throws. */
+/**
+ * Starts a check for one run.
+ * @throws ConfigError if the check returns no `finish` function.
+ * @throws SimulationError if the check throws.
+ */
 export function beginning(check: Check, view: RunView): CheckRun {
   const where = `the check “${check.name}”: begin`;
   const run = guarded(where, () => check.begin(view));
   if (typeof (run as Partial<CheckRun> | undefined)?.finish === 'function') return run;
-  throw new ConfigError(where, run, 'an object with a function finish, which gives the verdict');
+  throw new ConfigError(where, run, 'an object with a finish function that returns the verdict');
 }
 
-/** Throws ConfigError naming the field, unless it is a verdict. */
+/**
+ * Returns the value if it is a well-formed verdict.
+ * @throws ConfigError that names the invalid field otherwise.
+ */
 export function verdictFrom(value: Verdict, name: string): Verdict {
   const where = `the check “${name}”: verdict`;
   const verdict = atOnce(value, where) as Partial<Verdict> | null | undefined;
@@ -40,13 +50,13 @@ export function verdictFrom(value: Verdict, name: string): Verdict {
   refuseOthers(verdict.kind, KINDS, `${where}.kind`);
   const { witness } = verdict;
   for (const [field, text] of Object.entries({ check: verdict.check, message: verdict.message }))
-    if (typeof text !== 'string') throw new ConfigError(`${where}.${field}`, text, 'a text');
+    if (typeof text !== 'string') throw new ConfigError(`${where}.${field}`, text, 'a string');
   if (witness === undefined) return value;
   if (typeof witness?.sentence !== 'string')
-    throw new ConfigError(`${where}.witness.sentence`, witness?.sentence, 'a text');
-  if (!Number.isFinite(witness.at)) throw new ConfigError(`${where}.witness.at`, witness.at, 'an instant in µs');
+    throw new ConfigError(`${where}.witness.sentence`, witness?.sentence, 'a string');
+  if (!Number.isFinite(witness.at)) throw new ConfigError(`${where}.witness.at`, witness.at, 'a time in µs');
   if (!Array.isArray(witness.operations))
-    throw new ConfigError(`${where}.witness.operations`, witness.operations, 'a list of ids of operations');
+    throw new ConfigError(`${where}.witness.operations`, witness.operations, 'a list of operation ids');
   return value;
 }
 

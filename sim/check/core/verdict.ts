@@ -1,41 +1,47 @@
 import type { Micros } from '../../base/time.ts';
 import type { Loss } from './loss.ts';
 
-/** held: looked at, and no violation in this run; violated: with a witness; undecided: it could not be told. */
+/**
+ * The outcome of a check. `held`: it was evaluated and found no violation in this run. `violated`: it found a violation
+ * and has a witness. `undecided`: it could not tell.
+ */
 export type Status = 'held' | 'violated' | 'undecided';
 
-/** Why one operation must come before another: real time, reads-from, overwrites, session. Operation ids. */
+/**
+ * An ordering constraint between two operations, given by their ids. Typical reasons are real-time order, reads-from,
+ * overwriting and session order.
+ */
 export interface Edge {
   readonly before: number;
   readonly after: number;
   readonly reason: string;
 }
 
-/** The part of a history that is legal by itself: what completed before the first operation that cannot come next. */
+/** The valid prefix of a history: the operations that completed before the first one that cannot be linearized. */
 export interface ExplainedPrefix {
-  /** How many operations certainly happened in it. */
+  /** The number of operations in the prefix that are known to have happened. */
   readonly operations: number;
-  /** The last of them, in an order in which they can have happened one after the other. Operation ids. */
+  /** The ids of the last few of those operations, in a valid sequential order. */
   readonly order: readonly number[];
 }
 
-/** What contradicts the property, small enough to read. */
+/** The evidence of a violation: a counterexample that is small enough to read. */
 export interface Witness {
-  /** The contradiction in the user's terms, with clients, values and instants. */
+  /** A description of the violation, with the clients, values and times involved. */
   readonly sentence: string;
-  /** The instant of the first event that no legal behaviour explains. */
+  /** The time of the first event that no valid behaviour explains. */
   readonly at: Micros;
-  /** Ids of the operations that suffice to contradict the property. */
+  /** The ids of a set of operations that is sufficient to violate the property. */
   readonly operations: readonly number[];
-  /** Those of them that certainly happened; the others may have. */
+  /** The ids of those operations that are known to have happened. The others may have happened. */
   readonly mandatory?: readonly number[];
   readonly edges?: readonly Edge[];
-  /** Where the history is legal up to an operation: the prefix before that. */
+  /** The valid prefix of the history, if it is valid up to some operation. */
   readonly explained?: ExplainedPrefix;
-  /** Trace event ids. */
+  /** The ids of the relevant trace events. */
   readonly events?: readonly number[];
   readonly facts?: Readonly<Record<string, unknown>>;
-  /** When the contradiction is that something is gone of which a client had been told that it is done. */
+  /** The lost operations, if the violation is that acknowledged operations were lost. */
   readonly lost?: Loss;
   readonly nodes?: readonly string[];
 }
@@ -53,7 +59,7 @@ export interface Measurement {
   readonly unit: 'us' | 'ratio' | 'count';
 }
 
-/** One property's answer for one run. */
+/** The result of one check for one run. */
 export interface Verdict {
   /** The title of the check. */
   readonly check: string;
@@ -62,7 +68,7 @@ export interface Verdict {
   readonly kind: 'always' | 'sometimes' | 'eventually' | 'history' | 'slo';
   readonly status: Status;
   readonly message: string;
-  /** Undecided because what it was to judge did not happen in the run. */
+  /** Set if the check is undecided because the run contained nothing for it to evaluate. */
   readonly unjudged?: true;
   /** Undecided only because these clients sent nothing that the check is about. Such a scope does not keep other scopes from deciding the check. */
   readonly irrelevant?: true;
@@ -73,6 +79,6 @@ export interface Verdict {
   readonly pending?: number;
   /** The separate result for each client group or component, if the check covers several. */
   readonly scopes?: readonly (Verdict & { readonly scope: string })[];
-  /** Steps the search took, where there was one. */
+  /** The number of steps that the checker's search took, if it searched. */
   readonly steps?: number;
 }

@@ -1,12 +1,17 @@
 /**
- * What atomic commitment promises (Gray, 1978; Skeen, "Nonblocking commit protocols", 1981): all that decide a transaction decide
- * the same; it is committed only if all its participants voted yes; decisions are final, and a vote for it too, restarts
- * included; who has voted yes does not abort by itself.
+ * Invariants of atomic commitment, for two-phase and three-phase commit (Gray, 1978; Skeen, "Nonblocking commit
+ * protocols", 1981).
  *
- * Two-phase commit may block: a participant that has voted yes waits for its coordinator. That is no violation while the
- * coordinator is down, and is told with the verdict. Three-phase commit must not block, whatever the coordinator does.
+ * All nodes that decide a transaction reach the same decision. A transaction commits only if all participants voted
+ * yes. Decisions and yes votes are final, even across restarts. A participant that voted yes does not abort
+ * unilaterally.
  *
- * An event costs a look at the transactions that the view names as changed, by default at all that the node has.
+ * Two-phase commit may block: a prepared participant waits for its coordinator. While the coordinator is down, this is
+ * reported in the verdict but is not a violation. Three-phase commit must not block, whatever happens to the
+ * coordinator.
+ *
+ * The cost per event is linear in the number of transactions that the view returns, so a view may return only those
+ * that changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
@@ -20,49 +25,70 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** `prepared`: it has voted yes. `precommitted`: it knows that all have (three phases). */
+/**
+ * A participant's state in a transaction. `prepared` means that it voted yes. `precommitted` (three-phase commit only)
+ * means that it knows that all participants did.
+ */
 export type ParticipantState = 'working' | 'prepared' | 'precommitted' | 'committed' | 'aborted';
 
-/** A node's part in transactions: what it has told others, thus what is on its disk where it waits for that. */
+/**
+ * A node's role in transactions. Report only what the node has exposed to others: if it syncs to disk before it
+ * replies, report the durable state.
+ */
 export interface CommitView {
-  /** As participant, by transaction. Finished ones may be left out. */
+  /** The node's state in each transaction in which it participates. Finished transactions may be omitted. */
   readonly takesPart?: Iterable<readonly [transaction: string, state: ParticipantState]>;
-  /** As coordinator, by transaction. */
+  /** The transactions that the node coordinates. */
   readonly coordinates?: Iterable<readonly [transaction: string, part: Coordinated]>;
 }
 
 export interface Coordinated {
-  /** Names of the nodes that have to agree. */
+  /** The names of the participant nodes. */
   readonly participants: readonly string[];
-  /** undefined: not decided yet. */
+  /** The coordinator's decision, or undefined if it has not decided yet. */
   readonly decision?: 'commit' | 'abort' | undefined;
 }
 
 export interface AtomicCommitOptions<S> extends ReadingOptions {
   readonly view: (state: S) => CommitView;
-  /** How long a participant may wait while its coordinator is up, faults not counted. Default: for ever. */
+  /**
+   * The maximum time that a prepared participant may wait while its coordinator is up, counted from the end of the last
+   * fault.
+   * @defaultValue No limit.
+   */
   readonly waitsAtMost?: Duration;
-  /** Whether a participant may also wait while its coordinator is down. Default true (two phases); three phases: false. */
+  /**
+   * Whether a participant may block while its coordinator is down. Use true for two-phase commit and false for
+   * three-phase commit.
+   * @defaultValue `true`
+   */
   readonly mayBlock?: boolean;
-  /** No record of a transaction means that it was aborted, so that an abort leaves no trace. Default false. */
+  /**
+   * Whether the protocol uses presumed abort: a transaction without a record counts as aborted, so aborts are not
+   * logged.
+   * @defaultValue `false`
+   */
   readonly presumedAbort?: boolean;
 }
 
 const ATOMIC_COMMIT_OPTIONS: OptionFields<AtomicCommitOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   waitsAtMost: true,
   mayBlock: true,
   presumedAbort: true,
 };
 
-const SAME = 'all decide the same';
+const SAME = 'all nodes reach the same decision';
 const UNANIMOUS = 'committed only if all voted yes';
 const FINAL = 'decisions and votes are final';
-const ALONE = 'who voted yes does not abort by itself';
-const WAITS = 'nobody waits for ever';
+const ALONE = 'a prepared participant does not abort unilaterally';
+const WAITS = 'no participant blocks for ever';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the invariants of two-phase or three-phase commit: agreement, unanimity, final decisions and bounded blocking.
+ * Returns one check per invariant.
+ */
 export function atomicCommitInvariants<S>(options: AtomicCommitOptions<S>): readonly Check[] {
   checkOptions(options, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
   const { waitsAtMost, mayBlock = true } = options;
@@ -77,17 +103,17 @@ export function atomicCommitInvariants<S>(options: AtomicCommitOptions<S>): read
       { name: UNANIMOUS, promise: 'a transaction is committed only if all its participants voted yes', held: decided },
       {
         name: FINAL,
-        promise: 'no decision, and no vote for a transaction, is taken back, restarts included',
+        promise: 'no decision or yes vote is revoked, even across restarts',
         held: decided,
       },
-      { name: ALONE, promise: 'who has voted yes aborts only when somebody has decided to', held: decided },
+      { name: ALONE, promise: 'a participant that voted yes aborts only after a decision to abort', held: decided },
       {
         name: WAITS,
         kind: 'eventually',
         promise:
           bound === undefined
-            ? 'who has voted yes learns the decision; who waits at the end is named'
-            : `who has voted yes learns the decision within ${durationText(bound)}${mayBlock ? ' while its coordinator is up' : ''}`,
+            ? 'a participant that voted yes learns the decision; participants still blocked at the end are listed'
+            : `a participant that voted yes learns the decision within ${durationText(bound)}${mayBlock ? ' while its coordinator is up' : ''}`,
         held: ({ waiting }) => waiting,
       },
     ],
@@ -111,7 +137,7 @@ interface Transaction {
 
 class CommitReading<S> implements Reading {
   decided = 0;
-  waiting = 'nobody waits at the end';
+  waiting = 'no participant is waiting at the end';
   private readonly options: AtomicCommitOptions<S>;
   private readonly bound: Micros | undefined;
   private readonly mayBlock: boolean;
@@ -197,7 +223,7 @@ class CommitReading<S> implements Reading {
       });
     } else if (state === 'aborted' && before !== 'working' && aborted === undefined && !this.options.presumedAbort) {
       this.breaches.report(ALONE, {
-        sentence: `${id} has voted yes on transaction ${name}, and aborts it before anybody has decided to`,
+        sentence: `${id} voted yes on transaction ${name} but aborts it before any decision to abort`,
         nodes: [id],
         facts: { transaction: name, from: before },
       });
@@ -227,13 +253,13 @@ class CommitReading<S> implements Reading {
     });
   }
 
-  /** Who has voted yes and does not know the outcome must still know of its vote after a restart. */
+  /** Checks that a prepared participant still remembers its vote after a restart. */
   private judgeMemory(id: string, known: ReadonlySet<string>): void {
     for (const [name, { states }] of this.transactions) {
       const state = states.get(id)?.state;
       if ((state !== 'prepared' && state !== 'precommitted') || known.has(name)) continue;
       this.breaches.report(FINAL, {
-        sentence: `${id} had voted yes on transaction ${name}, and knows nothing of it after a restart`,
+        sentence: `${id} voted yes on transaction ${name} but has no record of it after a restart`,
         nodes: [id],
         facts: { transaction: name, from: state, restarted: true },
       });
@@ -260,7 +286,7 @@ class CommitReading<S> implements Reading {
     if (bound === undefined || coordinator === undefined || view.healedAt === undefined) return;
     const isUp = isRunning(view.node(coordinator));
     if (!isUp && this.mayBlock) return;
-    // The bound counts from when all that the decision needs was there.
+    // The time limit starts when the participant is prepared, the faults have healed and the nodes are up.
     const from = Math.max(
       since,
       view.healedAt,
@@ -269,7 +295,7 @@ class CommitReading<S> implements Reading {
     );
     if (view.end - from <= bound) return;
     this.breaches.report(WAITS, {
-      sentence: `${id} has voted yes on transaction ${name} and waits for the decision since ${instantText(since)}, although its coordinator ${coordinator} is ${isUp ? 'up' : 'down and it should not need it'}`,
+      sentence: `${id} voted yes on transaction ${name} and has waited for the decision since ${instantText(since)}, although its coordinator ${coordinator} is ${isUp ? 'up' : 'down and the protocol must not block'}`,
       nodes: [id, coordinator],
       facts: { transaction: name, since, coordinatorUp: isUp },
     });

@@ -1,10 +1,14 @@
 /**
- * What caches promise: nothing older than an invalidation that they have acknowledged is put back (the stale set of Nishtala et al.,
- * "Scaling Memcache at Facebook", NSDI 2013, §3.2.1); of one key, no older version follows a newer one; at most one loader a
- * key is on its way (the thundering herd, same place); the capacity is kept; and what the source has replaced is served no longer
- * than the staleness bound. What clients read is a check of its own (consistency/bounded-staleness.ts).
+ * Invariants of caches.
  *
- * An event costs a look at the entries that the view names as changed, by default at all.
+ * A cache does not store a version older than an invalidation that it has acknowledged (the stale set of Nishtala et
+ * al., "Scaling Memcache at Facebook", NSDI 2013, §3.2.1). It does not replace a version with an older one. It runs at
+ * most one load per key at a time (the thundering herd, same section). It stays within its capacity. It serves a
+ * superseded version for no longer than the staleness bound. Staleness as clients observe it is checked separately, in
+ * consistency/bounded-staleness.ts.
+ *
+ * The cost per event is linear in the number of entries that the view returns, so a view may return only those that
+ * changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
@@ -18,43 +22,62 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** A cache as the checks see it. Versions of a key grow. */
+/** The state of a cache that the checks read. The versions of each key must increase with each write. */
 export interface CacheView {
-  /** What it would serve now: the version of each key, or of each that may have changed. Expired entries are left out. */
+  /**
+   * The version that the cache would serve for each key, or for each key that may have changed. Omit expired entries.
+   */
   readonly entries: Iterable<readonly [key: string, version: number]>;
   readonly size: number;
   readonly capacity: number;
-  /** Keys that are being loaded, and how often at once. Default: not looked at. */
+  /**
+   * The keys that are being loaded, with the number of concurrent loads of each.
+   * @defaultValue Loads are not checked.
+   */
   readonly loading?: Iterable<readonly [key: string, loads: number]>;
-  /** Invalidations that it has acknowledged: below this version a key may not be cached. Default: there are none. */
+  /**
+   * The acknowledged invalidations: for each key, the lowest version that may still be cached.
+   * @defaultValue No invalidations.
+   */
   readonly invalidated?: Iterable<readonly [key: string, version: number]>;
 }
 
 export interface CacheOptions<S, T> extends ReadingOptions {
   readonly view: (state: S) => CacheView;
-  /** The present version of each key, or of each that may have changed, where the truth is kept. */
+  /**
+   * The source of truth: its roles, and a function that returns the current version of each key, or of each key that
+   * may have changed.
+   * @defaultValue Staleness is not checked.
+   */
   readonly source?: {
     readonly roles: readonly string[];
     readonly versions: (state: T) => Iterable<readonly [string, number]>;
   };
-  /** How long a version may be served after the source has a newer one. Needs `source` and `roles`. Default: not judged. */
+  /**
+   * The maximum time that a cache may serve a version after the source has a newer one. It requires `source` and
+   * `roles`.
+   * @defaultValue Staleness is not checked.
+   */
   readonly within?: Duration;
 }
 
 const CACHE_OPTIONS: OptionFields<CacheOptions<never, never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   source: true,
   within: true,
 };
 
-const CAPACITY = 'the cache keeps its capacity';
-const LOADERS = 'one loader a key';
-const INVALIDATED = 'what was invalidated does not come back';
+const CAPACITY = 'the cache stays within its capacity';
+const LOADERS = 'one load per key at a time';
+const INVALIDATED = 'invalidated versions are not cached again';
 const VERSIONS = 'cached versions never go back';
-const STALE = 'nothing stale is served for long';
+const STALE = 'cache staleness is bounded';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the invariants of a cache: capacity, single-flight loads, invalidation, version order and bounded staleness.
+ * Returns one check per invariant.
+ */
 export function cacheInvariants<S, T = unknown>(options: CacheOptions<S, T>): readonly Check[] {
   checkOptions(options, CACHE_OPTIONS, 'cacheInvariants');
   const { roles, source, within } = options;
@@ -68,7 +91,7 @@ export function cacheInvariants<S, T = unknown>(options: CacheOptions<S, T>): re
     begin: (view, breaches) => new CacheReading(options, bound, view, breaches),
     properties: [
       { name: CAPACITY, promise: 'the cache never holds more than its capacity', held: events },
-      { name: LOADERS, promise: 'of each key at most one load is on its way', held: events },
+      { name: LOADERS, promise: 'at most one load per key is in flight', held: events },
       { name: INVALIDATED, promise: 'no version below an acknowledged invalidation is cached', held: events },
       { name: VERSIONS, promise: 'an entry is never replaced by an older version', held: events },
       ...(bound === undefined
@@ -90,9 +113,9 @@ class CacheReading<S, T> implements Reading {
   private readonly bound: Micros | undefined;
   private readonly view: RunView;
   private readonly breaches: Breaches;
-  /** By node: its life, and the version of each key that it had. */
+  /** For each node, its incarnation and the last version seen for each key. */
   private readonly caches = new Map<string, { life: number; readonly versions: Map<string, number> }>();
-  /** By key: the versions that the source has had, and since when; oldest first. */
+  /** For each key, the versions that the source has had and when each appeared, oldest first. */
   private readonly history = new Map<string, { readonly version: number; readonly at: Micros }[]>();
 
   constructor(options: CacheOptions<S, T>, bound: Micros | undefined, view: RunView, breaches: Breaches) {
@@ -131,7 +154,7 @@ class CacheReading<S, T> implements Reading {
       this.caches.set(id, (known = { life: node.life, versions: new Map() }));
     if (now.size > now.capacity) {
       this.breaches.report(CAPACITY, {
-        sentence: `${id} holds ${now.size} entries, and has room for ${now.capacity}`,
+        sentence: `${id} holds ${now.size} entries, but its capacity is ${now.capacity}`,
         nodes: [id],
         facts: { size: now.size, capacity: now.capacity },
       });
@@ -139,7 +162,7 @@ class CacheReading<S, T> implements Reading {
     for (const [key, loads] of now.loading ?? []) {
       if (loads <= 1) continue;
       this.breaches.report(LOADERS, {
-        sentence: `${id} loads ${key} ${loads} times at once`,
+        sentence: `${id} runs ${loads} concurrent loads of ${key}`,
         nodes: [id],
         facts: { key, loads },
       });
@@ -158,7 +181,7 @@ class CacheReading<S, T> implements Reading {
     const before = versions.get(key);
     if (floor !== undefined && version < floor) {
       this.breaches.report(INVALIDATED, {
-        sentence: `${id} holds version ${version} of ${key}, although it has acknowledged that all below ${floor} are invalid`,
+        sentence: `${id} holds version ${version} of ${key}, although it acknowledged the invalidation of all versions below ${floor}`,
         nodes: [id],
         facts: { key, version, floor },
       });

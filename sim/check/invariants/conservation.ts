@@ -1,7 +1,9 @@
 /**
- * Conservation: what is only moved about stays as much as it was. The bank test of Jepsen (Kingsbury): transfers between accounts, and
- * reads of all of them; every read must see all accounts and none besides, each with a number, none below zero, and the
- * right sum. Reads that ended ok are judged, O(n · accounts).
+ * Checks that transfers conserve a total, as in Jepsen's bank test (Kingsbury).
+ *
+ * Clients transfer money between accounts and read all balances. Every successful read must return exactly the expected
+ * accounts, each with a numeric, non-negative balance, and the balances must add up to the total. The check takes O(n ·
+ * accounts).
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -12,14 +14,23 @@ import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 export interface ConservationOptions {
-  /** What every read must see, by account, in sum. */
+  /** The sum of all balances that every read must observe. */
   readonly total: number;
   readonly accounts: readonly string[];
-  /** Whether an account may be overdrawn. Default false. */
+  /**
+   * Whether an account may be overdrawn.
+   * @defaultValue `false`
+   */
   readonly mayBeNegative?: boolean;
-  /** The operation whose output is the balance of each account. Default `read`. */
+  /**
+   * The name of the operation that returns the balance of each account.
+   * @defaultValue `'read'`
+   */
   readonly f?: string;
-  /** Default `nothing is created or lost`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'nothing is created or lost'`
+   */
   readonly name?: string;
 }
 
@@ -31,7 +42,11 @@ const CONSERVATION_OPTIONS: OptionFields<ConservationOptions> = {
   name: true,
 };
 
-/** Violated by a read that misses an account, knows another, or sees a sum that is not the total. Throws ConfigError. */
+/**
+ * Checks that every read of all accounts sums to the same total (the bank test). A missing, unknown or overdrawn
+ * account also violates it.
+ * @throws ConfigError if an option is invalid.
+ */
 export function conservation(options: ConservationOptions): Check {
   checkOptions(options, CONSERVATION_OPTIONS, 'conservation');
   const { total, accounts, f = 'read', name = 'nothing is created or lost' } = options;

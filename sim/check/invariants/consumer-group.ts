@@ -1,8 +1,10 @@
 /**
- * What a consumer group promises (Kafka's, KIP-62 and after): in one generation a partition has one owner; nothing is committed
- * before it is processed; and committed offsets never go back, whoever commits, since what is committed counts as done.
+ * Invariants of a consumer group, as in Kafka (KIP-62 and later).
  *
- * An event costs a look at the partitions that the member owns.
+ * Each partition has one owner per generation. No offset is committed before it is processed. Committed offsets never
+ * decrease, whichever member commits, because a committed offset counts as done.
+ *
+ * The cost per event is linear in the number of partitions that the member owns.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
@@ -16,40 +18,44 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** A member of a group as the checks see it. */
+/** The state of a group member that the checks read. */
 export interface ConsumerView {
-  /** Of the assignment that it acts upon. */
+  /** The generation of the assignment that the member is acting on. */
   readonly generation: number;
   readonly partitions: Iterable<readonly [partition: string, at: PartitionProgress]>;
 }
 
 export interface PartitionProgress {
-  /** The next offset to process: all below are done. */
+  /** The next offset to process. All lower offsets have been processed. */
   readonly processed: number;
-  /** What the group's coordinator has confirmed: all below count as done. */
+  /** The committed offset that the group coordinator has confirmed. All lower offsets count as done. */
   readonly committed: number;
 }
 
 export interface ConsumerGroupOptions<S> extends ReadingOptions {
   readonly view: (state: S) => ConsumerView;
   /**
-   * Members learn by messages that their commits are confirmed: what one of an earlier generation learns late does not take the group
-   * back. False: it has committed just now. Default false.
+   * Whether commit confirmations can arrive late. If true, a lower offset reported by a member of an earlier generation
+   * is a late confirmation and not a violation. If false, it counts as a new commit.
+   * @defaultValue `false`
    */
   readonly lateNews?: boolean;
 }
 
 const CONSUMER_GROUP_OPTIONS: OptionFields<ConsumerGroupOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   lateNews: true,
 };
 
-const OWNER = 'one owner a partition and generation';
+const OWNER = 'one owner per partition and generation';
 const AFTER = 'nothing is committed before it is processed';
 const FORWARD = 'committed offsets never go back';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the invariants of a Kafka-style consumer group: exclusive partition ownership and safe offset commits. Returns
+ * one check per invariant.
+ */
 export function consumerGroupInvariants<S>(options: ConsumerGroupOptions<S>): readonly Check[] {
   checkOptions(options, CONSUMER_GROUP_OPTIONS, 'consumerGroupInvariants');
   const commits = ({ commits: count }: GroupReading<S>): string => `${count} commits`;
@@ -63,7 +69,11 @@ export function consumerGroupInvariants<S>(options: ConsumerGroupOptions<S>): re
         held: ({ owned }) => `${owned} assignments`,
       },
       { name: AFTER, promise: 'no offset is committed beyond what its owner has processed', held: commits },
-      { name: FORWARD, promise: 'a partition’s committed offset never goes back, whoever commits', held: commits },
+      {
+        name: FORWARD,
+        promise: 'a partition’s committed offset never decreases, whichever member commits',
+        held: commits,
+      },
     ],
   });
 }
@@ -74,12 +84,12 @@ class GroupReading<S> implements Reading {
   private readonly view: RunView;
   private readonly breaches: Breaches;
   private readonly owners = new Map<string, { readonly id: string; readonly at: Micros }>();
-  /** By partition: the highest committed offset, who committed it, and in which generation. */
+  /** For each partition, the highest committed offset, with the member that committed it and its generation. */
   private readonly committed = new Map<
     string,
     { readonly offset: number; readonly id: string; readonly generation: number }
   >();
-  /** By member and partition: what it had seen committed last. */
+  /** For each member and partition, the last committed offset that the member reported. */
   private readonly seen = new Map<string, number>();
 
   constructor(options: ConsumerGroupOptions<S>, view: RunView, breaches: Breaches) {
@@ -121,7 +131,7 @@ class GroupReading<S> implements Reading {
     this.commits++;
     if (committed > processed) {
       this.breaches.report(AFTER, {
-        sentence: `${id} has committed partition ${partition} up to offset ${committed}, but processed it up to ${processed} only`,
+        sentence: `${id} has committed partition ${partition} up to offset ${committed}, but processed it only up to ${processed}`,
         nodes: [id],
         facts: { partition, committed, processed },
       });
@@ -131,7 +141,7 @@ class GroupReading<S> implements Reading {
       this.committed.set(partition, { offset: committed, id, generation });
     } else if (committed < highest.offset && !(this.options.lateNews === true && generation < highest.generation)) {
       this.breaches.report(FORWARD, {
-        sentence: `${id} takes partition ${partition} back to offset ${committed}, although ${highest.id} had committed it up to ${highest.offset}`,
+        sentence: `${id} rewinds partition ${partition} to offset ${committed}, although ${highest.id} had committed it up to ${highest.offset}`,
         nodes: [id, highest.id],
         facts: { partition, from: highest.offset, to: committed },
       });

@@ -1,8 +1,11 @@
 /**
- * What generators of ids promise beyond uniqueness (`uniqueIds`, `timestampOracle`): ids grow with time up to a bound (k-sortable, as
- * Twitter's Snowflake announced in 2010), those of one generator grow without exception, their fields stay in range, and no two
- * generators share a number. Judged from the history: an id was made between its invocation and its completion, so one that
- * completed before another was invoked is certainly the older. O(n log n).
+ * Checks properties of id generators beyond uniqueness, which `uniqueIds` and `timestampOracle` cover.
+ *
+ * Ids increase with time up to a bound (k-sortable, as in Twitter's Snowflake, 2010). The ids of one generator increase
+ * strictly, their fields stay in range, and no two generators share a worker number.
+ *
+ * The check reads the history. An id is created between the invocation and the completion of its operation, so an
+ * operation that completed before another was invoked has the older id. It takes O(n log n).
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -12,26 +15,44 @@ import type { Check, RunView } from '../core/check.ts';
 import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
-/** An id taken apart. */
+/** The decoded fields of an id. */
 export interface IdFields {
-  /** Each field's value and range, both ends included. */
+  /** The value of each field, with its inclusive range. */
   readonly fields: Readonly<Record<string, readonly [value: number, least: number, most: number]>>;
-  /** The number of the generator that made it, where it has one. */
+  /** The worker number of the generator that created the id, if it has one. */
   readonly generator?: number;
 }
 
 export interface GeneratedIdsOptions {
-  /** The operation whose output is the id. Default `generate`. */
+  /**
+   * The name of the operation that returns an id.
+   * @defaultValue `'generate'`
+   */
   readonly f?: string;
-  /** Negative when `a` sorts before `b`. Default: numbers as numbers, everything else as text. */
+  /**
+   * Compares two ids, and returns a negative number if `a` sorts before `b`.
+   * @defaultValue Numbers compare numerically, and other values as strings.
+   */
   readonly compare?: (a: unknown, b: unknown) => number;
-  /** An id made so long after another sorts behind it. Default: not judged. */
+  /**
+   * An id created at least this long after another must sort after it.
+   * @defaultValue Order over time is not checked.
+   */
   readonly sortedWithin?: Duration;
-  /** Also, of the ids that one node answered with, those made later sort behind. Default false. */
+  /**
+   * Whether the ids from each node must increase strictly.
+   * @defaultValue `false`
+   */
   readonly growsByNode?: boolean;
-  /** Takes an id apart, for fields in range and generators with numbers of their own. Default: not judged. */
+  /**
+   * Decodes an id, to check that its fields are in range and that each generator has its own worker number.
+   * @defaultValue Fields are not checked.
+   */
   readonly layout?: (id: unknown) => IdFields;
-  /** Default `ids are in order and well-formed`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'ids are in order and well-formed'`
+   */
   readonly name?: string;
 }
 
@@ -58,7 +79,10 @@ interface Fault {
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
-/** Violated by an id that sorts before an older one, has a field out of range, or a generator number that another node has used. */
+/**
+ * Checks that generated ids, such as Snowflake ids, are ordered by time, have all fields in range, and come from
+ * generators with distinct worker numbers.
+ */
 export function generatedIds(options: GeneratedIdsOptions = {}): Check {
   checkOptions(options, GENERATED_IDS_OPTIONS, 'generatedIds');
   const { f = 'generate', name = 'ids are in order and well-formed', compare = byValue, layout } = options;
@@ -84,12 +108,15 @@ export function generatedIds(options: GeneratedIdsOptions = {}): Check {
   return {
     name,
     kind: 'history',
-    promise: 'ids sort by when they were made, their fields are in range, and generators share no number',
+    promise: 'ids sort by creation time, their fields are in range, and no two generators share a worker number',
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** A sweep by invocation that keeps the greatest id among those that were complete `within` before. */
+/**
+ * Finds an id that does not sort after an older one. It sweeps by invocation and tracks the greatest id that completed
+ * at least `within` earlier.
+ */
 function outOfOrder(
   made: readonly Operation[],
   compare: (a: unknown, b: unknown) => number,
@@ -109,7 +136,7 @@ function outOfOrder(
     if (greatest === undefined || compare(greatest.output, later.output) < 0) continue;
     const apart = durationText(later.invokedAt - greatest.completedAt);
     return {
-      sentence: `${later.client} was given ${textOf(later.output)}${where}, which does not sort behind ${textOf(greatest.output)}, given to ${greatest.client} ${apart} before it asked (at ${instantText(greatest.completedAt)})`,
+      sentence: `${later.client} was given ${textOf(later.output)}${where}, which does not sort after ${textOf(greatest.output)}, given to ${greatest.client} ${apart} before this request (at ${instantText(greatest.completedAt)})`,
       operations: [greatest, later],
       facts: { earlier: greatest.output, later: later.output, within },
     };
@@ -139,7 +166,7 @@ function malformed(made: readonly Operation[], layout: (id: unknown) => IdFields
     for (const [field, [value, least, most]] of Object.entries(fields)) {
       if (Number.isSafeInteger(value) && value >= least && value <= most) continue;
       return {
-        sentence: `${textOf(op.output)}, given to ${op.client}, has ${field} ${value}: not from ${least} to ${most}`,
+        sentence: `${textOf(op.output)}, given to ${op.client}, has ${field} ${value}, outside the range ${least} to ${most}`,
         operations: [op],
         facts: { id: op.output, field, value, least, most },
       };
@@ -149,7 +176,7 @@ function malformed(made: readonly Operation[], layout: (id: unknown) => IdFields
     if (user === undefined) users.set(generator, op);
     else if (user.node !== op.node) {
       return {
-        sentence: `${user.node} and ${op.node} both make ids as generator ${generator}: ${textOf(user.output)} and ${textOf(op.output)}`,
+        sentence: `${user.node} and ${op.node} both create ids as generator ${generator}: ${textOf(user.output)} and ${textOf(op.output)}`,
         operations: [user, op],
         facts: { generator },
       };

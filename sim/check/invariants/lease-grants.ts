@@ -1,8 +1,10 @@
 /**
- * What a lease service promises (Gray and Cheriton, SOSP 1989; fencing tokens as in Burrows, "The Chubby lock service", OSDI 2006): tokens
- * grow with every grant, restarts included, and nobody is granted what is not yet over for another, by the service's own
- * clock. That a holder who acts on a lease that is over does no harm is a check on the protected resource
- * (one-acting-holder.ts): holders' clocks may be wrong, so both are needed.
+ * Invariants of a lease service (Gray and Cheriton, SOSP 1989; fencing tokens as in Burrows, "The Chubby lock service",
+ * OSDI 2006).
+ *
+ * Tokens increase with every grant, even across restarts, and leases on one resource do not overlap on the service's
+ * own clock. Holders' clocks may be wrong, so the protected resource needs a separate check that an expired holder does
+ * no harm: see one-acting-holder.ts.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText } from '../../base/time.ts';
@@ -16,18 +18,18 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** One grant, on the clock of the service. */
+/** One grant of a lease. Times are on the service's clock. */
 export interface Grant {
   readonly resource: string;
   readonly holder: string;
   readonly token: number;
   readonly from: number;
-  /** When it is over; less once it has been given back. */
+  /** The time at which the lease expires. An early release lowers it. */
   readonly until: number;
 }
 
 export interface LeaseGrantOptions<S> extends ReadingOptions {
-  /** The latest grant of each resource, whether it is over or not. */
+  /** Returns the latest grant of each resource, including expired ones. */
   readonly latest: (state: S) => Iterable<Grant>;
 }
 
@@ -37,9 +39,12 @@ const LEASE_GRANT_OPTIONS: OptionFields<LeaseGrantOptions<never>> = {
 };
 
 const TOKENS = 'tokens grow with every grant';
-const ALONE = 'nothing is granted twice at a time';
+const ALONE = 'leases do not overlap';
 
-/** Each a check of its own; they share one reading of the service's state. An event costs a look at the latest grants. */
+/**
+ * Checks the invariants of a lease or lock service: fencing tokens increase and leases do not overlap. Returns one
+ * check per invariant. Each event reads the latest grants once.
+ */
 export function leaseGrantInvariants<S>(options: LeaseGrantOptions<S>): readonly Check[] {
   checkOptions(options, LEASE_GRANT_OPTIONS, 'leaseGrantInvariants');
   const granted = ({ grants }: GrantReading<S>): string => `${grants} grants`;
@@ -49,10 +54,14 @@ export function leaseGrantInvariants<S>(options: LeaseGrantOptions<S>): readonly
     properties: [
       {
         name: TOKENS,
-        promise: 'each grant of a resource has a higher token than all before it, restarts included',
+        promise: 'each grant of a resource has a higher token than all earlier ones, even across restarts',
         held: granted,
       },
-      { name: ALONE, promise: 'a lease is granted only when the one before it is over or given back', held: granted },
+      {
+        name: ALONE,
+        promise: 'a lease is granted only after the previous one has expired or been released',
+        held: granted,
+      },
     ],
   });
 }
@@ -91,14 +100,14 @@ class GrantReading<S> implements Reading {
     this.grants++;
     if (now.token <= highest) {
       this.breaches.report(TOKENS, {
-        sentence: `${id} grants ${resource} to ${now.holder} with token ${now.token}, although token ${highest} has been given out`,
+        sentence: `${id} grants ${resource} to ${now.holder} with token ${now.token}, although token ${highest} was already issued`,
         nodes: [id, now.holder],
         facts: { resource, token: now.token, highest },
       });
     }
     if (now.holder === grant.holder || now.from >= grant.until) return;
     this.breaches.report(ALONE, {
-      sentence: `${id} grants ${resource} to ${now.holder} ${durationText(grant.until - now.from)} before the lease of ${grant.holder} is over`,
+      sentence: `${id} grants ${resource} to ${now.holder} ${durationText(grant.until - now.from)} before the lease of ${grant.holder} expires`,
       nodes: [id, grant.holder, now.holder],
       facts: { resource, tokens: [grant.token, now.token], from: now.from, until: grant.until },
     });

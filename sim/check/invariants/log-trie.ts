@@ -1,28 +1,37 @@
 /**
- * What the nodes of a group have ever had in their logs, so that logs are compared by identity and not entry by entry.
+ * Interns every log entry that any node of a group has held, so that logs can be compared by identity instead of entry
+ * by entry.
  *
- * An entry is an object that is shared by all nodes that hold the same command, of the same term, at the same index, after the
- * same entries. To hold one entry is thus to hold all that come before it, and "has this leader all that was committed" is one
- * comparison. Following a log costs what has changed in it since it was last looked at. A change that leaves the end of the
- * log as it was is looked for at one further entry per event, in turns, and everywhere at boots and at the end of the run.
+ * Nodes share an entry object if they hold the same command, with the same term and index, after the same preceding
+ * entries. Holding an entry therefore implies holding its whole prefix, and one comparison shows whether a leader has
+ * all committed entries.
+ *
+ * Tracking a log costs time proportional to its changes since the last event. To detect a change that leaves the end of
+ * the log intact, each event rechecks one more entry in rotation. The whole log is rechecked at each boot and at the
+ * end of the run.
  */
 import { canonicalJson, copyOf } from '../../base/json.ts';
 import { isSameData } from '../../base/same-data.ts';
 import type { Micros } from '../../base/time.ts';
 
-/** A node's log as a check sees it: indexes count from 1; what was compacted into a snapshot is not in it any more. */
+/** A check's view of a node's log. Indexes start at 1, and entries that were compacted into a snapshot are absent. */
 export interface LogView {
-  /** Index of the first entry that is still there: 1, or snapshotIndex + 1 after compaction. */
+  /** The index of the first remaining entry: 1, or snapshotIndex + 1 after compaction. */
   readonly firstIndex: number;
-  /** Index of the last entry; firstIndex − 1 when there is none. */
+  /** The index of the last entry, or firstIndex − 1 if the log is empty. */
   readonly lastIndex: number;
-  /** Term of the entry at an index from firstIndex to lastIndex. */
+  /** Returns the term of the entry at an index from firstIndex to lastIndex. */
   termAt(index: number): number;
-  /** Its command: plain data, equal exactly when the commands are. It is only read while the event is handled. */
+  /**
+   * Returns the entry's command as plain data, which must be equal exactly when the commands are. It is read only
+   * during the current event.
+   */
   commandAt(index: number): unknown;
 }
 
-/** A log that is a list of entries, of which the first one follows index `base`. What comes before `firstIndex` is not shown. */
+/**
+ * A `LogView` of an array of entries, whose first element has index `base` + 1. Entries before `firstIndex` are hidden.
+ */
 export class ListedLog<E> implements LogView {
   readonly firstIndex: number;
   private readonly base: number;
@@ -57,22 +66,22 @@ export class ListedLog<E> implements LogView {
   }
 }
 
-/** An entry with all that comes before it. */
+/** An interned log entry, which also identifies its whole prefix. */
 export interface Entry {
   readonly index: number;
   readonly term: number;
-  /** As text. */
+  /** The command as a string. */
   readonly command: string;
-  /** A copy of it as it was handed over. */
+  /** A copy of the command as the view returned it. */
   readonly sample: unknown;
-  /** The one before it; undefined when a snapshot hides which. */
+  /** The preceding entry, or undefined if a snapshot hides it. */
   before: Entry | undefined;
-  /** Who was the first to hold it, and when. */
+  /** The first node that held the entry. `at` is when it did. */
   readonly node: string;
   readonly at: Micros;
 }
 
-/** Two entries of one index and term that should be one. */
+/** Two different entries with the same index and term, which violates log matching. */
 export interface Clash {
   readonly one: Entry;
   readonly other: Entry;
@@ -80,29 +89,32 @@ export interface Clash {
 
 const textOf = (command: unknown): string => (typeof command === 'string' ? command : canonicalJson(command));
 
-/** Text is what counts, and mostly need not be written to see that two commands are the same. */
+/**
+ * Returns whether an entry has this command. The string form decides, but a structural comparison usually avoids
+ * serialising.
+ */
 const isOf = (entry: Entry, command: unknown): boolean =>
   isSameData(command, entry.sample) || textOf(command) === entry.command;
 
 export class LogBook {
-  /** By index: the entries that some node has held there. More than one is rare. */
+  /** For each index, the entries that any node has held there. There is rarely more than one. */
   private readonly known: Entry[][] = [];
   private readonly root: Entry = { index: 0, term: 0, command: '', sample: '', before: undefined, node: '', at: 0 };
   clash: Clash | undefined = undefined;
-  /** How many entries there are. */
+  /** The number of interned entries. */
   size = 0;
 
-  /** The entry that stands before index 1. */
+  /** The sentinel entry that precedes index 1. */
   get beginning(): Entry {
     return this.root;
   }
 
-  /** The entry of this index and term, whoever holds it; undefined when nobody ever did. */
+  /** Returns the entry with this index and term, or undefined if no node has ever held it. */
   find(index: number, term: number): Entry | undefined {
     return index === 0 ? this.root : this.known[index]?.find((entry) => entry.term === term);
   }
 
-  /** The entry that `node` holds at an index, entered when it is new. */
+  /** Returns the interned entry that `node` holds at an index, and adds it if it is new. */
   enter(index: number, term: number, command: unknown, before: Entry | undefined, node: string, at: Micros): Entry {
     const there = (this.known[index] ??= []);
     for (const entry of there) {
@@ -122,13 +134,13 @@ export class LogBook {
   }
 }
 
-/** The log of one node, as it was when it was last looked at. */
+/** A copy of one node's log, as of the node's last event. */
 export class FollowedLog {
   private readonly book: LogBook;
   private readonly node: string;
   private first = 1;
   private entries: Entry[] = [];
-  /** The commands as they were handed over, only to see quickly that they still are the same. */
+  /** The commands as the view returned them, kept for a fast identity comparison. */
   private commands: unknown[] = [];
   private base: Entry | undefined;
   private turn = 0;
@@ -147,7 +159,7 @@ export class FollowedLog {
     return this.first + this.entries.length - 1;
   }
 
-  /** The entry at an index; undefined where there is none or it was compacted. */
+  /** Returns the entry at an index, or undefined if there is none or it was compacted. */
   at(index: number): Entry | undefined {
     return index === this.first - 1 ? this.base : this.entries[index - this.first];
   }
@@ -156,14 +168,15 @@ export class FollowedLog {
     return this.entries.at(-1) ?? this.base;
   }
 
-  /** Whether the node has `entry`, or has compacted what stood there. */
+  /** Returns whether the node holds `entry` or has compacted its index. */
   holds(entry: Entry): boolean {
     return entry.index < this.first || this.at(entry.index) === entry;
   }
 
   /**
-   * Takes over what the node holds now, and returns the lowest index whose entry is gone or another one; undefined when it has
-   * only grown, or was compacted. `snapshotTerm`: of the entry before the first, 0 when unknown. `all`: compare every entry.
+   * Updates the copy from the node's current log. Returns the lowest index whose entry was removed or replaced, or
+   * undefined if the log only grew or was compacted. `snapshotTerm` is the term of the entry before the first, or 0 if
+   * unknown. If `all` is set, every entry is compared.
    */
   follow(log: LogView, snapshotTerm: number, at: Micros, all: boolean): number | undefined {
     if (log.firstIndex !== this.first) this.rebase(log.firstIndex, snapshotTerm);
@@ -181,7 +194,9 @@ export class FollowedLog {
     return lost;
   }
 
-  /** The log now begins elsewhere: after compaction, an installed snapshot, or a restart from an older one. */
+  /**
+   * Moves the start of the log, after compaction, the installation of a snapshot, or a restart from an older snapshot.
+   */
   private rebase(first: number, snapshotTerm: number): void {
     const dropped = first - this.first;
     const base = dropped > 0 ? this.at(first - 1) : undefined;
@@ -205,7 +220,10 @@ export class FollowedLog {
     return same;
   }
 
-  /** Looks at one entry more, each time another: `common` when it is as it was, else the index before it. */
+  /**
+   * Rechecks one entry, a different one on each call. Returns `common` if it is unchanged, otherwise the index before
+   * it.
+   */
   private inTurn(log: LogView, common: number): number {
     this.turn = (this.turn + 1) % (common - this.first + 1);
     const index = this.first + this.turn;
@@ -224,14 +242,14 @@ export class FollowedLog {
   }
 }
 
-/** The entry at `index` before `head`; undefined when a snapshot hides it. */
+/** Returns the entry at `index` in the prefix of `head`, or undefined if a snapshot hides it. */
 export function ancestor(head: Entry | undefined, index: number): Entry | undefined {
   let entry = head;
   while (entry !== undefined && entry.index > index) entry = entry.before;
   return entry;
 }
 
-/** The lowest index at which the logs that end with these entries differ. */
+/** Returns the first pair of entries at which the logs ending in `one` and `other` differ. */
 export function firstDifference(one: Entry, other: Entry): { readonly one: Entry; readonly other: Entry } {
   let [a, b] = [one, other];
   for (;;) {

@@ -1,10 +1,10 @@
 /**
- * The laws of state-based replicated data types (Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types",
- * SSS 2011): merge is commutative, associative and idempotent, and states only grow in the order that it defines.
+ * Checks the laws of state-based CRDTs (Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free replicated data types",
+ * SSS 2011): merge is commutative, associative and idempotent, and states only grow in the order that merge defines.
  *
- * `brokenMergeLaw` says which law three states break, for property tests. `mergeInvariants` holds the states that a run comes to
- * against the laws: each new state against the one before it, itself, and the latest of two other replicas. An event that
- * changes a state costs seven merges. That replicas which know the same updates are equal is `stronglyConverges`.
+ * `brokenMergeLaw` tests three states, for use in property-based tests. `mergeInvariants` tests each new state in a run
+ * against the replica's previous state, itself, and the latest states of two other replicas. Each state change costs
+ * seven merges. To check that replicas with the same updates are equal, use `stronglyConverges`.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson, copyOf } from '../../base/json.ts';
@@ -19,9 +19,12 @@ import {
 } from './shared-observer.ts';
 
 export interface MergeLaws<T> {
-  /** The least upper bound of two states. It changes neither. */
+  /** Returns the least upper bound of two states, without modifying either. */
   merge(a: T, b: T): T;
-  /** Equal for states that are the same. Default: their canonical JSON. */
+  /**
+   * Returns a string that is equal for equal states.
+   * @defaultValue Canonical JSON.
+   */
   textOf?(state: T): string;
 }
 
@@ -34,7 +37,7 @@ export interface BrokenLaw {
 
 const textBy = <T>({ textOf }: MergeLaws<T>, state: T): string => textOf?.(state) ?? canonicalJson(state);
 
-/** The first law of a merge that three states break; undefined when they break none. */
+/** Returns the first CRDT merge law that three states violate, or undefined if they satisfy all. */
 export function brokenMergeLaw<T>(laws: MergeLaws<T>, a: T, b: T, c: T): BrokenLaw | undefined {
   const text = (state: T): string => textBy(laws, state);
   const broken = (law: BrokenLaw['law'], what: string, left: T, right: T): BrokenLaw | undefined => {
@@ -43,12 +46,12 @@ export function brokenMergeLaw<T>(laws: MergeLaws<T>, a: T, b: T, c: T): BrokenL
   };
   const ab = laws.merge(a, b);
   return (
-    broken('idempotent', 'a with itself is not a', laws.merge(a, a), a) ??
-    broken('commutative', 'a with b is not b with a', ab, laws.merge(b, a)) ??
-    broken('absorbing', 'what a with b makes of a is not a with b', laws.merge(ab, a), ab) ??
+    broken('idempotent', 'merge(a, a) differs from a', laws.merge(a, a), a) ??
+    broken('commutative', 'merge(a, b) differs from merge(b, a)', ab, laws.merge(b, a)) ??
+    broken('absorbing', 'merge(merge(a, b), a) differs from merge(a, b)', laws.merge(ab, a), ab) ??
     broken(
       'associative',
-      '(a with b) with c is not a with (b with c)',
+      'merge(merge(a, b), c) differs from merge(a, merge(b, c))',
       laws.merge(ab, c),
       laws.merge(a, laws.merge(b, c)),
     )
@@ -56,20 +59,23 @@ export function brokenMergeLaw<T>(laws: MergeLaws<T>, a: T, b: T, c: T): BrokenL
 }
 
 export interface MergeOptions<S, T> extends ReadingOptions, MergeLaws<T> {
-  /** The replicated value in a node's state: plain data. */
+  /** Returns the replicated value in a node's state, as plain data. */
   readonly view: (state: S) => T;
 }
 
 const MERGE_OPTIONS: OptionFields<MergeOptions<never, never>> = {
   ...READING_OPTIONS,
   ...MERGE_LAWS_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
 };
 
 const GROWS = 'states only grow';
 const LAWS = 'merge is commutative, associative and idempotent';
 
-/** Two checks on the states that the replicas come to. */
+/**
+ * Checks that the states of a CRDT only grow, and that its merge is commutative, associative and idempotent. Returns
+ * one check for each.
+ */
 export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Check[] {
   checkOptions(options, MERGE_OPTIONS, 'mergeInvariants');
   const states = ({ states: count }: MergeReading<S, T>): string => `${count} states`;
@@ -77,8 +83,8 @@ export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Che
     ...options,
     begin: (_view, breaches) => new MergeReading(options, breaches),
     properties: [
-      { name: GROWS, promise: 'what a replica once knew it still knows', held: states },
-      { name: LAWS, promise: 'merging in any order, and twice, gives the same', held: states },
+      { name: GROWS, promise: 'each state of a replica contains its previous state', held: states },
+      { name: LAWS, promise: 'merging gives the same result in any order and when repeated', held: states },
     ],
   });
 }
@@ -103,7 +109,7 @@ class MergeReading<S, T> implements Reading {
     if (before?.text === text && before.life === life) return;
     this.states++;
     const state = copyOf(live);
-    // A crash may take what was not durable with it.
+    // Growth is not required across a restart, because a crash may lose state that was not durable.
     if (before !== undefined && before.life === life) this.judgeGrowth(id, before.state, before.text, state, text);
     this.latest.set(id, { life, state, text });
     const others = [...this.latest].filter(([other]) => other !== id).map(([, known]) => known.state);

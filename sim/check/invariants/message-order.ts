@@ -1,8 +1,9 @@
 /**
- * First in, first out: of two messages that must keep their order, the later is not processed first. Which ones must is the queue's
- * promise: those of one producer, one key, one partition. A message counts when it is processed for the first time, since a
- * redelivery may come at any time. Judged from the history, O(n log n): producers record `publish`, consumers `process`, each
- * with the message's id as input.
+ * Checks first-in, first-out (FIFO) delivery within an ordering group, such as a producer, a key or a partition.
+ *
+ * Only the first time that a message is processed counts, because a redelivery may arrive at any time. Producers must
+ * record `publish` operations and consumers `process` operations, each with the message id as input. The check takes
+ * O(n log n).
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -12,13 +13,27 @@ import { nothingJudged } from '../core/not-evaluated.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 export interface MessageOrderOptions {
-  /** Messages of one lane keep their order; undefined: this one may come at any time. Default: the producer. */
+  /**
+   * Returns the ordering group of a message, or undefined if the message may arrive in any order.
+   * @defaultValue The producer.
+   */
   readonly lane?: (publish: Operation) => string | undefined;
-  /** Of several subscribers that each get every message: the one that is judged, by the key of its `process` operations. Default: all. */
+  /**
+   * If several subscribers each receive every message, the one to check, identified by the key of its `process`
+   * operations.
+   * @defaultValue All subscribers.
+   */
   readonly subscriber?: string;
-  /** Messages that the queue has set aside: who had one before may still process it, long after its lane has gone on. Default: none. */
+  /**
+   * Returns the ids of dead-lettered messages. They are exempt, because a consumer that received one earlier may still
+   * process it after later messages.
+   * @defaultValue None.
+   */
   readonly setAside?: (view: RunView) => Iterable<string>;
-  /** Default `messages of one producer are processed in order`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'messages of one producer are processed in order'`
+   */
   readonly name?: string;
 }
 
@@ -36,7 +51,9 @@ interface Message {
 
 const idOf = ({ input }: Operation): string => (typeof input === 'string' ? input : canonicalJson(input));
 
-/** Violated by a message that was processed before one of its lane that had been published before it. */
+/**
+ * Checks FIFO message order: no message is processed before one that was published earlier in the same ordering group.
+ */
 export function messageOrder(options: MessageOrderOptions = {}): Check {
   checkOptions(options, MESSAGE_ORDER_OPTIONS, 'messageOrder');
   const {
@@ -58,7 +75,7 @@ export function messageOrder(options: MessageOrderOptions = {}): Check {
       const { first, second } = found;
       const sentence =
         `${idOf(second.publish)} was published after ${idOf(first.publish)} (${which}), but ${second.process.client} had processed it ` +
-        `before ${first.process.client} began with the other`;
+        `before ${first.process.client} started on the earlier message`;
       const operations = [first.publish, second.publish, second.process, first.process].map(({ id }) => id);
       const witness = {
         sentence,
@@ -73,7 +90,7 @@ export function messageOrder(options: MessageOrderOptions = {}): Check {
       const whose = subscriber === undefined ? '' : ` for ${subscriber}`;
       return nothingJudged({ name, kind: 'history' }, `no message was published and processed${whose}`);
     }
-    return { ...base, status: 'held', message: `${compared} messages in ${lanes.size} lanes` };
+    return { ...base, status: 'held', message: `${compared} messages in ${lanes.size} ordering groups` };
   };
   return {
     name,
@@ -83,7 +100,7 @@ export function messageOrder(options: MessageOrderOptions = {}): Check {
   };
 }
 
-/** Messages that were published for certain and processed, by lane, as they were published. */
+/** Returns the messages that were both acknowledged and processed, by ordering group and in publication order. */
 function lanesOf(
   operations: readonly Operation[],
   lane: (publish: Operation) => string | undefined,
@@ -109,8 +126,8 @@ function lanesOf(
 }
 
 /**
- * Two messages of which the one published later was certainly processed earlier. A sweep by the publishing's end keeps, of all
- * that were published before the present one, that whose processing began last.
+ * Finds two messages of which the later one was definitely processed first. It sweeps in publication order and tracks,
+ * among earlier messages, the one whose processing started last.
  */
 function overtaken(messages: readonly Message[]): { readonly first: Message; readonly second: Message } | undefined {
   const byEnd = messages.toSorted((a, b) => a.publish.completed - b.publish.completed);

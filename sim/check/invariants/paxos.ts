@@ -1,13 +1,16 @@
 /**
- * What Paxos and Multi-Paxos promise about their acceptors and learners (Lamport, "The part-time parliament", 1998, and "Paxos made
- * simple", 2001; quorums of two sizes: Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016).
+ * Invariants of the acceptors and learners in Paxos and Multi-Paxos (Lamport, "The part-time parliament", 1998, and
+ * "Paxos made simple", 2001; different quorum sizes per phase: Howard, Malkhi and Spiegelman, "Flexible Paxos", 2016).
  *
- * A value is chosen in a slot when a quorum of acceptors has accepted it in one ballot, whether anybody knows or not: the votes
- * are counted as they are cast, and stay counted. From that follow the rules that keep the choice: promises never go back, also
- * across restarts; nothing is accepted below a promise, nor forgotten; a ballot has one value; every later ballot proposes what
- * was chosen before (P2b), whoever looks when; only what was chosen is learned, and slots are applied without gaps.
+ * A value is chosen in a slot once a quorum of acceptors has accepted it in one ballot, whether or not any node knows.
+ * The checks count votes as they are cast and never forget them.
  *
- * An event costs a look at the slots that the view names as changed, by default at all that it has.
+ * Promises never decrease, even across restarts. An acceptor accepts nothing below its promise and forgets nothing that
+ * it accepted. Each ballot has one value. Every later ballot proposes the chosen value (P2b), whichever is observed
+ * first. Only chosen values are learned, and slots are applied without gaps.
+ *
+ * The cost per event is linear in the number of slots that the view returns, so a view may return only those that
+ * changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -24,52 +27,79 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** What an acceptor has accepted in a slot. Ballots are compared as numbers: of two proposers in one round, one is higher. */
+/**
+ * The proposal that an acceptor has accepted in a slot. Ballots are compared as numbers, so two proposers must never
+ * share one.
+ */
 export interface AcceptedValue {
   readonly ballot: number;
-  /** Plain data. */
+  /** The accepted value, as plain data. */
   readonly value: unknown;
 }
 
-/** A node as the checks see it: what it has told others, thus what is on its disk where it waits for that. */
+/**
+ * The state of a Paxos node that the checks read. Report only what the node has exposed to others: if it syncs to disk
+ * before it replies, report the durable state.
+ */
 export interface PaxosView {
-  /** The highest ballot that it has promised; −1 for none. */
+  /** The highest ballot that the node has promised, or −1 if none. */
   readonly promised: number;
-  /** By slot; in single-decree Paxos all is slot 0. Of slots that may have changed since the last event, or of all. */
+  /**
+   * The accepted proposal in each slot, or in each slot that may have changed since the last event. Single-decree Paxos
+   * uses slot 0.
+   */
   readonly accepted: Iterable<readonly [slot: number, accepted: AcceptedValue]>;
-  /** Values that it takes for chosen; the same slots. Default: it learns nothing. */
+  /**
+   * The values that the node has learned as chosen, for the same slots.
+   * @defaultValue Nothing is learned.
+   */
   readonly learned?: Iterable<readonly [slot: number, value: unknown]>;
-  /** All slots from 1 up to here are applied. Default: nothing is applied. */
+  /**
+   * The last applied slot. All slots from 1 to this one must have been applied.
+   * @defaultValue `0`
+   */
   readonly appliedTo?: number;
-  /** What it accepted in the slots up to here is gone, since all of them are applied. Default 0. */
+  /**
+   * The last slot whose accepted proposal was discarded because it has been applied.
+   * @defaultValue `0`
+   */
   readonly compactedTo?: number;
 }
 
 export interface PaxosOptions<S> extends ReadingOptions {
   readonly view: (state: S) => PaxosView;
-  /** Acceptors that make a choice: the quorum of phase 2. Default: a majority of the nodes. */
+  /**
+   * The size of the phase 2 (accept) quorum, which chooses a value.
+   * @defaultValue A majority of the nodes.
+   */
   readonly quorum?: number;
-  /** The quorum of phase 1, where it is another. Default: the same. */
+  /**
+   * The size of the phase 1 (prepare) quorum.
+   * @defaultValue The same as `quorum`.
+   */
   readonly prepareQuorum?: number;
 }
 
 const PAXOS_OPTIONS: OptionFields<PaxosOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   quorum: true,
   prepareQuorum: true,
 };
 
 const PROMISES = 'promises never go back';
 const BELOW = 'nothing is accepted below a promise';
-const ONE_VALUE = 'one value a ballot';
-const CHOSEN = 'one value is chosen a slot';
+const ONE_VALUE = 'one value per ballot';
+const CHOSEN = 'one value is chosen per slot';
 const LATER = 'later ballots keep the chosen value';
 const LEARNED = 'only chosen values are learned';
 const GAPS = 'slots are applied without gaps';
 const QUORUMS = 'quorums of both phases intersect';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the safety invariants of Paxos and Multi-Paxos, from promises and ballots to learned values. Returns one check
+ * per invariant.
+ */
 export function paxosInvariants<S>(options: PaxosOptions<S>): readonly Check[] {
   checkOptions(options, PAXOS_OPTIONS, 'paxosInvariants');
   const inEvents = ({ events }: PaxosReading<S>): string => `in ${events} events`;
@@ -80,7 +110,7 @@ export function paxosInvariants<S>(options: PaxosOptions<S>): readonly Check[] {
     properties: [
       {
         name: PROMISES,
-        promise: 'no acceptor promises less, or forgets what it accepted, restarts included',
+        promise: 'no acceptor lowers its promise or forgets an accepted value, even across restarts',
         held: inEvents,
       },
       { name: BELOW, promise: 'no acceptor accepts a ballot below one that it has promised', held: inEvents },
@@ -95,9 +125,9 @@ export function paxosInvariants<S>(options: PaxosOptions<S>): readonly Check[] {
         promise: 'every ballot above one in which a value was chosen proposes that value',
         held: ofChosen,
       },
-      { name: LEARNED, promise: 'what a node takes for chosen, a quorum has accepted', held: ofChosen },
+      { name: LEARNED, promise: 'every learned value was accepted by a quorum', held: ofChosen },
       { name: GAPS, promise: 'a node applies a slot only when all before it are chosen', held: inEvents },
-      { name: QUORUMS, promise: 'every quorum of phase 1 meets every quorum of phase 2', held: ({ sizes }) => sizes },
+      { name: QUORUMS, promise: 'every phase 1 quorum intersects every phase 2 quorum', held: ({ sizes }) => sizes },
     ],
   });
 }
@@ -148,7 +178,7 @@ class PaxosReading<S> implements Reading {
       string[],
     ];
     breaches.report(QUORUMS, {
-      sentence: `{${read.join(', ')}} can promise and {${write.join(', ')}} accept without knowing of each other`,
+      sentence: `the prepare quorum {${read.join(', ')}} and the accept quorum {${write.join(', ')}} do not intersect`,
       nodes: names,
       facts: { nodes: names.length, prepareQuorum: prepare, quorum: this.quorum },
     });
@@ -186,7 +216,7 @@ class PaxosReading<S> implements Reading {
     });
   }
 
-  /** After a restart, all that was accepted has to be there: whoever counted it will not ask again. */
+  /** Checks that accepted proposals survive a restart. A proposer that has counted a vote does not request it again. */
   private judgeMemory(id: string, { accepted }: Acceptor, now: PaxosView): void {
     const left = new Map(now.accepted);
     for (const [slot, { ballot }] of accepted) {
@@ -194,7 +224,7 @@ class PaxosReading<S> implements Reading {
       if (slot <= (now.compactedTo ?? 0) || (found !== undefined && found.ballot >= ballot)) continue;
       const what = found === undefined ? 'nothing' : `only ballot ${found.ballot}`;
       this.breaches.report(PROMISES, {
-        sentence: `${id} had accepted ballot ${ballot} in slot ${slot}, and knows ${what} of it after a restart`,
+        sentence: `${id} had accepted ballot ${ballot} in slot ${slot}, but remembers ${what} after a restart`,
         nodes: [id],
         facts: { slot, ballot, restarted: true },
       });
@@ -273,7 +303,7 @@ class PaxosReading<S> implements Reading {
     if (chosen?.value === value) return;
     const instead = chosen === undefined ? 'nothing is chosen there' : `${chosen.value} was chosen there`;
     this.breaches.report(LEARNED, {
-      sentence: `${id} takes ${value} for chosen in slot ${slot}, but ${instead}`,
+      sentence: `${id} learns ${value} as chosen in slot ${slot}, but ${instead}`,
       nodes: [id, ...(chosen?.voters ?? [])],
       facts: { slot, learned: value, chosen: chosen?.value ?? null },
     });

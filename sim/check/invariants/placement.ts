@@ -1,9 +1,13 @@
 /**
- * Who owns what. `shardInvariants`: in one epoch each shard (key range, partition) has at most one owner, epochs never go back, and
- * in the end every shard has an owner that is up. `ringInvariants`: nodes that know the same members place every key alike, and
- * when one member comes or goes only keys to or from it move (Karger et al., "Consistent hashing and random trees", STOC 1997).
+ * Invariants of data placement.
  *
- * An event costs a look at what a node owns, or, when its members have changed, one placement of each probed key.
+ * `shardInvariants`: each shard (key range, partition) has at most one owner per epoch, epochs never decrease, and at
+ * the end every shard has an owner that is up.
+ *
+ * `ringInvariants`: nodes with the same member list map every key to the same owner, and when one member joins or
+ * leaves, only its keys move (Karger et al., "Consistent hashing and random trees", STOC 1997).
+ *
+ * Each event reads the node's shards or, if its member list has changed, looks up each sample key once.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
@@ -17,31 +21,37 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** A node as the checks see it: what it acts upon. */
+/** The shard assignment that a node is acting on. */
 export interface ShardView {
-  /** Epoch of the assignment: also called generation, term, configuration number. */
+  /** The epoch of the assignment, also known as generation, term or configuration number. */
   readonly epoch: number;
-  /** Shards that it serves in this epoch. */
+  /** The shards that the node serves in this epoch. */
   readonly owns: Iterable<string>;
 }
 
 export interface ShardOptions<S> extends ReadingOptions {
   readonly view: (state: S) => ShardView;
-  /** All shards, each of which must have an owner at the end. Default: that is not judged. */
+  /**
+   * The names of all shards. Each must have an owner at the end of the run.
+   * @defaultValue Final ownership is not checked.
+   */
   readonly shards?: readonly string[];
 }
 
 const SHARD_OPTIONS: OptionFields<ShardOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   shards: true,
 };
 
-const ONE_OWNER = 'one owner a shard and epoch';
+const ONE_OWNER = 'one owner per shard and epoch';
 const SHARD_EPOCHS = 'assignments never go back';
 const OWNED = 'every shard has an owner in the end';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the invariants of shard assignment: one owner per shard and epoch, increasing epochs, and no shard left
+ * without an owner. Returns one check per invariant.
+ */
 export function shardInvariants<S>(options: ShardOptions<S>): readonly Check[] {
   checkOptions(options, SHARD_OPTIONS, 'shardInvariants');
   const { shards } = options;
@@ -60,7 +70,8 @@ export function shardInvariants<S>(options: ShardOptions<S>): readonly Check[] {
               kind: 'eventually' as const,
               promise: 'at the end a node that is up serves each shard, in the latest epoch',
               held: owners,
-              open: ({ unhealed }: ShardReading<S>) => (unhealed ? 'a fault never heals: nothing is owed' : undefined),
+              open: ({ unhealed }: ShardReading<S>) =>
+                unhealed ? 'a fault never heals, so liveness is not required' : undefined,
             },
           ]),
     ],
@@ -127,36 +138,39 @@ class ShardReading<S> implements Reading {
     const orphan = shards.find((shard) => !owned.has(shard));
     if (orphan === undefined) return;
     this.breaches.report(OWNED, {
-      sentence: `at the end nobody that is up serves shard ${orphan} in the latest epoch, ${latest}`,
+      sentence: `at the end no running node serves shard ${orphan} in the latest epoch, ${latest}`,
       nodes: running.map(({ id }) => id),
       facts: { shard: orphan, epoch: latest },
     });
   }
 }
 
-/** A node's picture of a ring. */
+/** A node's view of a consistent hashing ring. */
 export interface RingView {
   readonly members: readonly string[];
-  /** The member that a key belongs to. */
+  /** Returns the member that owns a key. */
   ownerOf(key: string): string;
 }
 
 export interface RingOptions<S> extends ReadingOptions {
   readonly view: (state: S) => RingView;
-  /** Keys to look at; a few hundred tell. */
+  /** The sample keys to check. A few hundred are enough. */
   readonly keys: readonly string[];
 }
 
 const RING_OPTIONS: OptionFields<RingOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   keys: 'a list of keys',
 };
 
 const ALIKE = 'nodes with the same members place keys alike';
-const MOVES = 'only keys of who comes or goes move';
+const MOVES = 'only the keys of a joining or leaving member move';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the invariants of consistent hashing: nodes with the same members agree on each key's owner, and a membership
+ * change moves as few keys as possible. Returns one check per invariant.
+ */
 export function ringInvariants<S>(options: RingOptions<S>): readonly Check[] {
   checkOptions(options, RING_OPTIONS, 'ringInvariants');
   const rings = ({ rings: count }: RingReading<S>): string => `${count} sets of members, ${options.keys.length} keys`;
@@ -164,8 +178,8 @@ export function ringInvariants<S>(options: RingOptions<S>): readonly Check[] {
     ...options,
     begin: (_view, breaches) => new RingReading(options, breaches),
     properties: [
-      { name: ALIKE, promise: 'equal members, equal owners', held: rings },
-      { name: MOVES, promise: 'when one member comes or goes, all other keys stay where they are', held: rings },
+      { name: ALIKE, promise: 'nodes with the same member list map each key to the same owner', held: rings },
+      { name: MOVES, promise: 'when one member joins or leaves, all other keys keep their owner', held: rings },
     ],
   });
 }
@@ -179,7 +193,7 @@ interface Placed {
 class RingReading<S> implements Reading {
   private readonly options: RingOptions<S>;
   private readonly breaches: Breaches;
-  /** By members, and the latest of each node. */
+  /** The key placement for each member list. `latest` holds each node's most recent placement. */
   private readonly placed = new Map<string, Placed>();
   private readonly latest = new Map<string, { readonly name: string; readonly placed: Placed }>();
 
@@ -234,7 +248,7 @@ class RingReading<S> implements Reading {
     if (at < 0) return;
     const key = this.options.keys[at];
     this.breaches.report(MOVES, {
-      sentence: `when ${one} ${came.length === 1 ? 'comes' : 'goes'}, ${now.id} moves key ${key} from ${before.owners[at]} to ${now.owners[at]}`,
+      sentence: `when ${one} ${came.length === 1 ? 'joins' : 'leaves'}, ${now.id} moves key ${key} from ${before.owners[at]} to ${now.owners[at]}`,
       nodes: [now.id],
       facts: { key, from: before.owners[at], to: now.owners[at], member: one },
     });

@@ -1,9 +1,11 @@
 /**
- * What primary-backup replication promises (Alsberg and Day, 1976; with epochs as in viewstamped replication, Oki and Liskov, 1988):
- * one primary an epoch; epochs never go back; what was acknowledged is on every replica that the primary waits for, and in
- * every later primary. And what a chain promises (van Renesse and Schneider, 2004): nobody has what its predecessor has not.
+ * Invariants of primary-backup replication (Alsberg and Day, 1976; with epochs as in viewstamped replication, Oki and
+ * Liskov, 1988) and of chain replication (van Renesse and Schneider, 2004).
  *
- * Logs are compared by identity (log-book.ts): an event costs a few comparisons and the entries that it has changed.
+ * Primary-backup: each epoch has one primary, epochs never decrease, and an acknowledged entry is on every in-sync
+ * replica and on every later primary. Chain: no replica has an entry that its predecessor lacks.
+ *
+ * Logs are compared by identity (log-trie.ts), so an event costs a few comparisons plus the entries that it changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
@@ -18,38 +20,49 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** A replica as the checks see it. */
+/** The state of a replica that the checks read. */
 export interface PrimaryBackupView {
-  /** What it has told others, thus what is on its disk where it waits for that. */
+  /**
+   * The epoch that the replica has exposed to others. If it syncs to disk before it replies, this is the durable epoch.
+   */
   readonly epoch: number;
   readonly isPrimary: boolean;
-  /** `termAt`: the epoch in which an entry was made. */
+  /** The replica's log, in which `termAt` returns the epoch that created an entry. */
   readonly log: LogView;
-  /** As primary: it has told clients that the entries up to here are done. */
+  /** For a primary, the highest index that it has acknowledged to clients. */
   readonly acknowledged: number;
-  /** As primary: the replicas, itself not counted, that must have an entry before it is acknowledged. */
+  /** For a primary, the other replicas that must have an entry before it is acknowledged. */
   readonly inSync: readonly string[];
-  /** Its log would outlive a crash up to here. Default: to its end. */
+  /**
+   * The highest log index that would survive a crash.
+   * @defaultValue The end of the log.
+   */
   readonly durableIndex?: number;
 }
 
 export interface PrimaryBackupOptions<S> extends ReadingOptions {
-  /** Undefined: it takes no part for now, as after a restart that has not shown it its epoch yet. */
+  /**
+   * Returns the view of a replica, or undefined while it is not participating: for example, after a restart, before it
+   * has learnt its epoch.
+   */
   readonly view: (state: S) => PrimaryBackupView | undefined;
 }
 
 const PRIMARY_BACKUP_OPTIONS: OptionFields<PrimaryBackupOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
 };
 
-const PRIMARY = 'one primary an epoch';
+const PRIMARY = 'one primary per epoch';
 const EPOCHS = 'epochs never go back';
 const COPIES = 'acknowledged entries are on every in-sync replica';
-const INHERITS = 'a new primary has all that was acknowledged';
+const INHERITS = 'a new primary has every acknowledged entry';
 const AGREE = 'copies of an entry agree';
 
-/** Each a check of its own; they share one reading of the states. */
+/**
+ * Checks the invariants of primary-backup replication: one primary per epoch (no split brain), and no acknowledged
+ * entry lost in a failover. Returns one check per invariant.
+ */
 export function primaryBackupInvariants<S>(options: PrimaryBackupOptions<S>): readonly Check[] {
   checkOptions(options, PRIMARY_BACKUP_OPTIONS, 'primaryBackupInvariants');
   const primaries = ({ primaries: found }: PrimaryReading<S>): string => `${found} epochs with a primary`;
@@ -59,15 +72,15 @@ export function primaryBackupInvariants<S>(options: PrimaryBackupOptions<S>): re
     begin: (view, breaches) => new PrimaryReading(options, view, breaches),
     properties: [
       { name: PRIMARY, promise: 'in each epoch at most one replica is ever primary', held: primaries },
-      { name: EPOCHS, promise: 'no replica goes back to an earlier epoch, restarts included', held: primaries },
+      { name: EPOCHS, promise: 'no replica returns to an earlier epoch, even across restarts', held: primaries },
       {
         name: COPIES,
-        promise: 'what the primary acknowledges is durable on all that it waits for',
+        promise: 'every acknowledged entry is durable on all in-sync replicas',
         held: acknowledged,
       },
       {
         name: INHERITS,
-        promise: 'what an epoch acknowledged is in the logs of all later primaries',
+        promise: 'an entry acknowledged in one epoch is in the logs of all later primaries',
         held: acknowledged,
       },
       {
@@ -95,7 +108,7 @@ class PrimaryReading<S> implements Reading {
   private readonly book = new LogBook();
   private readonly members = new Map<string, Member>();
   private readonly byEpoch = new Map<number, { readonly id: string; readonly since: Micros }>();
-  /** By epoch: the last entry that its primary acknowledged. */
+  /** For each epoch, the last entry that its primary acknowledged. */
   private readonly last = new Map<number, { readonly entry: Entry; readonly id: string; readonly at: Micros }>();
 
   constructor(options: PrimaryBackupOptions<S>, view: RunView, breaches: Breaches) {
@@ -152,7 +165,7 @@ class PrimaryReading<S> implements Reading {
     if (known !== undefined) {
       if (known.id === id) return;
       this.breaches.report(PRIMARY, {
-        sentence: `${known.id} was primary of epoch ${epoch} from ${instantText(known.since)}, and ${id} is at ${instantText(at)}`,
+        sentence: `${known.id} was primary of epoch ${epoch} from ${instantText(known.since)}, and so is ${id} at ${instantText(at)}`,
         nodes: [known.id, id],
         facts: { epoch, since: known.since },
       });
@@ -192,7 +205,7 @@ class PrimaryReading<S> implements Reading {
     if (clash === undefined) return;
     const { one, other } = clash;
     this.breaches.report(AGREE, {
-      sentence: `${one.node} and ${other.node} both have an entry of epoch ${other.term} at index ${other.index}, but it, or something before it, differs`,
+      sentence: `${one.node} and ${other.node} both have an entry of epoch ${other.term} at index ${other.index}, but their logs differ at or before that index`,
       nodes: [one.node, other.node],
       facts: { index: other.index, epoch: other.term },
     });
@@ -200,21 +213,24 @@ class PrimaryReading<S> implements Reading {
 }
 
 export interface ChainOptions<S> extends ReadingOptions {
-  /** What a replica has, oldest first. Entries need no epochs: `termAt` may always be 0. */
+  /** Returns a replica's log, oldest entry first. Epochs are optional: `termAt` may always return 0. */
   readonly log: (state: S) => LogView;
-  /** The chain at this moment, head first; replicas that are not in it are left out. */
+  /** Returns the names of the replicas that are currently in the chain, head first. */
   readonly chain: (view: RunView) => readonly string[];
 }
 
 const CHAIN_OPTIONS: OptionFields<ChainOptions<never>> = {
   ...READING_OPTIONS,
   log: "a function from a replica's state to its log",
-  chain: 'a function from the view of a run to the names of the chain',
+  chain: 'a function from the view of a run to the names of the replicas in the chain',
 };
 
-const SHRINKS = 'nobody in the chain has what its predecessor has not';
+const SHRINKS = 'no replica in the chain is ahead of its predecessor';
 
-/** Chain replication: each replica's history is a prefix of its predecessor's, so that the tail has only what all have. */
+/**
+ * Checks the invariant of chain replication: each replica's log is a prefix of its predecessor's, so the tail holds
+ * only fully replicated entries.
+ */
 export function chainInvariants<S>(options: ChainOptions<S>): readonly Check[] {
   checkOptions(options, CHAIN_OPTIONS, 'chainInvariants');
   return sharedChecks<ChainReading<S>>({
@@ -266,7 +282,7 @@ class ChainReading<S> implements Reading {
     this.comparisons++;
     if (longer.holds(last)) return;
     this.breaches.report(SHRINKS, {
-      sentence: `${after} has ${last.command} at index ${last.index}, which ${before}, its predecessor in the chain, has not`,
+      sentence: `${after} has ${last.command} at index ${last.index}, but ${before}, its predecessor in the chain, does not`,
       nodes: [before, after],
       facts: { index: last.index, predecessorEndsAt: longer.lastIndex },
     });

@@ -1,8 +1,9 @@
 /**
- * Quorum intersection: every read quorum meets every write quorum that was complete before the read began.
+ * Checks quorum intersection: every read quorum overlaps every write quorum that completed before the read started.
  *
- * It is what R + W > N is for (Gifford, "Weighted voting for replicated data", SOSP 1979). Two answers: `disjointQuorums` says from
- * the numbers alone whether two quorums can miss each other, `quorumIntersection` whether any two of a run did.
+ * This is the purpose of R + W > N (Gifford, "Weighted voting for replicated data", SOSP 1979). `disjointQuorums`
+ * decides from the sizes whether two quorums can be disjoint. `quorumIntersection` checks whether any two in a run
+ * were.
  */
 import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
@@ -11,18 +12,19 @@ import type { Check, RunView } from '../core/check.ts';
 import { nothingJudged } from '../core/not-evaluated.ts';
 import type { Verdict } from '../core/verdict.ts';
 
-/** The replicas that one operation was done with. */
+/** The replicas that formed the quorum of one operation. */
 export interface QuorumUsed {
   readonly kind: 'read' | 'write';
   readonly key: string;
   readonly members: readonly string[];
-  /** Id of the operation in the history. */
+  /** The id of the operation in the history. */
   readonly operation: number;
 }
 
 /**
- * A read quorum of `r` and a write quorum of `w` among nodes 1…`n` that share none; undefined when there are no such two, that is
- * when r + w > n. Throws ConfigError unless 1 ≤ r, w ≤ n.
+ * Returns a read quorum of size `r` and a disjoint write quorum of size `w` among nodes 1…`n`, or undefined if r + w >
+ * n.
+ * @throws ConfigError unless 1 ≤ r, w ≤ n.
  */
 export function disjointQuorums(
   n: number,
@@ -40,9 +42,12 @@ export function disjointQuorums(
 }
 
 export interface QuorumIntersectionOptions {
-  /** The quorums of a run; those of operations that did not end ok are left out. */
+  /** Returns the quorums used in the run. Those of unsuccessful operations are ignored. */
   readonly quorums: (view: RunView) => Iterable<QuorumUsed>;
-  /** Default `quorums intersect`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'quorums intersect'`
+   */
   readonly name?: string;
 }
 
@@ -56,7 +61,7 @@ interface Use {
   readonly operation: Operation;
 }
 
-/** Violated by a read whose quorum shares no replica with that of an earlier write of the same key. */
+/** Checks that the quorum of every read shares a replica with the quorum of every earlier write of the same key. */
 export function quorumIntersection(options: QuorumIntersectionOptions): Check {
   checkOptions(options, QUORUM_INTERSECTION_OPTIONS, 'quorumIntersection');
   const { quorums, name = 'quorums intersect' } = options;
@@ -80,8 +85,8 @@ export function quorumIntersection(options: QuorumIntersectionOptions): Check {
       );
       if (missed === undefined) continue;
       const sentence =
-        `the read #${read.operation.id} of ${read.operation.key} by ${read.operation.client} asked {${read.members.join(', ')}}, ` +
-        `none of which took part in the write #${missed.operation.id} to {${missed.members.join(', ')}} that was complete before`;
+        `the read #${read.operation.id} of ${read.operation.key} by ${read.operation.client} used the quorum {${read.members.join(', ')}}, ` +
+        `which does not intersect {${missed.members.join(', ')}} of the earlier write #${missed.operation.id}`;
       const operations = [missed.operation.id, read.operation.id];
       return {
         ...base,
@@ -93,19 +98,19 @@ export function quorumIntersection(options: QuorumIntersectionOptions): Check {
     if (reads.length === 0 || writes.size === 0)
       return nothingJudged(
         { name, kind: 'history' },
-        `no quorum of a ${reads.length === 0 ? 'read' : 'write'} is known`,
+        `no ${reads.length === 0 ? 'read' : 'write'} quorum was recorded`,
       );
-    return { ...base, status: 'held', message: `${reads.length} read quorums met every earlier write quorum` };
+    return { ...base, status: 'held', message: `${reads.length} read quorums intersected every earlier write quorum` };
   };
   return {
     name,
     kind: 'history',
-    promise: 'every read quorum meets every write quorum that was complete before it',
+    promise: 'every read quorum intersects every write quorum that completed before it',
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** Of the writes with the same members only the one that was complete first matters: it is before the most reads. */
+/** Keeps, for each distinct quorum, only the write that completed first, because it precedes the most reads. */
 function distinctSets(writes: readonly Use[]): Use[] {
   const first = new Map<string, Use>();
   for (const write of writes) {

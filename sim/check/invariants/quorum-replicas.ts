@@ -1,10 +1,12 @@
 /**
- * What the replicas of a quorum register promise (Gifford, 1979; Attiya, Bar-Noy and Dolev, 1995): a replica's timestamp of a key
- * never goes back, also across restarts, and a write that was acknowledged is on at least W of them at that moment. That quorums
- * meet is a check of its own (quorum-intersection.ts), and so is what readers see (linearizable.ts).
+ * Invariants of the replicas of a quorum register (Gifford, 1979; Attiya, Bar-Noy and Dolev, 1995).
  *
- * An event costs a look at the keys that the view names as changed, by default at all that it has, and at the clients'
- * open operations.
+ * A replica's timestamp for a key never decreases, even across restarts, and a write is on at least W replicas when it
+ * is acknowledged. Quorum intersection (quorum-intersection.ts) and the values that readers see (linearizable.ts) are
+ * checked separately.
+ *
+ * Each event reads the clients' open operations and the keys that `stamps` returns, which may be only those that
+ * changed.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
@@ -21,15 +23,25 @@ import {
 } from './shared-observer.ts';
 
 export interface QuorumReplicasOptions<S, T> extends ReadingOptions {
-  /** What a replica holds that would outlive a crash: the timestamp of each key, or of each that may have changed. */
+  /** Returns a replica's durable timestamp for each key, or for each key that may have changed. */
   readonly stamps: (state: S) => Iterable<readonly [key: string, stamp: T]>;
-  /** Negative when `a` is older. Default: as numbers. */
+  /**
+   * Compares two timestamps, and returns a negative number if `a` is older.
+   * @defaultValue Numeric order.
+   */
   readonly compare?: (a: T, b: T) => number;
-  /** Replicas that a write must be on before it is acknowledged. Needs `written` and `clients`. */
+  /**
+   * The write quorum: the number of replicas that must store a write before it is acknowledged. It requires `roles`,
+   * `written` and `clients`.
+   * @defaultValue The write quorum is not checked.
+   */
   readonly w?: number;
-  /** The timestamp that a write which ended ok was stored with; undefined for operations that store nothing. */
+  /**
+   * Returns the key and timestamp that a successful write stored, or undefined for an operation that stores nothing.
+   * Required with `w`.
+   */
   readonly written?: (operation: Operation, view: RunView) => { readonly key: string; readonly stamp: T } | undefined;
-  /** Roles of the nodes that operations belong to. */
+  /** The roles of the client nodes. Required with `w`. */
   readonly clients?: readonly string[];
 }
 
@@ -45,12 +57,16 @@ const QUORUM_REPLICAS_OPTIONS: OptionFields<QuorumReplicasOptions<never, never>>
 const STAMPS = 'timestamps never go back';
 const ENOUGH = 'acknowledged writes are on W replicas';
 
-/** Each a check of its own; they share one reading of the states. Throws ConfigError for `w` without `written` and `clients`. */
+/**
+ * Checks the replicas of a quorum store: timestamps never decrease, and each acknowledged write is on W replicas.
+ * Returns one check per invariant.
+ * @throws ConfigError if `w` is set without `roles`, `written` and `clients`.
+ */
 export function quorumReplicaInvariants<S, T>(options: QuorumReplicasOptions<S, T>): readonly Check[] {
   checkOptions(options, QUORUM_REPLICAS_OPTIONS, 'quorumReplicaInvariants');
   const { roles, clients, w, written } = options;
   if (w !== undefined && (written === undefined || clients === undefined || roles === undefined))
-    throw new ConfigError('quorumReplicaInvariants.w', w, 'roles, clients and written with it');
+    throw new ConfigError('quorumReplicaInvariants.w', w, 'to be given together with roles, clients and written');
   const all = roles === undefined ? options : { ...options, roles: [...roles, ...(clients ?? [])] };
   return sharedChecks<QuorumReading<S, T>>({
     ...all,
@@ -58,7 +74,7 @@ export function quorumReplicaInvariants<S, T>(options: QuorumReplicasOptions<S, 
     properties: [
       {
         name: STAMPS,
-        promise: 'no replica goes back to an older timestamp of a key, restarts included',
+        promise: 'no replica returns to an older timestamp of a key, even across restarts',
         held: (r) => r.seen,
       },
       ...(w === undefined
@@ -66,7 +82,7 @@ export function quorumReplicaInvariants<S, T>(options: QuorumReplicasOptions<S, 
         : [
             {
               name: ENOUGH,
-              promise: `a write that is acknowledged is on ${w} replicas`,
+              promise: `every acknowledged write is on ${w} replicas`,
               held: (r: QuorumReading<S, T>) => r.judged,
             },
           ]),
@@ -80,7 +96,7 @@ class QuorumReading<S, T> implements Reading {
   private readonly breaches: Breaches;
   private readonly replicas: ReadonlySet<string>;
   private readonly compare: (a: T, b: T) => number;
-  /** By replica and key. */
+  /** The latest timestamp, by replica and key. */
   private readonly held = new Map<string, Map<string, T>>();
   private open: Operation[] = [];
   private next = 0;
@@ -126,7 +142,7 @@ class QuorumReading<S, T> implements Reading {
     }
   }
 
-  /** Operations are looked at when they have ended, whoever's event that was. */
+  /** Checks each operation that has ended since the last event, on whichever node that happened. */
   private lookAtOperations(w: number): void {
     const { operations } = this.view;
     while (this.next < operations.length) this.open.push(operations[this.next++] as Operation);
@@ -147,7 +163,7 @@ class QuorumReading<S, T> implements Reading {
     });
     if (holders.length >= w) return;
     this.breaches.report(ENOUGH, {
-      sentence: `${operation.client} was told that its ${operation.f} #${operation.id} of ${key} is done, but only {${holders.join(', ')}} have it, and ${w} are needed`,
+      sentence: `the ${operation.f} #${operation.id} of ${key} was acknowledged to ${operation.client}, but only {${holders.join(', ')}} have it, and ${w} are needed`,
       nodes: holders,
       operations: [operation.id],
       facts: { key, stamp, holders, w },

@@ -1,4 +1,7 @@
-/** Terms and votes: they never go back, also across restarts (§5.1, §5.2: both are on the disk before they are told). */
+/**
+ * Checks that a server's term never decreases and that it votes once per term, even across restarts (§5.1, §5.2: both
+ * are persisted before the server replies).
+ */
 import type { RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { TERMS, VOTES } from './raft-properties.ts';
@@ -7,7 +10,7 @@ import type { Breaches } from './shared-observer.ts';
 export function judgeBallots(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Breaches): void {
   if (!server.isKnown) return;
   const { id } = server;
-  // A crash takes what was not durable with it: nobody has been told of that.
+  // After a restart, compare with the durable state. The server never exposed the rest, so it may lose it.
   const term = isReborn ? server.durableTerm : server.term;
   const vote = isReborn ? server.durableVote : server.votedFor;
   const after = isReborn ? ' after a restart' : '';

@@ -1,4 +1,7 @@
-/** Leaders and commits: what is committed stays so, for every server and every later leader (§5.4). */
+/**
+ * Checks Raft's leaders and commits: a committed entry stays committed, on every server and for every later leader
+ * (§5.4).
+ */
 import { instantText, type Micros } from '../../base/time.ts';
 import { ancestor, type Entry } from './log-trie.ts';
 import { durableIndexOf, type RaftServer } from './raft-server.ts';
@@ -8,17 +11,17 @@ import type { Breaches } from './shared-observer.ts';
 
 interface Committed {
   readonly entry: Entry;
-  /** Who was the first to take it for committed, and when. */
+  /** The first server that considered the entry committed. `at` is when it did. */
   readonly node: string;
   readonly at: Micros;
-  /** The lowest term in which a server took it for committed. */
+  /** The lowest term in which a server considered the entry committed. */
   term: number;
 }
 
 interface Leader {
   readonly id: string;
   readonly since: Micros;
-  /** The last entry of its log when it was elected. */
+  /** The last entry in the leader's log when it was elected. */
   readonly head: Entry | undefined;
 }
 
@@ -31,7 +34,7 @@ interface Moment {
 export class RaftCommits {
   private readonly breaches: Breaches;
   private readonly servers: ReadonlyMap<string, RaftServer>;
-  /** By index. */
+  /** The committed entries, by index. */
   private readonly chosen: (Committed | undefined)[] = [];
   private readonly byTerm = new Map<number, Leader>();
   private latestTerm = 0;
@@ -46,7 +49,7 @@ export class RaftCommits {
     return this.byTerm.size;
   }
 
-  /** `voters`: of a leader that has committed something. */
+  /** Checks a server after an event. `voters` is set only for a leader whose commit index has advanced. */
   judge(
     server: RaftServer,
     now: RaftView,
@@ -55,7 +58,7 @@ export class RaftCommits {
     voters: readonly (readonly string[])[] | undefined,
   ): void {
     const before = isReborn ? 0 : server.commitIndex;
-    // Entries committed in this very event count before its election: an election is judged by what came earlier.
+    // Check the election first, so that it is compared only with entries committed before this event.
     if (now.role === 'leader') this.elected(server, now, at);
     if (now.commitIndex > before) this.advanced(server, now, before, { at, isReborn, voters });
     this.covered(server, now);
@@ -87,7 +90,7 @@ export class RaftCommits {
     const led = leads && server.isKnown && !isReborn && server.role === 'leader' && server.term === now.term;
     for (let index = before + 1; index <= now.commitIndex; index++) {
       const entry = server.log.at(index);
-      // What a snapshot covers is judged by its last entry.
+      // Entries that a snapshot covers are checked through the snapshot's last entry.
       if (entry === undefined) continue;
       const known = this.chosen[index];
       if (known === undefined) this.choose({ entry, node: server.id, at, term: now.term });
@@ -105,7 +108,8 @@ export class RaftCommits {
     this.chosen[entry.index] = committed;
     this.committed++;
     if (term >= this.latestTerm) return;
-    // An old leader may count late answers after another has been elected; that one must have the entry then.
+    // An old leader may commit on late responses after a new leader has been elected. The new leader must then have the
+    // entry.
     for (const [later, leader] of this.byTerm) {
       if (later <= term || leader.head === undefined) continue;
       const there = leader.head.index < entry.index ? undefined : ancestor(leader.head, entry.index);
@@ -124,7 +128,7 @@ export class RaftCommits {
       const holders = names.filter(holds);
       if (2 * holders.length > names.length) continue;
       this.breaches.report(DURABLE, {
-        sentence: `${server.id}, leader of term ${now.term}, takes index ${top.index} for committed, but it is on the disks of {${holders.join(', ')}} only, of {${names.join(', ')}}`,
+        sentence: `${server.id}, leader of term ${now.term}, commits index ${top.index}, but it is durable only on {${holders.join(', ')}} of {${names.join(', ')}}`,
         nodes: [server.id, ...holders],
         facts: { index: top.index, term: now.term, holders, voters: names },
       });
@@ -137,7 +141,7 @@ export class RaftCommits {
     const id = server.id;
     if (known === undefined && snapshotIndex >= this.chosen.length) {
       this.breaches.report(SNAPSHOTS, {
-        sentence: `${id} has a snapshot up to index ${snapshotIndex}, but nobody has taken that index for committed`,
+        sentence: `${id} has a snapshot up to index ${snapshotIndex}, but no server has committed that index`,
         nodes: [id],
         facts: { snapshotIndex, snapshotTerm },
       });
@@ -160,7 +164,7 @@ export class RaftCommits {
 
   private reportIncomplete({ entry, node, at, term }: Committed, leader: Leader, ledTerm: number): void {
     this.breaches.report(COMPLETENESS, {
-      sentence: `${leader.id}, leader of term ${ledTerm} since ${instantText(leader.since)}, lacks the entry of term ${entry.term} at index ${entry.index}, which ${node} took for committed in term ${term} at ${instantText(at)}`,
+      sentence: `${leader.id}, leader of term ${ledTerm} since ${instantText(leader.since)}, lacks the entry of term ${entry.term} at index ${entry.index}, which ${node} committed in term ${term} at ${instantText(at)}`,
       nodes: [leader.id, node],
       facts: { index: entry.index, entryTerm: entry.term, committedTerm: term, leaderTerm: ledTerm, committedAt: at },
     });
@@ -170,7 +174,7 @@ export class RaftCommits {
     const { index } = entry;
     const [one, other] = [known.entry, entry].map(({ term, command }) => `${command} of term ${term}`);
     this.breaches.report(STATE_MACHINE, {
-      sentence: `${known.node} took ${one} for committed at index ${index} at ${instantText(known.at)}, and ${id} takes ${other}`,
+      sentence: `${known.node} committed ${one} at index ${index} at ${instantText(known.at)}, and ${id} commits ${other}`,
       nodes: [known.node, id],
       facts: { index, terms: [known.entry.term, entry.term], since: known.at },
     });
@@ -178,7 +182,7 @@ export class RaftCommits {
 
   private reportOldTerm(id: string, { index, term }: Entry, ledTerm: number): void {
     this.breaches.report(OWN_TERM, {
-      sentence: `${id}, leader of term ${ledTerm}, takes its log for committed up to index ${index}, where the entry is of term ${term}`,
+      sentence: `${id}, leader of term ${ledTerm}, commits its log up to index ${index}, where the entry is of term ${term}`,
       nodes: [id],
       facts: { index, entryTerm: term, leaderTerm: ledTerm },
     });

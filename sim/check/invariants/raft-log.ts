@@ -1,4 +1,4 @@
-/** What one server may do with its log and its indexes, and what two logs must have in common (§5.3). */
+/** Checks the changes to one Raft server's log and indexes, and log matching between servers (§5.3). */
 import { instantText } from '../../base/time.ts';
 import { firstDifference, type Clash, type LogBook } from './log-trie.ts';
 import type { RaftServer } from './raft-server.ts';
@@ -6,7 +6,10 @@ import type { RaftView } from './raft-view.ts';
 import { APPEND_ONLY, INDEXES, LOG_MATCHING, STATE_MACHINE } from './raft-properties.ts';
 import type { Breaches } from './shared-observer.ts';
 
-/** `lost`: the lowest index whose entry is gone or another one, although the server did not restart. */
+/**
+ * Checks a server's log after an event. `lost` is the lowest index whose entry was removed or replaced without a
+ * restart.
+ */
 export function judgeLog(
   server: RaftServer,
   now: RaftView,
@@ -26,7 +29,7 @@ export function judgeLog(
   }
   if (lost !== undefined && lost <= server.commitIndex) {
     breaches.report(STATE_MACHINE, {
-      sentence: `${id} gives up the entry at index ${lost}, although it knew its log to be committed up to ${server.commitIndex}`,
+      sentence: `${id} discards the entry at index ${lost}, although it knew its log to be committed up to ${server.commitIndex}`,
       nodes: [id],
       facts: { index: lost, commitIndex: server.commitIndex, term: now.term },
     });
@@ -41,8 +44,8 @@ function reportClash({ one, other }: Clash, id: string, breaches: Breaches): voi
   const at = differ.one.index;
   const what =
     one.command === other.command
-      ? `at index ${at} the one has an entry of term ${differ.one.term}, the other one of term ${differ.other.term}`
-      : `the one holds ${one.command}, the other ${other.command}`;
+      ? `at index ${at} one has an entry of term ${differ.one.term} and the other of term ${differ.other.term}`
+      : `one holds ${one.command} and the other ${other.command}`;
   breaches.report(LOG_MATCHING, {
     sentence: `${one.node} (since ${instantText(one.at)}) and ${other.node} both have an entry of term ${term} at index ${index}, but ${what}`,
     nodes: [one.node, other.node, id],
@@ -56,17 +59,17 @@ function judgeIndexes(server: RaftServer, now: RaftView, isReborn: boolean, brea
   const last = Math.max(log.lastIndex, snapshotIndex);
   const wrong =
     appliedIndex > commitIndex
-      ? `has applied its log up to ${appliedIndex}, but knows it to be committed up to ${commitIndex} only`
+      ? `has applied its log up to ${appliedIndex}, but its commit index is only ${commitIndex}`
       : commitIndex > last
-        ? `takes its log for committed up to ${commitIndex}, but it ends at ${last}`
+        ? `has commit index ${commitIndex}, but its log ends at ${last}`
         : log.firstIndex > snapshotIndex + 1
           ? `holds entries from ${log.firstIndex} on, but its snapshot ends at ${snapshotIndex}`
           : isReborn || !server.isKnown
             ? undefined
             : commitIndex < server.commitIndex
-              ? `takes its commit index back from ${server.commitIndex} to ${commitIndex}`
+              ? `lowers its commit index from ${server.commitIndex} to ${commitIndex}`
               : appliedIndex < server.appliedIndex
-                ? `takes its applied index back from ${server.appliedIndex} to ${appliedIndex}`
+                ? `lowers its applied index from ${server.appliedIndex} to ${appliedIndex}`
                 : undefined;
   if (wrong === undefined) return;
   const facts = { commitIndex, appliedIndex, lastIndex: log.lastIndex, snapshotIndex };

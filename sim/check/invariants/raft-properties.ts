@@ -1,4 +1,4 @@
-/** The names of Raft's properties, and what each promises. */
+/** The titles and descriptions of Raft's invariants. */
 export interface RaftCounts {
   readonly leaders: number;
   readonly entries: number;
@@ -15,12 +15,12 @@ interface RaftProperty {
 
 export const ELECTION_SAFETY = 'election safety';
 export const TERMS = 'terms never go back';
-export const VOTES = 'one vote a term';
+export const VOTES = 'one vote per term';
 export const APPEND_ONLY = 'leaders only append';
 export const LOG_MATCHING = 'log matching';
 export const COMPLETENESS = 'leader completeness';
 export const STATE_MACHINE = 'state-machine safety';
-export const OWN_TERM = 'leaders count copies of their own term only';
+export const OWN_TERM = 'leaders commit only entries of their own term';
 export const INDEXES = 'indexes are in order';
 export const SNAPSHOTS = 'snapshots hold committed entries only';
 export const DURABLE = 'committed entries are durable on a majority';
@@ -31,8 +31,8 @@ const ofCommitted = ({ committed }: RaftCounts): string => `${committed} entries
 
 export const RAFT: readonly RaftProperty[] = [
   { name: ELECTION_SAFETY, promise: 'in each term at most one server ever leads', held: ofLeaders },
-  { name: TERMS, promise: 'no server goes back to an earlier term, restarts included', held: inEvents },
-  { name: VOTES, promise: 'no server votes for two candidates in one term, restarts included', held: inEvents },
+  { name: TERMS, promise: 'no server returns to an earlier term, even across restarts', held: inEvents },
+  { name: VOTES, promise: 'no server votes for two candidates in one term, even across restarts', held: inEvents },
   { name: APPEND_ONLY, promise: 'a leader never deletes or overwrites entries of its log', held: ofLeaders },
   {
     name: LOG_MATCHING,
@@ -46,12 +46,12 @@ export const RAFT: readonly RaftProperty[] = [
   },
   {
     name: STATE_MACHINE,
-    promise: 'no two servers commit or apply different entries at one index, and none takes one back',
+    promise: 'no two servers commit or apply different entries at one index, and none discards a committed entry',
     held: ofCommitted,
   },
   {
     name: OWN_TERM,
-    promise: 'a leader commits by counting copies of entries of its own term only (§5.4.2)',
+    promise: 'a leader counts replicas only for entries of its own term (§5.4.2)',
     held: ofCommitted,
   },
   {
@@ -61,7 +61,7 @@ export const RAFT: readonly RaftProperty[] = [
   },
   {
     name: SNAPSHOTS,
-    promise: 'what a snapshot covers was committed, and ends with the committed term',
+    promise: 'a snapshot covers only committed entries, and ends with the committed term',
     held: inEvents,
   },
   {

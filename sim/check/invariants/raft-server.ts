@@ -1,4 +1,4 @@
-/** A Raft server as it was when it was last looked at. */
+/** A copy of a Raft server's state, as of its last event. */
 import { FollowedLog, type LogBook } from './log-trie.ts';
 import type { RaftRole, RaftView } from './raft-view.ts';
 
@@ -11,11 +11,11 @@ export class RaftServer {
   votedFor: string | null = null;
   commitIndex = 0;
   appliedIndex = 0;
-  /** What would outlive a crash. */
+  /** The term, vote and log index that would survive a crash. */
   durableTerm = 0;
   durableVote: string | null = null;
   durableIndex = 0;
-  /** False until its first event. */
+  /** False until the server's first event. */
   isKnown = false;
 
   constructor(id: string, life: number, book: LogBook) {
@@ -39,6 +39,6 @@ export class RaftServer {
   }
 }
 
-/** Its log is on its disk up to here. What a snapshot covers is. */
+/** Returns the highest log index that is on the server's disk. Entries in a snapshot count as durable. */
 export const durableIndexOf = ({ durable, log, snapshotIndex }: RaftView): number =>
   Math.max(snapshotIndex, durable === undefined ? log.lastIndex : Math.min(durable.lastIndex, log.lastIndex));

@@ -1,26 +1,31 @@
-/** A Raft server as the checks see it. */
+/** The view of a Raft server that the checks read. */
 import type { LogView } from './log-trie.ts';
 
 export type RaftRole = 'follower' | 'precandidate' | 'candidate' | 'leader';
 
-/** A server as the checks see it. Made anew from the state at each event: it may refer to the state, nothing of it is kept. */
+/**
+ * The state of a Raft server that the checks read. It is rebuilt at each event and not retained, so it may refer to the
+ * live state.
+ */
 export interface RaftView {
-  /** Its current term, as it is in memory. */
+  /** The current term, in memory. */
   readonly term: number;
   readonly role: RaftRole;
-  /** The candidate that has its vote in `term`; null for none. */
+  /** The candidate that the server voted for in `term`, or null. */
   readonly votedFor: string | null;
   readonly log: LogView;
-  /** Highest index that it knows to be committed. */
+  /** The highest index that the server knows to be committed. */
   readonly commitIndex: number;
-  /** Highest index that its state machine has applied. */
+  /** The highest index that the state machine has applied. */
   readonly appliedIndex: number;
-  /** The last entry that its snapshot covers; 0 and 0 without a snapshot. */
+  /** The index of the last entry that the snapshot covers. It and `snapshotTerm` are 0 without a snapshot. */
   readonly snapshotIndex: number;
   readonly snapshotTerm: number;
   /**
-   * What of it would outlive a crash now: what it may have told others. Default: all of the above. A server that takes a term
-   * over in memory, and answers when the disk has it, needs this: else a crash in between looks like a term that went back.
+   * The part of the state that would survive a crash, and that the server may therefore have exposed to others. Set it
+   * if the server adopts a term in memory and replies only after syncing. Otherwise a crash in between looks like a
+   * decreasing term.
+   * @defaultValue The whole state is durable.
    */
   readonly durable?: { readonly term: number; readonly votedFor: string | null; readonly lastIndex: number };
 }

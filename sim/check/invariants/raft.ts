@@ -1,13 +1,15 @@
 /**
- * What Raft promises about the states of its servers (Ongaro and Ousterhout, "In search of an understandable consensus
- * algorithm", 2014, figure 3 and §5), whatever happens to clocks, messages and processes:
+ * Invariants of Raft (Ongaro and Ousterhout, "In search of an understandable consensus algorithm", 2014, figure 3 and
+ * §5). They must hold under any clock, network or process fault.
  *
- * election safety; leader append-only; log matching; leader completeness; state-machine safety; and what they rest on: terms that
- * never go back and one vote a term, also across restarts; leaders that count copies only for entries of their own term (§5.4.2);
- * entries that are durable on a majority before they count as committed; snapshots of nothing but committed entries.
+ * The five main properties are election safety, leader append-only, log matching, leader completeness and state-machine
+ * safety. They rest on further rules, which are also checked. Terms never decrease and a server votes once per term,
+ * even across restarts. Leaders count replicas only for entries of their own term (§5.4.2). An entry is durable on a
+ * majority before it commits. Snapshots contain only committed entries.
  *
- * A model shows each server as a RaftView. An event costs a few comparisons, and the entries that it has changed; an election
- * one comparison, whatever the length of the log (log-book.ts); a boot, and the end of the run, one look at the whole log.
+ * A model exposes each server as a RaftView. An event costs a few comparisons plus the entries that it changed. An
+ * election costs one comparison, whatever the length of the log (log-trie.ts). Each boot, and the end of the run, scans
+ * the whole log once.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
@@ -30,19 +32,23 @@ import {
 export interface RaftOptions<S> extends ReadingOptions {
   readonly view: (state: S) => RaftView;
   /**
-   * The voters that a leader with this state needs a majority of, one list for each configuration that must agree (two in joint
-   * consensus, §6). Default: nobody is asked, and durability on a majority is not judged.
+   * Returns the voters of which a leader in this state needs a majority: one list per configuration, so two during
+   * joint consensus (§6).
+   * @defaultValue Durability on a majority is not checked.
    */
   readonly voters?: (state: S) => readonly (readonly string[])[];
 }
 
 const RAFT_OPTIONS: OptionFields<RaftOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   voters: true,
 };
 
-/** The five properties of figure 3 and what they rest on, each a check of its own. They share one reading of the states. */
+/**
+ * Checks the safety invariants of Raft: the five properties in figure 3 of the paper, and the rules that they rest on.
+ * Returns one check per invariant.
+ */
 export function raftInvariants<S>(options: RaftOptions<S>): readonly Check[] {
   checkOptions(options, RAFT_OPTIONS, 'raftInvariants');
   const { voters } = options;

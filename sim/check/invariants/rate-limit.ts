@@ -1,13 +1,14 @@
 /**
- * What rate limiters promise, held against every window and not only those that the limiter itself looks at.
+ * Invariants of rate limiters, checked over every possible window and not only those that the limiter uses.
  *
- * A sliding window admits at most `limit` in any span of `window`, which holds exactly when no admission comes less than a
- * window after the limit-th before it: O(1) each. A token bucket admits at most burst + rate · t in any span of length t
- * (Turner, "New directions in communications", 1986; the generic cell rate algorithm), which holds exactly when the fullest
- * suffix does: one number that leaks. Where refusals are shown too, nothing may be refused that the bound allows.
+ * A sliding window admits at most `limit` requests in any interval of length `window`. That holds exactly when each
+ * admission comes at least one window after the `limit`-th admission before it, which takes O(1) to check. A token
+ * bucket admits at most burst + rate · t in any interval of length t (Turner, "New directions in communications", 1986;
+ * the generic cell rate algorithm). It is enough to check the fullest suffix, which a single leaky-bucket level tracks.
+ * If the limiter reports rejections, it must not reject a request that the bound allows.
  *
- * Admissions count when the limiter makes them, in virtual time. A limiter that keeps its own time on a clock that runs fast
- * admits more than it should, and is told so: allow for it in `rate`, or in `limit`.
+ * Admissions are timed in virtual time. A limiter whose clock runs fast admits too much and violates the check, so
+ * allow for clock drift in `rate` or `limit`.
  */
 import { numberWithin } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
@@ -23,7 +24,7 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
-/** How many a limiter has admitted, and refused, since it booted. */
+/** The number of requests that a limiter has admitted and rejected since it booted. */
 export interface LimiterCounts {
   readonly admitted: number;
   readonly refused?: number;
@@ -31,42 +32,49 @@ export interface LimiterCounts {
 
 export type RateBound =
   | {
-      /** Admitted at most in any span of `window`. */
+      /** The maximum number of admissions in any interval of length `window`. */
       readonly limit: number;
       readonly window: Duration;
     }
   | {
-      /** Admitted at most in any span of t seconds: burst + rate · t. */
+      /** The sustained rate per second: at most burst + rate · t requests are admitted in any t seconds. */
       readonly rate: number;
       readonly burst: number;
     };
 
 export interface RateLimitOptions<S> extends ReadingOptions {
-  /** By what is limited (a client, a key), or one count for all. */
+  /** Returns a limiter's counts, either in total or for each subject that it limits, such as a client or a key. */
   readonly counts: (state: S) => LimiterCounts | Iterable<readonly [subject: string, counts: LimiterCounts]>;
   readonly bound: RateBound;
-  /** Whether the bound is for each node by itself, or for all together. Default: each. */
+  /**
+   * Whether the bound applies to each node separately or to all nodes together.
+   * @defaultValue `'each node'`
+   */
   readonly across?: 'each node' | 'all nodes';
 }
 
 const RATE_LIMIT_OPTIONS: OptionFields<RateLimitOptions<never>> = {
   ...READING_OPTIONS,
   counts: "a function from a limiter's state to its counts",
-  bound: 'a bound',
+  bound: 'a bound: { limit, window } or { rate, burst }',
   across: true,
 };
 
 const WITHIN = 'no more than the limit is admitted';
-const FAIR = 'nothing below the limit is refused';
+const FAIR = 'no request below the limit is rejected';
 
-/** Two checks: nothing above the bound in any window, and, where refusals are shown, none below it. Throws ConfigError. */
+/**
+ * Checks that a rate limiter never exceeds its bound in any window and, if it reports rejections, never rejects below
+ * the bound. Returns one check for each.
+ * @throws ConfigError if the bound is invalid.
+ */
 export function rateLimitInvariants<S>(options: RateLimitOptions<S>): readonly Check[] {
   checkOptions(options, RATE_LIMIT_OPTIONS, 'rateLimitInvariants');
   const { bound } = options;
   const text =
     'limit' in bound
       ? `${positive('limit', bound.limit)} in any ${durationText(parseDuration(bound.window, 'rateLimitInvariants.window'))}`
-      : `${positive('burst', bound.burst)} + ${positive('rate', bound.rate)}/s · t in any span of length t`;
+      : `${positive('burst', bound.burst)} + ${positive('rate', bound.rate)}/s · t in any interval of length t`;
   return sharedChecks<LimitReading<S>>({
     ...options,
     begin: (view, breaches) => new LimitReading(options, view, breaches),
@@ -74,8 +82,8 @@ export function rateLimitInvariants<S>(options: RateLimitOptions<S>): readonly C
       { name: WITHIN, promise: `at most ${text} is admitted`, held: ({ admitted }) => `${admitted} admitted` },
       {
         name: FAIR,
-        promise: 'a refusal means that one more would have been too many',
-        held: ({ refused, showsRefusals }) => (showsRefusals ? `${refused} refused` : 'refusals are not shown'),
+        promise: 'a request is rejected only if admitting it would exceed the limit',
+        held: ({ refused, showsRefusals }) => (showsRefusals ? `${refused} rejected` : 'rejections are not reported'),
       },
     ],
   });
@@ -84,15 +92,18 @@ export function rateLimitInvariants<S>(options: RateLimitOptions<S>): readonly C
 const positive = (field: string, value: number): number =>
   numberWithin(value, `rateLimitInvariants.${field}`, { above: 0 });
 
-/** Follows admissions and says which is too many. */
+/** Tracks admissions and detects those that exceed the bound. */
 interface Meter {
-  /** An admission at `at`: undefined when it is within the bound, else since when how many were admitted. */
+  /**
+   * Records an admission at `at`. Returns undefined if it is within the bound, otherwise the start of the offending
+   * interval and its number of admissions.
+   */
   admit(at: Micros): { readonly since: Micros; readonly count: number } | undefined;
-  /** Whether one more at `at` would be too many. */
+  /** Returns whether another admission at `at` would exceed the bound. */
   isFull(at: Micros): boolean;
 }
 
-/** The instants of the last `limit` admissions, in a ring. */
+/** Creates a sliding-window meter, which keeps the times of the last `limit` admissions in a ring buffer. */
 function slidingWindow(limit: number, window: Micros): Meter {
   const ring: Micros[] = [];
   let next = 0;
@@ -110,10 +121,13 @@ function slidingWindow(limit: number, window: Micros): Meter {
   };
 }
 
-/** What the fullest suffix exceeds its share by, in admissions. */
+/**
+ * Creates a leaky-bucket meter. Its level is the largest excess of admissions over rate · t in any interval that ends
+ * now.
+ */
 function bucket(rate: number, burst: number): Meter {
   const perMicro = rate / s(1);
-  // Sums of fractions: one part in a million of an admission is nothing.
+  // Allow a millionth of an admission for floating-point error.
   const most = burst + 1e-6;
   let level = 0;
   let last: Micros = 0;
@@ -142,7 +156,7 @@ function bucket(rate: number, burst: number): Meter {
 
 interface Followed {
   readonly meter: Meter;
-  /** By node: its life, and what it had counted. */
+  /** For each node, its incarnation and its last reported counts. */
   readonly seen: Map<string, { life: number; admitted: number; refused: number }>;
 }
 
@@ -205,7 +219,7 @@ class LimitReading<S> implements Reading {
     if (meter.isFull(this.view.now)) return;
     const who = subject === '' ? '' : ` of ${subject}`;
     this.breaches.report(FAIR, {
-      sentence: `${id} refuses a request${who} at ${instantText(this.view.now)}, although one more is allowed: ${boundText(this.options.bound)}`,
+      sentence: `${id} rejects a request${who} at ${instantText(this.view.now)}, although one more is allowed: ${boundText(this.options.bound)}`,
       nodes: [id],
       facts: { subject },
     });

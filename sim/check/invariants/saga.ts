@@ -1,13 +1,13 @@
 /**
- * What a saga promises (Garcia-Molina and Salem, SIGMOD 1987): a transaction made of steps ends in one of two ways, with all its
- * steps done once, or with every step that was done undone once, last first. Judged at the end of the run.
+ * Checks the guarantee of a saga at the end of a run (Garcia-Molina and Salem, SIGMOD 1987): either all its steps ran
+ * once, or every step that ran was compensated once, in reverse order.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { Check, RunView } from '../core/check.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
-/** Something that a saga has done, or undone, where its effects are kept. */
+/** A step or a compensation of a saga, as recorded by the service that applied it. */
 export interface SagaEffect {
   readonly saga: string;
   readonly step: string;
@@ -15,11 +15,14 @@ export interface SagaEffect {
 }
 
 export interface SagaOptions {
-  /** All effects, in the order in which they took place. */
+  /** Returns all effects, in the order in which they happened. */
   readonly effects: (view: RunView) => Iterable<SagaEffect>;
-  /** Every saga that was begun: its steps in order, and how its coordinator says that it ended. */
+  /** Returns every saga that was started, with its steps in order and the outcome according to its coordinator. */
   readonly sagas: (view: RunView) => Iterable<Saga>;
-  /** Default `sagas are done or undone, whole and once`. */
+  /**
+   * The title of the check.
+   * @defaultValue `'sagas complete or are fully compensated'`
+   */
   readonly name?: string;
 }
 
@@ -35,10 +38,13 @@ export interface Saga {
   readonly outcome: 'completed' | 'compensated' | 'running';
 }
 
-/** Violated by a saga that ended with a step missing, done twice, left standing, undone twice or undone out of order. */
+/**
+ * Checks that every saga either completes all its steps or compensates those that ran. A step that is missing,
+ * repeated, not compensated, compensated twice or compensated out of order violates it.
+ */
 export function sagaCompletion(options: SagaOptions): Check {
   checkOptions(options, SAGA_OPTIONS, 'sagaCompletion');
-  const { name = 'sagas are done or undone, whole and once' } = options;
+  const { name = 'sagas complete or are fully compensated' } = options;
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
     const effects = new Map<string, SagaEffect[]>();
@@ -66,17 +72,17 @@ export function sagaCompletion(options: SagaOptions): Check {
   return {
     name,
     kind: 'history',
-    promise: 'every saga ends with all its steps done once, or with what was done undone once, last first',
+    promise: 'every saga either runs all its steps once, or compensates each completed step once, in reverse order',
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** What is wrong with a saga's effects; undefined when nothing is. */
+/** Describes the first problem in a saga's effects, or returns undefined if there is none. */
 function faultOf({ steps, outcome }: Saga, effects: readonly SagaEffect[]): string | undefined {
   const done: string[] = [];
   const undone = new Set<string>();
   for (const { step, kind } of effects) {
-    if (!steps.includes(step)) return `${canonicalJson(step)} is none of its steps`;
+    if (!steps.includes(step)) return `${canonicalJson(step)} is not one of its steps`;
     if (kind === 'undone') {
       const last = done.findLast((other) => !undone.has(other));
       if (undone.has(step)) return `${step} was undone twice`;

@@ -1,6 +1,6 @@
 /**
- * Checks that share one reading of the nodes: what several properties look at is worked out once per event, and each property
- * has a verdict of its own. Whoever takes only some of the checks pays for one reading all the same, not for one each.
+ * Lets several checks share one observer of the nodes. The observer does the common work once per event, and each
+ * invariant gets its own verdict. The cost is the same however many of the checks a scenario uses.
  */
 import type { OptionFields } from '../../base/options.ts';
 import { ConfigError } from '../../base/errors.ts';
@@ -12,30 +12,45 @@ import { nodesOfRoles } from '../core/roles.ts';
 import { nothingJudged } from '../core/not-evaluated.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
-/** Whose states a group of invariants reads. */
+/** Selects the nodes whose states a group of invariants reads. */
 export interface ReadingOptions {
-  /** Read the nodes of these roles. Default: all nodes, or those of `nodes`. */
+  /**
+   * The roles of the nodes to check.
+   * @defaultValue All roles.
+   */
   readonly roles?: readonly string[];
-  /** Read these nodes only, as when a world holds several groups. Default: all of the roles. */
+  /**
+   * The nodes to check, for example if the system has several replica groups.
+   * @defaultValue All nodes that have one of the roles.
+   */
   readonly nodes?: readonly (NodeRef | string)[];
-  /** Added to the names of the checks, so that two groups of one scenario can be told apart. Default: nothing. */
+  /**
+   * A label that is appended to the title of each check, to distinguish several groups in one scenario.
+   * @defaultValue No label.
+   */
   readonly group?: string;
 }
 
 export const READING_OPTIONS: OptionFields<ReadingOptions> = { roles: true, nodes: true, group: true };
 
-/** What a breach is told with. */
+/** The details of a violation of an invariant. */
 export interface Breach {
   readonly sentence: string;
   readonly nodes: readonly string[];
   readonly facts: Readonly<Record<string, unknown>>;
-  /** Ids of operations in the history. Default: none. */
+  /**
+   * The ids of the operations involved.
+   * @defaultValue None.
+   */
   readonly operations?: readonly number[];
-  /** Default: now. */
+  /**
+   * The time of the violation.
+   * @defaultValue The current time.
+   */
   readonly at?: Micros;
 }
 
-/** The first breach of each property. */
+/** Records the first violation of each invariant. */
 export class Breaches {
   private readonly view: RunView;
   private readonly first = new Map<string, Witness>();
@@ -48,29 +63,35 @@ export class Breaches {
     return this.first.get(property);
   }
 
-  /** Keeps the breach, unless the property is broken already. */
+  /** Records a violation, unless the invariant already has one. */
   report(property: string, { sentence, nodes, facts, operations = [], at = this.view.now }: Breach): void {
     if (this.first.has(property)) return;
     this.first.set(property, { sentence, at, operations, nodes: [...new Set(nodes)], facts });
   }
 }
 
-/** Reads the nodes as the run goes on. */
+/** Observes the nodes during a run, on behalf of a group of invariants. */
 export interface Reading {
-  /** An event has been handled on a watched node, or it has crashed or booted. */
+  /** Called after a watched node has handled an event, crashed or booted. */
   handled(node: NodeView): void;
-  /** The run is over: what is only then to be seen. */
+  /** Called when the run ends, to check the final state. */
   finish?(): void;
 }
 
 export interface Property<R> {
   readonly name: string;
   readonly promise: string;
-  /** Default `always`. */
+  /**
+   * The kind of check.
+   * @defaultValue `'always'`
+   */
   readonly kind?: Verdict['kind'];
-  /** What was looked at, when nothing was broken. */
+  /** Returns the message for a verdict of `held`, which summarises what was checked. */
   held(reading: R): string;
-  /** Why nothing can be said although nothing is broken; undefined when something can. Default: never. */
+  /**
+   * Returns the reason why the invariant is undecided although it was not violated, or undefined if it held.
+   * @defaultValue It is never undecided.
+   */
   open?(reading: R): string | undefined;
 }
 
@@ -82,14 +103,17 @@ export interface SharedReading<R extends Reading> extends ReadingOptions {
 interface Shared<R> {
   readonly reading: R;
   readonly breaches: Breaches;
-  /** A state was there to be read. */
+  /** Whether the state of at least one running node was read. */
   looked: boolean;
   finished: boolean;
 }
 
 export const isRunning = ({ status }: NodeView): boolean => status === 'up' || status === 'paused';
 
-/** The nodes that are read, in the order of the world. Throws ConfigError when there are none, or a name that nobody has. */
+/**
+ * Returns the names of the selected nodes, in creation order.
+ * @throws ConfigError if there are none or a name is unknown.
+ */
 export function readNodes({ roles, nodes }: ReadingOptions, view: RunView): readonly string[] {
   const named = nodes?.map((node) => (typeof node === 'string' ? node : node.id));
   const known = view.nodes.map(({ id }) => id);
@@ -99,14 +123,18 @@ export function readNodes({ roles, nodes }: ReadingOptions, view: RunView): read
   }
   const found = nodesOfRoles(view, roles, 'invariants: roles').filter(({ id }) => named?.includes(id) ?? true);
   if (found.length === 0)
-    throw new ConfigError('invariants: nodes', named, `at least one node${roles === undefined ? '' : ' of the roles'}`);
+    throw new ConfigError(
+      'invariants: nodes',
+      named,
+      `at least one node${roles === undefined ? '' : ' with one of the roles'}`,
+    );
   return found.map(({ id }) => id);
 }
 
-/** One check for each property. In a run, the first of them to begin reads for all. */
+/** Creates one check per invariant. In each run, the first check to start feeds the shared observer. */
 export function sharedChecks<R extends Reading>(options: SharedReading<R>): readonly Check[] {
   const { group } = options;
-  // By run: a scenario's checks are made once and may be at work in several runs.
+  // Keyed by run, because a scenario's checks are created once and may be used in several runs.
   const runs = new WeakMap<RunView, Shared<R>>();
   const begun = (view: RunView): (CheckRun['handled'] & object) | undefined => {
     if (runs.has(view)) return undefined;

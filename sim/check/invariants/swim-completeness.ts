@@ -1,11 +1,11 @@
 /**
- * Strong completeness of a failure detector: every crash is noticed by every member that runs, within a bound, unless the crashed
- * member is back before.
+ * Checks the strong completeness of a failure detector: every running member detects every crash within a bound, unless
+ * the crashed member restarts first.
  *
- * The bound is best in protocol periods of the observer's own, as the proofs have it: a member that stands still, or whose clock is
- * slow, begins none, and owes nothing meanwhile. In virtual time the bound begins anew, when it runs again, for an observer that is
- * paused as it falls due; a pause that is over by then does not prolong it. An observer that has crashed itself owes nothing more: it
- * has forgotten. Who is cut off is held to it all the same: its own probes are all that it needs.
+ * Prefer a bound in the observer's own protocol periods, as in the proofs. A member that is paused or has a slow clock
+ * starts fewer periods, so its deadline moves accordingly. With a bound in virtual time, an observer that is paused at
+ * its deadline gets the full time again once it resumes; a pause that ends earlier does not extend it. An observer that
+ * crashes has lost its state and is exempt. A partitioned observer is not exempt, because its own probes are enough.
  */
 import { wholeNumber } from '../../base/numbers.ts';
 import { ConfigError } from '../../base/errors.ts';
@@ -14,19 +14,22 @@ import { durationText, instantText, parseDuration, type Duration, type Micros } 
 import type { RunView } from '../core/check.ts';
 import type { Breach } from './shared-observer.ts';
 
-/** Protocol periods of the observer's own, a whole number of at least 1. */
+/** A duration in the observer's own protocol periods: an integer of at least 1. */
 export interface OwnPeriods {
   readonly periods: number;
 }
 
-/** One of the two. */
+/** The detection bound, in either virtual time or protocol periods. */
 export interface NoticeBound {
   readonly within: Micros | undefined;
   readonly periods: number;
   readonly text: string;
 }
 
-/** Throws ConfigError. */
+/**
+ * Parses the `noticedWithin` option.
+ * @throws ConfigError if it is invalid.
+ */
 export function readNoticeBound(noticedWithin: Duration | OwnPeriods): NoticeBound {
   const field = 'swimInvariants.noticedWithin';
   if (typeof noticedWithin !== 'object') {
@@ -35,16 +38,19 @@ export function readNoticeBound(noticedWithin: Duration | OwnPeriods): NoticeBou
   }
   const { periods } = noticedWithin;
   wholeNumber(periods, `${field}.periods`);
-  return { within: undefined, periods, text: `${periods} periods of its own` };
+  return { within: undefined, periods, text: `${periods} of its own protocol periods` };
 }
 
-/** What is known of a member that runs. */
+/** The protocol period and membership table of a running member. */
 interface Watcher {
   readonly period: number | undefined;
   readonly opinions: ReadonlyMap<string, { readonly status: string }>;
 }
 
-/** What an observer had done when the crash was; `from`: when its time began, undefined until it runs again. */
+/**
+ * One observer's obligation to detect a crash. `period` is its protocol period at the crash. `from` is the start of its
+ * time limit, or undefined until it resumes.
+ */
 interface Debt {
   readonly period: number;
   from: Micros | undefined;
@@ -52,19 +58,19 @@ interface Debt {
 
 interface Crash {
   readonly at: Micros;
-  /** Who has yet to notice. */
+  /** The observers that have not detected the crash yet. */
   readonly debts: Map<string, Debt>;
-  /** No debt in virtual time is due before. */
+  /** The earliest deadline among the observers, in virtual time. */
   due: Micros;
 }
 
-/** Who has yet to notice which crash. */
+/** Tracks which members have yet to detect each crash. */
 export class Completeness {
   noticed = 0;
   private readonly bound: NoticeBound;
   private readonly view: RunView;
   private readonly report: (breach: Breach) => void;
-  /** By the member that is down. */
+  /** The open crashes, by the name of the crashed member. */
   private readonly crashes = new Map<string, Crash>();
 
   constructor(bound: NoticeBound, view: RunView, report: (breach: Breach) => void) {
@@ -73,14 +79,14 @@ export class Completeness {
     this.report = report;
   }
 
-  /** Debts that were not due before the end. */
+  /** The number of detections that are outstanding but not yet due. */
   get pending(): number {
     let sum = 0;
     for (const { debts } of this.crashes.values()) sum += debts.size;
     return sum;
   }
 
-  /** `id` is down; those who run and take it for alive have to notice. */
+  /** Records that `id` is down. Every running member that considers it alive must now detect the crash. */
   crashed(id: string, watchers: ReadonlyMap<string, Watcher>): void {
     for (const { debts } of this.crashes.values()) debts.delete(id);
     if (this.crashes.has(id)) return;
@@ -91,12 +97,12 @@ export class Completeness {
     this.crashes.set(id, crash);
   }
 
-  /** `id` is up: nobody has to notice any more that it was not. */
+  /** Records that `id` is up again, so its crash no longer needs to be detected. */
   booted(id: string): void {
     this.crashes.delete(id);
   }
 
-  /** `id` has handled an event. */
+  /** Updates the obligations of `id` after it has handled an event. */
   ran(id: string, { period, opinions }: Watcher): void {
     for (const [member, crash] of this.crashes) {
       const debt = crash.debts.get(id);
@@ -125,7 +131,10 @@ export class Completeness {
     for (const [member, crash] of this.crashes) if (now >= crash.due) this.fallDue(member, crash, now);
   }
 
-  /** In virtual time: the time of at least one observer is over, if it could run. */
+  /**
+   * Reports the observers whose deadline in virtual time has passed, and resets the deadline of those that are not
+   * running.
+   */
   private fallDue(member: string, crash: Crash, now: Micros): void {
     const { within = Infinity } = this.bound;
     crash.due = Infinity;
@@ -148,7 +157,7 @@ export class Completeness {
 
   private late(id: string, member: string, { at }: Crash, when: string): void {
     this.report({
-      sentence: `${id} still takes ${member} for alive at ${instantText(this.view.now)}, ${when}`,
+      sentence: `${id} still considers ${member} alive at ${instantText(this.view.now)}, ${when}`,
       nodes: [id, member],
       facts: { crashedAt: at, within: this.bound.text },
     });

@@ -1,14 +1,15 @@
 /**
- * What SWIM promises about its members' opinions of each other (Das, Gupta and Motivala, DSN 2002, §4.2 and §4.3).
+ * Invariants of the SWIM membership protocol (Das, Gupta and Motivala, DSN 2002, §4.2 and §4.3).
  *
- * Incarnations never go back while a member lives, and only the member itself raises its own; an opinion gives way by the
- * rules of precedence (alive i over anything of a lower incarnation; suspect i also over alive i; dead over both), so that
- * nobody comes back from the dead without a higher incarnation; every crash is noticed by every member that runs, within
- * a bound (strong completeness, see swim-completeness.ts); members that are up and can be reached are not declared dead (accuracy).
+ * A member's incarnation number never decreases while it runs, and only the member itself raises it. Updates follow the
+ * precedence rules: alive i overrides any lower incarnation, suspect i also overrides alive i, and dead overrides both.
+ * A dead member therefore rejoins only with a higher incarnation. Every running member detects every crash within a
+ * bound (strong completeness: see swim-completeness.ts). Members that are up and reachable are not declared dead
+ * (accuracy).
  *
- * Accuracy is judged outside the faults only, since who is cut off cannot be told from who is dead, unless a claim of one's own says
- * to whom it is owed under faults, too. An event costs a look at the member's table, unless the view has a revision number that
- * says that nothing has changed.
+ * By default, accuracy is checked only outside faults, because a partitioned member is indistinguishable from a dead
+ * one. A custom accuracy claim can also cover faults. Each event scans the member's table, unless the view's revision
+ * number is unchanged.
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { ordinal } from '../../base/ordinal.ts';
@@ -29,94 +30,118 @@ export interface MemberOpinion {
   readonly incarnation: number;
 }
 
-/** A member as the checks see it. Members are known by the names of their nodes. */
+/** The state of a SWIM member that the checks read. Members are identified by node name. */
 export interface SwimView {
-  /** Its own incarnation. */
+  /** The member's own incarnation number. */
   readonly incarnation: number;
-  /** What it thinks of the others. */
+  /** The member's view of each other member. */
   readonly members: Iterable<readonly [id: string, opinion: MemberOpinion]>;
-  /** The same number as before: nothing has changed since. Default: everything is looked at. */
+  /**
+   * A number that changes whenever the view does, so that unchanged views are skipped.
+   * @defaultValue The view is scanned at every event.
+   */
   readonly revision?: number;
-  /** How many protocol periods it has begun since it booted. Must be there when `noticedWithin` is in periods. */
+  /**
+   * The number of protocol periods that the member has started since it booted. Required if `noticedWithin` is in
+   * periods.
+   */
   readonly period?: number;
 }
 
-/** To whom accuracy is owed. */
+/** Defines when declaring a running member dead counts as a false positive. */
 export interface AccuracyClaim {
-  /** What the check is called. */
+  /** The title of the accuracy check. */
   readonly name: string;
   readonly promise: string;
   begin(view: RunView): AccuracyWatch;
 }
 
-/** A claim at work in one run. */
+/** The callbacks of an accuracy claim during one run. */
 export interface AccuracyWatch {
-  /** As a check is told; before a declaration of death in the same event is judged. */
+  /** Called after a watched node has handled an event, before any declaration of death in that event is checked. */
   handled?(node: NodeView): void;
-  /** A member that is up has just been declared dead: why that is a mistake ("it is up and …"); undefined when it may be. */
+  /**
+   * Called when a member that is up has been declared dead. Returns why that is a false positive ("it is up and …"), or
+   * undefined if it is acceptable.
+   */
   mistake(observer: string, member: string): string | undefined;
 }
 
 export interface SwimOptions<S> extends ReadingOptions {
   readonly view: (state: S) => SwimView;
   /**
-   * From a crash until every member that runs must have noticed. In periods of its own it is owed whatever the faults do, and the check
-   * is `always`; in virtual time it is `eventually`, and presumes that clocks keep time.
+   * The time within which every running member must detect a crash. A bound in protocol periods applies under any
+   * faults, and the check is of kind `always`. A bound in virtual time assumes accurate clocks, and the check is of
+   * kind `eventually`.
    */
   readonly noticedWithin: Duration | OwnPeriods;
-  /** To whom accuracy is owed. Default: to all, but from the first fault until `settle` after the last. */
+  /**
+   * Defines which declarations of death are false positives.
+   * @defaultValue Any against a member that is up, except between the first fault and `settle` after the last.
+   */
   readonly accuracy?: AccuracyClaim;
-  /** Mistakes that are allowed. Default 0. */
+  /**
+   * The number of false positives to tolerate.
+   * @defaultValue `0`
+   */
   readonly falsePositives?: number;
-  /** From the last fault's end until accuracy is judged again by the default claim. Default: `noticedWithin`, or 0 if that is in periods. */
+  /**
+   * The time after the last fault until the default accuracy claim applies again.
+   * @defaultValue `noticedWithin`, or 0 if that is in periods.
+   */
   readonly settle?: Duration;
 }
 
 const SWIM_OPTIONS: OptionFields<SwimOptions<never>> = {
   ...READING_OPTIONS,
-  view: "a function from a node's state to what the check looks at",
+  view: "a function from a node's state to the view that the check reads",
   noticedWithin: 'a duration such as "250ms", or { periods }',
   accuracy: true,
   falsePositives: true,
   settle: true,
 };
 
-const INCARNATIONS = 'incarnations only grow, by their owners';
-const PRECEDENCE = 'opinions give way to higher precedence only';
-const RETURN = 'nobody comes back from the dead without a higher incarnation';
+const INCARNATIONS = 'only a member raises its own incarnation';
+const PRECEDENCE = 'membership updates follow the precedence rules';
+const RETURN = 'a dead member rejoins only with a higher incarnation';
 const COMPLETE = 'every crash is noticed';
 
-/** Each a check of its own; they share one reading of the states. Throws ConfigError. */
+/**
+ * Checks the invariants of SWIM gossip membership: incarnation numbers, update precedence, and the completeness and
+ * accuracy of failure detection. Returns one check per invariant.
+ * @throws ConfigError if an option is invalid.
+ */
 export function swimInvariants<S>(options: SwimOptions<S>): readonly Check[] {
   checkOptions(options, SWIM_OPTIONS, 'swimInvariants');
   const bound = readNoticeBound(options.noticedWithin);
   const settle = options.settle === undefined ? bound.within : parseDuration(options.settle, 'swimInvariants.settle');
   const accuracy = options.accuracy ?? outsideFaults(settle ?? 0);
   const allowed = options.falsePositives ?? 0;
-  const changes = ({ changes: count }: SwimReading<S>): string => `${count} changes of opinion`;
+  const changes = ({ changes: count }: SwimReading<S>): string => `${count} membership updates`;
   return sharedChecks<SwimReading<S>>({
     ...options,
     begin: (view, breaches) => new SwimReading(options, { bound, accuracy, allowed }, view, breaches),
     properties: [
       {
         name: INCARNATIONS,
-        promise: 'a member’s incarnation grows while it lives, and others have it from the member',
+        promise: 'a member’s incarnation never decreases while it runs, and no other member raises it',
         held: changes,
       },
       {
         name: PRECEDENCE,
-        promise: 'alive gives way to suspect and dead, all to a higher incarnation, nothing else',
+        promise:
+          'only suspect and dead override alive, only dead overrides suspect, and a higher incarnation overrides any status',
         held: changes,
       },
       {
         name: RETURN,
-        promise: 'who was declared dead is taken for alive again with a higher incarnation only',
+        promise: 'a member that was declared dead is considered alive again only with a higher incarnation',
         held: changes,
       },
       {
         name: COMPLETE,
         kind: bound.within === undefined ? 'always' : 'eventually',
-        promise: `every member that runs notices a crash within ${bound.text}`,
+        promise: `every running member detects a crash within ${bound.text}`,
         held: ({ completeness: { noticed, pending } }) =>
           `${noticed} times${pending > 0 ? `; ${pending} more were not due before the end` : ''}`,
         open: ({ completeness: { noticed, pending } }) =>
@@ -126,17 +151,20 @@ export function swimInvariants<S>(options: SwimOptions<S>): readonly Check[] {
       },
       {
         name: accuracy.name,
-        promise: allowed === 0 ? accuracy.promise : `${accuracy.promise}, but for ${allowed} mistakes`,
-        held: ({ mistakes, excused }) => `${mistakes} mistakes, ${excused} more that may be excused`,
+        promise: allowed === 0 ? accuracy.promise : `${accuracy.promise}, except for ${allowed} false positives`,
+        held: ({ mistakes, excused }) => `${mistakes} false positives, and ${excused} more that are acceptable`,
       },
     ],
   });
 }
 
-/** Who is up is not declared dead, but by who may have been misled by faults. */
+/**
+ * The default accuracy claim: a member that is up is not declared dead, except during faults and for `settle`
+ * afterwards.
+ */
 const outsideFaults = (settle: Micros): AccuracyClaim => ({
   name: 'members that are up are not declared dead',
-  promise: `from ${durationText(settle)} after the faults on, as before them, no member is declared dead that is up`,
+  promise: `no member that is up is declared dead before the faults, or later than ${durationText(settle)} after them`,
   begin: (view) => ({
     mistake() {
       const { now, firstFaultAt = Infinity, healedAt = Infinity } = view;
@@ -170,7 +198,7 @@ class SwimReading<S> implements Reading {
   private readonly view: RunView;
   private readonly breaches: Breaches;
   private readonly observers = new Map<string, Observer>();
-  /** The highest incarnation that each member has had. */
+  /** The highest incarnation number that each member has had. */
   private readonly highest = new Map<string, number>();
 
   constructor(options: SwimOptions<S>, claims: Claims, view: RunView, breaches: Breaches) {
@@ -248,7 +276,7 @@ class SwimReading<S> implements Reading {
     const property = before.status === 'dead' && now.status !== 'dead' ? RETURN : PRECEDENCE;
     const [old, fresh] = [before, now].map(({ status, incarnation }) => `${status} ${incarnation}`);
     this.breaches.report(property, {
-      sentence: `${id} took ${member} for ${old}, and now takes it for ${fresh}`,
+      sentence: `${id} considered ${member} ${old}, and now considers it ${fresh}`,
       nodes: [id, member],
       facts: { before, now },
     });
@@ -264,7 +292,7 @@ class SwimReading<S> implements Reading {
     const { accuracy, allowed } = this.claims;
     this.mistakes++;
     if (this.mistakes <= allowed) return;
-    const times = allowed === 0 ? '' : `, the ${ordinal(this.mistakes)} such mistake`;
+    const times = allowed === 0 ? '' : `, the ${ordinal(this.mistakes)} false positive`;
     this.breaches.report(accuracy.name, {
       sentence: `${id} declares ${member} dead (incarnation ${incarnation}) at ${instantText(this.view.now)}, although ${why}${times}`,
       nodes: [id, member],
@@ -275,7 +303,10 @@ class SwimReading<S> implements Reading {
 
 const RANK = { alive: 0, suspect: 1, dead: 2 } as const;
 
-/** §4.2: a higher incarnation wins; of one incarnation, suspect over alive; dead over both, of whatever incarnation. */
+/**
+ * Applies the precedence rules of §4.2: a higher incarnation wins, suspect overrides alive within one incarnation, and
+ * dead overrides both in any incarnation.
+ */
 const overrides = (now: MemberOpinion, before: MemberOpinion): boolean =>
   now.incarnation > before.incarnation ||
   (now.status === 'dead' && before.status !== 'dead') ||

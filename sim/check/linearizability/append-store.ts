@@ -1,13 +1,15 @@
 /**
- * Linearizability of a store whose values grow: `append` adds to the end of a text or a list, `write` (or `put`) replaces
- * it, `read` (or `get`) returns the whole.
+ * Checks the linearizability of an append store: `append` extends a string or a list, `write` (or `put`) replaces it,
+ * and `read` (or `get`) returns the whole value.
  *
- * A read tells in which order everything in it was appended, and after what. The values read are one tree of tokens
- * (append-tokens.ts). Where something was read right after a value, it was appended exactly to that value: if a token was
- * appended as often as there are such values, it was appended to no other. That leaves the search hardly a choice. When
- * each token was appended once and nothing was replaced, it leaves none: the longest read is the order of all, and one walk
- * along it decides (O(n log n), as Elle's traceability: Kingsbury and Alvaro, VLDB 2020). A value that begins like no
- * value read is one state, "unread", whatever it is.
+ * Each read reveals the order of the appends that it contains. The values read form a trie of tokens
+ * (append-tokens.ts). If a read shows a token directly after a prefix, the token was appended to exactly that prefix.
+ * If it was appended only as often as there are such prefixes, it was appended nowhere else. This leaves the search
+ * very few choices.
+ *
+ * If each token was appended once and nothing was replaced, no search is needed: the longest read gives the total
+ * order, and one pass checks it in O(n log n), like Elle's traceability (Kingsbury and Alvaro, VLDB 2020). All values
+ * that are not a prefix of any read collapse into one state, UNREAD.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -24,13 +26,16 @@ type Sequence = string | readonly unknown[];
 
 const READS = ['read', 'get'];
 const WRITES = ['write', 'put'];
-/** The state of a value that no read begins with. */
+/** The state that stands for every value that is not a prefix of any read. */
 const UNREAD = -1;
 
-/** `initial`: '' or another text, or a list; it decides which of the two the store holds. */
+/**
+ * Creates the model of an append store. The type of `initial`, a string or a list, determines the type of the stored
+ * value.
+ */
 export function appendStoreModel(initial: Sequence): ObjectModel<Sequence> {
   const isText = typeof initial === 'string';
-  const kind = isText ? 'a text' : 'a list';
+  const kind = isText ? 'a string' : 'a list';
   const fits = (value: unknown): boolean => (isText ? typeof value === 'string' : Array.isArray(value));
   const step = (state: Sequence, { f, input, output, outcome }: Call): Sequence | undefined => {
     if (WRITES.includes(f)) return input as Sequence;
@@ -52,7 +57,7 @@ export function appendStoreModel(initial: Sequence): ObjectModel<Sequence> {
     verify(op: Operation) {
       const [field, value] = READS.includes(op.f) ? ['output', op.output] : ['input', op.input];
       if (op.f === 'append' ? isText && typeof value !== 'string' : value !== undefined && !fits(value))
-        throw new ConfigError(`operation ${op.id}: ${field} of ${op.f}`, value, `${kind}, as the initial value is`);
+        throw new ConfigError(`operation ${op.id}: ${field} of ${op.f}`, value, `${kind}, like the initial value`);
       if (WRITES.includes(op.f) && value === undefined)
         throw new ConfigError(`operation ${op.id}: input of ${op.f}`, value, kind);
     },
@@ -61,7 +66,7 @@ export function appendStoreModel(initial: Sequence): ObjectModel<Sequence> {
   };
 }
 
-/** The reads as a tree, and what each append and each whole value is in it. */
+/** The reads of a history as a token trie, with the node of each read. */
 interface Traced {
   readonly tokens: Tokens;
   readonly tree: TokenTree;
@@ -118,13 +123,13 @@ function decideAppends(
   return explained(spans, decideBySearch(spans, treeAutomaton(initial, trace, places, appends), budget));
 }
 
-/** What the search found, with the reason where it is a simple one. */
+/** Adds a stale-read explanation to a violation that the search found, if one applies. */
 function explained(spans: readonly Span[], found: Decision<ObjectConflict>): Decision<ObjectConflict> {
   if (found.status !== 'violated') return found;
   return { ...found, conflict: staleValue(spans, found.reached, { reads: READS, writes: WRITES }) };
 }
 
-/** Nodes that a write, or the initial value, may have made in one go. */
+/** Returns the trie nodes that a write or the initial value may have produced without an append. */
 function givenNodes(spans: readonly Span[], initial: Sequence, { tokens, tree }: Traced): ReadonlySet<number> {
   const given = new Set([0]);
   const mark = (value: unknown): void => {
@@ -140,7 +145,7 @@ function givenNodes(spans: readonly Span[], initial: Sequence, { tokens, tree }:
   return given;
 }
 
-/** Per token: the nodes that an append of it certainly made. */
+/** Returns, for each token, the trie nodes that an append of that token must have produced. */
 function placesOf({ tree }: Traced, given: ReadonlySet<number>): Map<number, number[]> {
   const places = new Map<number, number[]>();
   for (let node = 1; node < tree.size; node++) {
@@ -163,7 +168,10 @@ function countAppends(spans: readonly Span[], tokens: Tokens): Map<number, numbe
   return appends;
 }
 
-/** The order of all when each token was appended once: reads of the initial value, the first append, its readers, … */
+/**
+ * Returns the total order for the case that each token was appended once: reads of the initial value, the first append,
+ * its reads, and so on.
+ */
 function chainOf(spans: readonly Span[], { tokens, tree, reads }: Traced): readonly (readonly Span[] | undefined)[] {
   const deepest = reads.reduce((depth, { node }) => Math.max(depth, tree.depth(node)), 0);
   const groups = new Array<Span[] | undefined>(2 * deepest + 2).fill(undefined);
@@ -178,14 +186,14 @@ function chainOf(spans: readonly Span[], { tokens, tree, reads }: Traced): reado
   for (const span of spans) {
     if (span.source.f !== 'append') continue;
     const depth = depthOf.get(tokens.ofInput(span.source.input));
-    // What nobody read came after every read, or not at all.
+    // An append that no read shows happened after every read, or not at all.
     if (depth !== undefined) put(2 * depth - 1, span);
     else if (span.required) put(2 * deepest + 1, span);
   }
   return groups;
 }
 
-/** The store with nodes for values, and appends only where they may have been. */
+/** Creates an automaton whose states are trie nodes, and which allows each append only where it can have happened. */
 function treeAutomaton(
   initial: Sequence,
   { tokens, tree }: Traced,
@@ -218,7 +226,7 @@ function treeAutomaton(
   };
 }
 
-/** Without the optional appends and writes of what no read shows: with or without them, nobody saw the difference. */
+/** Removes the optional appends and writes that no read shows, because they cannot affect the result. */
 function withoutUnread(spans: readonly Span[], initial: Sequence): readonly Span[] {
   const values = spans.flatMap(({ source }) => (READS.includes(source.f) ? [source.output as Sequence] : []));
   const tokens = tokensOf(spans, initial);
@@ -234,14 +242,14 @@ function withoutUnread(spans: readonly Span[], initial: Sequence): readonly Span
 const neverAppended = (read: Span): ObjectConflict => ({
   kind: 'never-written',
   steps: [read],
-  sentence: (words) => `${words.subject(read.source)}, but something in it had never been appended or written`,
+  sentence: (words) => `${words.subject(read.source)}, but part of that value was never appended or written`,
 });
 
 const withoutInitial = (read: Span): ObjectConflict => ({
   kind: 'lost-initial-value',
   steps: [read],
   sentence: (words) =>
-    `${words.subject(read.source)}, which does not begin with the initial value, and nothing replaced that`,
+    `${words.subject(read.source)}, which does not start with the initial value, although no write replaced it`,
 });
 
 function appendedTooOften({ tree, reads }: Traced, nodes: readonly number[]): ObjectConflict {
@@ -252,7 +260,7 @@ function appendedTooOften({ tree, reads }: Traced, nodes: readonly number[]): Ob
     kind: 'appended-too-often',
     steps,
     sentence: (words) =>
-      `${words.subject(last.source)}, but ${steps.length === 1 ? 'it shows' : 'with the other reads it shows'} something in ${nodes.length} places that was appended ${nodes.length === 2 ? 'only once' : 'fewer times'}`,
+      `${words.subject(last.source)}, but ${steps.length === 1 ? 'it shows' : 'with the other reads it shows'} an element in ${nodes.length} places that was appended ${nodes.length === 2 ? 'only once' : 'fewer times'}`,
   };
 }
 
@@ -266,13 +274,15 @@ function differing({ tree, reads }: Traced): ObjectConflict {
       kind: 'incompatible-reads',
       steps: [first, last],
       sentence: (words) =>
-        `${words.subject(last.source)} although ${words.subject(first.source)}: neither begins with the other, and nothing was replaced`,
+        `${words.subject(last.source)} although ${words.subject(first.source)}: neither is a prefix of the other, and no write replaced the value`,
     };
   }
   throw new ConfigError('reads', byDepth.length, 'two that differ');
 }
 
-/** `later`, which comes after `earlier` in the order that the reads show, ended before `earlier` began. */
+/**
+ * Describes a conflict in which the reads put `later` after `earlier`, but `later` completed before `earlier` started.
+ */
 const outOfChain = (earlier: Span, later: Span): ObjectConflict => ({
   kind: 'order',
   steps: [earlier, later],

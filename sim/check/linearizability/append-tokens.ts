@@ -1,15 +1,21 @@
-/** What is appended, as small integers, so that a value read is a path of tokens. */
+/** Maps appended items to small integers (tokens), so that each value read is a path in a trie. */
 import { valueKey } from './span.ts';
 
-/** Splits values into tokens; undefined for what is no sequence of known tokens. */
+/** Splits values into tokens. */
 export interface Tokens {
-  /** The token of one append's input. */
+  /** Returns the token for the input of an append. */
   ofInput(input: unknown): number;
-  /** The tokens of a whole value: of a read, of a put, or the initial one. */
+  /**
+   * Returns the tokens of a whole value (read, written or initial), or undefined if it is not a sequence of known
+   * tokens.
+   */
   ofValue(value: unknown): readonly number[] | undefined;
 }
 
-/** Lists: each element is a token. `appended`: inputs of appends. */
+/**
+ * Tokenises lists, with one token per element. `appended` holds the inputs of all appends, and `whole` the written and
+ * initial values.
+ */
 export function listTokens(appended: readonly unknown[], whole: readonly unknown[]): Tokens {
   const numbers = new Map<unknown, number>();
   const add = (value: unknown): void => void numbers.set(valueKey(value), numbers.get(valueKey(value)) ?? numbers.size);
@@ -31,8 +37,8 @@ export function listTokens(appended: readonly unknown[], whole: readonly unknown
 }
 
 /**
- * Texts: each appended text, and each whole one that was put, is a token. Undefined when one token begins with another
- * (or is empty): then it is not known where one ends.
+ * Tokenises strings, with one token per appended or written string. Returns undefined if a token is empty or a prefix
+ * of another, because token boundaries are then ambiguous.
  */
 export function textTokens(appended: readonly unknown[], whole: readonly unknown[]): Tokens | undefined {
   const tokens = [...new Set([...appended, ...whole.filter((text) => text !== '')].map(String))].sort();
@@ -41,7 +47,7 @@ export function textTokens(appended: readonly unknown[], whole: readonly unknown
   }
   const numbers = new Map(tokens.map((token, i) => [token, i]));
   const lengths = [...new Set(tokens.map((token) => token.length))].sort((a, b) => a - b);
-  // Reads mostly begin like the longest one so far: what that was made of need not be found out again.
+  // Most reads share a prefix with the longest read so far, so cache its tokens.
   let known = '';
   let path: number[] = [];
   let ends: number[] = [];
@@ -54,7 +60,8 @@ export function textTokens(appended: readonly unknown[], whole: readonly unknown
         return count === 0 && value !== '' ? undefined : path.slice(0, count);
       }
       const [own, stops] = value.startsWith(known) ? [[...path], [...ends]] : [[], []];
-      // Neighbours mostly are as long as each other, and at most one length fits: which is tried first is a matter of speed.
+      // Adjacent tokens usually have the same length, so try that first. At most one length matches, so the order
+      // affects only speed.
       let usual = lengths.at(-1) ?? 0;
       for (let at = stops.at(-1) ?? 0; at < value.length;) {
         let text = value.slice(at, at + usual);
@@ -64,7 +71,7 @@ export function textTokens(appended: readonly unknown[], whole: readonly unknown
           usual = length;
           text = value.slice(at, at + usual);
         }
-        // At the end of the value it can be shorter than `usual`.
+        // At the end of the value, the token can be shorter than `usual`.
         at += text.length;
         own.push(numbers.get(text) as number);
         stops.push(at);
@@ -75,11 +82,14 @@ export function textTokens(appended: readonly unknown[], whole: readonly unknown
   };
 }
 
-/** Every value that was read, as a tree of tokens: a node is a value that the object certainly had, or came through. */
+/**
+ * A trie of the tokens of every value that was read. Each node is a prefix of a value that the object is known to have
+ * had.
+ */
 export class TokenTree {
-  /** Per node: its first child, -1 for none; most have no other. */
+  /** The first child of each node, or -1 if it has none. Most nodes have no other child. */
   private readonly firstChild: number[] = [-1];
-  /** By node: further children, by token. */
+  /** The remaining children of each node, by token. */
   private readonly others = new Map<number, Map<number, number>>();
   private readonly parents: number[] = [-1];
   private readonly tokens: number[] = [-1];
@@ -89,7 +99,7 @@ export class TokenTree {
     return this.parents.length;
   }
 
-  /** The node of a path, made if it is not there. */
+  /** Returns the node for a path, and creates it if necessary. */
   grow(path: readonly number[]): number {
     let node = 0;
     for (const token of path) {
@@ -112,7 +122,7 @@ export class TokenTree {
     return node;
   }
 
-  /** Undefined when nobody read a value that begins so. */
+  /** Returns the child of a node for a token, or undefined if no read has that prefix. */
   child(node: number, token: number): number | undefined {
     const first = this.firstChild[node] as number;
     if (first === -1) return undefined;
@@ -128,7 +138,7 @@ export class TokenTree {
     return node;
   }
 
-  /** Whether the value of `node` begins with that of `top`. */
+  /** Returns whether the value of `top` is a prefix of the value of `node`. */
   isBelow(node: number, top: number): boolean {
     let up = node;
     while (this.depth(up) > this.depth(top)) up = this.parents[up] as number;
@@ -143,7 +153,7 @@ export class TokenTree {
     return this.depths[node] as number;
   }
 
-  /** Whether every value is the beginning of every longer one. */
+  /** Returns whether the trie has no branches, so that each value is a prefix of every longer one. */
   isPath(): boolean {
     return this.others.size === 0;
   }

@@ -1,4 +1,6 @@
-/** Linearizability of any object that has a model; a violation is reduced to the few operations that contradict each other. */
+/**
+ * Checks the linearizability of any object that has a model, and shrinks a violation to a few conflicting operations.
+ */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Witness } from '../core/verdict.ts';
@@ -16,7 +18,10 @@ import { budgetOf, judgeObjects, type LinearizabilityResult } from './per-object
 import { decideBySearch } from './sequential-search.ts';
 import { spanOf, type Span } from './span.ts';
 
-/** Checks every object in a history. Throws ConfigError for an operation that the object does not know. */
+/**
+ * Checks every object in a history.
+ * @throws ConfigError for an operation that the model does not support.
+ */
 export function checkObject<S>(
   model: ObjectModel<S>,
   operations: readonly Operation[],
@@ -32,7 +37,7 @@ export function checkObject<S>(
   return judgeObjects(operations, model.noun, budgetOf(budget), judge, part);
 }
 
-/** The operations that say something, in order of invocation. */
+/** Returns the operations that constrain the linearization, in invocation order. */
 function spansOf<S>(model: ObjectModel<S>, operations: readonly Operation[]): Span[] {
   const spans: Span[] = [];
   for (const operation of operations) {
@@ -53,7 +58,7 @@ function spansOf<S>(model: ObjectModel<S>, operations: readonly Operation[]): Sp
 const decide = <S>(model: ObjectModel<S>, spans: readonly Span[], budget: number): Decision<ObjectConflict> =>
   model.decide?.(spans, budget) ?? decideBySearch(spans, model, budget);
 
-/** The failing prefix without what has nothing to do with the contradiction that was found in it. */
+/** Removes from a failing prefix the operations that are unrelated to its conflict. */
 function related<S>(
   model: ObjectModel<S>,
   prefix: FailingPrefix<Span, ObjectConflict>,
@@ -69,7 +74,10 @@ interface Shortened {
   readonly without?: Settled;
 }
 
-/** The failing prefix without as much of its beginning as is over, where no pattern says what contradicts what. */
+/**
+ * Removes as much of the settled beginning of a failing prefix as possible. It is used when no pattern identifies the
+ * conflict.
+ */
 function shortened<S>(
   model: ObjectModel<S>,
   prefix: FailingPrefix<Span, ObjectConflict>,

@@ -1,4 +1,4 @@
-/** A heap of spans: the one that completes first is taken first. */
+/** A min-heap of spans, ordered by completion. */
 import type { Span } from './span.ts';
 
 export class EarliestFirst {
@@ -20,7 +20,7 @@ export class EarliestFirst {
     return this.heap[0];
   }
 
-  /** Drops the first. */
+  /** Removes the span that completes first. */
   take(): void {
     const { heap } = this;
     const last = heap.pop();

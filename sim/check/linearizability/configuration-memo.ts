@@ -1,13 +1,13 @@
-/** The configurations a search has opened, and whether one of them dominates another. */
+/** Memoises the configurations that a search has visited, with a dominance test. */
 
 /**
- * A configuration is known by its position, value and placed set; the counts of indefinite steps used are compared
- * component by component: what failed with fewer used fails with more.
+ * A configuration is identified by its position, its value and the set of placed steps. The counts of used indefinite
+ * steps are compared component-wise: a configuration that failed with fewer used also fails with more.
  */
 export class ConfigurationMemo {
   private readonly heads: (Map<number | string, number> | undefined)[];
   private readonly countsLength: number;
-  /** Linked lists of counts: the next entry's index (or -1), then the counts. */
+  /** Linked lists of counts. Each entry is the index of the next entry (or -1), followed by the counts. */
   private pool: Int32Array;
   private size = 0;
 
@@ -17,7 +17,7 @@ export class ConfigurationMemo {
     this.pool = new Int32Array(countsLength === 0 ? 0 : 256 * (countsLength + 1));
   }
 
-  /** Whether this configuration, or one that dominates it, was seen before; if not, it is remembered. */
+  /** Returns whether this configuration, or one that dominates it, has been visited. If not, records it. */
   seen(position: number, value: number, placed: Int32Array, counts: Int32Array): boolean {
     const heads = (this.heads[position] ??= new Map());
     const key = keyOf(value, placed);
@@ -52,7 +52,10 @@ export class ConfigurationMemo {
   }
 }
 
-/** One number while at most 32 steps are open at once and there are fewer than 2^21 values, else text. */
+/**
+ * Returns the memoisation key: a number if at most 32 steps are open and there are fewer than 2^21 values, otherwise a
+ * string.
+ */
 function keyOf(value: number, placed: Int32Array): number | string {
   if (placed.length <= 1 && value < 0x200000) return value * 0x100000000 + ((placed[0] ?? 0) >>> 0);
   return `${value} ${placed.join(' ')}`;

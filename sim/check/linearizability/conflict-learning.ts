@@ -1,11 +1,14 @@
 /**
- * Learns from where a register's search is stuck, so that it goes back at once to the choice that matters.
+ * Conflict learning for the register search, so that it backjumps directly to the choice that matters.
  *
- * A depth-first search that cannot pass a completion tries everything before it once more, although what contradicts itself is
- * mostly close by. So the last few steps are looked at alone: from any value, with whatever was open placed or not, and with
- * the indefinite steps that the present path has left, less what is known to be needed later. When even so nothing explains them, no configuration before them that has
- * used as many leads on, and the search is told (a nogood, in the words of constraint solving). Of the steps used as few as
- * possible are blamed; when none is, the history is refuted. Twice as many steps are looked at each time.
+ * A depth-first search that cannot get past a completion retries every earlier choice, although the conflict is usually
+ * local. This module therefore checks the last few steps in isolation. They may start from any value, with each open
+ * step placed or not. They may use the indefinite steps that the current path has left, minus those known to be needed
+ * later.
+ *
+ * If even then they cannot be linearized, no earlier configuration that has used as many indefinite steps can succeed,
+ * and the search records that as a nogood. The nogood blames as few used steps as possible. If it blames none, the
+ * history is not linearizable. The window doubles with each attempt.
  */
 import { registerSearch } from './guided-search.ts';
 import type { IntervalSearch } from './interval-search.ts';
@@ -18,13 +21,16 @@ const FEWEST = 8;
 const MOST = 1024;
 
 export interface Lesson {
-  /** Whether the search was told something. */
+  /** Whether a new nogood was recorded. */
   readonly isNew: boolean;
-  /** Search steps taken. */
+  /** The number of search steps that the analysis took. */
   readonly steps: number;
 }
 
-/** `most`: search steps for one look; `budget`: for all. */
+/**
+ * Tries to learn a nogood where the search is stuck. `most` limits the search steps of one attempt, and `budget` those
+ * of all attempts.
+ */
 export function learnNearby(
   search: IntervalSearch<RegisterStep>,
   valueCount: number,
@@ -63,8 +69,8 @@ export function learnNearby(
 }
 
 /**
- * What is known to be too much after the part, as counts of the part's own classes, when `used` has been used before it. Undefined
- * when the part cannot come to that, since it lacks some of those steps.
+ * Translates a nogood that applies after the window into counts of the window's own classes, given the steps `used`
+ * before it. Returns undefined if the window lacks some of those steps and so cannot trigger the nogood.
  */
 function left(
   dead: readonly number[],
@@ -81,7 +87,7 @@ function left(
   return [...counts.values()].some((count) => count > 0) ? undefined : own;
 }
 
-/** Fewer used steps that still leave too little: first none at all, then class by class. */
+/** Reduces the counts of used steps as far as the window still fails: first to none, then class by class. */
 function blamed(used: readonly number[], fails: (fewer: readonly number[]) => boolean): readonly number[] {
   if (used.every((count) => count === 0)) return used;
   const none = used.map(() => 0);
@@ -95,7 +101,10 @@ function blamed(used: readonly number[], fails: (fewer: readonly number[]) => bo
   return left;
 }
 
-/** The steps from completion `first` to completion `last`, from any value, without the first `used` indefinite ones of each class. */
+/**
+ * Returns the steps from completion `first` to completion `last`, starting from any value and without the first `used`
+ * indefinite steps of each class.
+ */
 function nearby(
   { steps, windows }: IntervalSearch<RegisterStep>,
   first: number,
@@ -118,13 +127,16 @@ function nearby(
   return first === 0 ? part : [...anyValue(part, begin), ...part];
 }
 
-/** Optional writes, over when the steps of `part` begin, of each value that they tell apart. */
+/**
+ * Returns an optional write of each value that `part` can distinguish. The writes end before `part` begins, so that it
+ * can start from any value.
+ */
 function anyValue(part: readonly RegisterStep[], begin: number): readonly RegisterStep[] {
   const told = new Set<number>();
   for (const { from } of part) if (from !== NOTHING) told.add(from);
   const source = part[0]?.source;
   if (source === undefined) return [];
-  // One more stands for every value that nobody observes.
+  // One extra value represents all values that no step observes.
   const other = Math.max(-1, ...told) + 1;
   const values = part.some(({ kind }) => kind === 'mismatch') ? [...told, other] : [...told];
   return values.map((to, i): RegisterStep => {
@@ -134,9 +146,9 @@ function anyValue(part: readonly RegisterStep[], begin: number): readonly Regist
 }
 
 /**
- * Of the optional writes that ended before any required step began, only the last of each value: all that they can do
- * is to leave their value there, and each can do so by itself. (Not so with a compare-and-set whose value no plain
- * write leaves: then all stay.)
+ * Among the optional writes that ended before any required step started, keeps only the last of each value. They can
+ * only set the starting value, and one write per value is enough for that. If a compare-and-set stores a value that no
+ * plain write does, all are kept.
  */
 export function withoutSuperseded(core: readonly RegisterStep[]): readonly RegisterStep[] {
   let begin = FOREVER;

@@ -1,9 +1,10 @@
 /**
- * Linearizability of a counter: `add` adds its input (1 when there is none), `read` returns the sum, or null before the first addition.
+ * Checks the linearizability of a counter: `add` adds its input (1 by default), and `read` returns the sum, or null
+ * before the first addition.
  *
- * When all amounts are equal, difference constraints decide (unit-counter.ts). Arbitrary amounts hide a subset sum, which is
- * NP-complete; but what the counter holds depends only on which additions have been made, not on their order, so that the
- * search (sequential-search.ts) takes n · 2^k steps at most for k additions open at once.
+ * If all amounts are equal, difference constraints decide it (unit-counter.ts). With arbitrary amounts the problem
+ * contains subset sum and is NP-complete. However, the value depends only on the set of additions and not on their
+ * order, so the search (sequential-search.ts) takes at most n · 2^k steps for k concurrent additions.
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -14,7 +15,7 @@ import { decideBySearch } from './sequential-search.ts';
 import { withoutDeadlines, type Span } from './span.ts';
 import { unitCounterConflict, type UnitConflict } from './unit-counter.ts';
 
-/** Of the additions that had begun when a read saw more, the last so many are shown. */
+/** The maximum number of additions to show when a read returns too high a value. The latest ones are shown. */
 const MOST_SHOWN = 12;
 
 const amountOf = ({ input }: Pick<Operation, 'input'>): number => (input ?? 1) as number;
@@ -26,11 +27,11 @@ function verify(op: Operation): void {
     throw new ConfigError(
       `operation ${op.id}: ${op.f === 'add' ? 'input of add' : 'output of read'}`,
       value,
-      'a whole number',
+      'an integer',
     );
 }
 
-/** `initial`: the counter's value before the first addition. */
+/** Creates the model of a counter. `initial` is its value before the first addition. */
 export function counterModel(initial: number): ObjectModel<number> {
   const seenBy = ({ output }: Pick<Operation, 'output'>): number => (output === null ? initial : output) as number;
   const automaton: Automaton<number> = {
@@ -55,11 +56,11 @@ export function counterModel(initial: number): ObjectModel<number> {
   };
 }
 
-/** The values around one. */
+/** Returns the 24 integers closest to a value. */
 const near = (value: number): number[] =>
   Array.from({ length: 24 }, (_, i) => (i % 2 === 0 ? value - 1 - i / 2 : value + (i + 1) / 2));
 
-/** Undefined when amounts differ. */
+/** Decides a history in which all additions have the same amount. Returns undefined if the amounts differ. */
 function decideUnits(
   spans: readonly Span[],
   initial: number,
@@ -80,11 +81,11 @@ function decideUnits(
 const betweenUnits = (read: Span, unit: number): ObjectConflict => ({
   kind: 'never-written',
   steps: [read],
-  sentence: (words) => `${words.subject(read.source)}, which no number of additions of ${unit} makes`,
+  sentence: (words) => `${words.subject(read.source)}, which cannot be reached by additions of ${unit}`,
 });
 
 const backwards = (first: Span, second: Span, words: ObjectWords): string =>
-  `${words.subject(second.source)} although ${words.subject(first.source)} before, and no addition leads back`;
+  `${words.subject(second.source)} although ${words.subject(first.source)} before, and no addition reverses the count`;
 
 function conflictOf({ kind, reads, count, units }: UnitConflict, additions: readonly Span[]): ObjectConflict {
   const [read, later] = reads as [Span, ...Span[]];
@@ -101,7 +102,7 @@ function conflictOf({ kind, reads, count, units }: UnitConflict, additions: read
       if (kind === 'missing' && began < units)
         return `${words.subject(read.source)}, but only ${began === 1 ? 'one addition' : `${began} additions`} had been invoked by then`;
       if (kind === 'surplus' && ended.length >= count)
-        return `${words.subject(read.source)}, but ${ended.length} additions had certainly been made by then`;
+        return `${words.subject(read.source)}, but ${ended.length} additions had completed by then`;
       return `${words.subject(read.source)}, which cannot be reconciled with what the other reads saw`;
     },
   };

@@ -1,50 +1,53 @@
 /**
- * The smallest part of a history that still cannot be explained.
+ * Shrinks a history that is not linearizable to a minimal counterexample, in three stages.
  *
- * 1. The shortest failing prefix, by binary search over completions: its last completion is the culprit.
- * 2. Relaxing: a step that only observes is left out, any other becomes *optional* (it happened between its events, or
- *    not at all). Whatever the whole history does, the relaxed one can do, so its failing is a proof. Leaving a write
- *    out would not be: the read that it explains would become a violation of our own making.
- * 3. Optional steps that cannot matter are left out.
+ * 1. Find the shortest failing prefix by binary search over completions. Its last completion is the culprit.
  *
- * A trial that runs out of steps counts as "may be explainable", so the result is always a proof, only less small.
+ * 2. Relax steps: remove a read-only step, and make any other step *optional* (it happened within its interval, or not
+ *    at all). The relaxed history allows every behaviour of the original, so its failure proves the original's.
+ *    Removing a write would be unsound, because a read of its value would become a false violation.
+ *
+ * 3. Remove the optional steps that cannot affect the result.
+ *
+ * A trial that exhausts its budget counts as possibly linearizable, so the result is always a proof, though perhaps not
+ * a minimal one.
  */
 import type { Status } from '../core/verdict.ts';
 import { prefixOf, type Span } from './span.ts';
 
-/** Search steps for one trial, and for all trials of one counterexample. */
+/** The search budgets for one trial and for all trials of one counterexample. */
 const TRIAL_STEPS = 20_000;
 const ALL_STEPS = 400_000;
 
-/** A decision procedure's answer for one object's steps. */
+/** The result of a decision procedure for one object's steps. */
 export interface Decision<C extends Conflict = Conflict> {
   readonly status: Status;
-  /** Search steps; 0 when no search was needed. */
+  /** The number of search steps, or 0 if no search was needed. */
   readonly steps: number;
-  /** When a pattern decided. */
+  /** The conflict, if a known pattern proved the violation. */
   readonly conflict?: C | undefined;
-  /** When a search decided: see SearchResult. */
+  /** The furthest completion reached, if a search proved the violation. See SearchResult. */
   readonly reached?: number;
 }
 
-/** Steps that contradict each other by themselves. */
+/** A set of steps that is not linearizable by itself. */
 export interface Conflict {
   readonly kind: string;
   readonly steps: readonly Span[];
 }
 
-/** How one kind of object is decided and relaxed. */
+/** The operations that the shrinker needs for one kind of object. */
 export interface Reduction<T extends Span, C extends Conflict = Conflict> {
   decide(steps: readonly T[], budget: number): Decision<C>;
-  /** The step as one that may have happened until `ret`; undefined when it only observes. */
+  /** Returns the step as an optional one that may have happened before `ret`, or undefined if it is read-only. */
   relaxed(step: T, ret: number): T | undefined;
-  /** Without the optional steps that cannot matter. */
+  /** Removes the optional steps that cannot affect the result. */
   trimmed(steps: readonly T[]): readonly T[];
-  /** Which steps to relax first: the lowest. */
+  /** Returns a step's priority for relaxation. The lowest rank is relaxed first. */
   rank(step: T): number;
 }
 
-/** Counts the steps of all trials of one counterexample. */
+/** Runs the trials of one counterexample within a shared search budget. */
 export class Trials<T extends Span, C extends Conflict = Conflict> {
   readonly reduction: Reduction<T, C>;
   private left = ALL_STEPS;
@@ -56,7 +59,7 @@ export class Trials<T extends Span, C extends Conflict = Conflict> {
   decide(steps: readonly T[], budget = TRIAL_STEPS): Decision<C> {
     if (this.left <= 0) return { status: 'undecided', steps: 0 };
     const decision = this.reduction.decide(steps, Math.min(budget, this.left));
-    // What needs no search still takes time: 64 steps looked at are one.
+    // A trial without a search still takes time, so charge one search step per 64 operations.
     this.left -= decision.steps + (steps.length >>> 6);
     return decision;
   }
@@ -68,12 +71,12 @@ export class Trials<T extends Span, C extends Conflict = Conflict> {
 
 export interface FailingPrefix<T extends Span, C extends Conflict = Conflict> {
   readonly steps: readonly T[];
-  /** The step whose completion nothing explains. */
+  /** The first step whose completion cannot be linearized. */
   readonly culprit: T;
   readonly decision: Decision<C>;
 }
 
-/** The shortest failing prefix of `steps`, for which `decision` found a violation. */
+/** Returns the shortest failing prefix of `steps`. `decision` is the violation found for all of them. */
 export function shortestFailingPrefix<T extends Span, C extends Conflict>(
   steps: readonly T[],
   decision: Decision<C>,
@@ -92,7 +95,7 @@ export function shortestFailingPrefix<T extends Span, C extends Conflict>(
     found = trial;
     return true;
   };
-  // The search proved everything before the completion that it reached to be linearizable.
+  // The search has already proved that everything before the completion it reached is linearizable.
   const reached = ends.findIndex((step) => step.ret === decision.reached);
   if (reached > 0) low = attempt(reached) ? reached : reached + 1;
   while (low < high) {
@@ -102,7 +105,7 @@ export function shortestFailingPrefix<T extends Span, C extends Conflict>(
   return { steps: prefixAt(high), culprit: ends[high] as T, decision: found };
 }
 
-/** Relaxes every step but those of `kept` (by their operations). */
+/** Relaxes every step except those whose operation id is in `kept`. */
 function relaxedExcept<T extends Span>(
   steps: readonly T[],
   kept: ReadonlySet<number>,
@@ -116,7 +119,10 @@ function relaxedExcept<T extends Span>(
   return trimmed(result);
 }
 
-/** The core of a failing prefix: relaxed greedily as far as it still fails. `proof`: ids of operations that suffice, if known. */
+/**
+ * Returns the core of a failing prefix, by relaxing steps greedily while it still fails. `proof` lists the ids of
+ * operations that are known to be sufficient, if any.
+ */
 export function coreOf<T extends Span, C extends Conflict>(
   prefix: FailingPrefix<T, C>,
   proof: readonly number[] | undefined,
@@ -142,7 +148,7 @@ export function coreOf<T extends Span, C extends Conflict>(
   return core;
 }
 
-/** Keeps the last few steps before the culprit, twice as many each time, until that fails. */
+/** Keeps only the last few steps before the culprit, and doubles their number until they fail. */
 function lastSteps<T extends Span, C extends Conflict>(
   prefix: FailingPrefix<T, C>,
   trials: Trials<T, C>,

@@ -1,7 +1,8 @@
 /**
- * Linearizability of a set by its elements: `add` and `remove` change it, `contains` asks. Elements are independent of each
- * other, so each is a register that holds true or false, and is decided as one (register-decision.ts). `add` and `remove`
- * may return whether they changed anything (true or false); then they are compare-and-sets that succeeded, or reads.
+ * Checks the linearizability of a set with `add`, `remove` and `contains`.
+ *
+ * Elements are independent, so each is checked as a boolean register (register-decision.ts). `add` and `remove` may
+ * return whether they changed the set. They then count as a successful compare-and-set (true) or as a read (false).
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -24,7 +25,7 @@ function verify(op: Operation): void {
     throw new ConfigError(`operation ${op.id}: output of contains`, op.output, 'true or false');
 }
 
-/** An element's presence as a register of two values: 0 for the initial one, here `false`, and 1. */
+/** Converts an operation to a step on a two-valued register: 0 (the initial value) for absent, and 1 for present. */
 function asRegister(span: Span): RegisterStep {
   const { call, ret, required, source } = span;
   const { f, output } = source;
@@ -42,7 +43,7 @@ function decide(spans: readonly Span[], budget: number): Decision<ObjectConflict
   return conflict === undefined ? decision : { ...decision, conflict: { kind: 'order', steps: conflict.steps } };
 }
 
-/** An element is not in the set at first. */
+/** The model of a set that starts empty. */
 export const elementSetModel: ObjectModel<boolean> = {
   name: 'element set',
   noun: 'set',

@@ -1,12 +1,16 @@
 /**
- * Linearizability of a lock whose leases can end unnoticed, and of what it protects: `acquire` returns a fencing token,
- * `use` shows it (its input) to the protected resource; `release` promises nothing here.
+ * Checks the linearizability of a lock with fencing tokens, whose leases can expire without the holder noticing.
+ * `acquire` returns a token, `use` presents it (as its input) to the protected resource, and `release` has no
+ * constraints.
  *
- * Tokens grow from one acquisition to the next; the resource accepts a use only if its token was issued and none greater
- * was accepted before. Refused uses are failed operations. Both orders are known from the tokens, so it is enough that no
- * operation ended before one that must precede it began (precedence.ts): O(n log n). A token that no completed acquisition
- * returned belongs to one of unknown outcome; the earliest invoked gets the smallest, which leaves most room.
- * Fencing: Kleppmann, "How to do distributed locking", 2016; Chubby's sequencers, Burrows, OSDI 2006.
+ * Tokens increase with each acquisition. The resource accepts a use only if its token was issued and no greater token
+ * was accepted before. Rejected uses are failed operations. The tokens determine both orders, so it is enough to check
+ * that no operation completed before a required predecessor started (precedence.ts), in O(n log n).
+ *
+ * A token that no completed acquisition returned belongs to an acquisition with an unknown outcome. The earliest such
+ * acquisition gets the smallest token, which is the least restrictive assignment.
+ *
+ * On fencing, see Kleppmann, "How to do distributed locking", 2016, and Chubby's sequencers in Burrows, OSDI 2006.
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -25,10 +29,13 @@ function verify(op: Operation): void {
   if (op.f === 'release' || (op.f === 'acquire' && op.outcome !== 'ok')) return;
   const field = op.f === 'use' ? 'input of use' : 'output of acquire';
   if (!Number.isSafeInteger(tokenOf(op)))
-    throw new ConfigError(`operation ${op.id}: ${field}`, tokenOf(op), 'a whole number, the fencing token');
+    throw new ConfigError(`operation ${op.id}: ${field}`, tokenOf(op), 'an integer fencing token');
 }
 
-/** Of an acquisition of unknown outcome the token is unknown too; `conflictIn` knows what to make of it, a step does not. */
+/**
+ * Applies one call. An acquisition with an unknown outcome has an unknown token, so it is ignored here; `conflictIn`
+ * handles that case.
+ */
 function step(state: Fencing, call: Call): Fencing | undefined {
   const { issued, accepted } = state;
   if (call.f === 'release' || call.outcome !== 'ok') return state;
@@ -50,7 +57,10 @@ export const fencedLockModel: ObjectModel<Fencing> = {
     const conflict = conflictIn(withoutDeadlines(spans));
     return conflict === undefined ? { status: 'held', steps: 0 } : { status: 'violated', steps: 0, conflict };
   },
-  /** Without uses that may have been refused; open acquisitions matter when a token is used that nobody else was given. */
+  /**
+   * Removes uses that may have been rejected. Open acquisitions are kept only if a token is used that no completed
+   * acquisition returned.
+   */
   trimmed(spans) {
     const given = new Set(
       spans.filter(({ required, source }) => required && source.f === 'acquire').map(({ source }) => tokenOf(source)),
@@ -79,7 +89,7 @@ export const fencedLockModel: ObjectModel<Fencing> = {
   },
 };
 
-/** What is known of one token. */
+/** The acquisition and the uses of one token. */
 interface Issue {
   readonly token: number;
   acquire: Span | undefined;
@@ -133,10 +143,12 @@ const issuedTwice = (first: Span, second: Span): ObjectConflict => ({
 const neverIssued = (use: Span): ObjectConflict => ({
   kind: 'never-written',
   steps: [use],
-  sentence: (words) => `${words.subject(use.source)}, but no acquisition that had begun can have returned that token`,
+  sentence: (words) => `${words.subject(use.source)}, but no acquisition that had started can have returned that token`,
 });
 
-/** `acquire` returned a greater token than `issued`, and ended before that began. */
+/**
+ * Describes a conflict in which `acquire` returned a greater token than `issued` but completed before `issued` started.
+ */
 const issuedLate = (issued: Span, acquire: Span): ObjectConflict => ({
   kind: 'order',
   steps: [issued, acquire],
@@ -151,7 +163,9 @@ const usedEarly = (issued: Span, use: Span): ObjectConflict => ({
     `${words.subject(use.source)}, but its token can only have been issued later: ${words.named(issued.source)} was invoked at ${words.instant(issued.source.invokedAt)}`,
 });
 
-/** `use` showed a greater token than `before`, and ended before that began. */
+/**
+ * Describes a conflict in which `use` presented a greater token than `before` but completed before `before` started.
+ */
 const usedLate = (before: Span, use: Span): ObjectConflict => ({
   kind: 'stale-token',
   steps: [before, use],

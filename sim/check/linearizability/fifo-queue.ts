@@ -1,9 +1,9 @@
 /**
- * Linearizability of a first-in-first-out queue: `enqueue` puts its input at the end, `dequeue` takes the first value, or
- * returns null when there is none.
+ * Checks the linearizability of a FIFO queue: `enqueue` appends its input, and `dequeue` removes and returns the first
+ * value, or null if the queue is empty.
  *
- * Unique values are decided by patterns (queue-patterns.ts), values that repeat by the general search; and so is a queue
- * found empty that can only have been empty if open dequeues took the right values.
+ * Histories with unique values are decided by patterns (queue-patterns.ts). The general search handles repeated values,
+ * and empty dequeues that are valid only if open dequeues removed the right values.
  */
 import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
 import { isEmpty, queuePattern } from './queue-patterns.ts';
@@ -19,7 +19,10 @@ function step(items: Items, { f, input, output, outcome }: Call): Items | undefi
   return items.length === 0 ? items : items.slice(1);
 }
 
-/** Without the optional enqueues of what nobody is known to have dequeued: they could only be in the way. */
+/**
+ * Removes the optional enqueues of values that no dequeue is known to have returned, because they cannot help a
+ * linearization.
+ */
 function withoutIdle(spans: readonly Span[]): readonly Span[] {
   const taken = new Set<unknown>();
   for (const span of spans) {
@@ -28,7 +31,10 @@ function withoutIdle(spans: readonly Span[]): readonly Span[] {
   return spans.filter((span) => span.required || span.source.f !== 'enqueue' || taken.has(valueKey(span.source.input)));
 }
 
-/** A queue without some values is a queue: their enqueues and dequeues go, and those that may have dequeued anything stay. */
+/**
+ * Keeps only the operations on the conflict's values, plus the dequeues with an unknown result. Removing all operations
+ * on a value preserves linearizability.
+ */
 function ofTheirValues(spans: readonly Span[], { steps }: ObjectConflict): readonly Span[] {
   const valueOf = ({ source }: Span): unknown => valueKey(source.f === 'enqueue' ? source.input : source.output);
   const own = new Set(steps);

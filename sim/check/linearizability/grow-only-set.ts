@@ -1,10 +1,11 @@
 /**
- * Linearizability of a set that only grows: `add` adds its input, `read` returns all elements. O(total size of the reads +
- * n log n).
+ * Checks the linearizability of a grow-only set: `add` adds its input, and `read` returns all elements. It takes
+ * O(total size of the reads + n log n).
  *
- * Reads must contain one another, like a chain. Between two reads that follow each other in it lie the additions that made
- * the difference; of several additions of one element one must lie there, at best the one invoked first, and the others
- * may come at any time after the last read that lacks the element. Elements that nobody read were added after every read.
+ * The reads must form a chain under inclusion. The additions that account for the difference between two consecutive
+ * reads lie between them. If an element was added several times, one of the additions must lie there, and the earliest
+ * invoked is the best choice. The others may come any time after the last read that lacks the element. Elements that no
+ * read contains were added after every read.
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -23,7 +24,7 @@ function verify(op: Operation): void {
     throw new ConfigError(`operation ${op.id}: output of read`, op.output, 'a list of elements');
 }
 
-/** The elements of a read, found out once however many trials it takes part in. */
+/** Returns the elements of a read. They are cached across shrinking trials. */
 type KeysOfRead = (read: Operation) => ReadonlySet<unknown>;
 
 function rememberedKeys(): KeysOfRead {
@@ -35,7 +36,7 @@ function rememberedKeys(): KeysOfRead {
   };
 }
 
-/** `initial`: the elements before the first addition. */
+/** Creates the model of a grow-only set. `initial` lists its elements before the first addition. */
 export function growOnlySetModel(initial: Elements): ObjectModel<Elements> {
   const keysOfRead = rememberedKeys();
   const accepts = () => {
@@ -70,7 +71,7 @@ export function growOnlySetModel(initial: Elements): ObjectModel<Elements> {
   };
 }
 
-/** Without the optional additions of elements that no read shows. */
+/** Removes the optional additions of elements that no read contains. */
 function withoutUnread(spans: readonly Span[], keysOfRead: KeysOfRead): readonly Span[] {
   if (spans.every(({ required }) => required)) return spans;
   const read = new Set<unknown>();
@@ -78,7 +79,7 @@ function withoutUnread(spans: readonly Span[], keysOfRead: KeysOfRead): readonly
   return spans.filter(({ required, source }) => required || source.f !== 'add' || read.has(valueKey(source.input)));
 }
 
-/** What was read, with one element added or taken away. */
+/** Returns alternative results for a read, each with one element added or removed. */
 function withOneMoreOrLess(spans: readonly Span[], { source }: Span): unknown[] {
   const elements = [...(source.output as Iterable<unknown>)];
   const seen = keysOf(elements);
@@ -116,7 +117,7 @@ function conflictIn(spans: readonly Span[], initial: Elements, keysOfRead: KeysO
   reads.sort((a, b) => a.keys.size - b.keys.size);
   const present = keysOf(initial);
   for (const key of present) additions.delete(key);
-  // The last span by invocation of all that must come before what follows.
+  // Among the spans that must precede the remaining ones, the one that was invoked last.
   let latest: Span | undefined;
   let previous: WholeRead | undefined;
   for (const read of reads) {
@@ -129,7 +130,7 @@ function conflictIn(spans: readonly Span[], initial: Elements, keysOfRead: KeysO
       if (adders === undefined) return neverAdded(read.span, key);
       additions.delete(key);
       for (const adder of adders) if (before !== undefined && adder.ret < before.call) return tooLate(before, adder);
-      // The first in order of invocation: the best to have made the difference.
+      // The earliest invoked addition is the best candidate for adding the element.
       const [first] = adders as [Span, ...Span[]];
       if (latest === undefined || first.call > latest.call) latest = first;
     }
@@ -152,8 +153,7 @@ const lacks = (
   kind: 'incompatible-reads',
   steps: previous === undefined ? [read] : [previous.span, read],
   sentence(words) {
-    if (previous === undefined)
-      return `${words.subject(read.source)}, without elements that were there from the beginning`;
+    if (previous === undefined) return `${words.subject(read.source)}, without some of the initial elements`;
     const missing = [...present].filter((key) => !keys.has(key)).length;
     const [first, last] = [previous.span, read].sort((a, b) => a.ret - b.ret) as [Span, Span];
     return `${words.subject(last.source)} although ${words.subject(first.source)}: neither contains the other (${missing} missing), and nothing is ever removed`;
@@ -168,15 +168,15 @@ const neverAdded = (read: Span, key: unknown): ObjectConflict => ({
     const shown = [...(read.source.output as Iterable<unknown>)].find((element) => valueKey(element) === key);
     const why =
       adder === undefined
-        ? `nobody had added ${words.value(shown)}`
+        ? `no client had added ${words.value(shown)}`
         : adder.outcome === 'fail'
-          ? `${words.named(adder)} failed and nobody else added it`
+          ? `${words.named(adder)} failed and no other client added it`
           : `${words.named(adder)} was invoked only after that`;
     return `${words.subject(read.source)}, but ${why}`;
   },
 });
 
-/** `read` shows something that began only after it had ended. */
+/** Describes a conflict in which `read` reflects an operation that started only after the read had completed. */
 const tooEarly = (latest: Span, read: Span): ObjectConflict => ({
   kind: latest.source.f === 'read' ? 'new-old-inversion' : 'read-before-write',
   steps: [latest, read],
@@ -186,7 +186,7 @@ const tooEarly = (latest: Span, read: Span): ObjectConflict => ({
       : `${words.subject(read.source)}, but ${words.named(latest.source)} was invoked only after that`,
 });
 
-/** An addition ended before something began that shows a set without it. */
+/** Describes a conflict in which an addition completed before the start of an operation that does not reflect it. */
 const tooLate = (latest: Span, adder: Span): ObjectConflict => ({
   kind: 'stale-read',
   steps: [latest, adder],

@@ -1,35 +1,46 @@
 /**
- * Linearizability of a register with compare-and-set by a guided depth-first search: for values written more than once,
- * indefinite operations and refused compare-and-sets, where the question is NP-complete.
+ * Checks the linearizability of a compare-and-set register by a guided depth-first search. It handles the NP-complete
+ * cases: repeated values, indefinite operations (those with an unknown outcome) and rejected compare-and-sets.
  *
- * The search goes from completion to completion. At each it places, as late as possible ("just in time"), the step
- * that completes there, and before it whatever else is open. From Wing and Gong (1993) and Lowe, "Testing for
- * linearizability" (2017), with seven rules; all are sound and complete, each only leaves out what cannot help:
+ * The search moves from completion to completion. At each one it places the completing step as late as possible ("just
+ * in time"), after any other open steps that it chooses. It follows Wing and Gong (1993) and Lowe, "Testing for
+ * linearizability" (2017), with seven pruning rules, all sound and complete:
  *
- * 1. window key: a configuration is known by (next completion, set of open steps already placed, value, indefinite
- *    steps used), a few words however long the history is; one that failed is not entered again;
- * 2. reads first: an open read or mismatch that the present value satisfies is placed at once, without branching;
- * 3. classes: indefinite steps with equal effect are interchangeable, so a count, and never mandatory;
- * 4. dominance: what failed with fewer indefinite steps used fails with more;
- * 5. observers: an optional write is placed only where a step can observe it next, else it is better left out;
- * 6. liveness: a value that still has to be observed is not overwritten when nothing is left to write it again;
- * 7. earliest deadline first: among open steps, the one that completes first is tried first; of equal effect, only that.
+ * 1. Window key: a configuration is (next completion, open steps already placed, value, indefinite steps used), which
+ *    takes a few words for any length of history. A configuration that has failed is not visited again.
  *
- * Everything has a fixed order and the budget counts steps, so the answer, `undecided` included, is reproducible.
+ * 2. Reads first: an open read or mismatch that the current value satisfies is placed immediately, without branching.
+ *
+ * 3. Classes: indefinite steps with the same effect are interchangeable, so they are only counted. They are never
+ *    mandatory.
+ *
+ * 4. Dominance: a configuration that failed with fewer indefinite steps used also fails with more.
+ *
+ * 5. Observers: an optional write is placed only where a step can observe it next.
+ *
+ * 6. Needed values: a value that must still be observed is not overwritten if no remaining step can write it again.
+ *
+ * 7. Earliest deadline first: the open step that completes first is tried first. Among steps with the same effect, only
+ *    that one is tried.
+ *
+ * All choices have a fixed order and the budget counts steps, so the result is reproducible, even if it is `undecided`.
  */
 import { IntervalSearch, type SearchResult } from './interval-search.ts';
 import { INITIAL, NOTHING, withoutUnobserved } from './register-step.ts';
 import type { RegisterStep } from './register-step.ts';
 import { NONE, windowsOf } from './search-window.ts';
 
-/** Searches for an order of `steps` (by invocation). `budget`: branching moves before the answer is `undecided`. */
+/**
+ * Searches for a linearization of `steps`, which must be in invocation order. The result is `undecided` after `budget`
+ * branching steps.
+ */
 export const searchRegister = (
   steps: readonly RegisterStep[],
   valueCount: number,
   budget: number,
 ): SearchResult<RegisterStep> => registerSearch(steps, valueCount, budget).run();
 
-/** The same, to be run in portions. */
+/** Creates the same search without running it, so that the caller can run it incrementally. */
 export const registerSearch = (
   steps: readonly RegisterStep[],
   valueCount: number,
@@ -37,10 +48,12 @@ export const registerSearch = (
 ): IntervalSearch<RegisterStep> => new GuidedSearch(withoutUnobserved(steps), valueCount, budget);
 
 class GuidedSearch extends IntervalSearch<RegisterStep> {
-  /** Steps still to come that must observe a value, and steps still to come that can write it. */
+  /**
+   * For each value, the number of remaining steps that must observe it. `writersLeft` counts those that can write it.
+   */
   private readonly observersLeft: Int32Array;
   private readonly writersLeft: Int32Array;
-  /** Like observersLeft, with those that may not happen. */
+  /** Like `observersLeft`, but including optional steps. */
   private readonly interest: Int32Array;
   private readonly mismatches: boolean;
   private hopeless: boolean | undefined = undefined;
@@ -60,7 +73,7 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
   }
 
   override run(limit?: number): SearchResult<RegisterStep> {
-    // Once it runs, what is placed counts no more among what is left.
+    // Compute this only before the first run, because placed steps are then no longer counted.
     this.hopeless ??= this.unwritten();
     return this.hopeless ? { status: 'violated', steps: 0, reached: -1 } : super.run(limit);
   }
@@ -74,7 +87,8 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
     }
     if (required) return true;
     if (to === this.value) return false;
-    // Whoever observes an optional write comes right after it: now, unless it is the last step placed before a completion.
+    // An optional write needs an observer directly after it. That observer must be open now, unless the write is the
+    // step that completes here.
     return i === this.next() ? this.wanted(to) : this.observable(to);
   }
 
@@ -83,7 +97,7 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
     return to === NOTHING ? this.value : to;
   }
 
-  /** Rule 2. */
+  /** Returns whether the current value satisfies a read or mismatch (rule 2). */
   protected agrees(i: number): boolean {
     const { kind, from } = this.steps[i] as RegisterStep;
     return kind === 'read' ? from === this.value : kind === 'mismatch' && from !== this.value;
@@ -97,12 +111,12 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
     return !this.starved((this.steps[i] as RegisterStep).to);
   }
 
-  /** Whether a step still to come may observe a write of `value`. */
+  /** Returns whether a remaining step may observe a write of `value`. */
   private wanted(value: number): boolean {
     return this.mismatches || (this.interest[value] as number) > 0;
   }
 
-  /** Rule 5: whether an open step can observe `value`, were it written now. */
+  /** Returns whether an open step could observe `value` if it were written now (rule 5). */
   private observable(value: number): boolean {
     const { slotCount, classes } = this.windows;
     for (let s = 0; s < slotCount; s++) {
@@ -126,7 +140,7 @@ class GuidedSearch extends IntervalSearch<RegisterStep> {
     if (required) this.observersLeft[from] = (this.observersLeft[from] as number) + by;
   }
 
-  /** Whether a value must still be observed, is not there, and can no longer be written. */
+  /** Returns whether a value must still be observed, but is not the current value and can no longer be written. */
   private starved(value: number): boolean {
     return value !== this.value && (this.observersLeft[value] as number) > 0 && this.writersLeft[value] === 0;
   }

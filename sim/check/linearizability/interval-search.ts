@@ -1,10 +1,11 @@
 /**
- * The walk that the searches for a linearization share: depth first from completion to completion. At each it places, as
- * late as possible ("just in time"), the step that completes there, and before it whatever else is open. From Wing and
- * Gong, "Testing and verifying concurrent objects" (1993), and Lowe, "Testing for linearizability" (2017).
+ * The depth-first search that all linearizability checkers share. It moves from completion to completion. At each one
+ * it places the completing step as late as possible ("just in time"), after any other open steps that it chooses. See
+ * Wing and Gong, "Testing and verifying concurrent objects" (1993), and Lowe, "Testing for linearizability" (2017).
  *
- * A configuration is known by (next completion, set of open steps already placed, state, indefinite steps used), a few
- * words however long the history is; one that failed is not entered again. What the object does is the subclass's.
+ * A configuration is (next completion, open steps already placed, state, indefinite steps used), which takes a few
+ * words for any length of history. A configuration that has failed is not visited again. Subclasses define the object's
+ * behaviour.
  */
 import type { Status } from '../core/verdict.ts';
 import { ConfigurationMemo } from './configuration-memo.ts';
@@ -13,18 +14,18 @@ import { FOREVER, type Span } from './span.ts';
 
 export interface SearchResult<T extends Span> {
   readonly status: Status;
-  /** Branching moves made; steps placed without a choice are not counted. */
+  /** The number of branching steps. Steps placed without a choice do not count. */
   readonly steps: number;
   /**
-   * When violated: the sequence number of the last completion that the search came to and could not pass. Everything
-   * before it is linearizable; the first completion that no order explains is this one or a later one.
+   * For a violation, the sequence number of the furthest completion that the search reached but could not pass. The
+   * history before it is linearizable, so the culprit is this completion or a later one.
    */
   readonly reached: number;
-  /** When held: the steps in an order that explains the history; optional steps may be left out. */
+  /** If the history is linearizable, the steps in a valid order. Optional steps may be absent. */
   readonly order?: readonly T[];
 }
 
-/** A configuration with the moves still to be tried from it. */
+/** A configuration on the search stack, with the moves that remain to be tried. */
 interface Frame {
   readonly value: number;
   readonly trail: number;
@@ -32,16 +33,19 @@ interface Frame {
   next: number;
 }
 
-/** The move that lets the step that completes next, an optional one, not have happened. */
+/** The move that drops the next completing step, which must be optional, as if it never happened. */
 const EXPIRE = -2;
 
-/** Configurations that are known to fail: before this completion, with at least these indefinite steps used, by class. */
+/**
+ * A nogood: every configuration before completion `position` fails if it has used at least these counts of indefinite
+ * steps, by class.
+ */
 interface DeadEnd {
   readonly position: number;
   readonly used: readonly number[];
 }
 
-/** What is noted on the trail, to be undone: `4 × step + tag`. */
+/** The tags of undo-trail entries. Each entry is `4 × step + tag`. */
 const PLACED = 0;
 const PLACED_INDEFINITE = 1;
 const PASSED_PLACED = 2;
@@ -50,20 +54,20 @@ const PASSED_EXPIRED = 3;
 export abstract class IntervalSearch<T extends Span> {
   readonly steps: readonly T[];
   readonly windows: Windows;
-  /** Per slot: the open step in it, or NONE. */
+  /** The open step in each slot, or NONE. */
   protected readonly open: Int32Array;
-  /** The number of the state that the object is in. */
+  /** The number of the object's current state. */
   protected value: number;
   private readonly budget: number;
   private readonly memo: ConfigurationMemo;
-  /** Per slot, one bit: the open step in it has been placed. */
+  /** One bit per slot, set if the slot's open step has been placed. */
   private readonly placed: Int32Array;
-  /** Per class of indefinite steps: invoked so far, and used. */
+  /** For each class of indefinite steps, the number invoked so far. `used` is the number placed. */
   private readonly invoked: Int32Array;
   private readonly used: Int32Array;
   private readonly trail: number[] = [];
   private readonly frames: Frame[] = [];
-  /** Per effect: the enumeration that last listed it, to list equal effects once. */
+  /** For each effect, the last enumeration of moves that listed it, so that equal effects are listed once. */
   private readonly listed: Int32Array;
   private enumeration = 0;
   private position = 0;
@@ -71,10 +75,10 @@ export abstract class IntervalSearch<T extends Span> {
   private taken = 0;
   private begun = false;
   private readonly deadEnds: DeadEnd[] = [];
-  /** The furthest completion since the last dead end was noted. */
+  /** The furthest completion reached since the last nogood was recorded. */
   private recent = 0;
 
-  /** `steps` by invocation; `budget`: branching moves before the answer is `undecided`. */
+  /** `steps` must be in invocation order. The result is `undecided` after `budget` branching steps. */
   constructor(steps: readonly T[], windows: Windows, initial: number, budget: number) {
     this.steps = steps;
     this.windows = windows;
@@ -90,18 +94,20 @@ export abstract class IntervalSearch<T extends Span> {
 
   /** Whether open step `i` may be placed now. */
   protected abstract allowed(i: number): boolean;
-  /** The state's number after step `i`, which is allowed. */
+  /** Returns the number of the state after step `i`, which must be allowed. */
   protected abstract after(i: number): number;
-  /** Whether open step `i` only observes and agrees with the present state: then it is placed without a choice. */
+  /**
+   * Whether open step `i` is read-only and consistent with the current state. If so, it is placed without branching.
+   */
   protected abstract agrees(i: number): boolean;
-  /** Whether an optional step that is about to complete is worth placing at all. */
+  /** Whether placing an optional step that is about to complete could help. */
   protected abstract worthPlacing(i: number): boolean;
-  /** Counts step `i` in (1) or out (-1) of what is still to come. */
+  /** Adds step `i` to (1) or removes it from (-1) the counts of remaining steps. */
   protected abstract account(i: number, by: 1 | -1): void;
-  /** Whether the history can still be explained without optional step `i`, which has just been left out. */
+  /** Whether a linearization is still possible after optional step `i` has been dropped. */
   protected abstract survives(i: number): boolean;
 
-  /** Searches, or goes on where it stopped, until `limit` branching moves have been made in all: then it is `undecided`. */
+  /** Starts or resumes the search. The result is `undecided` once it has taken `limit` branching steps in total. */
   run(limit = this.budget): SearchResult<T> {
     let outcome = this.begun ? 'open' : this.begin();
     while (outcome !== 'done') {
@@ -138,7 +144,9 @@ export abstract class IntervalSearch<T extends Span> {
     return this.expire(this.windows.returns[this.position] as number) ? this.settle() : 'dead';
   }
 
-  /** Goes on as far as no choice is needed: rule 2, and past the completions of what is placed. */
+  /**
+   * Advances as far as possible without branching: places consistent reads and passes the completions of placed steps.
+   */
   private settle(): 'done' | 'open' | 'dead' {
     const { returns } = this.windows;
     for (;;) {
@@ -154,20 +162,20 @@ export abstract class IntervalSearch<T extends Span> {
     }
   }
 
-  /** Past the completion of an optional step that is left out; false when that leaves no way on. */
+  /** Drops an optional step and passes its completion. Returns false if no linearization is then possible. */
   private expire(i: number): boolean {
     this.pass(i, false);
     return this.survives(i);
   }
 
-  /** Opens the configuration come to, unless it, or one that dominates it, was opened before. */
+  /** Pushes the current configuration, unless it or one that dominates it has been visited. */
   private enter(): void {
     if (this.deadEnds.some(({ position, used }) => this.position < position && atLeast(this.used, used))) return;
     if (this.memo.seen(this.position, this.value, this.placed, this.used)) return;
     this.frames.push({ value: this.value, trail: this.trail.length, moves: this.moves(), next: 0 });
   }
 
-  /** What can be placed next, in the order to be tried. */
+  /** Returns the steps that can be placed next, in the order in which to try them. */
   private moves(): number[] {
     const { slotCount, effect, classes } = this.windows;
     const open: number[] = [];
@@ -193,12 +201,12 @@ export abstract class IntervalSearch<T extends Span> {
     return moves;
   }
 
-  /** The step that completes next; undefined after the last completion. */
+  /** Returns the step that completes next, or undefined after the last completion. */
   protected next(): number | undefined {
     return this.windows.returns[this.position];
   }
 
-  /** The next step of a class of indefinite ones, the earliest invoked first; NONE when all invoked ones are used. */
+  /** Returns the earliest unused step of a class of indefinite steps, or NONE if all invoked ones are used. */
   protected available(c: number): number {
     const used = this.used[c] as number;
     return used < (this.invoked[c] as number) ? ((this.windows.classes[c] as readonly number[])[used] as number) : NONE;
@@ -224,7 +232,7 @@ export abstract class IntervalSearch<T extends Span> {
     }
   }
 
-  /** Goes past the completion of `i`: its slot is free, and the steps invoked before the next completion are open. */
+  /** Passes the completion of `i`: frees its slot, and opens the steps invoked before the next completion. */
   private pass(i: number, isPlaced: boolean): void {
     const slot = this.windows.slot[i] as number;
     if (isPlaced) this.mark(slot);
@@ -235,7 +243,7 @@ export abstract class IntervalSearch<T extends Span> {
     this.arrive(1);
   }
 
-  /** Opens (1) or closes again (-1) the steps invoked between the last completion passed and the next one. */
+  /** Opens (1) or closes (-1) the steps invoked between the last completion passed and the next one. */
   private arrive(sign: 1 | -1): void {
     const { firstArrival, slot, classOf } = this.windows;
     const end = firstArrival[this.position + 1] as number;
@@ -246,7 +254,7 @@ export abstract class IntervalSearch<T extends Span> {
     }
   }
 
-  /** Back to the configuration of `frame`. */
+  /** Restores the configuration of `frame`. */
   private undo(frame: Frame): void {
     while (this.trail.length > frame.trail) {
       const entry = this.trail.pop() as number;
@@ -274,29 +282,32 @@ export abstract class IntervalSearch<T extends Span> {
     return (((this.placed[slot >>> 5] as number) >>> (slot & 31)) & 1) === 1;
   }
 
-  /** Flips the bit of a slot. */
+  /** Toggles the placed bit of a slot. */
   private mark(slot: number): void {
     this.placed[slot >>> 5] = (this.placed[slot >>> 5] as number) ^ (1 << (slot & 31));
   }
 
-  /** Where the search has been trying to pass of late: the number of a completion. */
+  /** The index of the completion that the search has recently failed to pass. */
   get stuckAt(): number {
     return Math.min(this.recent, this.windows.returns.length - 1);
   }
 
-  /** Indefinite steps used, by class, where the present path last had a choice before completion `position`; undefined: nowhere. */
+  /**
+   * Returns the counts of used indefinite steps at the current path's last choice before completion `position`, or
+   * undefined if there was no choice.
+   */
   usedBefore(position: number): readonly number[] | undefined {
     return this.path().findLast((choice) => choice.position < position)?.used;
   }
 
-  /** What is known to be too much used before some completion after `position`. */
+  /** Returns the counts of the nogoods that apply to completions after `position`. */
   deadAfter(position: number): (readonly number[])[] {
     return this.deadEnds.filter((dead) => dead.position > position).map(({ used }) => used);
   }
 
   /**
-   * Notes that no configuration before completion `position` that has used at least `used` indefinite steps leads on, and
-   * gives up the present path up to where that was not so.
+   * Records a nogood: every configuration before completion `position` fails if it has used at least `used` indefinite
+   * steps. Then backjumps to the last choice to which the nogood does not apply.
    */
   giveUp(position: number, used: readonly number[]): void {
     this.deadEnds.push({ position, used });
@@ -307,7 +318,7 @@ export abstract class IntervalSearch<T extends Span> {
     if (dead >= 0 && frame !== undefined) frame.next = frame.moves.length;
   }
 
-  /** The choices of the present path, with where each was and what was used until then. */
+  /** Returns the choice points of the current path, each with its position and the indefinite steps used until then. */
   private path(): DeadEnd[] {
     const used = this.used.map(() => 0);
     let position = 0;

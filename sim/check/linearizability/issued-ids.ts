@@ -1,6 +1,7 @@
 /**
- * Generators of ids. Unique ids: no two `generate` return the same, whatever the order. A timestamp oracle: each `timestamp`
- * is greater than all before, so the order of the timestamps must agree with real time (precedence.ts). O(n log n).
+ * Models of id generators, both checked in O(n log n). Unique ids: no two `generate` operations return the same value.
+ * Timestamp oracle: each `timestamp` exceeds all earlier ones, so the order of timestamps must agree with real time
+ * (precedence.ts).
  */
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -8,7 +9,10 @@ import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
 import { outOfOrder } from './precedence.ts';
 import { valueKey, type Span } from './span.ts';
 
-/** A whole number, or several, the first being the most significant: a hybrid of time and sequence number. */
+/**
+ * An integer, or a list of integers with the most significant first, such as a hybrid of physical time and a sequence
+ * number.
+ */
 type Timestamp = number | readonly number[];
 
 const isTimestamp = (value: unknown): value is Timestamp =>
@@ -31,7 +35,7 @@ function verifyId(op: Operation): void {
 
 function verifyTimestamp(op: Operation): void {
   if (op.outcome === 'ok' && !isTimestamp(op.output))
-    throw new ConfigError(`operation ${op.id}: output of timestamp`, op.output, 'a whole number or a list of them');
+    throw new ConfigError(`operation ${op.id}: output of timestamp`, op.output, 'an integer or a list of integers');
 }
 
 const requiredOf = (spans: readonly Span[]): readonly Span[] => spans.filter(({ required }) => required);
@@ -90,7 +94,7 @@ function notIncreasing(spans: readonly Span[]): ObjectConflict | undefined {
     kind: 'order',
     steps: [greater, smaller],
     sentence: (words) =>
-      `${words.subject(smaller.source)}, not more than ${words.value(greater.source.output)}; but ${words.ended(greater.source, smaller.source)}`,
+      `${words.subject(smaller.source)}, which is not greater than ${words.value(greater.source.output)}; but ${words.ended(greater.source, smaller.source)}`,
   };
 }
 

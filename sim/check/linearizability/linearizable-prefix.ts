@@ -1,20 +1,20 @@
 /**
- * What of a failing history can be explained: everything before the completion that nothing explains, in an order in which it
- * can have happened one operation after the other. For people, who see then what the culprit would have had to come after.
+ * Finds a valid order for the linearizable prefix of a failing history: everything before the culprit's completion.
+ * Reports show it, so that readers see what the culprit would have had to follow.
  */
 import type { ExplainedPrefix } from '../core/verdict.ts';
 import type { Conflict, FailingPrefix, Reduction } from './counterexample.ts';
 import type { SearchResult } from './interval-search.ts';
 import { FOREVER, type Span } from './span.ts';
 
-/** Branching moves for finding an order. */
+/** The search budget for finding the order, in branching steps. */
 export const ORDER_BUDGET = 20_000;
-/** Longer prefixes are not put into an order. */
+/** The maximum length of a prefix for which an order is computed. */
 const MOST_STEPS = 20_000;
-/** The last operations of the order that are told. */
+/** The number of operations to report, from the end of the order. */
 const MOST_TOLD = 40;
 
-/** Undefined when the prefix is too long, and when no order was found within the budget of `search`. */
+/** Returns the linearizable prefix, or undefined if it is too long or `search` finds no order within its budget. */
 export function explainedPrefix<T extends Span, C extends Conflict>(
   { steps, culprit }: FailingPrefix<T, C>,
   { relaxed }: Pick<Reduction<T, C>, 'relaxed'>,

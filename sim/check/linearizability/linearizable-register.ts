@@ -1,9 +1,9 @@
 /**
- * Linearizability of registers with read, write and compare-and-set: every operation appears to take effect at one
- * instant between its invocation and its completion (Herlihy and Wing, 1990).
+ * Checks the linearizability of registers with read, write and compare-and-set: every operation appears to take effect
+ * at one instant between its invocation and its completion (Herlihy and Wing, 1990).
  *
- * Each register's part of the history is decided by comparing blocks where its values are unique, else by search; a
- * violation is reduced to the few operations that contradict each other.
+ * Each register is decided by comparing blocks if its values are unique, and by a search otherwise. A violation is
+ * shrunk to a few conflicting operations.
  */
 import type { OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -13,14 +13,22 @@ import { registerSteps, ValueNumbers } from './register-step.ts';
 import { registerWitness } from './register-witness.ts';
 
 export interface RegisterOptions {
-  /** Every register's value before the first write. Default: null. */
+  /**
+   * The value of every register before its first write.
+   * @defaultValue `null`
+   */
   readonly initial?: unknown;
-  /** Search steps over all registers before the answer is `undecided`; a step is about a microsecond. Default: 2,000,000. */
+  /**
+   * The maximum number of search steps for all registers together, after which the result is `undecided`. A step takes
+   * about a microsecond.
+   * @defaultValue `2_000_000`
+   */
   readonly budget?: number;
   /**
-   * Whether a compare-and-set that failed with the code `precondition-failed` (as output or error) proves that the value
-   * differed at some instant of the operation. Default: false, it is left out; then a violation may go unseen, none is
-   * invented.
+   * Whether a compare-and-set that failed with `precondition-failed` (as its output or error) proves that the value
+   * differed at some instant during the operation. If false, such operations are ignored, which can hide a violation
+   * but never causes a false one.
+   * @defaultValue `false`
    */
   readonly failedCasObserves?: boolean;
 }
@@ -28,8 +36,8 @@ export interface RegisterOptions {
 export const REGISTER_OPTIONS: OptionFields<RegisterOptions> = { initial: true, budget: true, failedCasObserves: true };
 
 /**
- * Checks every register in a history. Throws ConfigError for an operation that no register has, and for a budget that is
- * not a whole, positive number.
+ * Checks every register in a history.
+ * @throws ConfigError for an operation that registers do not support, or if the budget is not a positive integer.
  */
 export function checkRegister(operations: readonly Operation[], options: RegisterOptions = {}): LinearizabilityResult {
   return judgeObjects(operations, 'register', budgetOf(options.budget), (key, part, budget) => {

@@ -1,13 +1,16 @@
 /**
- * Why a lock without owners cannot have done what it did: acquisitions and releases alternate, so of two neighbours of one kind
- * in a window of time there is one of the other kind in between. Where more of one kind certainly happened within a window than
- * others can have come in between, nothing explains them, whatever was before.
+ * Finds a counting proof that a mutex history is not linearizable. Acquisitions and releases alternate, so between two
+ * operations of one kind there must be one of the other kind. A time window that contains too many of one kind for the
+ * others that overlap it is a violation, whatever happened earlier.
  */
 import type { ObjectConflict } from './object-model.ts';
 import type { ObjectWords } from './object-formatter.ts';
 import type { Span } from './span.ts';
 
-/** The shortest such window that ends with the last completion; undefined when there is none. O(n log n). */
+/**
+ * Returns the shortest unbalanced window that ends with the last completion, or undefined if there is none. It takes
+ * O(n log n).
+ */
 export function crowdedWindow(spans: readonly Span[]): ObjectConflict | undefined {
   const last = spans.reduce<Span | undefined>(
     (latest, span) => (span.required && (latest === undefined || span.ret > latest.ret) ? span : latest),
@@ -25,7 +28,7 @@ function windowBefore(last: Span, spans: readonly Span[]): ObjectConflict | unde
     while (others < between.length && (between[others] as Span).ret > call) others++;
     if (i > others) return crowded(within.slice(0, i + 1), between.slice(0, others), last);
   }
-  // The lock was free at first: as many releases as acquisitions are one too many only then.
+  // The lock starts free, so in a window that starts with the history, the releases may not outnumber the acquisitions.
   const isFirst = f === 'release' && within.length > between.length;
   return isFirst ? crowded(within, between, last) : undefined;
 }
@@ -41,7 +44,7 @@ function sentenceOf(within: readonly Span[], between: readonly Span[], last: Spa
   const [one, other] = last.source.f === 'acquire' ? ['acquisition', 'release'] : ['release', 'acquisition'];
   const rest = within.filter((span) => span !== last);
   const [first] = rest;
-  if (first === undefined) return `${subject}, but nobody had acquired ${words.object}`;
+  if (first === undefined) return `${subject}, but no client had acquired ${words.object}`;
   if (between.length === 0)
     return `${subject} although ${words.subject(first.source)} too, and there was no ${other} in between`;
   const count = between.length === 1 ? `only one ${other}` : `only ${between.length} ${other}s`;

@@ -1,13 +1,14 @@
 /**
- * Linearizability of locks: `acquire` and `release`.
+ * Checks the linearizability of locks with `acquire` and `release`.
  *
- * An owned lock is released by who holds it: the operation's input where there is one, else the client. There each acquisition and
- * its release are a block (blocks.ts) that runs from the end of the acquisition, at the latest, to the beginning of the release, at
- * the earliest, and no two blocks may overlap: O(n log n). An owner's operation of unknown outcome that is not its last leaves open
- * what it held when; then the search decides.
+ * Only its holder releases an owned lock. The holder is the operation's input if it has one, otherwise the client. An
+ * acquisition and its release form a block (blocks.ts) that covers at least the time from the completion of the
+ * acquisition to the invocation of the release. No two blocks may overlap, which takes O(n log n) to check. If an owner
+ * has an operation with an unknown outcome that is not its last, its blocks are ambiguous and the search decides.
  *
- * A mutex knows no owner: anybody may release it (a binary semaphore, as Knossos' mutex). Where everybody released only what they
- * had acquired that makes no difference; else a crowded window refutes it (crowded-window.ts), or the search decides.
+ * A mutex has no owner, so any client may release it (a binary semaphore, like the mutex of Knossos). If every client
+ * released only its own acquisitions, it is checked like an owned lock. Otherwise an unbalanced window proves a
+ * violation (lock-imbalance.ts), or the search decides.
  */
 import { contradictingBlocks, type Block } from './blocks.ts';
 import { crowdedWindow } from './lock-imbalance.ts';
@@ -52,7 +53,7 @@ export const ownedLockModel: ObjectModel<unknown> = {
   observes: () => false,
   byClient: true,
   decide: (spans, budget) => decideByBlocks(spans, false) ?? decideBySearch(spans, ownedLockModel, budget),
-  /** Without owners of whom nothing is certain: they need not have held it. */
+  /** Removes the owners that have only optional operations, because they need not have held the lock. */
   trimmed(spans) {
     const certain = new Set(spans.filter(({ required }) => required).map(({ source }) => ownerOf(source)));
     return spans.filter(({ source }) => certain.has(ownerOf(source)));
@@ -60,7 +61,9 @@ export const ownedLockModel: ObjectModel<unknown> = {
   related: ofTheirStays,
 };
 
-/** Without a whole stay, from an acquisition to its release, the rest is as it was. */
+/**
+ * Keeps only the acquire-release pairs that the conflict involves. Removing a whole pair does not affect the others.
+ */
 function ofTheirStays(spans: readonly Span[], { steps }: ObjectConflict): readonly Span[] {
   const own = new Set(steps);
   const open = new Map<unknown, Span>();
@@ -80,7 +83,10 @@ interface Holding extends Block {
   readonly release: Span | undefined;
 }
 
-/** Undefined when it is not known which release ended which acquisition. `isAnybodys`: the release of a stranger may have, too. */
+/**
+ * Decides the history by blocks. Returns undefined if releases cannot be matched to acquisitions. `isAnybodys` means
+ * that any client may release the lock.
+ */
 function decideByBlocks(spans: readonly Span[], isAnybodys: boolean): Decision<ObjectConflict> | undefined {
   const owners = new Map<unknown, Span[]>();
   for (const span of spans) {
@@ -102,7 +108,9 @@ function decideByBlocks(spans: readonly Span[], isAnybodys: boolean): Decision<O
     : { status: 'violated', steps: 0, conflict: heldAtOnce(...pair) };
 }
 
-/** One owner's blocks; undefined when its operations overlap, or one of unknown outcome is not the last. */
+/**
+ * Returns one owner's blocks, or undefined if its operations overlap or one with an unknown outcome is not the last.
+ */
 function holdingsOf(own: readonly Span[], isAnybodys: boolean): Holding[] | ObjectConflict | undefined {
   for (let i = 1; i < own.length; i++) {
     const before = own[i - 1] as Span;
@@ -112,7 +120,7 @@ function holdingsOf(own: readonly Span[], isAnybodys: boolean): Holding[] | Obje
   let held: Span | undefined;
   for (const [i, span] of own.entries()) {
     if (span.source.f === 'acquire') {
-      // What an open acquisition did, nobody needs to know.
+      // A final acquisition with an unknown outcome can be treated as not having happened.
       if (!span.required) break;
       if (held !== undefined) return acquiredAgain(held, span);
       held = span;
@@ -146,11 +154,11 @@ const heldAtOnce = (a: Holding, b: Holding): ObjectConflict => ({
   steps: [a.acquire, b.acquire, ...[a.release, b.release].filter((span) => span !== undefined)],
   sentence(words) {
     const [first, second] = a.l < b.l ? [a, b] : [b, a];
-    return `${words.object} was held twice at once: by ${stay(first, words)}, and by ${stay(second, words)}`;
+    return `${words.object} had two holders at the same time: ${stay(first, words)}, and ${stay(second, words)}`;
   },
 });
 
-/** `c1 from 0.0100 s at the latest to 0.0500 s at least`. */
+/** Describes when a client held the lock: `c1 from 0.0100 s at the latest to 0.0500 s at least`. */
 function stay({ acquire, release, l, r }: Holding, words: ObjectWords): string {
   const { client, completedAt, invokedAt } = acquire.source;
   if (r <= l) {

@@ -1,29 +1,37 @@
-/** What the checkers know of an object: its sequential specification, and a quicker decision procedure where there is one. */
+/**
+ * The model of an object for the linearizability checkers: its sequential specification and, optionally, a faster
+ * decision procedure.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Conflict, Decision } from './counterexample.ts';
 import type { ObjectWords } from './object-formatter.ts';
 import type { Span } from './span.ts';
 
 /**
- * An operation as a sequential specification sees it. `outcome` is 'ok', or 'info' for one that may have happened: then
- * nothing is known of its output, and any output is right.
+ * An operation as it is passed to a sequential specification. `outcome` is 'ok', or 'info' if the operation may have
+ * happened. In that case its output is unknown, and any output is valid.
  */
 export type Call = Pick<Operation, 'client' | 'f' | 'key' | 'input' | 'output' | 'outcome'>;
 
-/** A sequential specification: what the object does when one operation follows another. */
+/** A sequential specification: the behaviour of an object when operations run one at a time. */
 export interface Automaton<S> {
   init(): S;
-  /** The state after `call`; undefined when the call could not have had its outcome in `state`. Pure. */
+  /**
+   * Returns the state after `call`, or undefined if the call could not have had its result in `state`. It must be pure.
+   */
   step(state: S, call: Call): S | undefined;
-  /** Whether operations of this name never change a state. */
+  /** Whether operations with this name are read-only. */
   observes(f: string): boolean;
-  /** Whether `step` looks at `client`. If not, equal operations of different clients are interchangeable. */
+  /** Whether `step` depends on `client`. If not, equal operations of different clients are interchangeable. */
   readonly byClient: boolean;
 }
 
-/** A contradiction that a pattern found. */
+/** A conflict that matches a known violation pattern. */
 export interface ObjectConflict extends Conflict {
-  /** In the user's terms; `operations`: the object's whole history. Absent: that no order of the operations explains it. */
+  /**
+   * Describes the conflict. `operations` is the object's whole history. If it is absent, the witness says only that no
+   * order explains the operations.
+   */
   sentence?(words: ObjectWords, operations: readonly Operation[]): string;
 }
 
@@ -32,41 +40,53 @@ export interface Remainder {
   readonly without: Settled;
 }
 
-/** What a contradiction takes for granted. */
+/** The beginning of a history that a counterexample omits. */
 export interface Settled {
-  /** The first values, which had come and gone. */
+  /** The number of initial values that had already been enqueued and dequeued. */
   readonly values: number;
-  /** For people. */
+  /** A human-readable note about the omission. */
   readonly words: string;
 }
 
 export interface ObjectModel<S = unknown> extends Automaton<S> {
   readonly name: string;
-  /** What a sentence calls an object without a key: 'the queue'. */
+  /** The noun for an object without a key, such as 'queue'. */
   readonly noun: string;
   readonly operations: readonly string[];
-  /** Throws ConfigError when the operation has a form that the object does not know. */
+  /**
+   * Validates the form of an operation.
+   * @throws ConfigError if its input or output is invalid for this object.
+   */
   verify?(operation: Operation): void;
-  /** Which part of the object `operation` belongs to, where parts are independent: the element of a set. */
+  /** Returns the independent part of the object that `operation` affects, such as one element of a set. */
   partOf?(operation: Operation): string;
-  /** Decides spans (in order of invocation). Absent: by the search. */
+  /** Decides spans, given in invocation order, without the general search. If it is absent, the search is used. */
   decide?(spans: readonly Span[], budget: number): Decision<ObjectConflict>;
-  /** Without the optional spans that cannot matter. Absent: all may. */
+  /** Removes the optional spans that cannot affect the result. If it is absent, all are kept. */
   trimmed?(spans: readonly Span[]): readonly Span[];
   /**
-   * The spans that can have to do with the conflict: the others are of other values or owners, and without them what is left is a
-   * history of the object, too. Absent: all can.
+   * Returns the spans that may be related to the conflict. The others must concern other values or owners, so that
+   * removing them leaves a valid history. If it is absent, all are kept.
    */
   related?(spans: readonly Span[], conflict: ObjectConflict): readonly Span[];
-  /** What is left of the spans when more and more of what came first is over. If one cannot be explained, nor can those before it, nor the whole. */
+  /**
+   * Returns ever shorter suffixes of the history, each without more of its settled beginning. If one is not
+   * linearizable, neither are the longer ones.
+   */
   remainders?(spans: readonly Span[]): readonly Remainder[];
-  /** Outputs that `culprit` might have had; those that are legal are told. Absent: outputs and inputs that occur. */
+  /**
+   * Returns alternative outputs to try for `culprit`. The witness reports the valid ones. If it is absent, the inputs
+   * and outputs in the history are tried.
+   */
   outputs?(spans: readonly Span[], culprit: Span): readonly unknown[];
-  /** Accepts or refuses calls one after another; for states that are costly to copy. Absent: made of init and step. */
+  /**
+   * Returns a function that accepts or rejects calls in sequence, mutating a private state. Use it if states are costly
+   * to copy. If it is absent, `init` and `step` are used.
+   */
   acceptor?(): (call: Call) => boolean;
 }
 
-/** `span` as the specification sees it. */
+/** Converts a span to the call that a specification receives. */
 export const callOf = ({ source, required }: Span): Call => ({
   client: source.client,
   f: source.f,

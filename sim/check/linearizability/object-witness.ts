@@ -1,4 +1,7 @@
-/** Builds the witness of an object's violation: the sentence, the smallest set of operations, and what orders them. */
+/**
+ * Builds the witness of a linearizability violation: a description, a minimal set of operations and their ordering
+ * constraints.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { FailingPrefix, Trials } from './counterexample.ts';
@@ -9,9 +12,9 @@ import { indefiniteReasons, lastEventBefore, realTimeEdges } from './ordering.ts
 import { searchSequential } from './sequential-search.ts';
 import { valueKey, type Span } from './span.ts';
 
-/** Outputs tried as the culprit's, and told. */
+/** The maximum number of alternative outputs to try for the culprit. */
 const MOST_TRIED = 24;
-/** Longer prefixes are not put into an order: the search writes every state out. */
+/** The maximum length of a prefix for which an order is computed, because the search serialises every state. */
 const MOST_ORDERED = 1_500;
 
 export interface ViolatedObject<S> {
@@ -21,7 +24,7 @@ export interface ViolatedObject<S> {
   readonly prefix: FailingPrefix<Span, ObjectConflict>;
   readonly core: readonly Span[];
   readonly trials: Trials<Span, ObjectConflict>;
-  /** What the core takes for granted. */
+  /** The settled beginning of the history that the core omits. */
   readonly without: Settled | undefined;
 }
 
@@ -67,22 +70,25 @@ export function objectWitness<S>(violated: ViolatedObject<S>): Witness {
   };
 }
 
-/** A pattern is a contradiction in itself: of the optional operations only its own are shown. */
+/** Returns the spans to show. A pattern is a complete proof, so optional operations outside it are hidden. */
 function shownSpans(core: readonly Span[], conflict: ObjectConflict | undefined): readonly Span[] {
   if (conflict?.sentence === undefined) return core;
   const own = new Set(conflict.steps.map(({ source }) => source.id));
   return core.filter(({ required, source }) => required || own.has(source.id));
 }
 
-/** For what fits no pattern: how much was tried, and what would have been legal. */
+/**
+ * Describes a violation that matches no pattern: the number of operations involved, and the outputs that would have
+ * been valid.
+ */
 function unexplained(words: ObjectWords, culprit: Operation, shown: number, legal: readonly unknown[]): string {
-  const tried = shown === 1 ? 'but that cannot be' : `but no order of the ${shown} operations shown explains it`;
+  const tried = shown === 1 ? 'but that is impossible' : `but no order of the ${shown} operations shown explains it`;
   const instead =
     legal.length === 0 ? '' : `; it could have returned ${legal.map((value) => words.value(value)).join(' or ')}`;
   return `${words.subject(culprit)}, ${tried}${instead}`;
 }
 
-/** What the culprit could have returned instead. */
+/** Returns the outputs that would have been valid for the culprit. */
 function legalOutputs<S>({ model, prefix, trials }: ViolatedObject<S>): unknown[] {
   const { culprit, steps } = prefix;
   if (culprit.source.output === undefined) return [];
@@ -97,7 +103,7 @@ function legalOutputs<S>({ model, prefix, trials }: ViolatedObject<S>): unknown[
   return legal;
 }
 
-/** Outputs of operations of the same name, and inputs, the most recent first. */
+/** Returns candidate outputs, most recent first: the outputs of operations named `f` and the inputs of all others. */
 function occurring(steps: readonly Span[], f: string): unknown[] {
   const values = new Map<unknown, unknown>();
   const add = (value: unknown): unknown => (value === undefined ? undefined : values.set(valueKey(value), value));

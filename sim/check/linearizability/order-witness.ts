@@ -1,17 +1,19 @@
 /**
- * A linearization that somebody offers, such as the protocol's own log, validated in O(n): it names every operation that
- * succeeded, none that failed, none ended before one that stands earlier began, and each returned what the object, run
- * in that order, returns. Objects are independent: only the order within each counts.
+ * Validates a proposed linearization, such as the protocol's own log, in O(n).
+ *
+ * The order must contain every successful operation and no failed one. It must respect real time, and each operation
+ * must return what the object returns when replayed in that order. Objects are independent, so only the order within
+ * each object matters.
  */
 import type { Operation } from '../../history/operation.ts';
 import { callOf, type Call } from './object-model.ts';
 import { spanOf, type Span } from './span.ts';
 
 export interface Replay {
-  /** A fresh object that accepts calls in their order, or refuses one. */
+  /** Creates a fresh object, as a function that accepts or rejects each call in sequence. */
   acceptor(): (call: Call) => boolean;
   partOf(operation: Operation): string;
-  /** Operations that only observe, and may be missing when what they saw is unknown. */
+  /** Whether operations with this name are read-only. They may be missing from the order if their result is unknown. */
   observes(f: string): boolean;
 }
 
@@ -20,7 +22,10 @@ interface Replayed {
   latest: Span | undefined;
 }
 
-/** Why `order` (operation ids) is no linearization of `operations`; undefined when it is one. */
+/**
+ * Returns the reason why `order`, a list of operation ids, is not a linearization of `operations`, or undefined if it
+ * is one.
+ */
 export function refuseOrder(
   operations: readonly Operation[],
   order: readonly number[],
@@ -30,7 +35,7 @@ export function refuseOrder(
   const parts = new Map<string, Replayed>();
   for (const id of order) {
     const operation = left.get(id);
-    if (operation === undefined) return `operation ${id} stands in it twice, or is none of those judged`;
+    if (operation === undefined) return `operation ${id} appears twice, or is not one of the checked operations`;
     left.delete(id);
     const what = `operation ${id}, ${operation.client}'s ${operation.f}`;
     if (operation.outcome === 'fail') return `${what}, failed`;
@@ -39,7 +44,7 @@ export function refuseOrder(
     parts.set(name, part);
     const span = spanOf(operation);
     if (part.latest !== undefined && span.ret < part.latest.call)
-      return `${what}, ended before operation ${part.latest.source.id}, which stands earlier, was invoked`;
+      return `${what}, ended before operation ${part.latest.source.id}, which is earlier in the order, was invoked`;
     if (part.latest === undefined || span.call > part.latest.call) part.latest = span;
     if (!part.accepts(callOf(span))) return `${what}, could not have had its outcome there`;
   }

@@ -1,15 +1,15 @@
-/** What a counterexample says of the order of its operations, whatever the object is. */
+/** Describes the order of the operations in a counterexample, for any kind of object. */
 import type { Operation } from '../../history/operation.ts';
 import type { Edge } from '../core/verdict.ts';
 import type { Span } from './span.ts';
 import type { Words } from './value-formatter.ts';
 
-/** Indefinite operations explained one by one. */
+/** The maximum number of indefinite operations to explain individually. */
 const MOST_INDEFINITE = 8;
-/** Of more operations than this, only those that certainly happened are put in order. */
+/** If a counterexample has more operations than this, only required ones get edges. */
 const MOST_ORDERED = 60;
 
-/** Real time between the operations, without what follows from other edges. */
+/** Returns the real-time order of the operations, without transitive edges. */
 export function realTimeEdges(all: readonly Span[], words: Words): Edge[] {
   const core = all.length > MOST_ORDERED ? all.filter(({ required }) => required).slice(-MOST_ORDERED) : all;
   const edges: Edge[] = [];
@@ -24,7 +24,7 @@ export function realTimeEdges(all: readonly Span[], words: Words): Edge[] {
   return edges;
 }
 
-/** The last event of a history before `event`; -1 when there is none. */
+/** Returns the last event of a history before `event`, or -1 if there is none. */
 export function lastEventBefore(event: number, operations: readonly Operation[]): number {
   let last = -1;
   for (const op of operations) {
@@ -34,7 +34,10 @@ export function lastEventBefore(event: number, operations: readonly Operation[])
   return last;
 }
 
-/** Why no operation of unknown outcome saves it: those that could have mattered one by one, `others` of them together. */
+/**
+ * Explains why the operations with an unknown outcome cannot resolve the violation: the `relevant` ones individually,
+ * and `others` more as a group.
+ */
 export function indefiniteReasons(
   relevant: readonly Span[],
   named: (op: Operation) => string,
@@ -44,7 +47,7 @@ export function indefiniteReasons(
 ): unknown[] {
   const reasons: unknown[] = relevant.slice(0, MOST_INDEFINITE).map(({ source }) => ({
     operation: source.id,
-    why: `${named(source)} may have taken effect at any time from ${words.instant(source.invokedAt)}; wherever it is placed, the contradiction stays`,
+    why: `${named(source)} may have taken effect at any time from ${words.instant(source.invokedAt)}; the contradiction remains wherever it is placed`,
   }));
   if (others > 0) reasons.push({ operations: others, why: whyOthers });
   return reasons;

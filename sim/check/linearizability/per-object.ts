@@ -1,38 +1,44 @@
-/** Linearizability is local: a history is linearizable if and only if each object's part of it is (Herlihy and Wing, 1990). */
+/**
+ * Checks each object separately. Linearizability is local: a history is linearizable if and only if each object's
+ * subhistory is (Herlihy and Wing, 1990).
+ */
 import { wholeNumber } from '../../base/numbers.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Status, Witness } from '../core/verdict.ts';
 
 export interface LinearizabilityResult {
   readonly status: Status;
-  /** For people; when violated, the witness's sentence. */
+  /** A human-readable summary. For a violation, it is the sentence of the witness. */
   readonly message: string;
-  /** Search steps taken; 0 when no search was needed. The witness's own trials are not counted. */
+  /** The number of search steps, or 0 if no search was needed. Steps spent on shrinking the witness do not count. */
   readonly steps: number;
-  /** The object that was violated or left undecided. */
+  /** The key of the object that is violated or undecided. */
   readonly key?: string;
-  /** When violated. */
+  /** The counterexample, if the history is not linearizable. */
   readonly witness?: Witness;
 }
 
-/** One object's answer; its witness is worked out only when it is asked for. */
+/** The result for one object. Its witness is computed on demand. */
 export interface JudgedObject {
   readonly status: Status;
   readonly steps: number;
   witness(): Witness;
 }
 
-/** Search steps over all objects before the answer is `undecided`; a step is about a microsecond. */
+/** The default search budget for all objects together. A step takes about a microsecond. */
 const DEFAULT_BUDGET = 2_000_000;
 
-/** Throws ConfigError for a budget that is not a whole, positive number. */
+/**
+ * Returns the given search budget, or the default.
+ * @throws ConfigError if it is not a positive integer.
+ */
 export function budgetOf(budget: number | undefined): number {
   if (budget === undefined) return DEFAULT_BUDGET;
-  wholeNumber(budget, 'budget', {}, 'a whole number of search steps');
+  wholeNumber(budget, 'budget', {}, 'an integer number of search steps');
   return budget;
 }
 
-/** Judges every object in a history. Of several violations, the one whose last operation completed first is told. */
+/** Checks every object in a history. If several are violated, it reports the violation that occurred first. */
 export function judgeObjects(
   operations: readonly Operation[],
   noun: string,
@@ -46,7 +52,7 @@ export function judgeObjects(
   const objects = objectsOf(operations, partOf);
   for (const [part, own] of objects) {
     const key = (own[0] as Operation).key;
-    // Some budget is left for what needs no search.
+    // Even with the budget exhausted, an object that needs no search can be decided.
     const object = judge(key, own, Math.max(1, budget - steps));
     steps += object.steps;
     if (object.status === 'violated') violated.push([key, object]);

@@ -1,7 +1,9 @@
 /**
- * Completes an order of updates, such as a replicated log, with the operations that only observe and are not in it: each is placed
- * as early as it agrees with the object, after every update that was complete before it began and after every observer that
- * was. To be early never hinders a later observer, so if they can be placed at all, they are. O(n log n).
+ * Completes an order of updates, such as a replicated log, with the read-only operations that it lacks.
+ *
+ * Each read is placed at the earliest position where it matches the object's state, after every update and read that
+ * completed before it started. Placing a read early never blocks a later one, so this greedy method succeeds whenever
+ * any placement does. It takes O(n log n).
  */
 import type { Operation } from '../../history/operation.ts';
 import { callOf, type Call } from './object-model.ts';
@@ -13,7 +15,7 @@ interface Part {
   readonly observers: Span[];
 }
 
-/** `order` with the observers among `operations` that it leaves out; those that fit nowhere stay out. */
+/** Returns `order` with the missing read-only operations inserted. Those that fit nowhere are left out. */
 export function withObservers(
   operations: readonly Operation[],
   order: readonly number[],
@@ -34,7 +36,7 @@ export function withObservers(
   };
   for (const id of order) {
     const operation = byId.get(id);
-    // What is named twice, or nowhere, is for the validation to refuse.
+    // Leave duplicate and unknown ids for the validation to reject.
     if (operation === undefined) return order;
     partOf(operation).updates.push(operation);
   }
@@ -69,7 +71,10 @@ interface Sweep {
   readonly result: number[];
 }
 
-/** Places what fits here, in order of invocation, until one that has to wait for another; returns the first one left. */
+/**
+ * Places the reads that fit at this position, in invocation order, and stops at one that must follow an unplaced read.
+ * Returns the index of the first unplaced read.
+ */
 function placeHere({ observers, least, isPlaced, place, accepts, result }: Sweep, from: number): number {
   let earliestEnd = Infinity;
   for (let i = from; i < observers.length; i++) {
@@ -86,7 +91,10 @@ function placeHere({ observers, least, isPlaced, place, accepts, result }: Sweep
   return first;
 }
 
-/** By observer: how many updates come before it at least, since the last of them was complete when it began. */
+/**
+ * Returns, for each read, the minimum number of updates that precede it: those up to the last one that completed before
+ * the read started.
+ */
 function earliestPlaces(updates: readonly Operation[], observers: readonly Span[]): number[] {
   const byEnd = updates.map((update, i) => ({ ret: spanOf(update).ret, place: i + 1 })).sort((a, b) => a.ret - b.ret);
   let next = 0;

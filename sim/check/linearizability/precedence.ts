@@ -1,14 +1,16 @@
 /**
- * Orders that are forced by what was observed: when it is known which operations must come before which others, there is a
- * linearization if and only if no operation ended before one that must precede it began. (Let every operation take effect
- * as early as it can: at its own invocation, or with the last one that must precede it. That is early enough for all, or
- * one ended before another that must precede it began.)
+ * Checks a known order against real time.
+ *
+ * If the observations determine which operations precede which, a linearization exists if and only if no operation
+ * completed before a required predecessor started. To see this, let each operation take effect as early as possible: at
+ * its invocation, or together with its last predecessor. Either that is within every operation's interval, or some
+ * operation completed before a predecessor started.
  */
 import type { Span } from './span.ts';
 
 /**
- * Spans in groups, all of one group before all of the next; undefined is an empty one. Returns two spans, the second of which ended before the
- * first, of an earlier group, began; undefined when there are none. O(n).
+ * Takes groups of spans in their required order, where undefined is an empty group. Returns two spans of which the
+ * second is in a later group but completed before the first started, or undefined if there are none. It takes O(n).
  */
 export function outOfOrder(groups: Iterable<readonly Span[] | undefined>): readonly [Span, Span] | undefined {
   let latest: Span | undefined;

@@ -1,39 +1,46 @@
 /**
- * Bad patterns of a first-in-first-out queue in which every value is enqueued at most once: O(n log n).
+ * Finds violation patterns of a FIFO queue in which every value is enqueued at most once, in O(n log n).
  *
- * A history without open dequeues is linearizable if and only if it has none of these:
- * 1. a value dequeued that was never enqueued;
- * 2. a dequeue that ended before the enqueue of its value began;
- * 3. a value dequeued twice;
- * 4. a enqueued before b (in real time), b dequeued, and a dequeued after that or not at all;
- * 5. a dequeue that found the queue empty although at every instant of it some value was certainly in the queue, from the
- *    end of its enqueue to the beginning of its dequeue.
- * From Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs", CONCUR 2013, and Bouajjani, Emmi, Enea
+ * A history without open dequeues is linearizable if and only if it contains none of these patterns:
+ *
+ * 1. A value is dequeued but was never enqueued.
+ *
+ * 2. A dequeue completes before the enqueue of its value starts.
+ *
+ * 3. A value is dequeued twice.
+ *
+ * 4. a is enqueued before b in real time and b is dequeued, but a is dequeued later or never.
+ *
+ * 5. A dequeue finds the queue empty, although throughout it some value is definitely in the queue. A value is
+ *    definitely there from the completion of its enqueue to the start of its dequeue.
+ *
+ * See Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs", CONCUR 2013, and Bouajjani, Emmi, Enea
  * and Hamza, "On reducing linearizability to state reachability", ICALP 2015.
  *
- * Here also: an open enqueue counts if and only if its value was dequeued. An open dequeue may have taken a value that
- * nobody else did. Each value that was overtaken (pattern 4) without having been dequeued needs one that was invoked
- * before the overtaking was over: they are matched, earliest to earliest, and if that fails nothing helps. (What was
- * enqueued before an overtaken value was overtaken too, so the matching makes no new pattern 4.) A pattern 5 that is left
- * might be mended by another matching: `certain` is false, and the caller has to search.
+ * This module also handles open operations. An open enqueue counts if and only if its value was dequeued. An open
+ * dequeue may have removed a value that no other dequeue returned. Each value that is overtaken (pattern 4) and never
+ * dequeued needs an open dequeue that was invoked before the overtaking dequeue completed. They are matched earliest to
+ * earliest, and if that fails, no matching exists. The matching creates no new pattern 4, because anything enqueued
+ * before an overtaken value is overtaken too. A different matching might avoid a remaining pattern 5, so `certain` is
+ * then false and the caller must search.
  */
 import type { Operation } from '../../history/operation.ts';
 import type { ObjectConflict } from './object-model.ts';
 import { FOREVER, valueKey, type Span } from './span.ts';
 
-/** A value's way through the queue. */
+/** The enqueue and the dequeue of one value. */
 interface Passage {
   readonly key: unknown;
   readonly enqueued: Span;
   readonly dequeued: Span | undefined;
 }
 
-/** `certain`: the pattern stands whatever open dequeues did. */
+/** A violation pattern. `certain` means that it holds whatever the open dequeues did. */
 export type QueuePattern = { readonly conflict: ObjectConflict; readonly certain: boolean };
 
 export const isEmpty = ({ source }: Span): boolean => (source.output ?? null) === null;
 
-/** The first pattern found; undefined when there is none, 'repeated' when a value was enqueued twice. */
+/** Returns the first pattern found, undefined if there is none, or 'repeated' if a value was enqueued twice. */
 export function queuePattern(spans: readonly Span[]): QueuePattern | 'repeated' | undefined {
   const enqueued = new Map<unknown, Span>();
   for (const span of spans) {
@@ -71,18 +78,18 @@ export function queuePattern(spans: readonly Span[]): QueuePattern | 'repeated' 
   return 'conflict' in matched ? matched : neverEmpty(matched.passages, empty, open.length === 0);
 }
 
-/** When the value's enqueue ended, as far as that is certain; an optional one's end says nothing. */
+/** Returns the event from which a value is definitely in the queue. An optional enqueue gives no such bound. */
 const inAt = ({ enqueued }: Passage): number => (enqueued.required ? enqueued.ret : FOREVER);
 const outAt = ({ dequeued }: Passage): number => dequeued?.call ?? FOREVER;
 
-/** A value that was not dequeued although a later one was, in `limit` at the latest. */
+/** A value `a` that was never dequeued, although the later value `b` was dequeued by event `limit`. */
 interface Overtaken {
   readonly a: Passage;
   readonly b: Passage;
   readonly limit: number;
 }
 
-/** Pattern 4; without it, the passages, those overtaken through an open dequeue. */
+/** Finds pattern 4. If there is none, returns the passages with each overtaken value matched to an open dequeue. */
 function matchOvertaken(
   passages: readonly Passage[],
   open: readonly Span[],
@@ -108,7 +115,7 @@ function matchOvertaken(
   return { passages: passages.map((a) => (through.has(a) ? { ...a, dequeued: through.get(a) } : a)) };
 }
 
-/** Per index: of the passages from there on, the one whose dequeue ended first. */
+/** Returns, for each index, the passage at or after that index whose dequeue completed first. */
 function firstOfSuffix(byCall: readonly Passage[]): (Passage | undefined)[] {
   const first: (Passage | undefined)[] = Array.from({ length: byCall.length });
   let best: Passage | undefined;
@@ -120,7 +127,7 @@ function firstOfSuffix(byCall: readonly Passage[]): (Passage | undefined)[] {
   return first;
 }
 
-/** The first passage whose enqueue began after `instant`. */
+/** Returns the index of the first passage whose enqueue started after `instant`. */
 function firstAfter(byCall: readonly Passage[], instant: number): number {
   let low = 0;
   let high = byCall.length;
@@ -132,14 +139,14 @@ function firstAfter(byCall: readonly Passage[], instant: number): number {
   return low;
 }
 
-/** Pattern 5. */
+/** Finds pattern 5: a dequeue that returned null although the queue was never empty. */
 function neverEmpty(passages: readonly Passage[], empty: readonly Span[], certain: boolean): QueuePattern | undefined {
   const stays = passages.filter((passage) => inAt(passage) < outAt(passage)).sort((a, b) => inAt(a) - inAt(b));
   const waiting = [...empty].sort((a, b) => a.call - b.call);
   let chain: Passage[] = [];
   let next = 0;
   for (const span of waiting) {
-    // The stretch of values that overlap each other up to the beginning of this dequeue.
+    // Extend the chain of values with overlapping stays in the queue up to the start of this dequeue.
     for (; next < stays.length && inAt(stays[next] as Passage) < span.call; next++) {
       chain = extended(chain, stays[next] as Passage);
     }
@@ -159,7 +166,7 @@ function neverEmpty(passages: readonly Passage[], empty: readonly Span[], certai
   return undefined;
 }
 
-/** The chain of overlapping stays with one more: one that ends later, or a new chain. */
+/** Adds a passage to a chain of overlapping stays if it ends later, or starts a new chain if it does not overlap. */
 function extended(chain: Passage[], passage: Passage): Passage[] {
   const last = chain.at(-1);
   if (last === undefined || inAt(passage) > outAt(last)) return [passage];
@@ -177,11 +184,11 @@ const neverEnqueued = (dequeue: Span, key: unknown): ObjectConflict => ({
 });
 
 function whyNot(writer: Operation | undefined, dequeue: Span, value: string, named: (op: Operation) => string): string {
-  if (writer === undefined) return `, but nobody had enqueued ${value}`;
-  if (writer.outcome === 'fail') return ` although ${named(writer)} failed and nobody else enqueued it`;
+  if (writer === undefined) return `, but no client had enqueued ${value}`;
+  if (writer.outcome === 'fail') return ` although ${named(writer)} failed and no other client enqueued it`;
   return writer.invoked > dequeue.ret
     ? `, but ${named(writer)} was invoked only after that`
-    : `, but nobody else enqueued ${value}`;
+    : `, but no other client enqueued ${value}`;
 }
 
 const tooEarly = (dequeue: Span, enqueue: Span): ObjectConflict => ({
@@ -207,7 +214,7 @@ const overtaking = (a: Passage, b: Passage): ObjectConflict => ({
     const [from, value] = [words.subject((b.dequeued as Span).source), words.value(a.enqueued.source.input)];
     const what =
       a.dequeued === undefined
-        ? `nobody had dequeued ${value}`
+        ? `no client had dequeued ${value}`
         : `${value} was dequeued only later, by ${words.named(a.dequeued.source)} invoked at ${words.instant(a.dequeued.source.invokedAt)}`;
     return `${from} although ${what}; ${words.ended(a.enqueued.source, b.enqueued.source)}`;
   },

@@ -1,4 +1,4 @@
-/** One register's answer: the comparison of blocks where values are unique, the guided search where they are not. */
+/** Decides one register: by comparing blocks if its values are unique, and by the guided search otherwise. */
 import type { Decision } from './counterexample.ts';
 import { registerSearch } from './guided-search.ts';
 import { learnNearby } from './conflict-learning.ts';
@@ -6,10 +6,16 @@ import type { RegisterStep } from './register-step.ts';
 import { checkUniqueRegister } from './unique-register.ts';
 import type { UniqueConflict } from './unique-register.ts';
 
-/** Search steps before the first look at where the search is stuck; twice as many after each look that told nothing. */
+/**
+ * The number of search steps before the first attempt at conflict learning. It doubles after each attempt that learns
+ * nothing.
+ */
 const PORTION = 10_000;
 
-/** `steps` in order of invocation; all value numbers below `valueCount`; `budget`, and `first` before the first look, in search steps. */
+/**
+ * Decides one register. `steps` must be in invocation order, with all value numbers below `valueCount`. `budget` limits
+ * the search steps, and `first` is the number before conflict learning starts.
+ */
 export function decideRegister(
   steps: readonly RegisterStep[],
   valueCount: number,

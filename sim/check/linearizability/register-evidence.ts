@@ -1,24 +1,28 @@
 /**
- * The two facts that contradict each other, for the common ways in which a register goes wrong. Each finding is a proof
- * by itself; what fits none of them is explained by its smallest failing part alone.
+ * Finds the two contradictory facts behind the common kinds of register violation. Each finding is a complete proof.
+ * Any other violation is explained only by its minimal failing subset.
  */
 import { casArguments, INITIAL, NOTHING } from './register-step.ts';
 import type { RegisterStep, ValueNumbers } from './register-step.ts';
 import { FOREVER } from './span.ts';
 import type { Operation } from '../../history/operation.ts';
 
-/** What the culprit observed, and why that cannot be. */
+/** The reason why the culprit cannot have observed its value. */
 export type Evidence =
-  /** Nothing ever wrote the value. */
+  /** No operation ever wrote the value. */
   | { readonly kind: 'never-written' }
-  /** The only writes of the value failed, if perhaps later (aborted read), or were invoked after the culprit had ended. */
+  /** Every write of the value failed, possibly later (aborted read), or was invoked after the culprit completed. */
   | { readonly kind: 'aborted-read' | 'read-before-write'; readonly writer: Operation }
-  /** A value written once was replaced by a compare-and-set, before or as well as by the culprit. */
+  /**
+   * The value was written once, and another compare-and-set replaced it, either before the culprit or in addition to
+   * it.
+   */
   | { readonly kind: 'lost-cas'; readonly cas: RegisterStep }
   /**
-   * The value was over. `newer` ended before the culprit began and shows another value; `last`, of that same value (the
-   * same step, mostly), began after `older` had ended, which shows that the culprit's value came first.
-   * `older` is undefined for the initial value; `all`: it is the last of several writes of the value.
+   * The value had been overwritten. `newer` shows a different value and completed before the culprit started. `last`
+   * shows that same value (it is usually the same step) and started after `older` completed, which proves that the
+   * culprit's value came first. `older` is undefined for the initial value. `all` means that `older` is the last of
+   * several writes of the value.
    */
   | {
       readonly kind: 'stale-read' | 'new-old-inversion';
@@ -28,7 +32,9 @@ export type Evidence =
       readonly all: boolean;
     };
 
-/** Looks for evidence against `culprit` in the shortest failing prefix; `operations`: the whole history of the register. */
+/**
+ * Looks for evidence against `culprit` in the shortest failing prefix. `operations` is the register's whole history.
+ */
 export function evidenceAgainst(
   culprit: RegisterStep,
   prefix: readonly RegisterStep[],
@@ -42,7 +48,7 @@ export function evidenceAgainst(
   return (once ? replaced(culprit, prefix) : undefined) ?? overwritten(culprit, prefix, writers, once);
 }
 
-/** The operations that the evidence needs to have happened, culprit included. */
+/** Returns the ids of the operations on which the evidence depends, including the culprit. */
 export function provingIds(culprit: RegisterStep, evidence: Evidence): number[] {
   const ids = new Set([culprit.source.id]);
   if (evidence.kind === 'lost-cas') ids.add(evidence.cas.source.id);
@@ -74,7 +80,7 @@ function writtenBy(operation: Operation, values: ValueNumbers): number {
   return values.of(from) === values.of(to) ? NOTHING : values.of(to);
 }
 
-/** A compare-and-set that took the culprit's value away for good. */
+/** Finds a compare-and-set that permanently replaced the culprit's value. */
 function replaced(culprit: RegisterStep, prefix: readonly RegisterStep[]): Evidence | undefined {
   for (const cas of prefix) {
     if (cas.kind !== 'cas' || !cas.required || cas.from !== culprit.from || cas.source.id === culprit.source.id)
@@ -110,7 +116,10 @@ function overwritten(
   return split(culprit, others, end, older, all);
 }
 
-/** Evidence in two steps on another value that was written once: one ended in time, another one began late enough. */
+/**
+ * Finds evidence in two steps on another value that was written once: one completed before the culprit, and the other
+ * started after the culprit's value appeared.
+ */
 function split(
   culprit: RegisterStep,
   others: readonly RegisterStep[],
@@ -132,7 +141,7 @@ function split(
   return undefined;
 }
 
-/** What ended first of all that certainly happened with a value there. */
+/** Returns the earliest completed required step that wrote or observed the value. */
 function firstSignOf(value: number, steps: readonly RegisterStep[]): RegisterStep | undefined {
   let first: RegisterStep | undefined;
   for (const step of steps) {
@@ -141,7 +150,7 @@ function firstSignOf(value: number, steps: readonly RegisterStep[]): RegisterSte
   return first;
 }
 
-/** Whether the register held something else at or just after the step's instant. */
+/** Returns whether the register held a different value just after the step took effect. */
 const refutes = (step: RegisterStep, value: number): boolean => (step.to === NOTHING ? step.from : step.to) !== value;
 
 const shows = (step: RegisterStep, value: number): boolean => step.to === value || step.from === value;
@@ -152,7 +161,7 @@ function lastToEnd(steps: readonly RegisterStep[]): RegisterStep | undefined {
   return last;
 }
 
-/** A write says more than a compare-and-set, and that more than a read. */
+/** Ranks steps as evidence: a write is clearer than a compare-and-set, which is clearer than a read. */
 const preference = (step: RegisterStep): number => (step.kind === 'write' ? 2 : step.kind === 'cas' ? 1 : 0);
 
 const kindOf = (newer: RegisterStep): 'stale-read' | 'new-old-inversion' =>

@@ -1,23 +1,26 @@
-/** A violation of a register in the words of the people who use it: clients, values, instants. */
+/** Formats register violations as witness sentences, with their clients, values and times. */
 import type { Operation } from '../../history/operation.ts';
 import type { Evidence } from './register-evidence.ts';
 import { casArguments } from './register-step.ts';
 import type { RegisterStep, ValueNumbers } from './register-step.ts';
 import { Words } from './value-formatter.ts';
 
-/** Writes about the operations of one register. */
+/** Describes the operations of one register. */
 export class RegisterWords extends Words {
   private readonly key: string;
   private readonly values: ValueNumbers;
 
-  /** `key`: '' when there is one register only. `operations`: those spoken of; they decide how exact instants must be. */
+  /**
+   * `key` is '' if there is only one register. `operations` are those that will be described, and determine the
+   * precision of times.
+   */
   constructor(key: string, values: ValueNumbers, operations: readonly Operation[]) {
     super(operations);
     this.key = key;
     this.values = values;
   }
 
-  /** The register's name. */
+  /** The register's key, or `the register` if it has none. */
   get register(): string {
     return this.key === '' ? 'the register' : this.key;
   }
@@ -26,12 +29,12 @@ export class RegisterWords extends Words {
     return this.value(this.values.valueOf(value));
   }
 
-  /** `x=5`, or `5` when there is one register only. */
+  /** Formats a value as `x=5`, or as `5` if there is only one register. */
   assigned(value: number): string {
     return this.key === '' ? this.numbered(value) : `${this.key}=${this.numbered(value)}`;
   }
 
-  /** `c1's write of x=5`, `c2's compare-and-set of x from 5 to 7`, `c3's read of x=7`. */
+  /** Names an operation: `c1's write of x=5`, `c2's compare-and-set of x from 5 to 7` or `c3's read of x=7`. */
   named(op: Operation): string {
     if (op.f === 'cas') {
       const [from, to] = casArguments(op);
@@ -41,14 +44,14 @@ export class RegisterWords extends Words {
     return `${op.client}'s ${op.f} of ${this.key === '' ? shown : `${this.key}=${shown}`}`;
   }
 
-  /** What the culprit did, as the beginning of the sentence. */
+  /** Describes the culprit's operation, as the start of a sentence. */
   subject(culprit: RegisterStep): string {
     const op = culprit.source;
     if (op.f === 'read') return `${op.client} read ${this.assigned(culprit.from)} (${this.interval(op)})`;
-    return `${this.named(op)} ${culprit.kind === 'mismatch' ? 'was refused' : 'succeeded'} (${this.interval(op)})`;
+    return `${this.named(op)} ${culprit.kind === 'mismatch' ? 'was rejected' : 'succeeded'} (${this.interval(op)})`;
   }
 
-  /** A step that ended, and showed its value: `x=5 had been acknowledged to c1 at 6.4177 s`. */
+  /** Describes a completed step and its value: `x=5 had been acknowledged to c1 at 6.4177 s`. */
   private ended(step: RegisterStep): string {
     const op = step.source;
     if (step.kind === 'write')
@@ -62,7 +65,7 @@ export class RegisterWords extends Words {
     const ending = this.ending(legal);
     switch (evidence.kind) {
       case 'never-written':
-        return `${subject}, but nobody had written ${this.assigned(culprit.from)}${ending}`;
+        return `${subject}, but no client had written ${this.assigned(culprit.from)}${ending}`;
       case 'aborted-read':
         return `${subject} although ${this.named(evidence.writer)} failed${this.errorOf(evidence.writer)} and nothing else wrote it${ending}`;
       case 'read-before-write':
@@ -74,11 +77,14 @@ export class RegisterWords extends Words {
     }
   }
 
-  /** For what fits no pattern: how much was tried, and what would have been legal. */
+  /**
+   * Describes a violation that matches no pattern: the number of operations involved, and the values that would have
+   * been valid.
+   */
   unexplained(culprit: RegisterStep, core: number, legal: readonly number[]): string {
     if (culprit.kind === 'mismatch')
-      return `${this.subject(culprit)} although nothing but ${this.assigned(culprit.from)} was possible there`;
-    const tried = core === 1 ? 'but that cannot be' : `but no order of the ${core} operations shown explains it`;
+      return `${this.subject(culprit)} although only ${this.assigned(culprit.from)} was possible there`;
+    const tried = core === 1 ? 'but that is impossible' : `but no order of the ${core} operations shown explains it`;
     return `${this.subject(culprit)}, ${tried}${this.ending(legal)}`;
   }
 

@@ -1,11 +1,11 @@
-/** How a register's history is reduced to its core: see counterexample.ts. */
+/** Defines how a register's history is shrunk to its core. See counterexample.ts. */
 import type { Reduction } from './counterexample.ts';
 import { decideRegister } from './register-decision.ts';
 import { relaxedStep, withoutUnobserved } from './register-step.ts';
 import type { RegisterStep } from './register-step.ts';
 import type { UniqueConflict } from './unique-register.ts';
 
-/** `valueCount`: all value numbers are below it. */
+/** Creates the reduction for a register whose value numbers are all below `valueCount`. */
 export const registerReduction = (valueCount: number): Reduction<RegisterStep, UniqueConflict> => ({
   decide: (steps, budget) => decideRegister(steps, valueCount, budget),
   relaxed: relaxedStep,

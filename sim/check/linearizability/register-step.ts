@@ -1,33 +1,33 @@
 /**
- * What a register checker needs of an operation: its interval in events, what it observed and what it wrote, as small
- * integers. Reads without a known value, and operations that certainly did not happen, are gone.
+ * Converts operations to the steps that the register checkers use: an interval of events, with the observed and written
+ * values as small integers. Reads without a known result, and operations that definitely did not happen, are dropped.
  */
 import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import { spanOf, type Span } from './span.ts';
 
-/** `from` of a step that observes nothing, `to` of a step that writes nothing. */
+/** The `from` of a step that observes nothing, and the `to` of a step that writes nothing. */
 export const NOTHING = -1;
 /** The number of the register's initial value. */
 export const INITIAL = 0;
-/** The error code of a compare-and-set that was refused because the value differed. */
+/** The error code of a compare-and-set that was rejected because the value differed. */
 export const PRECONDITION_FAILED = 'precondition-failed';
 
-/** mismatch: a refused compare-and-set, which saw that the value was not `from`. */
+/** The kind of a step. A `mismatch` is a rejected compare-and-set, which observed that the value was not `from`. */
 export type StepKind = 'read' | 'write' | 'cas' | 'mismatch';
 
 export interface RegisterStep extends Span {
   readonly kind: StepKind;
-  /** The value observed (read, cas) or observed not to be there (mismatch); NOTHING for a write. */
+  /** The value that a read or compare-and-set observed, or that a mismatch did not find. NOTHING for a write. */
   readonly from: number;
-  /** The value written; NOTHING for a read and a mismatch. */
+  /** The value written, or NOTHING for a read or a mismatch. */
   readonly to: number;
 }
 
 /**
- * Numbers for values: equal values have equal numbers. Primitives are equal as in a Map (`-0` is `0`), everything else
- * when its canonical JSON is equal; undefined is null.
+ * Interns values as numbers, so that equal values have equal numbers. Primitives are compared as in a Map (`-0` equals
+ * `0`), and objects by canonical JSON. undefined equals null.
  */
 export class ValueNumbers {
   private readonly primitives = new Map<unknown, number>();
@@ -60,17 +60,23 @@ export class ValueNumbers {
   }
 }
 
-/** The two arguments of a compare-and-set. Throws ConfigError unless the input is `[from, to]`. */
+/**
+ * Returns the two arguments of a compare-and-set.
+ * @throws ConfigError unless the input is `[from, to]`.
+ */
 export function casArguments({ id, input }: Pick<Operation, 'input'> & { id?: number }): readonly [unknown, unknown] {
   if (Array.isArray(input) && input.length === 2) return input as [unknown, unknown];
   throw new ConfigError(`${id === undefined ? '' : `operation ${id}: `}input of cas`, input, 'a pair [from, to]');
 }
 
-/** Whether the server refused the compare-and-set because the register held something else. */
+/** Returns whether the server rejected a compare-and-set because the register held a different value. */
 export const refused = (operation: Operation): boolean =>
   operation.outcome === 'fail' && (operation.output === PRECONDITION_FAILED || operation.error === PRECONDITION_FAILED);
 
-/** The steps of one register's operations, in order of invocation. Throws ConfigError for an operation no register has. */
+/**
+ * Returns the steps of one register's operations, in invocation order.
+ * @throws ConfigError for an operation that registers do not support.
+ */
 export function registerSteps(
   operations: readonly Operation[],
   values: ValueNumbers,
@@ -84,7 +90,7 @@ export function registerSteps(
   return steps.sort((a, b) => a.call - b.call);
 }
 
-/** Field by field: V8 has no quick way for a spread behind other fields. */
+/** Builds a step field by field, because V8 has no fast path for a spread that follows other fields. */
 function stepOf(kind: StepKind, from: number, to: number, { call, ret, required, source }: Span): RegisterStep {
   return { kind, from, to, call, ret, required, source };
 }
@@ -111,7 +117,8 @@ function registerStep(
         return stepOf('mismatch', from, NOTHING, { ...common, ret: operation.completed, required: true });
       }
       const to = values.of(b);
-      // A compare-and-set of a value by itself changes nothing: it is a read, and when indefinite it is nothing at all.
+      // A compare-and-set of a value to itself changes nothing. It is a read, or can be dropped if its outcome is
+      // unknown.
       if (from !== to) return stepOf('cas', from, to, common);
       return required ? stepOf('read', from, NOTHING, common) : undefined;
     }
@@ -120,13 +127,16 @@ function registerStep(
   }
 }
 
-/** The step as one that may have happened until `ret`; undefined when it only observes, so that it can be left out. */
+/**
+ * Returns the step as an optional one that may have happened before `ret`, or undefined if it is read-only and can be
+ * dropped.
+ */
 export const relaxedStep = (step: RegisterStep, ret: number): RegisterStep | undefined =>
   step.to === NOTHING ? undefined : { ...step, ret, required: false };
 
 /**
- * Without the optional writes whose value nobody could have observed: such a write, if it took effect, was overwritten
- * unseen, so leaving it out is never worse. (With a mismatch among the steps, any write may have been observed.)
+ * Removes the optional writes whose value no step observes. If such a write took effect, it was overwritten unseen, so
+ * dropping it never hurts. If there is a mismatch, all are kept, because it may have observed any write.
  */
 export function withoutUnobserved(steps: readonly RegisterStep[]): readonly RegisterStep[] {
   if (steps.some((step) => step.kind === 'mismatch')) return steps;

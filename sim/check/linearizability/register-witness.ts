@@ -1,4 +1,7 @@
-/** Builds the witness of a register's violation: the sentence, the smallest set of operations, and what orders them. */
+/**
+ * Builds the witness of a register violation: a description, a minimal set of operations and their ordering
+ * constraints.
+ */
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Witness } from '../core/verdict.ts';
 import { coreOf, shortestFailingPrefix, Trials } from './counterexample.ts';
@@ -18,10 +21,10 @@ import type { UniqueConflict } from './unique-register.ts';
 type RegisterTrials = Trials<RegisterStep, UniqueConflict>;
 type RegisterPrefix = FailingPrefix<RegisterStep, UniqueConflict>;
 
-/** Values tried as the culprit's. */
+/** The maximum number of alternative values to try for the culprit. */
 const MOST_LEGAL = 24;
 
-/** What was violated: one register's history. */
+/** The history of a register that is not linearizable. */
 export interface ViolatedRegister {
   readonly key: string;
   readonly operations: readonly Operation[];
@@ -75,11 +78,14 @@ function shownOperations(core: readonly RegisterStep[], evidence: Evidence | und
   return [...shown.values()].sort((a, b) => a.invoked - b.invoked);
 }
 
-/** What the culprit could have observed instead; of the most recent values, MOST_LEGAL are tried. */
+/**
+ * Returns the values that the culprit could validly have observed. Only the MOST_LEGAL most recent values are tried.
+ */
 function legalValues(prefix: RegisterPrefix, trials: RegisterTrials): number[] {
   const { culprit, steps } = prefix;
   if (culprit.kind === 'mismatch') return [culprit.from];
-  // A write is certainly over when another one began after it had ended, and ended before the culprit began.
+  // A write is definitely overwritten if another write started after it completed and completed before the culprit
+  // started.
   let over = -1;
   for (const step of steps)
     if (step.required && step.to !== NOTHING && step.ret < culprit.call && step.call > over) over = step.call;
@@ -96,7 +102,7 @@ function legalValues(prefix: RegisterPrefix, trials: RegisterTrials): number[] {
   return legal.sort((a, b) => a - b);
 }
 
-/** Real time between the operations, and reads-from where there is one writer. */
+/** Returns the real-time edges, plus a reads-from edge for each value that has a single writer. */
 function edgesOf(core: readonly RegisterStep[], words: RegisterWords): Edge[] {
   const edges = realTimeEdges(core, words);
   for (const reader of core) {
@@ -110,20 +116,20 @@ function edgesOf(core: readonly RegisterStep[], words: RegisterWords): Edge[] {
   return edges;
 }
 
-/** The order of values that the evidence proves: the culprit's is over before the newer one is seen. */
+/** Returns the edge that the evidence proves: the culprit must precede the step that shows the newer value. */
 function replacements(culprit: RegisterStep, evidence: Evidence | undefined, words: RegisterWords): Edge[] {
   if (evidence === undefined) return [];
   const by = evidence.kind === 'lost-cas' ? evidence.cas : 'newer' in evidence ? evidence.newer : undefined;
   if (by === undefined) return [];
   const old = words.assigned(culprit.from);
-  const reason = `overwritten: ${words.named(by.source)} came when ${old} was over, so ${culprit.source.client}, which observed ${old}, comes before it`;
+  const reason = `overwritten: ${words.named(by.source)} came after ${old} was replaced, so ${culprit.source.client}, which observed ${old}, comes before it`;
   return [{ before: culprit.source.id, after: by.source.id, reason }];
 }
 
-/** Why no operation of unknown outcome saves it. */
+/** Explains why the operations with an unknown outcome cannot resolve the violation. */
 function indefiniteOf({ steps, culprit }: RegisterPrefix, words: RegisterWords): unknown[] {
   const open = steps.filter((step) => !step.required);
   const ofValue = open.filter((step) => step.to === culprit.from);
-  const others = `they write other values than ${words.assigned(culprit.from)}, so they cannot explain it`;
+  const others = `they write values other than ${words.assigned(culprit.from)}, so they cannot explain it`;
   return indefiniteReasons(ofValue, (op) => words.named(op), words, open.length - ofValue.length, others);
 }

@@ -1,30 +1,35 @@
-/** The fixed part of a search: completions in order, what is invoked between them, slots and classes. */
+/**
+ * Precomputes the fixed data of a search: the order of completions, the invocations between them, slots and classes.
+ */
 import { FOREVER, type Span } from './span.ts';
 
-/** No slot, no class, no step, no state. */
+/** Marks a missing slot, class, step or state. */
 export const NONE = -1;
 
 export interface Windows {
-  /** Steps that complete, by completion. */
+  /** The steps that complete, in completion order. */
   readonly returns: Int32Array;
   /** Steps firstArrival[p] … firstArrival[p + 1] - 1 are invoked after completion p - 1 and before completion p. */
   readonly firstArrival: Int32Array;
-  /** A number that a step has to itself while it is open; NONE for one that never completes. */
+  /** The slot that each step occupies while it is open, or NONE if the step never completes. */
   readonly slot: Int32Array;
-  /** As many as steps were open at once. */
+  /** The number of slots, which is the maximum number of concurrently open steps. */
   readonly slotCount: number;
-  /** Steps that never complete, in classes of equal effect, each by invocation. */
+  /** The steps that never complete, grouped into classes with the same effect. Each class is in invocation order. */
   readonly classes: readonly (readonly number[])[];
-  /** What the steps of a class do, the same in every search that tells effects apart in the same way. */
+  /** Returns the name of a class's effect. It is the same in every search that uses the same `effectOf`. */
   nameOf(c: number): string;
-  /** The class of a step that never completes; NONE for the others. */
+  /** The class of each step that never completes, or NONE for other steps. */
   readonly classOf: Int32Array;
-  /** Steps with the same number do the same and saw the same. */
+  /** The effect number of each step. Steps with the same number have the same input and result. */
   readonly effect: Int32Array;
   readonly effectCount: number;
 }
 
-/** `steps` in order of invocation; `effectOf`: equal for steps that do the same and saw the same. */
+/**
+ * Precomputes the windows of `steps`, which must be in invocation order. `effectOf` must be equal for steps with the
+ * same input and result.
+ */
 export function windowsOf<T extends Span>(steps: readonly T[], effectOf: (step: T) => string): Windows {
   const completing: number[] = [];
   const classes: number[][] = [];

@@ -1,11 +1,13 @@
 /**
- * Linearizability of any object with a pure sequential specification, by depth-first search (interval-search.ts).
+ * Checks the linearizability of any object that has a pure sequential specification, by depth-first search
+ * (interval-search.ts).
  *
- * States that are equal by their canonical JSON are one state, steps that do the same and saw the same are one effect, and
- * what an effect makes of a state is computed once. Of the rules of the register's search four need nothing but that:
- * operations that only observe are placed at once when they agree with the state; of open steps of equal effect only the
- * one that completes first is tried; indefinite steps of equal effect are a count; an indefinite step that changes
- * nothing is left out. The time is O(n · 2^k · states) for k operations open at once, the budget bounds it.
+ * States with equal canonical JSON are one state, steps with the same input and result are one effect, and each
+ * transition is computed once. Four pruning rules of the register search carry over. A read-only operation is placed as
+ * soon as it matches the state. Among open steps with the same effect, only the one that completes first is tried.
+ * Indefinite steps with the same effect are only counted. An indefinite step that changes nothing is dropped.
+ *
+ * The search takes O(n · 2^k · states) for k concurrent operations, and is limited by the budget.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -15,14 +17,17 @@ import { callOf, type Automaton, type Call } from './object-model.ts';
 import { NONE, windowsOf } from './search-window.ts';
 import type { Span } from './span.ts';
 
-/** Searches for an order of `spans` (by invocation). `budget`: branching moves before the answer is `undecided`. */
+/**
+ * Searches for a linearization of `spans`, which must be in invocation order. The result is `undecided` after `budget`
+ * branching steps.
+ */
 export const searchSequential = <S>(
   spans: readonly Span[],
   automaton: Automaton<S>,
   budget: number,
 ): SearchResult<Span> => new SequentialSearch(spans, automaton, budget).run();
 
-/** The same as a decision. */
+/** Runs the search and returns its result as a Decision. */
 export function decideBySearch<S, C extends Conflict>(
   spans: readonly Span[],
   automaton: Automaton<S>,
@@ -42,7 +47,7 @@ class SequentialSearch<S> extends IntervalSearch<Span> {
   private readonly calls: readonly Call[];
   private readonly states: S[] = [];
   private readonly numbers = new Map<string, number>();
-  /** By state and effect: the number of the state after it, or NONE. */
+  /** The cached transitions: for each state and effect, the number of the next state, or NONE. */
   private readonly transitions = new Map<number, number>();
 
   constructor(spans: readonly Span[], automaton: Automaton<S>, budget: number) {

@@ -1,14 +1,15 @@
 /**
- * A first-in-first-out queue after its first values have come and gone.
+ * Shortens a FIFO queue's history by removing the first values, which were enqueued and dequeued before the rest.
  *
- * Where the first m enqueues ended before any other began, and the first m dequeues that found something did so too, these took what those
- * had put in, in whatever order. A history that can be explained can be explained without them: so if the rest cannot, the whole cannot.
+ * Suppose that the first m enqueues completed before any other enqueue started, and likewise the first m successful
+ * dequeues. Then those dequeues removed exactly those values, in some order. A linearizable history stays linearizable
+ * without them, so a violation in the remainder is a violation in the whole.
  */
 import type { Remainder } from './object-model.ts';
 import { isEmpty } from './queue-patterns.ts';
 import type { Span } from './span.ts';
 
-/** For each m that real time allows, in ascending order. `spans`: in order of invocation. */
+/** Returns the remainder for each m that real time allows, in ascending order. `spans` must be in invocation order. */
 export function withoutSettled(spans: readonly Span[]): readonly Remainder[] {
   const enqueues = spans.filter(({ source }) => source.f === 'enqueue');
   const dequeues = spans.filter((span) => span.source.f === 'dequeue' && !(span.required && isEmpty(span)));
@@ -27,7 +28,7 @@ export function withoutSettled(spans: readonly Span[]): readonly Remainder[] {
     }));
 }
 
-/** How many of the first spans certainly took effect before any of the others. */
+/** Returns each count n for which the first n spans definitely took effect before all the others. */
 function cutsOf(spans: readonly Span[]): number[] {
   const cuts: number[] = [];
   let end = -1;

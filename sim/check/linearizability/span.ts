@@ -1,34 +1,43 @@
-/** What every linearizability checker needs of an operation: its interval in events, and whether it certainly happened. */
+/**
+ * The form of an operation that all linearizability checkers use: its interval of events, and whether it is known to
+ * have happened.
+ */
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 
-/** The completion of an operation that never completed: after every event. */
+/** The completion of an operation that never completed. It is later than every event. */
 export const FOREVER = Number.MAX_SAFE_INTEGER;
 
 export interface Span {
-  /** Sequence number of the invocation. */
+  /** The sequence number of the invocation. */
   readonly call: number;
-  /** Sequence number of the completion, or FOREVER. */
+  /** The sequence number of the completion, or FOREVER. */
   readonly ret: number;
-  /** It certainly took effect, between `call` and `ret`; otherwise it may have, and then only between them. */
+  /**
+   * Whether the operation definitely took effect between `call` and `ret`. If false, it is optional: it took effect in
+   * that interval or not at all.
+   */
   readonly required: boolean;
   readonly source: Operation;
 }
 
-/** The span of an operation that did not fail. */
+/** Returns the span of an operation that did not fail. */
 export function spanOf(operation: Operation): Span {
   const required = operation.outcome === 'ok';
   return { call: operation.invoked, ret: required ? operation.completed : FOREVER, required, source: operation };
 }
 
-/** Optional spans without their deadlines: more than is true is allowed, so a violation that is left is one. */
+/**
+ * Extends the intervals of optional spans to FOREVER. This only allows more behaviours, so any remaining violation is
+ * real.
+ */
 export const withoutDeadlines = (spans: readonly Span[]): readonly Span[] =>
   spans.map((span) => (span.required || span.ret === FOREVER ? span : { ...span, ret: FOREVER }));
 
 /**
- * The history as it stood just after event `last`: later operations are gone, those still open may or may not have
- * taken effect. Linearizability is prefix-closed, so a violation in the prefix is one in the whole.
- * `relaxed`: the step as one that may have happened until `ret`; undefined when it only observes.
+ * Returns the history as it was just after event `last`. Later operations are removed, and open ones become optional.
+ * Linearizability is prefix-closed, so a violation in the prefix is a violation in the whole. `relaxed` makes a step
+ * optional, or returns undefined if it is read-only.
  */
 export function prefixOf<T extends Span>(
   steps: readonly T[],
@@ -45,8 +54,8 @@ export function prefixOf<T extends Span>(
 }
 
 /**
- * A value as the key of a Map: equal for values that are equal as data. Primitives are themselves (`-0` is `0`), undefined
- * is null, everything else its canonical JSON, marked so that no string equals it.
+ * Returns a Map key that is equal for structurally equal values. Primitives are their own key (`-0` equals `0`), and
+ * undefined equals null. Objects use their canonical JSON, with a prefix that distinguishes it from strings.
  */
 export function valueKey(value: unknown): unknown {
   return typeof value === 'object' && value !== null ? `\u0000${canonicalJson(value)}` : (value ?? null);

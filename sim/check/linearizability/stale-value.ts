@@ -1,19 +1,22 @@
 /**
- * Why a value that grows, and may be replaced, was read too old: everything that it can have begun with was written before another
- * operation began, and that one, over before the read began, left no trace in it.
+ * Explains a stale read in an append store. Every write that the value can have started from completed before some
+ * other operation started. That operation completed before the read started, but the value does not reflect it.
  */
 import type { ObjectConflict } from './object-model.ts';
 import { valueKey, type Span } from './span.ts';
 
 type Sequence = string | readonly unknown[];
 
-/** Names of operations, by what they do to the value. */
+/** The names of the read operations and of the write operations. */
 export interface Roles {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
 }
 
-/** The contradiction that ends with the completion at `reached`; undefined when it is another one. O(n). */
+/**
+ * Returns the stale-read conflict that ends with the completion at `reached`, or undefined if the violation is of
+ * another kind. It takes O(n).
+ */
 export function staleValue(
   spans: readonly Span[],
   reached: number | undefined,

@@ -1,53 +1,58 @@
 /**
- * Linearizability of a register with compare-and-set in which every observed value was written once: O(n log n).
+ * Checks the linearizability of a compare-and-set register in which every observed value was written once, in O(n log
+ * n).
  *
- * When each value has one writer, it is known who read from whom, and the search for an order becomes a comparison of
- * intervals. All operations on one value, and on the values that compare-and-sets made of it one after another, are a
- * *block* (blocks.ts): they must be contiguous in any linearization, in the order write, reads, compare-and-set, reads,
- * and so on; the history is linearizable if and only if no two blocks contradict each other.
+ * If each value has one writer, the reads-from relation is known, and the search reduces to comparing intervals. The
+ * operations on a value, and on the values that successive compare-and-sets derive from it, form a *block* (blocks.ts).
+ * A block must be contiguous in any linearization, in the order write, reads, compare-and-set, reads, and so on. The
+ * history is linearizable if and only if no two blocks conflict.
  *
- * From Gibbons and Korach, "Testing shared memories", SIAM J. Comput. 26(4), 1997; blocks as zones in Golab, Li and
- * Shah, PODC 2011. Here also: indefinite writes (they count if and only if their value was observed), and the initial
- * value as a write before everything. Refused compare-and-sets (mismatches) are ignored, which can hide a violation
- * and never invents one: the caller has to search when there are any.
+ * See Gibbons and Korach, "Testing shared memories", SIAM J. Comput. 26(4), 1997; Golab, Li and Shah (PODC 2011) call
+ * blocks zones. This module adds indefinite writes, which count if and only if their value was observed, and treats the
+ * initial value as a write before everything. It ignores rejected compare-and-sets (mismatches). That can hide a
+ * violation but never causes a false one, so the caller must search if there are any.
  */
 import { contradictingBlocks, type Block } from './blocks.ts';
 import { INITIAL, NOTHING } from './register-step.ts';
 import type { RegisterStep } from './register-step.ts';
 
-/** Why the blocks contradict each other, with the steps that suffice (the initial value's virtual write left out). */
+/**
+ * A conflict, with a set of steps that is sufficient to prove it. The virtual write of the initial value is omitted.
+ */
 export interface UniqueConflict {
   /**
-   * unwritten: a value observed that nothing wrote. fork: two compare-and-sets from one value. cycle: compare-and-sets
-   * that need each other's values. order: inside a block a step ended before one that must precede it began.
-   * blocks: l(A), r(B), l(B), r(A).
+   * `unwritten`: an observed value was never written. `fork`: two compare-and-sets replaced the same value. `cycle`:
+   * compare-and-sets depend on each other's values. `order`: within a block, a step completed before a required
+   * predecessor started. `blocks`: two blocks conflict, and the steps are l(A), r(B), l(B) and r(A).
    */
   readonly kind: 'unwritten' | 'fork' | 'cycle' | 'order' | 'blocks';
   readonly steps: readonly RegisterStep[];
 }
 
-/** not-unique: some observed value has two writers, so this check cannot tell. */
+/**
+ * The result of the check. `not-unique` means that an observed value has two writers, so this method does not apply.
+ */
 export type UniqueResult =
   | { readonly status: 'held' | 'not-unique' }
   | { readonly status: 'violated'; readonly conflict: UniqueConflict };
 
-/** The clusters of a history: per value its writer, its readers and the compare-and-set that replaced it. */
+/** For each value, its writer, its readers and the compare-and-set that replaced it. */
 interface Clusters {
   readonly writer: Int32Array;
   readonly replacedBy: Int32Array;
-  /** Readers of value v are readers[firstReader[v]] … readers[firstReader[v + 1] - 1]. */
+  /** The readers of value v are readers[firstReader[v]] … readers[firstReader[v + 1] - 1]. */
   readonly firstReader: Int32Array;
   readonly readers: Int32Array;
   readonly kept: Uint8Array;
 }
 
-/** A block: its first completion and its last invocation, with the steps that attain them. */
+/** A block, with the steps that have its first completion and its last invocation. */
 interface ValueBlock extends Block {
   readonly first: RegisterStep | undefined;
   readonly last: RegisterStep;
 }
 
-/** Checks one register. `valueCount`: all value numbers in `steps` are below it. */
+/** Checks one register. All value numbers in `steps` must be below `valueCount`. */
 export function checkUniqueRegister(steps: readonly RegisterStep[], valueCount: number): UniqueResult {
   const clusters = clustersOf(steps, valueCount);
   if (clusters === 'not-unique') return { status: 'not-unique' };
@@ -68,7 +73,8 @@ function clustersOf(steps: readonly RegisterStep[], valueCount: number): Cluster
     else if (writer[step.to] !== NOTHING) duplicated[step.to] = 2;
     else writer[step.to] = i;
   }
-  // What was observed, by whom; an indefinite writer of an observed value happened, and observed in its turn.
+  // Find the observed values. An indefinite write of an observed value happened, so a value that it observed counts
+  // too.
   const pending: number[] = [];
   const observe = (value: number, by: number): void => {
     if (observer[value] !== NOTHING) return;
@@ -95,7 +101,9 @@ function clustersOf(steps: readonly RegisterStep[], valueCount: number): Cluster
   return unwritten ?? linked(steps, valueCount, writer, kept);
 }
 
-/** A step and, when it is only known to have happened because its value was observed, the chain of its observers. */
+/**
+ * Returns a step and, if it is only known to have happened because its value was observed, the chain of its observers.
+ */
 function observers(steps: readonly RegisterStep[], observer: Int32Array, from: number): RegisterStep[] {
   const chain: RegisterStep[] = [];
   for (let i = from; ;) {
@@ -154,14 +162,17 @@ function conflictOfBlocks(steps: readonly RegisterStep[], clusters: Clusters): U
     const conflict = keep(walk(steps, clusters, i, walked));
     if (conflict !== undefined) return conflict;
   }
-  // A compare-and-set that no chain from a write reached needs, in the end, its own value.
+  // A compare-and-set that is not reachable from a write or the initial value depends on a cycle.
   const stranded = steps.findIndex((step, i) => step.kind === 'cas' && clusters.kept[i] === 1 && walked[i] !== 1);
   if (stranded !== -1) return { kind: 'cycle', steps: cycleFrom(steps, clusters, stranded) };
   const pair = contradictingBlocks(blocks);
   return pair === undefined ? undefined : between(...pair);
 }
 
-/** Walks the block that starts with write `head` (undefined: with the initial value), in the order forced on its steps. */
+/**
+ * Walks the block that starts with write `head`, or with the initial value if `head` is undefined, in the required
+ * order of its steps.
+ */
 function walk(
   steps: readonly RegisterStep[],
   clusters: Clusters,
@@ -180,7 +191,7 @@ function walk(
       if (latest !== undefined && write.ret < latest.call) return { kind: 'order', steps: [latest, write] };
       if (latest === undefined || write.call > latest.call) latest = write;
       if (first === undefined || write.ret < first.ret) first = write;
-      // A second write of a value that nobody observed is a block by itself.
+      // A second write of an unobserved value forms a block by itself.
       if (write.to === INITIAL || writer[write.to] !== at) break;
       value = write.to;
     }
@@ -203,7 +214,7 @@ function walk(
 function cycleFrom(steps: readonly RegisterStep[], clusters: Clusters, start: number): RegisterStep[] {
   const seen = new Set<number>();
   let at = start;
-  // Back along "reads from" until a step comes round again: that one is on the cycle.
+  // Follow reads-from backwards until a step repeats. That step is on the cycle.
   while (!seen.has(at)) {
     seen.add(at);
     at = clusters.writer[(steps[at] as RegisterStep).from] as number;

@@ -1,36 +1,41 @@
 /**
- * Linearizability of a counter whose additions are all of one amount, decided without a search: O(n log n).
+ * Checks the linearizability of a counter whose additions all have the same amount, without a search, in O(n log n).
  *
- * Count in units of that amount, and look at the instant t(k) of the k-th addition, t(1) ≤ t(2) ≤ … A read of v lies
- * between t(v) and t(v+1). So with C(k) the last invocation of a read of less than k, and D(k) the first completion of a
- * read of k or more, C(k) ≤ t(k) ≤ D(k): difference constraints. Which addition is the k-th is free, so they are slots in a
- * row, each with its window, and every slot up to the largest value read must be filled with an addition whose interval
- * meets the window. Filling the slots in order, each with the addition open there that ends first, does it if anything
- * does (earliest deadline first; an addition of unknown outcome has no deadline and need not be used). An addition that
- * ended before the window of its slot, or before what is read last, came too late.
+ * Count in units of that amount, and let t(k) be the instant of the k-th addition, so that t(1) ≤ t(2) ≤ … A read of v
+ * lies between t(v) and t(v+1). Let C(k) be the last invocation of a read of less than k, and D(k) the first completion
+ * of a read of k or more. Then C(k) ≤ t(k) ≤ D(k), a system of difference constraints.
+ *
+ * Any addition may be the k-th, so each k is a slot with a time window. Every slot up to the largest value read needs
+ * an addition whose interval overlaps its window. Filling the slots in order, each with the open addition that
+ * completes first, succeeds whenever any assignment does (earliest deadline first). An addition with an unknown outcome
+ * has no deadline and need not be used. An addition that completed before the window of its slot, or before the last
+ * read, is a violation if it is still unused.
  */
 import { EarliestFirst } from './completion-heap.ts';
 import { FOREVER, type Span } from './span.ts';
 
-/** A read's span, and the number of units that it saw. */
+/** A read, with the number of units that it returned. */
 export interface UnitRead {
   readonly span: Span;
   readonly units: number;
 }
 
 /**
- * Additions and reads that contradict each other. missing: too few additions had begun; surplus: too many had ended;
- * backwards: the second read saw less than the first, which had ended before.
+ * A conflict between additions and reads. `missing`: too few additions had started. `surplus`: too many had completed.
+ * `backwards`: the second read returned less than the first, which had already completed.
  */
 export interface UnitConflict {
   readonly kind: 'missing' | 'surplus' | 'backwards';
   readonly reads: readonly Span[];
-  /** How many additions were possible (missing), or had certainly happened (surplus), where the read saw another number. */
+  /**
+   * The number of additions that were possible (`missing`) or had definitely happened (`surplus`) at the time of the
+   * read.
+   */
   readonly count: number;
   readonly units: number;
 }
 
-/** `additions` by invocation. Undefined when some order explains everything. */
+/** Returns a conflict, or undefined if the history is linearizable. `additions` must be in invocation order. */
 export function unitCounterConflict(additions: readonly Span[], reads: readonly UnitRead[]): UnitConflict | undefined {
   const byUnits = [...reads].sort((a, b) => a.units - b.units);
   const lowest = byUnits[0];
@@ -69,11 +74,11 @@ function missing(byUnits: readonly UnitRead[], count: number, units: number): Un
   return { kind: 'missing', reads: [read.span], count, units: read.units };
 }
 
-/** Of the reads of `units` or more, the one that ended first. */
+/** Returns the read that completed first among those that returned `units` or more. */
 const firstOf = (byUnits: readonly UnitRead[], units: number): UnitRead =>
   byUnits.slice(lowerBound(byUnits, units)).reduce((best, read) => (read.span.ret < best.span.ret ? read : best));
 
-/** Per read, by units: the first completion of it and all that follow. */
+/** Returns, for each read in order of units, the earliest completion of that read and all later ones. */
 function firstCompletions(byUnits: readonly UnitRead[]): Float64Array {
   const first = new Float64Array(byUnits.length);
   let end = FOREVER;
@@ -84,7 +89,7 @@ function firstCompletions(byUnits: readonly UnitRead[]): Float64Array {
   return first;
 }
 
-/** The first read of `units` or more. */
+/** Returns the index of the first read that returned `units` or more. */
 function lowerBound(byUnits: readonly UnitRead[], units: number): number {
   let low = 0;
   let high = byUnits.length;

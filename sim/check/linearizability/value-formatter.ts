@@ -1,15 +1,15 @@
-/** Values and instants as a counterexample writes them. */
+/** Formats values and times for witness sentences. */
 import { canonicalJson } from '../../base/json.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 
-/** Longer values are cut. */
+/** Values longer than this number of characters are truncated. */
 const LONGEST_VALUE = 40;
 
 export class Words {
   private readonly decimals: number;
 
-  /** `operations`: those spoken of; they decide how exact instants must be. */
+  /** `operations` are those that will be described. Times get enough decimals to distinguish their events. */
   constructor(operations: readonly Operation[]) {
     const exact = new Set(operations.flatMap((op) => [op.invokedAt, op.completedAt]));
     this.decimals = new Set([...exact].map((t) => (t / 1e6).toFixed(4))).size === exact.size ? 4 : 6;

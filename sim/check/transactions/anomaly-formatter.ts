@@ -1,4 +1,4 @@
-/** Anomalies of transactions in words: who, which value, which key, and why that orders them. */
+/** Formats transaction anomalies: the transactions, keys and values involved, and the reason for each dependency. */
 import { canonicalJson } from '../../base/json.ts';
 import { instantText } from '../../base/time.ts';
 import type { Edge } from '../core/verdict.ts';
@@ -9,7 +9,7 @@ import { nameOfValue } from './transaction.ts';
 import type { MicroOperation, Transaction } from './transaction.ts';
 import type { PairAnomaly } from './update-anomalies.ts';
 
-/** Longer values are cut; of lists the end is kept. */
+/** Values longer than this number of characters are truncated. A list keeps its end. */
 const LONGEST = 40;
 
 export class TransactionWords {
@@ -21,19 +21,19 @@ export class TransactionWords {
     this.keys = keys;
   }
 
-  /** T and the operation's id: the same name in text, JSON and page. */
+  /** Names a transaction by its operation id, such as `T7`. Text, JSON and HTML reports all use this name. */
   name(index: number): string {
     return `T${this.of(index).op.id}`;
   }
 
-  /** Who ran it, when, and what it did. */
+  /** Describes a transaction: its client, its interval and its micro-operations. */
   introduction(index: number): string {
     const { op, micros } = this.of(index);
     const end = op.outcome === 'ok' ? `–${instantText(op.completedAt)}` : ', outcome unknown';
     return `${this.name(index)} = ${op.client} (${instantText(op.invokedAt)}${end}) [${micros.map(microText).join(', ')}]`;
   }
 
-  /** "T1 < T2 because …; however T2 < T1 because …: a contradiction". */
+  /** Describes a dependency cycle: "T1 < T2 because …; however T2 < T1 because …: a contradiction". */
   cycle({ edges }: Cycle): string {
     const links = edges.map((edge, i) => {
       const lead = i === 0 ? '' : i === edges.length - 1 ? 'however ' : '';
@@ -73,11 +73,11 @@ export class TransactionWords {
       case 'G1a':
         return `${who} read ${text(value)} from ${key}, which ${writer} wrote and which never committed: ${this.of(other as number).op.client}'s transaction failed`;
       case 'G1b':
-        return `${who} read ${text(value)} from ${key}, which is not the last that ${writer} wrote to it`;
+        return `${who} read ${text(value)} from ${key}, which is not the last value that ${writer} wrote to it`;
       case 'garbage read':
-        return `${who} read ${text(value)} from ${key}, which nobody wrote`;
+        return `${who} read ${text(value)} from ${key}, which no transaction wrote`;
       case 'future read':
-        return `${who} read ${text(value)} from ${key}, which it wrote itself, and only later`;
+        return `${who} read ${text(value)} from ${key}, which it wrote itself only later`;
       case 'duplicate elements':
         return `${who} read ${text(value)} twice in ${key}`;
       case 'incompatible order':
@@ -85,7 +85,7 @@ export class TransactionWords {
       case 'internal':
         if (isMisplaced === true)
           return `${who} read ${key} as ${text(value)}, which does not end with its own appends ${text(expected)}`;
-        return `${who} read ${key} as ${text(value)}, although by its own doing it had to be ${text(expected)}`;
+        return `${who} read ${key} as ${text(value)}, although its own earlier operations imply ${text(expected)}`;
     }
   }
 
@@ -115,7 +115,10 @@ export class TransactionWords {
     return key?.reads.find((read) => read.transaction === reader && read.at === at)?.value;
   }
 
-  /** What `writer` wrote at a place in the order, or of what it wrote the last that has none. */
+  /**
+   * Returns the value at a position in the version order or, if the position is unknown, the last value that `writer`
+   * wrote.
+   */
   private madeBy(key: KeyHistory | undefined, writer: number, place: number): unknown {
     return place >= 0 ? key?.order[place]?.value : this.lastOf(key, writer);
   }
@@ -125,7 +128,7 @@ export class TransactionWords {
     return this.valuesOf(key, writer).findLast((value) => nameOfValue(value) === name);
   }
 
-  /** The first value of the writer's that a reader at place `at` did not see. */
+  /** Returns the first of the writer's values that a read at position `at` did not see. */
   private missedOf(key: KeyHistory | undefined, writer: number, at: number): unknown {
     const values = this.valuesOf(key, writer);
     const unseen = values.find((value) => {

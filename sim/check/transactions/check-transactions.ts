@@ -1,11 +1,13 @@
 /**
- * Which isolation level a history of transactions refutes.
+ * Finds the isolation levels that a history of transactions violates.
  *
- * From Kingsbury and Alvaro, "Elle: inferring isolation anomalies from experimental observations", VLDB 2020: from values that
- * are unique and reads that show what they are made of, the order of versions and so the dependencies between transactions
- * follow; each cycle of dependencies, and each impossible read, refutes a level and all that are stronger. A violation is
- * certain. That none is found is a proof for serializability of lists; elsewhere dependencies may be missing (an order that is
- * not known): then possible orders are tried (possible-orders.ts), and the answer is `undecided` when they are too many.
+ * It follows Kingsbury and Alvaro, "Elle: inferring isolation anomalies from experimental observations", VLDB 2020.
+ * Unique values, and reads that reveal earlier writes, determine the version order and hence the dependencies between
+ * transactions. Each dependency cycle and each impossible read rules out one level and all stronger ones.
+ *
+ * A reported violation is always real. For lists, finding none proves serializability. Otherwise the version order may
+ * be partly unknown, so the checker tries the possible orders (possible-orders.ts) and returns `undecided` if there are
+ * too many.
  */
 import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -26,24 +28,24 @@ import type { PairAnomaly } from './update-anomalies.ts';
 import { versionOrder } from './version-choices.ts';
 
 export interface Anomaly {
-  /** `G0`, `G1a`, `lost update`, `G-single-realtime`, … */
+  /** The name of the anomaly, such as `G0`, `G1a`, `lost update` or `G-single-realtime`. */
   readonly name: string;
-  /** The weakest levels that it refutes. */
+  /** The weakest isolation levels that the anomaly violates. */
   readonly refutes: readonly Level[];
   readonly witness: Witness;
 }
 
 export interface IsolationResult {
-  /** Of the level asked for. */
+  /** The result for the requested isolation level. */
   readonly status: Status;
   readonly message: string;
-  /** The weakest levels refuted. */
+  /** The weakest levels that the history violates. */
   readonly weakest: readonly Level[];
-  /** These and everything stronger. */
+  /** All levels that the history violates: the weakest ones and everything stronger. */
   readonly refuted: readonly Level[];
-  /** One of each name, those that refute weaker levels first. */
+  /** One anomaly of each kind, starting with those that violate the weakest levels. */
   readonly anomalies: readonly Anomaly[];
-  /** Of an anomaly that refutes the level asked for. */
+  /** The witness of an anomaly that violates the requested level. */
   readonly witness?: Witness;
 }
 
@@ -57,7 +59,10 @@ const READ_REFUTES: Readonly<Record<ReadAnomalyName, Level>> = {
   internal: 'read atomic',
 };
 
-/** Judges the transactions (operations `txn`) among `operations` by `level`. Throws ConfigError for a malformed transaction. */
+/**
+ * Checks the `txn` operations in a history against an isolation level, in the style of Elle.
+ * @throws ConfigError if a transaction is malformed.
+ */
 export function checkTransactions(
   operations: readonly Operation[],
   level: Level,
@@ -79,7 +84,7 @@ export function checkTransactions(
   );
 }
 
-/** The answer when an order was found that explains every read. */
+/** Returns the result for a version order that the solver found, or undefined if the level does not hold under it. */
 function inOrder(
   { transactions }: Observations,
   { unordered }: Judged,
@@ -93,7 +98,9 @@ function inOrder(
 const possibleText = ({ message }: IsolationResult, unordered: readonly string[]): string =>
   `${message}, in a possible order of the writes to ${some(unordered)}, which is not known`;
 
-/** The answer when no order explains every read: that of the few transactions which contradict each other. */
+/**
+ * Returns the result if no version order explains every read. The witness is a minimal set of conflicting transactions.
+ */
 function inNoOrder(
   operations: readonly Operation[],
   { result: known }: Judged,
@@ -126,7 +133,7 @@ function inNoOrder(
 
 interface Judged {
   readonly result: IsolationResult;
-  /** Keys some of whose writes have no known place. */
+  /** The keys that have writes at an unknown position in the version order. */
   readonly unordered: readonly string[];
 }
 
@@ -163,7 +170,7 @@ function judged(observations: Observations, level: Level): Judged {
   return { result: { ...common, status: 'held', message }, unordered };
 }
 
-/** What the answer depends on; undefined when it depends on nothing that is not known. */
+/** Explains why the result is undecided, or returns undefined if it does not depend on an unknown version order. */
 function openText(
   level: Level,
   refuted: readonly Level[],
@@ -171,13 +178,13 @@ function openText(
   loose: readonly string[],
 ): string | undefined {
   if (unordered.length > 0)
-    return `no anomaly found, but the order of the writes to ${some(unordered)} is not known, and there are too many to try them all: let transactions read a key before they write it, judge fewer transactions at a time, or give the option versions`;
+    return `no anomaly found, but the order of the writes to ${some(unordered)} is not known, and there are too many orders to try: make transactions read a key before they write it, check fewer transactions at a time, or set the option versions`;
   const counterpart = SERIALIZABLE_COUNTERPART[level];
   if (counterpart === undefined || !refuted.includes(counterpart) || loose.length === 0) return undefined;
-  return `not ${counterpart}; whether ${level} depends on the order of the last appends to ${some(loose)}, which nobody read: read every key at the end`;
+  return `not ${counterpart}; whether ${level} holds depends on the order of the last appends to ${some(loose)}, which no transaction read: read every key at the end`;
 }
 
-/** The answer that does not depend on the order of the versions; undefined when there are too many orders to tell. */
+/** Tries every possible version order. Returns undefined if there are too many to reach a result. */
 function inSomeOrder(
   observations: Observations,
   { result: known, unordered }: Judged,
@@ -202,17 +209,20 @@ function inSomeOrder(
       shown.set(id, shown.get(id) === true || result.witness?.mandatory?.includes(id) === true);
   }
   if (first?.witness === undefined) return undefined;
-  // What contradicts one order need not contradict the next: all of it together is the proof.
+  // Different orders can fail for different reasons, so the proof is the union of all witnesses.
   const operations = [...shown.keys()].sort((a, b) => a - b);
   const mandatory = operations.filter((id) => shown.get(id));
   const witness = { ...first.witness, operations, mandatory };
   const every = tried === 1 ? 'the only possible order' : `each of the ${tried} possible orders`;
-  const message = `${first.message}. The order of the writes to ${some(unordered)} is not known: this is that of their completion, and ${every} shows an anomaly`;
+  const message = `${first.message}. The order of the writes to ${some(unordered)} is not known: this assumes their completion order, and ${every} shows an anomaly`;
   const refuted = refutedBy([...known.refuted, level]);
   return { ...first, message, witness, anomalies: known.anomalies, weakest: weakestOf(refuted), refuted };
 }
 
-/** While the serializable level stands, so does the snapshot level: some order of what nobody read makes it so. */
+/**
+ * The serializable level that corresponds to each snapshot level. If it holds, some order of the unread versions
+ * satisfies the snapshot level too.
+ */
 const SERIALIZABLE_COUNTERPART: Readonly<Partial<Record<Level, Level>>> = {
   'snapshot isolation': 'serializable',
   'strong session snapshot isolation': 'strong session serializable',
@@ -222,7 +232,7 @@ const SERIALIZABLE_COUNTERPART: Readonly<Partial<Record<Level, Level>>> = {
 const some = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(', ')} and ${names.length - 5} more keys` : names.join(', ');
 
-/** The first of those with the fewest transactions. */
+/** Returns the first anomaly among those that involve the fewest transactions. */
 const shortestOf = (anomalies: readonly Anomaly[]): Anomaly =>
   anomalies.reduce((best, one) => (one.witness.operations.length < best.witness.operations.length ? one : best));
 
@@ -235,7 +245,7 @@ function verdictText(
   refuted: readonly Level[],
 ): string {
   const left = LEVELS.filter((other) => !refuted.includes(other));
-  const standing = left.length === 0 ? 'nothing is left' : `not refuted: ${left.join(', ')}`;
+  const standing = left.length === 0 ? 'no level holds' : `not refuted: ${left.join(', ')}`;
   return `not ${level}: ${name}: ${witness.sentence}. Weakest level refuted: ${weakest.join(', ')}; ${standing}`;
 }
 
@@ -276,7 +286,7 @@ function readAnomaly(anomaly: ReadAnomaly, observations: Observations, words: Tr
     words,
     { kind: name, key, value },
   );
-  // Own appends out of place are a dirty write, or a reordering of the transaction's own writes: no level allows either.
+  // A transaction's own appends out of place mean a dirty write or reordered writes. No level allows either.
   return { name, refutes: [anomaly.isMisplaced === true ? 'read uncommitted' : READ_REFUTES[name]], witness };
 }
 

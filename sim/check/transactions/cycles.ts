@@ -1,13 +1,14 @@
 /**
- * The cycles that refute isolation levels, and what each is called (Adya, 1999; Kingsbury and Alvaro, 2020).
+ * Finds and classifies the dependency cycles that violate isolation levels (Adya, 1999; Kingsbury and Alvaro, 2020).
  *
- *   G0: ww edges only. G1c: ww and wr. G-single: one anti-dependency (rw). G-nonadjacent: several, no two in a row. G2-item: two
- *   in a row. G2: two in a row, and one of them found by a predicate. With `-session` a cycle also uses session order, with
- *   `-realtime` real-time order.
+ * G0 has only ww edges, and G1c has ww and wr edges. G-single has one anti-dependency (rw). G-nonadjacent has several,
+ * but no two in a row. G2-item has two in a row. G2 has two in a row, one of them from a predicate read. The suffix
+ * `-session` means that the cycle also uses session order, and `-realtime` that it uses real-time order.
  *
- * Which kinds of cycles there are is decided exactly, by strongly connected components, in O(n + edges): for "no two
- * anti-dependencies in a row" over states (transaction, whether the last edge was one). Of each kind one short cycle is then
- * looked for, within a budget of edges; a cycle is found even when the budget is too small to find a shortest.
+ * Strongly connected components decide exactly which kinds of cycle exist, in O(n + edges). For "no two
+ * anti-dependencies in a row", the states are pairs of a transaction and whether the last edge was an anti-dependency.
+ * A search with an edge budget then finds one short cycle of each kind. It finds a cycle even if the budget is too
+ * small to find the shortest.
  */
 import { components, follow, KINDS, maskOf, WayFinder } from './typed-graph.ts';
 import type { Kind, TypedGraph, Walk } from './typed-graph.ts';
@@ -15,7 +16,7 @@ import type { Kind, TypedGraph, Walk } from './typed-graph.ts';
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item' | 'G2';
 export type CycleOrder = '' | '-session' | '-realtime';
 
-/** An edge between transactions; the auxiliary nodes are gone. */
+/** An edge between two transactions, with auxiliary nodes removed. */
 export interface CycleEdge {
   readonly from: number;
   readonly to: number;
@@ -27,18 +28,18 @@ export interface CycleEdge {
 export interface Cycle {
   readonly name: CycleName;
   readonly order: CycleOrder;
-  /** Some anti-dependency was found by a predicate. */
+  /** Whether one of the anti-dependencies comes from a predicate read. */
   readonly hasPredicate: boolean;
   readonly edges: readonly CycleEdge[];
 }
 
-/** Edges looked at for each kind of cycle. */
+/** The maximum number of edges to visit for each kind of cycle. */
 const BUDGET = 2_000_000;
 
 interface Pattern {
   readonly kinds: readonly Kind[];
   readonly layered: boolean;
-  /** A cycle of the pattern is looked for through edges of these kinds. */
+  /** The search starts from edges of these kinds. */
   readonly through: readonly Kind[];
 }
 
@@ -51,7 +52,10 @@ const PATTERNS: readonly Pattern[] = [
   { kinds: [...DEPENDENCIES, 'rw', 'prw'], layered: false, through: ['rw', 'prw'] },
 ];
 
-/** A short cycle of every kind that there is. Where a kind needs no order of its own, one is only tried for a shorter cycle. */
+/**
+ * Returns a short cycle of every kind in the graph. If a kind exists without session or real-time edges, those edges
+ * are only used to find a shorter cycle.
+ */
 export function cyclesOf(graph: TypedGraph): Cycle[] {
   const everything = { mask: maskOf(KINDS), layered: false };
   if (!components(graph, everything).some((component) => component >= 0)) return [];
@@ -81,7 +85,7 @@ const ORDERS: readonly (readonly [CycleOrder, readonly Kind[]])[] = [
   ['-realtime', ['so', 'rt']],
 ];
 
-/** Short cycles of a pattern: at most one with a single anti-dependency, and one more. */
+/** Returns up to two short cycles that match a pattern: the shortest found, and one with a single anti-dependency. */
 function cyclesLike(graph: TypedGraph, pattern: Pattern, extra: readonly Kind[]): CycleEdge[][] {
   const walk: Walk = { mask: maskOf([...pattern.kinds, ...extra]), layered: pattern.layered };
   const component = components(graph, walk);
@@ -92,7 +96,7 @@ function cyclesLike(graph: TypedGraph, pattern: Pattern, extra: readonly Kind[])
   const shortest = shortestThrough(graph, finder, walk, component, candidates);
   const cycles = shortest === undefined ? [] : [shortest];
   if (!pattern.layered) return cycles;
-  // A single anti-dependency tells more than several: try for one.
+  // A cycle with a single anti-dependency is a more specific finding, so look for one too.
   const plain: Walk = { mask: maskOf([...DEPENDENCIES, ...extra]), layered: false };
   const whole = { mask: walk.mask, layered: false };
   const single = shortestThrough(
@@ -105,7 +109,7 @@ function cyclesLike(graph: TypedGraph, pattern: Pattern, extra: readonly Kind[])
   return single === undefined ? cycles : [...cycles, single];
 }
 
-/** An edge taken from a state, both ends inside one component. */
+/** An edge from a search state, with both ends in the same component. */
 interface Candidate {
   readonly edge: number;
   readonly state: number;
@@ -131,7 +135,7 @@ function candidateEdges(graph: TypedGraph, walk: Walk, component: Int32Array, th
   return candidates.sort((a, b) => sizeOf(a) - sizeOf(b) || a.edge - b.edge);
 }
 
-/** The shortest cycle through one of the candidates, as far as the budget goes. */
+/** Returns the shortest cycle through one of the candidates that the budget allows to be found. */
 function shortestThrough(
   graph: TypedGraph,
   finder: WayFinder,
@@ -141,7 +145,8 @@ function shortestThrough(
 ): CycleEdge[] | undefined {
   let best: CycleEdge[] | undefined;
   for (const { edge, state, to } of candidates) {
-    // Where the walk is the component's own, the first candidate succeeds; where it is narrower, a budget's worth is tried.
+    // If the walk uses the same edges as the component, the first candidate succeeds. If it uses fewer, try until the
+    // budget runs out.
     if (finder.left <= 0) break;
     const back = walk.layered ? state : state % graph.size;
     const most = best === undefined ? Infinity : best.length - 2;
@@ -154,9 +159,9 @@ function shortestThrough(
   return best;
 }
 
-/** The edges between transactions: what leads through auxiliary nodes becomes one. */
+/** Converts a cycle to edges between transactions, by merging each path through auxiliary nodes into one edge. */
 function collapsed(graph: TypedGraph, edges: readonly number[]): CycleEdge[] {
-  // Begin at a transaction.
+  // Rotate the cycle so that it starts at a transaction.
   const start = edges.findIndex((edge) => graph.source(edge) < graph.real);
   const turned = [...edges.slice(start), ...edges.slice(0, start)];
   const cycle: CycleEdge[] = [];

@@ -1,11 +1,13 @@
 /**
- * The direct serialization graph (Adya, 1999) of the committed transactions, with session and real-time edges.
+ * Builds the direct serialization graph (Adya, 1999) of the committed transactions, with session and real-time edges.
  *
- * Version order of a list: its longest read, then everything appended and never read, in an unknown order. Of a register: the
- * model's; or, where a transaction read what it overwrote, that its version came after the one read: a write-read edge says so
- * already, and only the anti-dependencies of the version's other readers are new.
- * Where many come before many (readers before all the unread, completions before later invocations), an auxiliary node keeps the
- * number of edges linear.
+ * The version order of a list is its longest read, followed by all unread appends in an unknown order. The version
+ * order of a register comes from the model, if it supplies one. Otherwise a transaction that read a version and then
+ * overwrote it comes after that version. A write-read edge already expresses that, so only the anti-dependencies of the
+ * version's other readers are new.
+ *
+ * Where many transactions precede many others (readers before unread writes, or completions before later invocations),
+ * an auxiliary node keeps the number of edges linear.
  */
 import { grouped } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
@@ -13,13 +15,13 @@ import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';
 import { TypedGraph } from './typed-graph.ts';
 
-/** `topics` of the edges are indexes into `keys`. */
+/** The dependency graph of a history. The `topic` of each edge is an index into `keys`. */
 export interface Dependencies {
   readonly graph: TypedGraph;
   readonly keys: readonly KeyHistory[];
-  /** Keys some of whose writes have no known place in the version order. */
+  /** The keys that have writes at an unknown position in the version order. */
   readonly unordered: readonly string[];
-  /** Lists to which several transactions appended something that nobody read: the order among those is not known. */
+  /** The lists with unread appends from several transactions, whose relative order is unknown. */
   readonly loose: readonly string[];
 }
 
@@ -41,11 +43,11 @@ export function dependenciesOf(observations: Observations): Dependencies {
   return { graph, keys, unordered, loose: loose.map(({ name }) => name) };
 }
 
-/** Edges of a key whose versions are in a known order, with a tail of versions that nobody saw. */
+/** Adds the edges for a key whose version order is known, except for a tail of unread versions. */
 function addOrdered(graph: TypedGraph, key: KeyHistory, topic: number, { committed }: Observations): void {
   const { order } = key;
   const isCommitted = (writer: number | undefined): writer is number => writer !== undefined && committed[writer] === 1;
-  /** next[i]: the first committed version from place i on. */
+  /** next[i] is the position of the first committed version at or after position i. */
   const next = new Int32Array(order.length + 1).fill(-1);
   for (let i = order.length - 1; i >= 0; i--) next[i] = isCommitted(order[i]?.writer) ? i : (next[i + 1] as number);
   let last = -1;
@@ -54,7 +56,7 @@ function addOrdered(graph: TypedGraph, key: KeyHistory, topic: number, { committ
     if (last >= 0 && last !== writer) graph.add(last, writer, 'ww', topic, i);
     last = writer;
   }
-  // A given order has everything that was installed: what it lacks has no place at all.
+  // An order from the model lists every installed version, so it has no tail.
   const tail = key.isGiven ? [] : unseenWriters(key, committed);
   for (const writer of tail) if (last >= 0 && last !== writer) graph.add(last, writer, 'ww', topic, -1);
   const latecomers: { transaction: number; at: number; isAbsence: boolean }[] = [];
@@ -69,7 +71,7 @@ function addOrdered(graph: TypedGraph, key: KeyHistory, topic: number, { committ
   addLatecomers(graph, topic, latecomers, tail);
 }
 
-/** Committed writers whose last version is in nobody's read. */
+/** Returns the committed writers whose last version appears in no read. */
 function unseenWriters(key: KeyHistory, committed: Uint8Array): number[] {
   const unseen = new Set<number>();
   for (const [writer, name] of key.finalOf)
@@ -77,7 +79,7 @@ function unseenWriters(key: KeyHistory, committed: Uint8Array): number[] {
   return [...unseen];
 }
 
-/** Everybody who saw the last known version comes before everybody who wrote one that nobody saw. */
+/** Adds edges from every reader of the last known version to every writer of an unread version. */
 function addLatecomers(
   graph: TypedGraph,
   topic: number,
@@ -102,7 +104,7 @@ function addLatecomers(
   }
 }
 
-/** Edges of a register without a given order. Whether the order that was inferred is complete. */
+/** Adds the edges for a register whose version order is not given. Returns whether the inferred order is complete. */
 function addInferred(graph: TypedGraph, key: KeyHistory, topic: number, { committed }: Observations): boolean {
   const all = [...new Set(key.writers.values())].filter((writer) => committed[writer] === 1);
   const overwriters = grouped(
@@ -143,12 +145,15 @@ function addSessions(graph: TypedGraph, { transactions, committed }: Observation
     if (committed[index] !== 1) continue;
     const before = last.get(op.client);
     if (before !== undefined) graph.add(before, index, 'so');
-    // Of an unknown outcome: it may have taken effect after what its client did next.
+    // A transaction with an unknown outcome may have taken effect after its client's next transaction.
     if (outcome === 'ok') last.set(op.client, index);
   }
 }
 
-/** Sweeps the events; each invocation after completions gets a barrier that all earlier completions lead to. */
+/**
+ * Adds real-time edges by sweeping the events. An invocation that follows completions gets a barrier node, which all
+ * earlier completions lead to.
+ */
 function addRealTime(graph: TypedGraph, { transactions, committed }: Observations): void {
   const events: { readonly at: number; readonly index: number; readonly isEnd: boolean }[] = [];
   for (const { op, index, outcome } of transactions) {

@@ -1,4 +1,4 @@
-/** Isolation levels as checks of a scenario: the operations `txn` are judged, others are left out. */
+/** Isolation levels as scenario checks. They consider `txn` operations and ignore all others. */
 import { checkOptions } from '../../base/options.ts';
 import type { Check } from '../core/check.ts';
 import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
@@ -6,7 +6,10 @@ import { checkTransactions } from './check-transactions.ts';
 import type { Level } from './levels.ts';
 import { TRANSACTION_OPTIONS, type TransactionOptions } from './observations.ts';
 
-/** The transactions are isolated as `level` promises. */
+/**
+ * Checks that transactions satisfy an isolation level, by looking for the anomalies that it forbids, in the style of
+ * Elle.
+ */
 export function isolation(level: Level, options: TransactionOptions = {}): Check {
   checkOptions(options, TRANSACTION_OPTIONS, 'isolation');
   return {
@@ -31,14 +34,17 @@ export function isolation(level: Level, options: TransactionOptions = {}): Check
   };
 }
 
-/** All transactions in one order (PL-3). */
+/** Checks serializability (PL-3): the transactions are equivalent to some serial order. */
 export const serializable = (options?: TransactionOptions): Check => isolation('serializable', options);
 
-/** All transactions in one order that also keeps real time. */
+/** Checks strict serializability: the transactions are equivalent to a serial order that respects real time. */
 export const strictSerializable = (options?: TransactionOptions): Check => isolation('strict serializable', options);
 
-/** Each transaction reads from one snapshot, and of two that run at once and write one key, one fails (PL-SI). */
+/**
+ * Checks snapshot isolation (PL-SI): each transaction reads from one snapshot, and two concurrent transactions that
+ * write the same key do not both commit.
+ */
 export const snapshotIsolation = (options?: TransactionOptions): Check => isolation('snapshot isolation', options);
 
-/** Nobody reads what is not committed, or not the last that its transaction wrote (PL-2). */
+/** Checks read committed isolation (PL-2): no transaction reads an uncommitted or intermediate value. */
 export const readCommitted = (options?: TransactionOptions): Check => isolation('read committed', options);

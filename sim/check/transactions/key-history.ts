@@ -1,41 +1,41 @@
 /**
- * One key as all transactions saw it: who made each version, in which order the versions came, who saw which.
+ * The history of one key: the writer of each version, the version order, and the reads of each version.
  *
- * A list that only grows shows its own order: every read is a prefix of the longest (traceability; Kingsbury and Alvaro, 2020).
- * What was appended and never read came later than all that was read. A register shows its order only where a transaction read
- * what it overwrote: that gives a tree of versions. The model's own order, when it is given, replaces both.
+ * An append-only list reveals its own order, because every read is a prefix of the longest (traceability; Kingsbury and
+ * Alvaro, 2020). Unread appends come after all that were read. A register reveals its order only where a transaction
+ * read a version and then overwrote it, which gives a tree of versions. An order supplied by the model replaces both.
  */
 import { nameOfValue } from './transaction.ts';
 
-/** A read of a version from outside the transaction. */
+/** A read of a version that another transaction wrote, or of the initial state. */
 export interface VersionRead {
   readonly transaction: number;
-  /** How many versions the read state had behind it, in `order`; −1 when the order is not known. */
+  /** The number of versions in `order` up to and including the one read, or −1 if the order is unknown. */
   readonly at: number;
-  /** The value seen last (a list's last element); undefined: the initial state. */
+  /** The value read (for a list, its last element), or undefined for the initial state. */
   readonly value: unknown;
-  /** Found by a predicate to be not there. */
+  /** Whether a predicate read found that the key does not exist. */
   readonly isAbsence: boolean;
 }
 
 export interface KeyVersion {
   readonly value: unknown;
-  /** Undefined: nobody wrote it. */
+  /** The transaction that wrote the value, or undefined if none did. */
   readonly writer: number | undefined;
 }
 
 export class KeyHistory {
   readonly name: string;
   kind: 'list' | 'register' = 'register';
-  /** The versions in their order, as far as it is known: for a register without a given order, empty. */
+  /** The known version order. It is empty for a register whose order is not given. */
   order: readonly KeyVersion[] = [];
-  /** The order comes from the model. */
+  /** Whether the model supplied the order. */
   isGiven = false;
   readonly writers = new Map<unknown, number>();
-  /** By transaction: the name of the value that it wrote last. */
+  /** For each transaction, the map key of the last value that it wrote. */
   readonly finalOf = new Map<number, unknown>();
   readonly reads: VersionRead[] = [];
-  /** By transaction: the value that it read from outside before it wrote the key; absent: it did not read. */
+  /** For each transaction that read the key before writing it, the value that it read. */
   readonly overwrote = new Map<number, unknown>();
   private positions: Map<unknown, number> | undefined;
 
@@ -43,7 +43,7 @@ export class KeyHistory {
     this.name = name;
   }
 
-  /** Notes a write. False when the value was written before. */
+  /** Records a write. Returns false if the value was already written. */
   wrote(transaction: number, value: unknown): boolean {
     const name = nameOfValue(value);
     if (this.writers.has(name)) return false;
@@ -56,7 +56,7 @@ export class KeyHistory {
     return this.writers.get(nameOfValue(value));
   }
 
-  /** The place of the first version that came without what its own transaction had appended before it, or −1. */
+  /** Returns the position of the first version that appears without its own transaction's earlier appends, or −1. */
   gap(): number {
     const missing = new Map<number, Set<unknown>>();
     for (const [name, writer] of this.writers) {
@@ -81,7 +81,7 @@ export class KeyHistory {
     this.positions = undefined;
   }
 
-  /** Place of a value in the order, or −1. */
+  /** Returns the position of a value in the version order, or −1. */
   positionOf(value: unknown): number {
     return this.positionOfName(nameOfValue(value));
   }

@@ -1,9 +1,9 @@
 /**
- * Isolation levels and what refutes them.
+ * Isolation levels and their hierarchy.
  *
- * From Adya, "Weak consistency: a generalized theory and optimistic implementations for distributed transactions", PhD thesis,
- * MIT 1999 (PL-1, PL-2, PL-2.99, PL-SI, PL-3); read atomic from Cerone, Bernardi and Gotsman, CONCUR 2015; the strong-session
- * and real-time variants as in Kingsbury and Alvaro, "Elle", VLDB 2020.
+ * PL-1, PL-2, PL-2.99, PL-SI and PL-3 are from Adya, "Weak consistency: a generalized theory and optimistic
+ * implementations for distributed transactions", PhD thesis, MIT 1999. Read atomic is from Cerone, Bernardi and
+ * Gotsman, CONCUR 2015. The strong-session and real-time variants follow Kingsbury and Alvaro, "Elle", VLDB 2020.
  */
 export const LEVELS = [
   'read uncommitted',
@@ -20,7 +20,7 @@ export const LEVELS = [
 
 export type Level = (typeof LEVELS)[number];
 
-/** The levels directly weaker than each. */
+/** The levels that each level directly implies. */
 const WEAKER: Readonly<Record<Level, readonly Level[]>> = {
   'read uncommitted': [],
   'read committed': ['read uncommitted'],
@@ -34,15 +34,15 @@ const WEAKER: Readonly<Record<Level, readonly Level[]>> = {
   'strict serializable': ['strong session serializable', 'strong snapshot isolation'],
 };
 
-/** Whether whatever satisfies `level` satisfies `other`. */
+/** Returns whether every history that satisfies the isolation level `level` also satisfies `other`. */
 export const implies = (level: Level, other: Level): boolean =>
   level === other || WEAKER[level].some((weaker) => implies(weaker, other));
 
-/** `refuted` and everything stronger, weakest first. */
+/** Returns the given levels and all stronger ones, weakest first. */
 export const refutedBy = (refuted: readonly Level[]): Level[] =>
   LEVELS.filter((level) => refuted.some((weaker) => implies(level, weaker)));
 
-/** Of `refuted`, those that do not follow from another of them. */
+/** Returns those of the given levels that do not imply another one of them. */
 export const weakestOf = (refuted: readonly Level[]): Level[] =>
   LEVELS.filter(
     (level) => refuted.includes(level) && !refuted.some((other) => other !== level && implies(level, other)),

@@ -1,22 +1,22 @@
-/** The part of a history of transactions that contradicts a level by itself. */
+/** Shrinks a history of transactions to a small subset that still violates an isolation level. */
 import type { Operation } from '../../history/operation.ts';
 import type { Level } from './levels.ts';
 import { observe, type TransactionOptions } from './observations.ts';
 import { nameOfValue, transactionsOf } from './transaction.ts';
 import { versionOrder } from './version-choices.ts';
 
-/** Transactions looked at in all trials together. */
+/** The maximum number of transactions to process in all trials together. */
 const MOST_WORK = 200_000;
 
-/** A micro-operation of an operation, by its place. */
+/** A micro-operation, identified by its transaction and position. */
 interface Step {
   readonly op: Operation;
   readonly at: number;
 }
 
 /**
- * Leaves out what the contradiction does not need: transactions first, then steps of those that are left. With a write go all reads of
- * it: an order that explains all of the history explains what is left, too.
+ * Removes whatever the violation does not need: first whole transactions, then micro-operations. Removing a write also
+ * removes all reads of it, so any order that explains the history explains the subset too.
  */
 export function smallestPart(
   operations: readonly Operation[],
@@ -37,7 +37,7 @@ export function smallestPart(
   return partOf(operations, fewest(single, contradicts, () => work > 0).flat());
 }
 
-/** Leaves out halves, quarters, …, single items, while the rest passes. */
+/** Removes halves, quarters and so on down to single items, as long as the rest still passes. */
 function fewest<T>(
   items: readonly T[],
   passes: (items: readonly T[]) => boolean,
@@ -57,7 +57,7 @@ function fewest<T>(
 
 const stepsOf = ({ input, output }: Operation): readonly unknown[][] => (output ?? input) as unknown[][];
 
-/** The operations with only these steps, without reads of what is written by others. */
+/** Returns the operations reduced to these steps, without the reads of removed writes. */
 function partOf(operations: readonly Operation[], steps: readonly Step[]): readonly Operation[] {
   const kept = new Map<Operation, Set<number>>();
   for (const { op, at } of steps) {

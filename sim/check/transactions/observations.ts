@@ -1,6 +1,7 @@
 /**
- * Reads a history of transactions key by key, and finds what is wrong with single reads: aborted (G1a), intermediate (G1b),
- * from nowhere, from the reader's own future, duplicated, of no common order, or contradicting the transaction itself.
+ * Analyses a history of transactions key by key, and finds the anomalies of individual reads: aborted (G1a),
+ * intermediate (G1b), garbage, future, duplicated, incompatible with other reads, or inconsistent with the
+ * transaction's own operations.
  */
 import type { OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -17,12 +18,12 @@ export type ReadAnomalyName =
   | 'incompatible order'
   | 'internal';
 
-/** Something wrong with what `reader` read of `key`. */
+/** An anomaly in a read of `key` by the transaction `reader`. */
 export interface ReadAnomaly {
   readonly name: ReadAnomalyName;
   readonly key: string;
   readonly reader: number;
-  /** The other transaction concerned. */
+  /** The other transaction involved, if any. */
   readonly other?: number;
   readonly value: unknown;
   readonly expected?: unknown;
@@ -34,16 +35,23 @@ export interface Observations {
   readonly transactions: readonly Transaction[];
   readonly keys: ReadonlyMap<string, KeyHistory>;
   readonly anomalies: readonly ReadAnomaly[];
-  /** By transaction: 1 when it committed, for certain or because what it wrote was read. */
+  /** For each transaction, 1 if it committed: either it was acknowledged, or one of its writes was read. */
   readonly committed: Uint8Array;
-  /** Why the history cannot be judged. */
+  /** The reason why the history cannot be checked, if any. */
   readonly flaw: string | undefined;
 }
 
 export interface TransactionOptions {
-  /** The versions of a key in the order in which the store installed them, as values (of lists: the elements); undefined: not known. */
+  /**
+   * Returns a key's values (for a list, its elements) in the order in which the store installed them, or undefined if
+   * that is unknown.
+   * @defaultValue The order is inferred from the history.
+   */
   readonly versions?: (key: string) => readonly unknown[] | undefined;
-  /** What registers hold at first. A register that is not there yet is read as null, too. Default: null. */
+  /**
+   * The initial value of registers. A read of null also counts as the initial state.
+   * @defaultValue `null`
+   */
   readonly initial?: unknown;
 }
 
@@ -53,7 +61,7 @@ export function observe(transactions: readonly Transaction[], options: Transacti
   return new Observer(transactions, options).run();
 }
 
-/** A read that reaches outside its transaction. */
+/** A read that observes other transactions rather than the reader's own writes. */
 interface OutsideRead {
   readonly transaction: number;
   readonly seen: unknown;
@@ -105,7 +113,7 @@ class Observer {
       if (isTwice || isInitial) {
         const how = isTwice ? 'written to' : 'the initial value of';
         const again = isTwice ? 'twice' : 'and was written';
-        this.flaw ??= `${canonicalJson(micro[2])} was ${how} ${key.name} ${again} (operation ${op.id}): who read from whom is not known; write unique values`;
+        this.flaw ??= `${canonicalJson(micro[2])} was ${how} ${key.name} ${again} (operation ${op.id}): the write that a read observed is ambiguous; write unique values`;
       }
     }
   }
@@ -142,7 +150,7 @@ class Observer {
     else reads.push(read);
   }
 
-  /** A value that nobody wrote. */
+  /** Returns whether a read returned the register's initial value. */
   private isInitial(key: KeyHistory, seen: unknown): boolean {
     const { initial } = this.options;
     return initial !== undefined && key.kind === 'register' && isEqual(seen, initial);
@@ -200,7 +208,10 @@ class Observer {
     return false;
   }
 
-  /** Whether nothing in a list was taken back later: what came after such an element says nothing about the order. */
+  /**
+   * Returns whether a list has no element from an aborted transaction. Elements after an aborted one say nothing about
+   * the version order.
+   */
   private stands(key: KeyHistory, list: readonly unknown[]): boolean {
     return list.every((value) => this.transactions[key.writerOf(value) ?? -1]?.outcome !== 'fail');
   }
@@ -210,7 +221,7 @@ class Observer {
     return micros.flatMap((micro) => (micro[0] === 'append' && String(micro[1]) === key.name ? [micro[2]] : []));
   }
 
-  /** Names elements that must not be in the list. */
+  /** Reports garbage, aborted and duplicate elements in a list. Returns whether it found any. */
   private strayElements(key: KeyHistory, reader: number, list: readonly unknown[]): boolean {
     const before = this.anomalies.length;
     const seen = new Set<unknown>();
@@ -276,23 +287,23 @@ function longestOf(reads: readonly OutsideRead[]): OutsideRead | undefined {
   return longest;
 }
 
-/** A key that nobody wrote may be a list, or not. */
+/** A key that was never written may be a list or a register, so an empty list also counts as its initial state. */
 const isEmptyList = (seen: unknown): boolean => Array.isArray(seen) && seen.length === 0;
 
 const isEqual = (a: unknown, b: unknown): boolean =>
   a === b || (typeof a === 'object' && nameOfValue(a) === nameOfValue(b));
 
-/** What a transaction must see of its own doing, key by key. */
+/** Tracks what a transaction must observe of its own reads and writes, key by key. */
 class OwnView {
   private readonly transaction: Transaction;
   private readonly report: (anomaly: ReadAnomaly) => void;
-  /** Per key: the state if it is known, what was appended since, and all that was appended. */
+  /** For each key, the state if known, the appends since that state, and all of the transaction's appends. */
   private readonly known = new Map<
     KeyHistory,
     { state: unknown; isKnown: boolean; appended: unknown[]; own: unknown[]; wrote: boolean }
   >();
 
-  /** Per key: what it will write. */
+  /** For each key, the values that the transaction has yet to write. */
   private readonly later = new Map<string, Set<unknown>>();
 
   constructor(transaction: Transaction, report: (anomaly: ReadAnomaly) => void) {
@@ -317,7 +328,7 @@ class OwnView {
     this.known.set(key, view);
   }
 
-  /** What the read tells about other transactions: the state outside, or undefined when it tells nothing new. */
+  /** Checks a read. Returns the state that it reveals of other transactions, or undefined if it reveals nothing new. */
   read(key: KeyHistory, seen: unknown): unknown {
     const view = this.known.get(key);
     const isList = key.kind === 'list';
@@ -338,13 +349,13 @@ class OwnView {
     else if (wrong) this.report({ name: 'internal', key: key.name, reader, value: seen, expected });
     this.known.set(key, { state: seen, isKnown: true, appended: [], own, wrote: view?.wrote ?? false });
     if (view?.wrote !== true) return seen;
-    // Before its own elements are those that it was appended to.
+    // The elements before the transaction's own appends are the state that it appended to.
     return endsWithOwn && (!view.isKnown || wrong)
       ? (seen as unknown[]).slice(0, (seen as unknown[]).length - own.length)
       : undefined;
   }
 
-  /** What a transaction has not written yet cannot be there when it reads, whatever the isolation. */
+  /** Reports a read of a value that the transaction writes only later, which no isolation level allows. */
   private judgeFuture(key: KeyHistory, seen: readonly unknown[]): void {
     const later = this.later.get(key.name);
     if (later === undefined || later.size === 0) return;

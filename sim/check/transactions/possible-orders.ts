@@ -1,38 +1,42 @@
 /**
- * Histories of registers whose version order is not known: whether a level holds depends on orders that nobody saw.
+ * Enumerates the version orders of registers whose order no read reveals.
  *
- * A level holds if some order of the versions shows no anomaly that it forbids (Adya, 1999, §3.1.2: a history is a set of events and
- * *a* version order), and is refuted if none does. First the order in which the writers completed is tried, which is the right one
- * in most stores; then, while there are few, all that agree with what transactions read before they overwrote it.
+ * A level holds if some version order shows no anomaly that it forbids, and is violated if none does (Adya, 1999,
+ * §3.1.2: a history is a set of events and *a* version order). The writers' completion order is tried first, because it
+ * is correct in most stores. Then, if there are few, all orders are tried that agree with the versions that
+ * transactions read before overwriting them.
  */
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue, type Transaction } from './transaction.ts';
 
-/** The versions of each key, as values, in one possible order. */
+/** One possible version order: the values of each key, in order. */
 export type PossibleOrder = ReadonlyMap<string, readonly unknown[]>;
 
-/** Transactions looked at in all trials together. */
+/** The maximum number of transactions to process in all trials together. */
 const MOST_WORK = 20_000;
 
 interface Versions {
   readonly name: string;
-  /** Writers whose versions have to be ordered, in order of completion. */
+  /** The writers whose versions must be ordered, in completion order. */
   readonly writers: readonly number[];
-  /** By writer: what it wrote, in order. */
+  /** For each writer, the values that it wrote, in order. */
   readonly values: ReadonlyMap<number, readonly unknown[]>;
-  /** By writer: the writer whose version it read before it overwrote it. */
+  /** For each writer, the writer of the version that it read and then overwrote. */
   readonly after: ReadonlyMap<number, number>;
 }
 
 export interface PossibleOrders {
-  /** At most as many as can be tried; the first is by completion. */
+  /** The possible orders, generated lazily. The first is the completion order. */
   readonly orders: Iterable<PossibleOrder>;
-  /** How many may be tried; when `orders` ends before, they were all. */
+  /** The maximum number of orders to try. If `orders` ends earlier, the enumeration was exhaustive. */
   readonly trials: number;
 }
 
-/** Orders of the versions of the keys named `unordered`, none of which has an order from the model. */
+/**
+ * Returns the possible version orders of the keys in `unordered`. The model must not have supplied an order for any of
+ * them.
+ */
 export function possibleOrders(observations: Observations, unordered: readonly string[]): PossibleOrders {
   const keys = unordered.map((name) => versionsOf(observations.keys.get(name) as KeyHistory, observations));
   const trials = Math.max(2, Math.floor(MOST_WORK / Math.max(1, observations.transactions.length)));
@@ -72,7 +76,7 @@ function* combined(keys: readonly Versions[], at: number): Generator<PossibleOrd
   }
 }
 
-/** Every order of the writers in which nobody comes before the one that it overwrote. */
+/** Yields every order of the writers in which each follows the writer whose version it overwrote. */
 function* extensions(
   key: Versions,
   chosen: readonly number[],

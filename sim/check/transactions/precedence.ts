@@ -1,10 +1,13 @@
-/** A strict partial order of numbered nodes, closed under transitivity, that refuses what would close a cycle, and can go back. */
+/**
+ * A transitively closed strict partial order on numbered nodes. It rejects edges that would close a cycle, and supports
+ * undo.
+ */
 export class Precedence {
   private readonly size: number;
   private readonly words: number;
-  /** Row u: the nodes that come after u. */
+  /** A bit matrix in which row u holds the nodes that come after u. */
   private readonly after: Uint32Array;
-  /** What was there before each change: place, value, place, value, … */
+  /** The undo log, as alternating indexes and previous values. */
   private readonly changes: number[] = [];
 
   constructor(size: number) {
@@ -17,17 +20,17 @@ export class Precedence {
     return (((this.after[a * this.words + (b >>> 5)] as number) >>> (b & 31)) & 1) === 1;
   }
 
-  /** Puts `a` before `b`. False, and nothing changes, when `b` comes before `a` already. */
+  /** Orders `a` before `b`. Returns false, and changes nothing, if `b` already precedes `a`. */
   add(a: number, b: number): boolean {
     if (a === b || this.isBefore(b, a)) return false;
     if (this.isBefore(a, b)) return true;
     const { words, after } = this;
-    // What comes after b, and b itself.
+    // The set of b and all nodes after it.
     const row = after.slice(b * words, (b + 1) * words);
     row[b >>> 5] = (row[b >>> 5] as number) | (1 << (b & 31));
     const filled = [...row.keys()].filter((word) => row[word] !== 0);
     for (let node = 0; node < this.size; node++) {
-      // Who comes before b already comes before all that follows b.
+      // A node that already precedes b also precedes everything after b.
       if ((node !== a && !this.isBefore(node, a)) || this.isBefore(node, b)) continue;
       for (const word of filled) {
         const place = node * words + word;
@@ -41,12 +44,12 @@ export class Precedence {
     return true;
   }
 
-  /** The state to go back to. */
+  /** A checkpoint to pass to `undo`. */
   get mark(): number {
     return this.changes.length;
   }
 
-  /** Takes back everything since `mark`. */
+  /** Reverts all changes since `mark`. */
   undo(mark: number): void {
     while (this.changes.length > mark) {
       const value = this.changes.pop() as number;

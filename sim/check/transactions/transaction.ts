@@ -1,4 +1,7 @@
-/** Transactions in a history: operations `txn` whose input and output are lists of micro-operations. */
+/**
+ * Extracts the transactions from a history. A transaction is a `txn` operation whose input and output are lists of
+ * micro-operations.
+ */
 import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -20,18 +23,21 @@ export type MicroOperation =
 
 export interface Transaction {
   readonly op: Operation;
-  /** Index among the transactions, in order of invocation. */
+  /** The index of the transaction, in invocation order. */
   readonly index: number;
   readonly outcome: 'ok' | 'fail' | 'unknown';
-  /** The output when it is known, else the input. */
+  /** The micro-operations: from the output if it is known, otherwise from the input. */
   readonly micros: readonly MicroOperation[];
 }
 
-/** Equal values have equal names: primitives are their own, everything else its canonical JSON. */
+/** Returns a Map key that is equal for equal values: a primitive itself, or the canonical JSON of an object. */
 export const nameOfValue = (value: unknown): unknown =>
   typeof value === 'object' && value !== null ? `json ${canonicalJson(value)}` : (value ?? null);
 
-/** The transactions among the operations, in order of invocation. Throws ConfigError for a malformed micro-operation. */
+/**
+ * Returns the transactions in a history, in invocation order.
+ * @throws ConfigError if a micro-operation is malformed.
+ */
 export function transactionsOf(operations: readonly Operation[]): Transaction[] {
   const ordered = operations.filter((op) => op.f === 'txn').toSorted((a, b) => a.invoked - b.invoked);
   return ordered.map((op, index) => {

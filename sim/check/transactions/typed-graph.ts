@@ -1,8 +1,9 @@
-/** A graph with kinds of edges over numbered nodes, in flat arrays: components, shortest ways. */
+/** A directed graph with typed edges, stored in flat arrays, with strongly connected components and shortest paths. */
 
 /**
- * What an edge says. ww: overwrote; wr: read from; rw: read what the other overwrote; prw: the same, found by a predicate; so:
- * same session, before; rt: completed before the other began; link: goes on from an auxiliary node, at no cost.
+ * The kinds of edge. `ww`: the target overwrote the source. `wr`: the target read from the source. `rw`: the target
+ * overwrote what the source read (anti-dependency). `prw`: the same for a predicate read. `so`: session order. `rt`:
+ * real-time order. `link`: a zero-length edge out of an auxiliary node.
  */
 export const KINDS = ['ww', 'wr', 'rw', 'prw', 'so', 'rt', 'link'] as const;
 export type Kind = (typeof KINDS)[number];
@@ -14,13 +15,13 @@ export interface GraphEdge {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
-  /** What the edge is about: numbers that its maker knows. */
+  /** A label that the creator of the edge defines, as is `detail`. */
   readonly topic: number;
   readonly detail: number;
 }
 
 export class TypedGraph {
-  /** Nodes below it stand for something, the others are auxiliary. */
+  /** The number of real nodes. Nodes from this index on are auxiliary. */
   readonly real: number;
   private nodes: number;
   private readonly sources: number[] = [];
@@ -28,7 +29,7 @@ export class TypedGraph {
   private readonly kinds: number[] = [];
   private readonly topics: number[] = [];
   private readonly details: number[] = [];
-  /** Edges of node v: edgesOf[first[v]] … edgesOf[first[v + 1] − 1]. */
+  /** The edges of node v are edgesOf[first[v]] … edgesOf[first[v + 1] − 1]. */
   private first = new Int32Array(0);
   private edgesOf = new Int32Array(0);
 
@@ -80,7 +81,7 @@ export class TypedGraph {
     return this.kinds[index] as number;
   }
 
-  /** To be called once all edges are there. */
+  /** Builds the adjacency index. Call it after all edges have been added. */
   seal(): void {
     this.first = new Int32Array(this.nodes + 1);
     for (const from of this.sources) this.first[from + 1] = (this.first[from + 1] as number) + 1;
@@ -108,8 +109,8 @@ export class TypedGraph {
 }
 
 /**
- * How a search may walk. `layered`: anti-dependencies (rw, prw) never follow one another; the states are then (node, whether the
- * last step was one), numbered node + layer × size.
+ * The edges that a search may follow. If `layered` is set, two anti-dependencies (rw, prw) may not be consecutive. A
+ * state is then a node plus whether the last edge was an anti-dependency, numbered node + layer × size.
  */
 export interface Walk {
   readonly mask: number;
@@ -119,7 +120,7 @@ export interface Walk {
 const ANTI = maskOf(['rw', 'prw']);
 const LINK = KINDS.indexOf('link');
 
-/** The state that an edge leads to from `state`, or −1 when the walk forbids it. */
+/** Returns the state that an edge leads to from `state`, or −1 if the walk forbids the edge. */
 export function follow(graph: TypedGraph, { mask, layered }: Walk, state: number, edge: number): number {
   const kind = graph.kind(edge);
   const to = graph.target(edge);
@@ -129,7 +130,7 @@ export function follow(graph: TypedGraph, { mask, layered }: Walk, state: number
   return state < graph.size ? to + graph.size : -1;
 }
 
-/** The number of each state's strongly connected component, −1 where the component is the state alone. Tarjan, 1972. */
+/** Returns the strongly connected component of each state, or −1 for a component of one state (Tarjan, 1972). */
 export function components(graph: TypedGraph, walk: Walk): Int32Array {
   const states = graph.size * (walk.layered ? 2 : 1);
   const index = new Int32Array(states).fill(-1);
@@ -174,7 +175,7 @@ export function components(graph: TypedGraph, walk: Walk): Int32Array {
   return component;
 }
 
-/** Takes a component off the stack of open states. */
+/** Pops a component off the stack of open states. */
 function close(root: number, open: number[], component: Int32Array, found: number): number {
   if (open[open.length - 1] === root) {
     open.pop();
@@ -188,14 +189,14 @@ function close(root: number, open: number[], component: Int32Array, found: numbe
   }
 }
 
-/** Shortest ways, one after another, within a budget of edges looked at. Links cost nothing. */
+/** Finds shortest paths by breadth-first search, with one edge budget for all searches. Link edges have length zero. */
 export class WayFinder {
   private readonly graph: TypedGraph;
   private readonly stamp: Int32Array;
   private readonly via: Int32Array;
   private readonly cameFrom: Int32Array;
   private round = 0;
-  /** Edges that may still be looked at. */
+  /** The number of edges that may still be visited. */
   left: number;
 
   constructor(graph: TypedGraph, budget: number) {
@@ -206,7 +207,10 @@ export class WayFinder {
     this.left = budget;
   }
 
-  /** At most `most` edges from state `from` to a state for which `goal` holds, inside one component; undefined when there is no such way. */
+  /**
+   * Returns a path of at most `most` edges from state `from` to a state that satisfies `goal`, within one component, or
+   * undefined if there is none.
+   */
   way(
     from: number,
     goal: (state: number) => boolean,
@@ -219,7 +223,7 @@ export class WayFinder {
     this.stamp[from] = this.round;
     let now = [from];
     for (let steps = 0; now.length > 0; steps++) {
-      // Links lead to states of the same distance: they come before any further step.
+      // Links lead to states at the same distance, so follow them before any other edge.
       const found = this.walk(now, now, true, goal, walk, component);
       if (found >= 0) return this.trace(from, found);
       if (steps === most) return undefined;
@@ -231,7 +235,10 @@ export class WayFinder {
     return undefined;
   }
 
-  /** Follows links, or all other edges, from `states` and adds what is new to `reached`. Returns the goal, or −1. */
+  /**
+   * Follows either the links or all other edges from `states`, and adds new states to `reached`. Returns the goal
+   * state, or −1.
+   */
   private walk(
     states: readonly number[],
     reached: number[],

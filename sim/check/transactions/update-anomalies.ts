@@ -1,22 +1,28 @@
-/** Anomalies of pairs of transactions that need no cycle to be seen: lost updates and fractured reads. */
+/** Finds the anomalies between two transactions that need no cycle detection: lost updates and fractured reads. */
 import { grouped } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';
 
-/** lost update: both read one version of the key and overwrote it. fractured read: `second` saw one write of `first`, and missed another. */
+/**
+ * In a lost update, both transactions read the same version of the key and overwrote it. In a fractured read, `second`
+ * saw one write of `first` but missed another.
+ */
 export interface PairAnomaly {
   readonly name: 'lost update' | 'fractured read';
   readonly key: string;
   readonly first: number;
   readonly second: number;
-  /** The version that both read, or the one that was missed; undefined: the initial one. */
+  /**
+   * The version that both read (lost update) or the stale version read (fractured read). Undefined for the initial
+   * version.
+   */
   readonly value: unknown;
-  /** fractured read: the key of the write that was seen. */
+  /** For a fractured read, the key of the write that was seen. */
   readonly through?: string;
 }
 
-/** At most one of each name. */
+/** Returns at most one lost update and one fractured read. */
 export function pairAnomalies({ keys, committed, transactions }: Observations): PairAnomaly[] {
   const isCommitted = (index: number): boolean => committed[index] === 1 && transactions[index]?.outcome === 'ok';
   const found: PairAnomaly[] = [];
@@ -82,7 +88,7 @@ function push<K, V>(map: Map<K, V[]>, name: K, item: V): void {
   else list.push(item);
 }
 
-/** Whether the version read is known to be older than the writer's last one. */
+/** Returns whether the version read is known to be older than the writer's last version. */
 function isBefore(key: KeyHistory, at: number, value: unknown, writer: number): boolean {
   if (value === undefined) return true;
   const final = key.finalOf.get(writer);

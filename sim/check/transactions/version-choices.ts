@@ -1,10 +1,11 @@
 /**
- * Whether some order of the versions that nobody saw makes a history serializable, or snapshot isolated.
+ * Searches for an order of the unobserved versions under which a history is serializable or snapshot isolated.
  *
- * Each transaction is an instant, or a start and a commit (Cerone, Bernardi and Gotsman, CONCUR 2015: snapshot isolation). Who read
- * from whom orders them, and so does the level. Of two writers of one key either may come first; each choice also puts those
- * who read the first version before the second writer: a polygraph (Papadimitriou, 1979). Where one way would close a cycle the
- * other is taken; what is left is tried, first in the order of completion.
+ * Each transaction is one instant or, for snapshot isolation, a start and a commit (Cerone, Bernardi and Gotsman,
+ * CONCUR 2015). The reads-from relation and the isolation level order these instants. Either of two writers of a key
+ * may come first, and each choice also puts the readers of the first version before the second writer. This is a
+ * polygraph (Papadimitriou, 1979). If one alternative would close a cycle, the other is forced. The remaining choices
+ * are searched, trying completion order first.
  */
 import { grouped } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
@@ -15,11 +16,14 @@ import { Precedence } from './precedence.ts';
 import type { Transaction } from './transaction.ts';
 
 interface Rule {
-  /** committed: who read a version may come after the next one; atomic: but not where it read from the writer of that, too. */
+  /**
+   * Weakens the rule for reads. `committed`: a reader of a version may come after the next writer. `atomic`: the same,
+   * unless it also read from that writer.
+   */
   readonly reads?: 'committed' | 'atomic';
-  /** That a predicate did not find a key orders nothing. */
+  /** Whether phantoms are allowed, so that a predicate read that did not find a key imposes no order. */
   readonly hasPhantoms?: boolean;
-  /** A transaction starts before it commits, and others may come between. */
+  /** Whether a transaction has separate start and commit instants, between which others may commit. */
   readonly hasSnapshot: boolean;
   readonly keeps: 'nothing' | 'sessions' | 'time';
 }
@@ -38,29 +42,35 @@ const RULES: Readonly<Partial<Record<Level, Rule>>> = {
 
 const STRICTEST: Rule = { hasSnapshot: false, keeps: 'time' };
 
-/** More are not tried: the order of all pairs is kept. Where time orders nothing, there is more to choose. */
+/**
+ * Larger histories are not searched, because the solver stores the order of all pairs. The limit is lower without
+ * real-time order, which leaves more choices.
+ */
 const MOST_TRANSACTIONS = 5_000;
 const MOST_WITHOUT_TIME = 1_000;
 
-/** Comparisons of a choice with the order so far. */
+/** The maximum number of comparisons between a choice and the current order. */
 const BUDGET = 20_000_000;
 
-/** Two writers of a key, of which either may be first. */
+/** Two writers of a key whose order is undetermined. */
 interface Choice {
   readonly key: Readers;
   readonly a: number;
   readonly b: number;
 }
 
-/** By writer: who read its version. */
+/** For each writer, the transactions that read its version. */
 type Readers = ReadonlyMap<number, readonly number[]>;
 
-/** An order that explains every read, `none` when there is none; undefined when that is not known, or the level has no such rule. */
+/**
+ * Returns a version order that explains every read, or `none` if there is none. Returns undefined if the search gave up
+ * or does not support the level.
+ */
 export function versionOrder(observations: Observations, level: Level): PossibleOrder | 'none' | undefined {
   const rule = RULES[level];
   const count = observations.committed.reduce((sum, one) => sum + one, 0);
   if (rule === undefined || count > MOST_TRANSACTIONS) return undefined;
-  // The strongest rule leaves the fewest choices, and an order that keeps it keeps all.
+  // Try the strictest rule first: it leaves the fewest choices, and an order that satisfies it satisfies every level.
   const strictest = new Chooser(observations, STRICTEST).run();
   if ((strictest !== undefined && strictest !== 'none') || level === 'strict serializable') return strictest;
   return rule.keeps === 'time' || count <= MOST_WITHOUT_TIME ? new Chooser(observations, rule).run() : undefined;
@@ -75,7 +85,7 @@ class Chooser {
   private readonly reads: Rule['reads'];
   private readonly keeps: Rule['keeps'];
   private readonly choices: Choice[] = [];
-  /** By transaction: its place among the committed. */
+  /** For each committed transaction, its position among the committed ones. */
   private readonly places = new Map<number, number>();
   private left = BUDGET;
 
@@ -112,7 +122,7 @@ class Chooser {
     if (this.hasSnapshot) for (const { index } of this.committed) order.add(this.start(index), this.commit(index));
     if (this.keeps === 'nothing') return true;
     for (const [place, later] of this.committed.entries())
-      // The latest first: most of the others follow from them.
+      // Start with the latest predecessor, because most other edges then follow by transitivity.
       for (let i = place - 1; i >= 0; i--) {
         const earlier = this.committed[i] as Transaction;
         const isSessionOrder = earlier.outcome === 'ok' && earlier.op.client === later.op.client;
@@ -123,7 +133,7 @@ class Chooser {
     return isPossible;
   }
 
-  /** Orders those who wrote a key and those who read it, as far as that is known, and notes what is to be chosen. */
+  /** Adds the known order between a key's writers and readers, and records the remaining choices. */
   private note(key: KeyHistory, order: Precedence): boolean {
     const writers = [...key.finalOf.keys()].filter((index) => this.places.has(index));
     const readers = new Map<number, number[]>(writers.map((writer) => [writer, []]));
@@ -149,7 +159,7 @@ class Chooser {
       if (last !== undefined && !this.put(order, { key: readers, a: last, b })) return false;
       for (let j = 0; j < i; j++) {
         const choice = this.byCompletion({ key: readers, a: open[j] as number, b });
-        // Most are none where real time counts.
+        // With real-time order, most pairs are already decided.
         if (!order.isBefore(this.commit(choice.a), this.start(choice.b))) this.choices.push(choice);
         else if (!this.put(order, choice)) return false;
       }
@@ -157,7 +167,10 @@ class Chooser {
     return true;
   }
 
-  /** Of the writers that a transaction read from, the one whose version it read of a key wrote that key last. */
+  /**
+   * Enforces read atomicity: among the writers that a transaction read from, the one whose version of a key it read
+   * must be the last to write that key.
+   */
   private keepAtomic(order: Precedence): boolean {
     if (this.reads !== 'atomic') return true;
     const reads = this.keys.flatMap((key) =>
@@ -180,7 +193,7 @@ class Chooser {
     return end(choice.a) <= end(choice.b) ? choice : reversed(choice);
   }
 
-  /** Whether `a` may write before `b`. */
+  /** Returns whether `a` can still be ordered before `b`. */
   private isOpen(order: Precedence, { key, a, b }: Choice): boolean {
     const readers = key.get(a) as readonly number[];
     this.left -= 1 + readers.length;
@@ -195,7 +208,10 @@ class Chooser {
     );
   }
 
-  /** Lets the writer that completed first be first wherever that is open: the right order in most stores. Changes `order` if that will do. */
+  /**
+   * Tries completion order for every open choice, which is correct in most stores. Changes `order` only if that
+   * succeeds.
+   */
   private byCompletionOnly(order: Precedence, choices: readonly Choice[]): boolean {
     const { mark } = order;
     const isDone = choices.every((choice) => this.put(order, this.isOpen(order, choice) ? choice : reversed(choice)));
@@ -203,7 +219,7 @@ class Chooser {
     return isDone;
   }
 
-  /** Makes every choice; false when that cannot be done, or not within the budget. */
+  /** Resolves all choices by backtracking. Returns false if that is impossible or the budget runs out. */
   private solve(order: Precedence, choices: readonly Choice[]): boolean {
     const made: { readonly mark: number; readonly choice: Choice }[] = [];
     for (let open = choices; this.left > 0;) {
@@ -215,7 +231,7 @@ class Chooser {
         open = left;
         if (this.put(order, next)) continue;
       }
-      // The other way of the last choice, then of the one before: all the others are open again.
+      // Backtrack: reverse the latest choice, or else an earlier one, and reopen all the others.
       let isBack = false;
       while (!isBack) {
         const last = made.pop();
@@ -228,7 +244,10 @@ class Chooser {
     return false;
   }
 
-  /** Makes the choices that are none. What is left, or undefined when neither way is open. */
+  /**
+   * Resolves the choices that have only one valid alternative. Returns the remaining ones, or undefined if a choice has
+   * none.
+   */
   private forced(order: Precedence, choices: readonly Choice[]): readonly Choice[] | undefined {
     let left = choices;
     for (let before = -1; before !== left.length && this.left > 0;) {

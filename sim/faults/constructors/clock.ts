@@ -1,6 +1,6 @@
 /**
- * Faults of node clocks. True time is not touched. Each node has a wall clock, which `ntp` may correct, and a monotonic one, on which its
- * timers and deadlines run.
+ * Clock faults. They never affect virtual time itself. Each node has a wall clock, which `ntp` may correct, and a
+ * monotonic clock, which drives its timers and deadlines.
  */
 import type { Duration } from '../../base/time.ts';
 import type { FaultOf } from '../core/fault.ts';
@@ -8,51 +8,55 @@ import type { TimedOnNode } from './options.ts';
 import { plan } from './plan.ts';
 
 export interface ClockOffsetOptions extends TimedOnNode {
-  /** What the wall clock reads too much; too little, when negative: `'-250ms'`. Not 0. */
+  /** The amount by which the wall clock is ahead, or behind if negative: `'-250ms'`. It must not be 0. */
   readonly by: Duration;
 }
 
 /**
- * Makes a node's wall clock wrong by `by` as long as the fault lasts, and NTP does not see it, as when its source lies. Timers are not
- * touched.
+ * Skews a node's wall clock by a fixed offset for the duration of the fault (clock skew). NTP does not correct it, as
+ * if the time source were wrong. Timers are not affected.
  */
 export const clockOffset = (fault: ClockOffsetOptions): FaultOf<'clock-offset'> => plan('clock-offset', fault);
 
 export interface ClockStepOptions extends TimedOnNode {
-  /** How far it jumps forwards; backwards, when negative: `'-250ms'`. Not 0. */
+  /** The size of the jump forwards, or backwards if negative: `'-250ms'`. It must not be 0. */
   readonly by: Duration;
 }
 
 /**
- * Makes a node's wall clock jump once. It stays wrong until the node's NTP client, if it has one, corrects it. With `for` it jumps back
- * at the end, whatever NTP has done: a clock that was corrected is then wrong the other way. Timers are not touched.
+ * Makes a node's wall clock jump once. It stays wrong until the node's NTP client, if any, corrects it. With `for`, it
+ * jumps back at the end regardless of NTP, so a corrected clock is then wrong in the other direction. Timers are not
+ * affected.
  */
 export const clockStep = (fault: ClockStepOptions): FaultOf<'clock-step'> => plan('clock-step', fault);
 
 export interface ClockDriftOptions extends TimedOnNode {
   /**
-   * Parts per million by which it runs fast; slow, when negative. 200 gains 200 µs a second. From -1,000,000, which stops it, to 1,000,000,
-   * twice as fast.
+   * The drift in parts per million: positive for a fast clock, negative for a slow one. For example, 200 gains 200 µs
+   * per second. The range is -1,000,000 (stopped) to 1,000,000 (twice as fast).
    */
   readonly ppm: number;
 }
 
 /**
- * Makes a node's oscillator run fast or slow, and with it both clocks and all timers and deadlines. What the clocks are off by at the end
- * they stay off by; NTP corrects the wall clock.
+ * Makes a node's oscillator run fast or slow (clock drift), which affects both clocks and all timers and deadlines. The
+ * accumulated error remains after the fault, although NTP corrects the wall clock.
  */
 export const clockDrift = (fault: ClockDriftOptions): FaultOf<'clock-drift'> => plan('clock-drift', fault);
 
 export interface ClockFreezeOptions extends TimedOnNode {
-  /** Which clock stands still. With the monotonic one so do timers and deadlines. */
+  /** The clock to stop. Stopping the monotonic clock also stops timers and deadlines. */
   readonly clock: 'wall' | 'monotonic' | 'both';
 }
 
 /**
- * Stops a node's clock, which goes on at the end from where it stood, and so is behind from then on. The node itself runs. NTP sets a wall
- * clock also while it stands still; add `ntpLoss` where it shall not.
+ * Stops a node's clock while the node keeps running. Afterwards the clock resumes from where it stopped, so it stays
+ * behind. NTP still sets a frozen wall clock; add `ntpLoss` to prevent that.
  */
 export const clockFreeze = (fault: ClockFreezeOptions): FaultOf<'clock-freeze'> => plan('clock-freeze', fault);
 
-/** Keeps a node's NTP client from its servers: nobody corrects the wall clock. No effect on a node without `ntp`. */
+/**
+ * Cuts a node's NTP client off from its servers, so that the wall clock is not corrected. It has no effect on a node
+ * without `ntp`.
+ */
 export const ntpLoss = (fault: TimedOnNode): FaultOf<'ntp-loss'> => plan('ntp-loss', fault);

@@ -1,6 +1,6 @@
 /**
- * Faults as scenario authors write them: `crash({ node: n1, at: '5s', for: '2s' })`. Nodes are given by name or reference,
- * durations in µs or as text. Each throws ConfigError naming the field.
+ * The fault constructors, such as `crash({ node: n1, at: '5s', for: '2s' })`. Nodes are given by name or reference, and
+ * durations in µs or as strings. Each constructor throws a ConfigError that names an invalid field.
  */
 export type {
   Instant,

@@ -1,6 +1,6 @@
 /**
- * Faults that bend links without cutting them. They touch what is sent while they last; only a clog also stops what is under way. A
- * message from a node to itself is never touched.
+ * Faults that degrade links without cutting them. They affect messages sent while they are active; only a clog also
+ * holds messages in flight. Messages from a node to itself are never affected.
  */
 import type { Duration } from '../../base/time.ts';
 import type { Distribution } from '../../random/distribution-spec.ts';
@@ -9,94 +9,111 @@ import type { InstantOnLinks, TimedOnLinks, TimedOnNode, Targets } from './optio
 import { plan } from './plan.ts';
 
 export interface ClogOptions extends TimedOnLinks {
-  /** Clogs all links of these nodes, both ways. Not with `from` or `to`, of which one is needed otherwise. */
+  /** Clogs all links of these nodes, in both directions. Give either `nodes`, or at least one of `from` and `to`. */
   readonly nodes?: Targets;
 }
 
 /**
- * Holds messages back, and loses none: what is sent, and what would arrive, waits until the end and then goes on in the order in which
- * it was sent. `clog({ at: '3s', for: '2s', nodes: 'n1' })`, or `from` and `to` for one direction. Callers may time out meanwhile.
+ * Holds messages back without losing any. Messages that are sent or would arrive during the fault wait until it ends,
+ * and are then delivered in the order in which they were sent. Callers may time out meanwhile. Use
+ * `clog({ at: '3s', for: '2s', nodes: 'n1' })`, or `from` and `to` for one direction.
  */
 export const clog = (fault: ClogOptions): FaultOf<'clog'> => plan('clog', fault);
 
 /**
- * Resets the connections between `from` and `to`, whoever opened them, as a firewall or a load balancer does that has forgotten them:
- * `connectionReset({ at: '3s', from: 'app', to: 'db' })`. Both ends live on. What is under way is lost, and open calls fail with `reset`: the
- * other end may have done, or still do, what it was asked. The next message opens a new connection. Datagrams are not touched.
+ * Resets the connections between `from` and `to`, whichever side opened them, like a firewall or load balancer that has
+ * dropped its state: `connectionReset({ at: '3s', from: 'app', to: 'db' })`.
+ *
+ * Both nodes keep running. Messages in flight are lost and open calls fail with `reset`, although the server may have
+ * processed the request or may still do so. The next message opens a new connection. Datagrams are not affected.
  */
 export const connectionReset = (fault: InstantOnLinks): FaultOf<'connection-reset'> => plan('connection-reset', fault);
 
 export interface LinkDelayOptions extends TimedOnLinks {
   /**
-   * Added to the latency: a duration, or a distribution that is drawn once for each link and direction, so that it alone lets no message
-   * overtake another. Default: nothing.
+   * The latency to add: a duration, or a distribution that is sampled once per link and direction, so that it does not
+   * reorder messages.
+   * @defaultValue No extra latency.
    */
   readonly extra?: Distribution;
-  /** The latency is this many times as long: 1 to 1,000,000. Default 1. */
+  /**
+   * The factor by which the latency is multiplied: 1 to 1,000,000.
+   * @defaultValue `1`
+   */
   readonly factor?: number;
 }
 
 /**
- * Makes the way longer by a `factor`, by something `extra`, or both: `linkDelay({ at: '3s', for: '5s', from: 'n1', extra: '80ms' })`.
- * Messages that are under way when it begins arrive as planned.
+ * Increases network latency by a `factor`, by an `extra` amount, or both: `linkDelay({ at: '3s', for: '5s', from: 'n1',
+ * extra: '80ms' })`. Messages already in flight are not affected.
  */
 export const linkDelay = (fault: LinkDelayOptions): FaultOf<'link-delay'> => plan('link-delay', fault);
 
 export interface JitterOptions extends TimedOnLinks {
-  /** Added to the latency of each message: a distribution, such as `uniform('0ms', '50ms')`. */
+  /** The distribution of the latency added to each message, such as `uniform('0ms', '50ms')`. */
   readonly extra: Distribution;
 }
 
-/** Delays each message by a draw of its own, so that datagrams overtake each other. A stream keeps its order, and waits. */
+/**
+ * Adds a random delay to each message, so that datagrams can overtake each other. A stream keeps its order, so later
+ * messages wait.
+ */
 export const jitter = (fault: JitterOptions): FaultOf<'jitter'> => plan('jitter', fault);
 
 export interface LossOptions extends TimedOnLinks {
-  /** How likely each message is lost, 0 to 1; what the link loses by itself comes on top. */
+  /** The probability that each message is lost, from 0 to 1, in addition to the link's own loss rate. */
   readonly probability: number;
 }
 
 /**
- * Loses datagrams at random. A stream sends again, after 200 ms at first, and everything behind waits: there loss shows as delay, and
- * after 15 s in which nothing comes through as `reset`.
+ * Drops datagrams at random (packet loss). A stream retransmits, first after 200 ms, and later messages wait. On a
+ * stream, loss therefore appears as latency, or as `reset` after 15 s without any delivery.
  */
 export const loss = (fault: LossOptions): FaultOf<'loss'> => plan('loss', fault);
 
 export interface DuplicateOptions extends TimedOnLinks {
-  /** How likely each message comes twice, 0 to 1. */
+  /** The probability that each message is delivered twice, from 0 to 1. */
   readonly probability: number;
 }
 
-/** Delivers datagrams twice, each copy with a latency of its own: a request is handled twice. Streams are not touched. */
+/**
+ * Delivers datagrams twice, each copy with its own latency, so that a request is handled twice. Streams are not
+ * affected.
+ */
 export const duplicate = (fault: DuplicateOptions): FaultOf<'duplicate'> => plan('duplicate', fault);
 
 export interface ReorderOptions extends TimedOnLinks {
-  /** How likely each message is late, 0 to 1. */
+  /** The probability that each message is delayed, from 0 to 1. */
   readonly probability: number;
-  /** The most that it is late by, above 0; the least is 1 µs. */
+  /** The maximum delay, which must be above 0. The minimum delay is 1 µs. */
   readonly window: Duration;
 }
 
-/** Makes some messages late, so that datagrams sent after them arrive before. A stream keeps its order, and waits. */
+/**
+ * Delays some messages, so that later datagrams arrive before them. A stream keeps its order, so later messages wait.
+ */
 export const reorder = (fault: ReorderOptions): FaultOf<'reorder'> => plan('reorder', fault);
 
 export interface BandwidthOptions extends TimedOnLinks {
-  /** What each link carries in a second, each direction for itself: 1 to 10^12. No effect on a link whose own limit is lower. */
+  /** The bandwidth of each link in each direction: 1 to 10^12. It has no effect on a link whose own limit is lower. */
   readonly bytesPerSecond: number;
 }
 
 /**
- * Narrows links: messages queue for them, without bound. A message has the `sizeBytes` that it was sent with, 512 by default. What queues
- * when the fault ends still takes its time, and on a link without a limit of its own later datagrams overtake it.
+ * Throttles the bandwidth of links, so that messages wait in an unbounded queue. A message's size is its `sizeBytes`,
+ * 512 by default. Messages still queued when the fault ends keep their delay, and on a link without its own limit,
+ * later datagrams overtake them.
  */
 export const bandwidth = (fault: BandwidthOptions): FaultOf<'bandwidth'> => plan('bandwidth', fault);
 
 export interface NodeBandwidthOptions extends TimedOnNode {
-  /** What all links of the node carry together in a second, each direction for itself: 1 to 10^12. */
+  /** The total bandwidth of all the node's links in each direction: 1 to 10^12. */
   readonly bytesPerSecond: number;
 }
 
 /**
- * Narrows the network card of a node, which all its links share: a large transfer to one peer delays what is for the others. Messages queue
- * for it in order of sending, without bound, as with `bandwidth`. With `at: 0` and `stays: true` it is a property of the machine.
+ * Throttles a node's network interface, which all its links share, so that a large transfer to one peer delays messages
+ * to the others. Messages wait in an unbounded FIFO queue, as with `bandwidth`. With `at: 0` and `stays: true`, it
+ * models a permanent limit of the machine.
  */
 export const nodeBandwidth = (fault: NodeBandwidthOptions): FaultOf<'node-bandwidth'> => plan('node-bandwidth', fault);

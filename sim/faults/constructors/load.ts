@@ -1,46 +1,52 @@
-/** Faults of load: clients ask for more, or all for the same; a dependency half works. */
+/** Load faults: traffic spikes, hot keys and partial failures of a dependency. */
 import type { FaultOf } from '../core/fault.ts';
 import type { TimedOnNode, Targets, Timed } from './options.ts';
 import { plan } from './plan.ts';
 
 interface TimedOnClients extends Timed {
-  /** The clients whose load it changes. Default: all nodes; those that generate no load are not touched. */
+  /**
+   * The clients whose load changes. Nodes that generate no load are not affected.
+   * @defaultValue All nodes.
+   */
   readonly nodes?: Targets;
 }
 
 export interface TrafficSpikeOptions extends TimedOnClients {
-  /** Operations come this many times as often: 0.001 to 1,000,000. Below 1 it is a lull. */
+  /** The factor by which the request rate is multiplied: 0.001 to 1,000,000. A value below 1 reduces the load. */
   readonly factor: number;
 }
 
 /**
- * Makes clients ask more often: arrivals of an open loop come closer together, users of a closed loop think for a shorter time. It acts on
- * `client` of `orrery/models`, and on actors that ask `ctx.load.rate`.
+ * Increases the request rate of clients: open-loop arrivals come closer together, and closed-loop users have shorter
+ * think times. It affects `client` from `orrery/models`, and actors that read `ctx.load.rate`.
  */
 export const trafficSpike = (fault: TrafficSpikeOptions): FaultOf<'traffic-spike'> => plan('traffic-spike', fault);
 
 export interface HotKeyOptions extends TimedOnClients {
-  /** The key that everybody wants. */
+  /** The hot key. */
   readonly key: string;
-  /** How likely each operation goes to it instead of its own key, 0 to 1. */
+  /** The probability that each operation uses the hot key instead of its own, from 0 to 1. */
   readonly share: number;
 }
 
 /**
- * Sends a share of the clients' operations to one key. It acts on `kvOperations` of `orrery/models`, and on actors that ask
- * `ctx.load.key`.
+ * Redirects a fraction of the clients' operations to one key (a hot spot). It affects `kvOperations` from
+ * `orrery/models`, and actors that use `ctx.load.key`.
  */
 export const hotKey = (fault: HotKeyOptions): FaultOf<'hot-key'> => plan('hot-key', fault);
 
 export interface BrownOutOptions extends TimedOnNode {
-  /** How likely each request is refused, 0 to 1. */
+  /** The probability that each request is rejected, from 0 to 1. */
   readonly probability: number;
-  /** CPU work takes this many times as long: 0.001 to 1,000,000. Default 1. */
+  /**
+   * The factor by which CPU work takes longer: 0.001 to 1,000,000.
+   * @defaultValue `1`
+   */
   readonly factor?: number;
 }
 
 /**
- * Makes a node half work: it refuses some requests with `unavailable`, before they have any effect, and serves the others, slower if there
- * is a `factor`. One-way messages are not refused.
+ * Makes a node partially fail (a gray failure): it rejects some requests with `unavailable`, before they have any
+ * effect, and serves the rest, more slowly if `factor` is set. One-way messages are not rejected.
  */
 export const brownOut = (fault: BrownOutOptions): FaultOf<'brown-out'> => plan('brown-out', fault);

@@ -1,52 +1,67 @@
-/** What several constructors of faults ask for. Nodes are given by name or reference, durations in µs or as text. */
+/**
+ * Options that several fault constructors share. Nodes are given by name or reference, and durations in µs or as
+ * strings.
+ */
 import type { Duration } from '../../base/time.ts';
 
-/** A node by name or reference. */
-export type Target = string | { /** Its name. */ readonly id: string };
+/** A node, given by name or by reference. */
+export type Target = string | { /** The name of the node. */ readonly id: string };
 /** One or more nodes, or '*' for all. */
 export type Targets = Target | readonly Target[];
 
 export interface Instant {
-  /** When it begins, since the start of the run: `s(4)` or `'4s'`. */
+  /** The start time, measured from the start of the run: `s(4)` or `'4s'`. */
   readonly at: Duration;
   /**
-   * Names it in results, and its random draws: 1 to 64 letters, digits, `_`, `-`, `.` or `:`, and no other fault has it. Default: given
-   * by the schedule, F1, F2, … in order of time.
+   * A unique id that names the fault in results and seeds its random streams: 1 to 64 letters, digits, `_`, `-`, `.` or
+   * `:`.
+   * @defaultValue F1, F2, … in order of start time.
    */
   readonly id?: string;
 }
 
 export interface Timed extends Instant {
-  /** How long it lasts, above 0. Default: to the end of the run, and then the run owes no recovery. */
+  /**
+   * The duration of the fault, above 0.
+   * @defaultValue Until the end of the run, in which case liveness is not required.
+   */
   readonly for?: Duration;
   /**
-   * It lasts to the end of the run, and recovery is owed all the same: for what a sound design gets over, such as a fault that hits a
-   * minority of the nodes. Recovery counts from when this has begun and all other faults have ended. Not with `for`.
+   * Makes the fault last until the end of the run while still requiring liveness. Use it for faults that a correct
+   * design tolerates, such as the loss of a minority of nodes. Recovery is measured from when this fault has started
+   * and all others have ended. It cannot be combined with `for`.
+   * @defaultValue Not set.
    */
   readonly stays?: true;
 }
 
-/** A fault of one node, at one instant. */
+/** The options of an instantaneous fault on one node. */
 export interface InstantOnNode extends Instant {
-  /** The node that it hits, by name or reference. */
+  /** The affected node, by name or reference. */
   readonly node: Target;
 }
 
-/** A fault of one node that lasts for a while. */
+/** The options of a fault on one node that has a duration. */
 export interface TimedOnNode extends Timed {
-  /** The node that it hits, by name or reference. */
+  /** The affected node, by name or reference. */
   readonly node: Target;
 }
 
 interface OnLinks {
-  /** The senders on the links that it bends. Default: all nodes. */
+  /**
+   * The senders on the affected links.
+   * @defaultValue All nodes.
+   */
   readonly from?: Targets;
-  /** The receivers on the links that it bends. Default: all nodes. */
+  /**
+   * The receivers on the affected links.
+   * @defaultValue All nodes.
+   */
   readonly to?: Targets;
 }
 
-/** A fault of the links from some nodes to others, at one instant. */
+/** The options of an instantaneous fault on the links between two sets of nodes. */
 export interface InstantOnLinks extends Instant, OnLinks {}
 
-/** A fault of the links from some nodes to others. */
+/** The options of a fault that has a duration, on the links between two sets of nodes. */
 export interface TimedOnLinks extends Timed, OnLinks {}

@@ -1,4 +1,4 @@
-/** From what a constructor was given to the data of a fault. */
+/** Converts the options of a fault constructor to the fault's data. */
 import { parseFault, type FaultKind, type FaultOf } from '../core/fault.ts';
 
 const nameOf = (target: unknown): unknown =>
@@ -15,7 +15,10 @@ const listed = (targets: unknown): unknown => {
       : names;
 };
 
-/** Makes a fault of `kind`: references become names, one node a list of one. Throws ConfigError such as `loss.probability: …`. */
+/**
+ * Creates a fault of `kind`, replacing node references by names and single nodes by lists.
+ * @throws ConfigError that names an invalid field, such as `loss.probability`.
+ */
 export function plan<K extends FaultKind>(kind: K, fields: object): FaultOf<K> {
   const fault: Record<string, unknown> = { ...fields, kind };
   for (const field of ['node', 'groups', 'pairs']) if (field in fault) fault[field] = named(fault[field]);

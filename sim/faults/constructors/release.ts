@@ -1,33 +1,51 @@
-/** Faults of what is released. */
+/** Faults caused by deploying a bad release. */
 import type { Duration } from '../../base/time.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { Targets, Timed } from './options.ts';
 import { plan } from './plan.ts';
 
 export interface BadVersionOptions extends Timed {
-  /** The nodes that get it, in this order. */
+  /** The nodes that receive the bad version, in rollout order. */
   readonly nodes: Targets;
   /**
-   * It is bad only while a node runs the version of this name, as `versionedServer` of `orrery/models` and other actors that call `ctx.runs` say. Default: the fault
-   * brings its version along, and at its end all nodes have their good one back.
+   * The name of the faulty version. The fault then affects a node only while it runs that version, as reported by
+   * `versionedServer` from `orrery/models` or any actor that calls `ctx.runs`.
+   * @defaultValue The fault deploys its own version, which is rolled back when the fault ends.
    */
   readonly version?: string;
-  /** From one node to the next; the last must be hit before the end. Default 0: all at once. */
+  /**
+   * The time between the rollout to one node and the next. The last node must be reached before the fault ends.
+   * @defaultValue `0`, so all are affected together.
+   */
   readonly stagger?: Duration;
-  /** How likely each request ends in an error, 0 to 1. Default 0. */
+  /**
+   * The probability that each request ends in an error, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly errors?: number;
-  /** CPU work takes this many times as long: 0.001 to 1,000,000. Default 1. */
+  /**
+   * The factor by which CPU work takes longer: 0.001 to 1,000,000.
+   * @defaultValue `1`
+   */
   readonly factor?: number;
-  /** How long the process runs before it dies, at least 1 ms: `'200ms'` is a crash loop, `'10m'` a leak of memory. Default: it lives. */
+  /**
+   * The time that the process runs before it crashes, at least 1 ms. For example, `'200ms'` models a crash loop and
+   * `'10m'` a memory leak.
+   * @defaultValue The process does not crash.
+   */
   readonly diesAfter?: Duration;
-  /** From its death to the restart, at least 1 ms. Default 1 s. */
+  /**
+   * The time from each crash to the restart, at least 1 ms.
+   * @defaultValue `'1s'`
+   */
   readonly down?: Duration;
 }
 
 /**
- * Runs a bad version of the program on some nodes, one after the other: `badVersion({ at: '5s', for: '20s', nodes: ['s1', 's2'], stagger: '2s', errors: 0.1 })`.
+ * Rolls out a faulty release that returns errors, runs slowly or crashes: `badVersion({ at: '5s', for: '20s', nodes:
+ * ['s1', 's2'], stagger: '2s', errors: 0.1 })`.
  *
- * Its errors come after the work: a request may have taken effect, and the caller does not know. The node looks healthy: messages that its actor names in `upkeep` (`health`,
- * unless it says otherwise) are answered as ever.
+ * Errors occur after the work is done, so a request may have taken effect without the caller knowing. The node still
+ * looks healthy, because its actor's control messages (`health` by default) are handled normally.
  */
 export const badVersion = (fault: BadVersionOptions): FaultOf<'bad-version'> => plan('bad-version', fault);

@@ -1,12 +1,14 @@
-/** Faults as JSON: the durations as exact text, so that a file reads well and reads back to the same fault. */
+/**
+ * Converts faults to JSON. Durations become exact strings, so that files are readable and parse back to the same fault.
+ */
 import { durationText } from '../../base/time.ts';
 import type { DistributionSpec } from '../../random/distribution-spec.ts';
 import type { Fault } from './fault.ts';
 
-/** A duration either way as exact text: `-250ms`. */
+/** Formats a signed duration exactly: `-250ms`. */
 export const shiftText = (by: number): string => (by < 0 ? `-${durationText(-by)}` : durationText(by));
 
-/** Not durations, in a distribution. */
+/** The fields of a distribution that are not durations. */
 const PLAIN: ReadonlySet<string> = new Set(['alpha', 'sigma', 'k', 'weight']);
 
 const partJson = (value: unknown): unknown =>
@@ -16,7 +18,7 @@ const partJson = (value: unknown): unknown =>
       ? distributionJson(value as DistributionSpec)
       : value;
 
-/** The distribution with its durations as text. */
+/** Converts a distribution to JSON, with its durations as strings. */
 export function distributionJson(spec: DistributionSpec): Record<string, unknown> {
   const json: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(spec) as [string, unknown][]) {
@@ -28,7 +30,7 @@ export function distributionJson(spec: DistributionSpec): Record<string, unknown
   return json;
 }
 
-/** Durations, in faults. */
+/** The fields of a fault that are durations. */
 const DURATIONS: ReadonlySet<string> = new Set([
   'at',
   'for',
@@ -42,7 +44,7 @@ const DURATIONS: ReadonlySet<string> = new Set([
   'diesAfter',
 ]);
 
-/** One fault as plain JSON. */
+/** Converts one fault to plain JSON. */
 export function faultJson(fault: Fault): Record<string, unknown> {
   const json: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(fault) as [string, unknown][]) {

@@ -1,14 +1,14 @@
-/** A fault in one line for people. */
+/** Formats a fault as a one-line description. */
 import { unreachable } from '../../base/assert.ts';
 import { durationText } from '../../base/time.ts';
 import type { DistributionSpec } from '../../random/distribution-spec.ts';
 import type { Fault } from './fault.ts';
 import { distributionJson, shiftText } from './fault-json.ts';
 
-/** Many are named by the first few. */
+/** A list of more than MOST nodes is abbreviated to its FIRST few. */
 const [MOST, FIRST] = [8, 4];
 
-/** How those that a fault strikes are named. */
+/** Creates formatters for the nodes that a fault affects. Lists longer than `most` are abbreviated. */
 function namesOf(most: number) {
   const listed = (all: readonly string[], between: string): string =>
     all.length <= most ? all.join(between) : `${all.slice(0, FIRST).join(between)} and ${all.length - FIRST} more`;
@@ -50,10 +50,13 @@ const both = (...parts: (string | undefined)[]): string => parts.filter((part) =
 const sign = (by: number): string => (by > 0 ? `+${shiftText(by)}` : shiftText(by));
 const reads = { wall: 'wall clock', monotonic: 'monotonic clock', both: 'clocks' } as const;
 
-/** What the fault does, without its times: `partition {n1,n2} | {n3,n4,n5}`, `clock of n1 steps +250ms`. Of many it names a few. */
+/**
+ * Describes a fault without its timing: `partition {n1,n2} | {n3,n4,n5}` or `wall clock of n1 steps +250ms`. Long lists
+ * of nodes are abbreviated.
+ */
 export const faultText = (fault: Fault): string => textOf(fault, SHORT);
 
-/** The same with all names. */
+/** Describes a fault like `faultText`, without abbreviating lists of nodes. */
 export const wholeFaultText = (fault: Fault): string => textOf(fault, WHOLE);
 
 function textOf(fault: Fault, names: Names): string {
@@ -77,7 +80,7 @@ function textOf(fault: Fault, names: Names): string {
     case 'partition':
       return `partition ${sides(fault.groups)}`;
     case 'flapping':
-      return `flapping ${sides(fault.groups)}, cut ${durationText(fault.down)}, whole ${durationText(fault.up)}`;
+      return `flapping ${sides(fault.groups)}, down ${durationText(fault.down)}, up ${durationText(fault.up)}`;
     case 'partition-one-way':
       return `partition one way ${way(fault)}`;
     case 'partition-partial':
@@ -137,7 +140,7 @@ type LinkFault = {
     | 'bandwidth';
 };
 
-/** Clocks, disks, places, load. */
+/** Describes clock, disk, multi-node, load and release faults. */
 function localText(fault: Local, { set, some }: Names): string {
   switch (fault.kind) {
     case 'clock-offset':

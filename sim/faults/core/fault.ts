@@ -1,9 +1,10 @@
 /**
- * Faults are data: one discriminated union, written as JSON, read back with clear errors, printed, shrunk and shown.
+ * Faults as plain data: one discriminated union that can be written as JSON, parsed with clear errors, printed and
+ * shrunk.
  *
- * `at` is when a fault begins, `for` how long it lasts; without `for` it lasts to the end of the run. `restart`, `destroy`,
- * `bit-rot` and `connection-reset` happen at one instant and have no length. Durations are whole microseconds, or text such as "250ms" where they are
- * read.
+ * `at` is the start time and `for` the duration. Without `for`, a fault lasts until the end of the run. `restart`,
+ * `destroy`, `bit-rot` and `connection-reset` are instantaneous. Durations are integer microseconds, and the parser
+ * also accepts strings such as "250ms".
  */
 import * as v from 'valibot';
 import { ConfigError } from '../../base/errors.ts';
@@ -25,13 +26,13 @@ import { placeFaults } from '../schemas/place.ts';
 import { releaseFaults } from '../schemas/release.ts';
 
 /**
- * A planned fault. Its `id` names it in results and names its random streams; '' until a schedule has given it one. `fault.for` can be
- * asked of every fault.
+ * A scheduled fault. Its `id` names it in results and seeds its random streams, and is '' until a schedule assigns one.
+ * `for` can be read on every fault.
  */
 export type Fault = NodeFault | NetworkFault | ClockFault | DiskFault | PlaceFault | LoadFault | ReleaseFault;
-/** `crash`, `partition`, `clock-step`, … */
+/** The kind of a fault, such as `crash`, `partition` or `clock-step`. */
 export type FaultKind = Fault['kind'];
-/** The fault of one kind: `FaultOf<'crash'>`. */
+/** The type of the faults of one kind, such as `FaultOf<'crash'>`. */
 export type FaultOf<K extends FaultKind> = Extract<Fault, { kind: K }>;
 
 const schemas = [
@@ -46,9 +47,9 @@ const schemas = [
 const faultSchema = v.variant('kind', schemas);
 
 type Read = v.InferOutput<typeof faultSchema>;
-/** What a schema reads, with the fields of which a fault says that it has none. */
+/** Adds `for` and `stays`, as always undefined, to the parsed type of an instantaneous fault. */
 type WithLength<T> = 'for' extends keyof T ? T : T & { readonly for?: undefined; readonly stays?: undefined };
-/** One object, read-only throughout: schemas and types write the same in different ways. */
+/** Flattens a type into one deeply read-only object, so that schema types and hand-written types can be compared. */
 type Plain<T> = T extends string | number | boolean | undefined ? T : { readonly [K in keyof T]: Plain<T[K]> };
 type Types = { readonly [K in FaultKind]: Plain<FaultOf<K>> };
 type Schemas = { readonly [K in Read['kind']]: Plain<WithLength<Extract<Read, { kind: K }>>> };
@@ -61,19 +62,19 @@ const forms: ReadonlyMap<string, Form> = new Map(
   schemas.map((schema) => [schema.entries.kind.literal, schema as Form]),
 );
 
-/** Every kind of fault. */
+/** All kinds of fault. */
 export const FAULT_KINDS: readonly FaultKind[] = schemas.map((schema) => schema.entries.kind.literal);
 
 const fieldText = (field: string, path: readonly v.IssuePathItem[]): string =>
   path.reduce((text, { key }) => text + (/^\d+$/.test(String(key)) ? `[${String(key)}]` : `.${String(key)}`), field);
 
-/** Throws what a failed reading has found first. */
+/** Throws a ConfigError for a validation issue. */
 function refuse(field: string, form: Form, issue: v.BaseIssue<unknown>): never {
   const { path = [] } = issue;
   const last = path.at(-1);
   const where = fieldText(field, path);
   if (issue.type === 'strict_object' && last !== undefined) {
-    // A required field is missing: its own schema says what it should be.
+    // A required field is missing, so take the description of the expected value from its own schema.
     const entry = form.entries[String(last.key)] as v.GenericSchema;
     const missing = v.safeParse(entry, undefined, { abortEarly: true });
     throw new ConfigError(where, undefined, missing.issues?.[0].message ?? 'a value');
@@ -81,10 +82,13 @@ function refuse(field: string, form: Form, issue: v.BaseIssue<unknown>): never {
   throw new ConfigError(where, last === undefined ? issue.input : last.value, issue.message);
 }
 
-/** Reads one fault from untrusted data. `field` names it in errors. Throws ConfigError. */
+/**
+ * Parses and validates one fault from untrusted data. `field` is its name in error messages.
+ * @throws ConfigError if the fault is invalid.
+ */
 export function parseFault(value: unknown, field: string): Fault {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new ConfigError(field, value, 'a fault: an object with kind, at, and what the kind needs');
+    throw new ConfigError(field, value, 'a fault: an object with kind, at and the fields of that kind');
   }
   const given = Object.fromEntries(Object.entries(value).filter(([, part]) => part !== undefined)) as Record<
     string,
@@ -108,7 +112,7 @@ export function parseFault(value: unknown, field: string): Fault {
   if (!result.success) refuse(field, form, result.issues[0]);
   const fault: Fault = result.output satisfies Alike<Types, Schemas>;
   if (fault.stays === true && fault.for !== undefined) {
-    throw new ConfigError(`${field}.stays`, true, 'a fault without `for`: one that stays never ends');
+    throw new ConfigError(`${field}.stays`, true, 'a fault without `for`, because `stays` means that it never ends');
   }
   return fault;
 }

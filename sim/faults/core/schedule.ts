@@ -1,4 +1,4 @@
-/** Fault schedules: made from what authors plan, read from JSON, printed, shortened. */
+/** Creates, parses, serialises and edits fault schedules. */
 import { ConfigError } from '../../base/errors.ts';
 import type { Micros } from '../../base/time.ts';
 import { parseFault, type Fault } from './fault.ts';
@@ -8,12 +8,13 @@ import { checkTargets, type Known } from './targets.ts';
 export { faultText, wholeFaultText } from './fault-text.ts';
 export { targetsOf } from './targets.ts';
 
-/** Faults sorted by when they begin; each has an id of its own. */
+/** A list of faults, sorted by start time, each with a unique id. */
 export type FaultSchedule = readonly Fault[];
 
 /**
- * Makes a schedule: checks each fault, sorts by (`at`, order given), and gives those without an id the next free one of F1, F2,
- * … in that order. A schedule goes through unchanged. Throws ConfigError naming the field, such as `faults[2].node`.
+ * Creates a fault schedule. It validates each fault, sorts them by `at` (keeping the given order for ties), and assigns
+ * the next free id of F1, F2, … to those without one. An existing schedule is returned unchanged.
+ * @throws ConfigError that names the invalid field, such as `faults[2].node`.
  */
 export function schedule(faults: readonly Fault[]): FaultSchedule {
   if (!Array.isArray(faults)) throw new ConfigError('faults', faults, 'a list of faults');
@@ -36,8 +37,9 @@ function arrange(faults: readonly Fault[]): FaultSchedule {
 }
 
 /**
- * Reads a schedule from untrusted JSON. With `known`, every node, zone and region that it names must be among these.
- * Throws ConfigError naming the field, such as `faults[2].groups[0][1]`, counted in the order given.
+ * Parses a fault schedule from untrusted JSON. If `known` is given, every node, zone and region that a fault names must
+ * be in it.
+ * @throws ConfigError that names the invalid field by its position in the input, such as `faults[2].groups[0][1]`.
  */
 export function parseSchedule(json: unknown, known?: Known): FaultSchedule {
   if (!Array.isArray(json)) throw new ConfigError('faults', json, 'a list of faults');
@@ -46,17 +48,19 @@ export function parseSchedule(json: unknown, known?: Known): FaultSchedule {
   return arrange(faults);
 }
 
-/** The schedule as plain JSON, durations as exact text: `parseSchedule` reads back the same schedule. */
+/** Converts a schedule to plain JSON, with exact duration strings. `parseSchedule` restores the same schedule. */
 export const scheduleJson = (planned: FaultSchedule): readonly Record<string, unknown>[] => planned.map(faultJson);
 
-/** The schedule without one fault; all others keep their ids, and with these their random draws. */
+/** Returns the schedule without one fault. The others keep their ids, and therefore their random streams. */
 export const withoutFault = (planned: FaultSchedule, id: string): FaultSchedule =>
   planned.filter((fault) => fault.id !== id);
 
 /**
- * The instant from which nothing is wrong any more: when the last fault that begins before `end` has ended. 0 without faults;
- * undefined when one lasts to `end` or longer, as all do that have no `for`, a `crash` that does not restart, and `destroy`.
- * `restart`, `bit-rot` and `connection-reset` are over as they happen. Faults that are marked `stays` do not count: they hit nothing that has to heal.
+ * Returns the time at which the last fault that starts before `end` has healed, or 0 without faults.
+ *
+ * It returns undefined if a fault lasts beyond `end`. That includes every fault without `for`, a `crash` that does not
+ * restart, and `destroy`. `restart`, `bit-rot` and `connection-reset` heal immediately. A fault marked `stays` need not
+ * heal, and counts from its start.
  */
 export function healedAt(planned: FaultSchedule, end: Micros): Micros | undefined {
   let healed: Micros = 0;
@@ -73,7 +77,10 @@ export function healedAt(planned: FaultSchedule, end: Micros): Micros | undefine
   return healed;
 }
 
-/** As `healedAt`, but a fault that never heals counts from its start. Undefined if a fault heals only after `end`. */
+/**
+ * Like `healedAt`, but a fault that never heals counts from its start. Returns undefined if a fault heals only after
+ * `end`.
+ */
 export function recoveryFrom(planned: FaultSchedule, end: Micros): Micros | undefined {
   const permanent = planned.filter((fault) => fault.at < end && overAt(fault) === undefined);
   const healed = healedAt(

@@ -1,23 +1,23 @@
-/** What faults aim at, and whether it exists. */
+/** Finds the nodes, zones and regions that a fault targets, and checks that they exist. */
 import { ConfigError } from '../../base/errors.ts';
 import type { Fault } from './fault.ts';
 import { hint } from '../../base/nearest.ts';
 
-/** A node as far as faults aim at it. */
+/** The name and location of a node, which faults use to target it. */
 export interface Place {
   readonly id: string;
   readonly zone: string;
   readonly region: string;
 }
 
-/** What can be aimed at. */
+/** The names of the nodes, zones and regions that faults may target. */
 export interface Known {
   readonly nodes: readonly string[];
   readonly zones: readonly string[];
   readonly regions: readonly string[];
 }
 
-/** The nodes, zones and regions of these places, in order of their first mention. */
+/** Collects the names of the nodes, zones and regions, in order of first appearance. */
 export const knownFrom = (places: readonly Place[]): Known => ({
   nodes: places.map(({ id }) => id),
   zones: [...new Set(places.map(({ zone }) => zone))],
@@ -33,7 +33,7 @@ interface Mention {
 const list = (field: string, names: '*' | readonly string[] | undefined): Mention[] =>
   names === undefined || names === '*' ? [] : names.map((name, i) => ({ what: 'node', field: `${field}[${i}]`, name }));
 
-/** Every name in a fault, with its field. */
+/** Returns every name that a fault mentions, with its field. */
 function mentions(fault: Fault): Mention[] {
   const found: Mention[] = [];
   if ('node' in fault) found.push({ what: 'node', field: 'node', name: fault.node });
@@ -53,7 +53,10 @@ function mentions(fault: Fault): Mention[] {
 const oneOf = (names: readonly string[]): string =>
   names.length <= 12 ? names.join(', ') : `${names.slice(0, 11).join(', ')}, … (${names.length} in all)`;
 
-/** Throws ConfigError, naming the field in `field`, unless everything that the fault names is known. */
+/**
+ * Checks that all of a fault's targets exist. `field` is the fault's name in error messages.
+ * @throws ConfigError if a target is unknown.
+ */
 export function checkTargets(fault: Fault, field: string, known: Known): void {
   for (const { what, field: part, name } of mentions(fault)) {
     const names = known[`${what}s`];
@@ -62,7 +65,7 @@ export function checkTargets(fault: Fault, field: string, known: Known): void {
   }
 }
 
-/** The nodes of a zone or region outage. */
+/** Returns the nodes that a zone or region outage affects. */
 export const nodesInside = <T extends Place>(
   fault: { zone?: string; region?: string | undefined },
   places: readonly T[],
@@ -74,8 +77,8 @@ export const nodesInside = <T extends Place>(
   );
 
 /**
- * Names of the nodes that the fault aims at, each once: those that it names, and, when `places` are given, those that it means
- * by a zone, a region or '*' in `nodes` and `groups`.
+ * Returns the distinct names of the nodes that a fault targets. If `places` is given, this includes the nodes selected
+ * by a zone, a region, or '*' in `nodes` and `groups`.
  */
 export function targetsOf(fault: Fault, places: readonly Place[] = []): string[] {
   const names = mentions(fault).flatMap(({ what, name }) => (what === 'node' ? [name] : []));

@@ -1,4 +1,6 @@
-/** A fault in force: its effect, its random streams, what it does later on, and how everything is undone at its end. */
+/**
+ * An active fault: its effect counter, its random streams, its delayed actions, and the clean-up to run when it ends.
+ */
 import { NEVER, type Micros } from '../../base/time.ts';
 import { KeyedDraws } from '../../random/keyed-random.ts';
 import { RandomStream } from '../../random/stream.ts';
@@ -22,17 +24,17 @@ export class InForce {
     this.id = fault.id;
     this.effect = effect;
     this.node = 'node' in fault ? world.named(fault.node) : undefined;
-    // What the fault sets off names it as its cause.
+    // Make this trace row the cause of the events that the fault triggers.
     this.row = world.trace?.at('fault-begin', this.node, fault.id, 0, faultText(fault)) ?? 0;
     world.queue.currentCause = this.row;
   }
 
-  /** `act` happens when the fault ends, in the order in which these were given. */
+  /** Registers an action to run when the fault ends. Actions run in registration order. */
   atEnd(act: () => void): void {
     this.undoing.push(act);
   }
 
-  /** Adds to a list of what is in force, until the fault ends. */
+  /** Adds an item to a list, and removes it when the fault ends. */
   join<T>(list: T[], item: T): void {
     list.push(item);
     this.atEnd(() => {
@@ -41,7 +43,7 @@ export class InForce {
     });
   }
 
-  /** `act` happens `delay` from now, unless the fault has ended by then. */
+  /** Runs `act` after `delay`, unless the fault has ended by then. */
   after(delay: Micros, act: () => void): void {
     const { world } = this;
     if (world.now + delay >= NEVER) return;
@@ -54,17 +56,17 @@ export class InForce {
     });
   }
 
-  /** The fault's own draws that concern all its nodes alike. */
+  /** Returns the fault's random stream for decisions that apply to all its nodes. */
   ownStream(): RandomStream {
     return new RandomStream(this.world.seed, `fault/${this.id}`);
   }
 
-  /** The fault's own draws for one node: no other fault, and no other node, moves them. */
+  /** Returns the fault's random stream for one node. It is independent of other faults and other nodes. */
   stream(node: Node): RandomStream {
     return new RandomStream(this.world.seed, `fault/${this.id}/${node.id}`);
   }
 
-  /** The fault's own draws for each message from one node to another. */
+  /** Returns the fault's per-message random numbers for the link from one node to another. */
   draws(from: Node, to: Node): KeyedDraws {
     return new KeyedDraws(this.world.seed, `fault/${this.id}/${from.id}→${to.id}`);
   }

@@ -1,11 +1,12 @@
-/** How faults of node clocks take hold. */
+/** Injects clock faults. */
 import type { Node } from '../../world/node.ts';
 import type { ClockFace } from '../../world/node-clock.ts';
 import type { FaultOf } from '../core/fault.ts';
 import type { InForce } from './active-fault.ts';
 
 /**
- * The effect joins before the clock is bent and leaves after it is bent back: timers that the change moves count for it.
+ * Injects a clock fault. The effect is registered before the clock changes and removed after it changes back, so that
+ * rescheduled timers count as effects of the fault.
  */
 export function bendClock(
   fault: FaultOf<'clock-offset' | 'clock-step' | 'clock-drift' | 'clock-freeze' | 'ntp-loss'>,

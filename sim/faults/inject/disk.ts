@@ -1,4 +1,4 @@
-/** How faults of disks take hold. */
+/** Injects disk faults. */
 import type { Disk } from '../../world/disk.ts';
 import type { Node } from '../../world/node.ts';
 import type { FaultOf } from '../core/fault.ts';
@@ -10,7 +10,7 @@ type DiskFault = FaultOf<'disk-slow' | 'disk-full' | 'fsync-fail' | 'lost-writes
 export function harmDisk(fault: DiskFault, force: InForce, node: Node, factors: Factors<Disk>): void {
   const { effect, id } = force;
   if (fault.kind === 'bit-rot') {
-    // A node that never used its disk has nothing on it that could rot.
+    // A node that has never used its disk has no records to corrupt.
     effect.count += node.used.disk?.rot(force.world.seed, `fault/${id}/${node.id}`, fault.probability, effect) ?? 0;
     return;
   }

@@ -1,10 +1,10 @@
 /**
- * The injector: makes a schedule happen in a world, and watches what comes of it.
+ * The injector applies a fault schedule to a world and records the effects. No other code injects faults.
  *
- * Nothing else injects a fault. Faults that overlap nest: the state of the world at any instant is that which the faults in
- * force make together, whatever the order in which they began and ended. Each fault draws from streams of its own, named
- * by its id, so that a schedule without it leaves every other draw as it was. A planned fault that changed no delivery, timer,
- * read or lifecycle has a count of 0.
+ * Overlapping faults compose: the state at any instant depends only on the faults that are active, not on the order in
+ * which they started and ended. Each fault has its own random streams, named by its id, so removing one fault does not
+ * change any other random value. A fault that changed no delivery, timer, read or node lifecycle has an effect count of
+ * 0.
  */
 import { assert, unreachable } from '../../base/assert.ts';
 import { ConfigError } from '../../base/errors.ts';
@@ -32,7 +32,9 @@ interface Counted extends Effect {
   readonly id: string;
 }
 
-/** Makes a schedule happen in a world, and counts what each fault changes. `run` makes one for a scenario's faults. */
+/**
+ * Applies a fault schedule to a world, and counts the effects of each fault. `run` creates one for a scenario's faults.
+ */
 export class Injector {
   private readonly world: World;
   private readonly planned: FaultSchedule;
@@ -40,11 +42,14 @@ export class Injector {
   readonly outages: Outages;
   readonly cpus = new Factors<Cpu>();
   readonly disks = new Factors<Disk>();
-  /** What nodes were doing when faults began and ended. */
+  /** The phases that nodes were in when faults started and ended. */
   readonly sightings: Sightings;
   private armed = false;
 
-  /** The world's nodes must be placed. Throws ConfigError for a fault that aims at what is not there. */
+  /**
+   * All nodes must already have been added to the world.
+   * @throws ConfigError if a fault targets something that does not exist.
+   */
   constructor(world: World, planned: FaultSchedule) {
     this.world = world;
     this.planned = schedule(planned);
@@ -61,17 +66,17 @@ export class Injector {
     }
   }
 
-  /** What each fault has changed so far, in the order of the schedule. */
+  /** The number of effects that each fault has had so far, in schedule order. */
   get effects(): readonly { readonly id: string; readonly count: number }[] {
     return this.counts;
   }
 
-  /** Faults that have changed nothing so far. */
+  /** Returns the faults that have had no effect so far. */
   ineffective(): Fault[] {
     return this.planned.filter((_, i) => this.counts[i]?.count === 0);
   }
 
-  /** Puts the begin of every fault into the world's events, in the order of the schedule. */
+  /** Schedules the start of every fault as an event, in schedule order. */
   arm(): void {
     assert(!this.armed, 'an injector is armed once');
     this.armed = true;

@@ -1,4 +1,4 @@
-/** How faults of load take hold. */
+/** Injects load faults. */
 import type { Brownout, Node } from '../../world/node.ts';
 import type { Cpu } from '../../world/cpu.ts';
 import type { FaultOf } from '../core/fault.ts';

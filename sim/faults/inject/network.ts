@@ -1,4 +1,4 @@
-/** How faults of the network take hold: as conditions on the links that they apply to. */
+/** Injects network faults, as conditions on the affected links. */
 import { compile } from '../../random/sampler.ts';
 import { breakConnections } from '../../world/broken-connection.ts';
 import type { Condition, Disturbance } from '../../world/link.ts';
@@ -8,7 +8,7 @@ import type { InForce } from './active-fault.ts';
 
 type Applies = Condition['applies'];
 
-/** Puts a disturbance on links; it lasts until it is lifted, at the latest to the end of the fault. Returns how to lift it. */
+/** Applies a disturbance to links until the fault ends. Returns a function that removes it earlier. */
 function impose(force: InForce, disturbance: Disturbance, applies: Applies): () => void {
   const { network } = force.world;
   const condition: Condition = { name: force.id, disturbance, effect: force.effect, applies };
@@ -20,7 +20,7 @@ function impose(force: InForce, disturbance: Disturbance, applies: Applies): () 
 
 const DROP: Disturbance = { kind: 'drop' };
 
-/** Links between nodes of different groups. A node in no group is not concerned. */
+/** Selects the links between nodes in different groups. Nodes that are in no group are not affected. */
 function acrossGroups(groups: FaultOf<'partition'>['groups']): Applies {
   const groupOf = new Map<string, number>();
   for (const [i, group] of groups.entries()) for (const name of group) groupOf.set(name, i);
@@ -33,7 +33,7 @@ function acrossGroups(groups: FaultOf<'partition'>['groups']): Applies {
   };
 }
 
-/** Links from one set of nodes to another. */
+/** Selects the links from one set of nodes to another. */
 function between(from: '*' | readonly string[], to: '*' | readonly string[]): Applies {
   const sources = from === '*' ? undefined : new Set(from);
   const sinks = to === '*' ? undefined : new Set(to);
@@ -45,13 +45,16 @@ function acrossPairs(pairs: FaultOf<'partition-partial'>['pairs']): Applies {
   return (from, to) => cut.has(`${from.id}\n${to.id}`);
 }
 
-/** Cuts these nodes off from all others; among themselves they can talk. */
+/** Partitions these nodes from all others. They can still reach each other. */
 export function cutOff(force: InForce, nodes: readonly Node[]): void {
   const inside = new Set(nodes);
   impose(force, DROP, (from, to) => inside.has(from) !== inside.has(to));
 }
 
-/** `stop` is called before the node sends a message to another; what it sends while it is paused waits there. */
+/**
+ * Calls `stop` before the node sends a message to another node. Messages sent while the node is paused are held until
+ * it resumes.
+ */
 export function stopBeforeSending(force: InForce, node: Node, stop: () => void): void {
   impose(force, { kind: 'stop', stop }, (from) => from === node);
 }
@@ -126,7 +129,7 @@ export function bendLinks(fault: NetworkFault, force: InForce): void {
   }
 }
 
-/** One wire out of the node, and one into it. */
+/** Creates one shared bandwidth limit for the node's outgoing traffic, and one for its incoming traffic. */
 function shareWires({ node, bytesPerSecond }: FaultOf<'node-bandwidth'>, force: InForce): void {
   const wire = (): Disturbance => ({ kind: 'shared-bandwidth', wire: { bytesPerSecond, busyUntil: 0 } });
   impose(force, wire(), (from) => from.id === node);

@@ -1,4 +1,4 @@
-/** How faults of nodes, and of many nodes at once, take hold. */
+/** Injects faults on single nodes and on groups of nodes. */
 import { unreachable } from '../../base/assert.ts';
 import type { KeyedDraws } from '../../random/keyed-random.ts';
 import { compile, type Sampler } from '../../random/sampler.ts';
@@ -39,14 +39,14 @@ function crashNode(fault: FaultOf<'crash'>, force: InForce, node: Node, outages:
   else holdDown(force, node, outages);
 }
 
-/** Down, and when it comes back its disk is empty. */
+/** Takes a node down and erases its disk. */
 function wipeNode(fault: FaultOf<'wipe'>, force: InForce, node: Node, outages: Outages): void {
   outages.wipe(node, force.effect);
   if (fault.for === undefined) outages.leave(node, force.effect);
   else holdDown(force, node, outages);
 }
 
-/** Down until the end of the fault. */
+/** Holds a node down until the fault ends. */
 export function holdDown(force: InForce, node: Node, outages: Outages): void {
   outages.hold(node, force.effect);
   force.atEnd(() => outages.letGo(node, force.effect));
@@ -70,7 +70,7 @@ function pauseNode(force: InForce, node: Node, outages: Outages): void {
 function stallNode(force: InForce, node: Node, outages: Outages): void {
   let hasStopped = false;
   stopBeforeSending(force, node, () => {
-    // The machine of a process that is down still answers for it.
+    // The host of a crashed process can still send messages on its behalf, which must not trigger the stall.
     if (hasStopped || (node.status !== 'up' && node.status !== 'paused')) return;
     hasStopped = true;
     outages.pause(node, force.effect);
@@ -95,7 +95,7 @@ function slowNode(fault: FaultOf<'slow'>, force: InForce, node: Node, factors: F
 
 export function slowCpu(factor: number, force: InForce, node: Node, factors: Factors<Cpu>): void {
   const { cpu } = node;
-  // First, so that work in progress which it stretches counts for it.
+  // Register the effect first, so that slowing down work in progress counts as an effect.
   force.join(cpu.slowEffects, force.effect);
   cpu.slowdown = factors.add(cpu, factor);
   force.atEnd(() => {
@@ -116,7 +116,10 @@ export function hitTogether(
   }
 }
 
-/** They begin whole. Each has draws of its own, unless they share what fails. */
+/**
+ * Injects random failures and repairs. All nodes start up, and each has its own random stream unless they fail
+ * together.
+ */
 export function breakDown(
   { mtbf, mttr, together }: FaultOf<'breakdowns'>,
   force: InForce,

@@ -1,4 +1,4 @@
-/** A neighbour on the host that nodes share: it takes processor and disk in bursts, which all of them feel at the same time. */
+/** Injects a noisy neighbour, which takes CPU and disk from all nodes on a host in simultaneous bursts. */
 import { compile } from '../../random/sampler.ts';
 import type { Cpu } from '../../world/cpu.ts';
 import type { Disk } from '../../world/disk.ts';
@@ -37,7 +37,10 @@ export function makeNoise(
   burst();
 }
 
-/** The effects join first and leave last, so that work in progress counts for them. */
+/**
+ * Starts a burst on one node. The effect is registered first and removed last, so that slowing down work in progress
+ * counts as an effect.
+ */
 function press({ cpu, disk }: Node, factor: number, effect: Effect, { cpus, disks }: Shared): void {
   cpu.slowEffects.push(effect);
   disk.faults.slow.push(effect);

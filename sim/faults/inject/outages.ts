@@ -1,6 +1,6 @@
 /**
- * Which faults hold which nodes down or paused. Crash faults, crash loops and outages may overlap on a node: it restarts when
- * the last of them lets go of it. A crash without restart leaves the node down until a `restart` fault.
+ * Tracks which faults hold each node down or paused. Crashes, crash loops and outages may overlap, and a node restarts
+ * when the last one releases it. A crash without a restart leaves the node down until a `restart` fault.
  */
 import { credit, type Effect } from '../../world/effect.ts';
 import { crash, destroy, pause, restart, resume, wipe } from '../../world/lifecycle.ts';
@@ -16,7 +16,7 @@ export class Outages {
     this.world = world;
   }
 
-  /** Takes the node down and holds it there until `letGo`. */
+  /** Crashes the node and holds it down until `letGo`. */
   hold(node: Node, effect: Effect): void {
     const holds = this.holds.get(node);
     if (holds === undefined) this.holds.set(node, [effect]);
@@ -24,7 +24,7 @@ export class Outages {
     this.crash(node, effect);
   }
 
-  /** Restarts the node, unless others hold it: then they are what keeps it down. */
+  /** Releases a hold and restarts the node. If other faults still hold it, they are credited with an effect instead. */
   letGo(node: Node, effect: Effect): void {
     const holds = this.holds.get(node) ?? [];
     const at = holds.indexOf(effect);
@@ -34,20 +34,23 @@ export class Outages {
     else if (!this.left.has(node)) restart(this.world, node);
   }
 
-  /** Takes the node down and leaves it there. */
+  /** Crashes the node and leaves it down until a `restart` fault. */
   leave(node: Node, effect: Effect): void {
     this.left.add(node);
     this.crash(node, effect);
   }
 
-  /** A crash and a restart at once. A node that others hold down stays down, one that was left there starts. */
+  /**
+   * Crashes the node and restarts it immediately. A node that other faults hold down stays down, but one that was left
+   * down starts.
+   */
   reboot(node: Node, effect: Effect): void {
     this.crash(node, effect);
     this.left.delete(node);
     if ((this.holds.get(node) ?? []).length === 0 && restart(this.world, node)) effect.count++;
   }
 
-  /** Empties its disk; whoever takes the node down has done so, or does it next. */
+  /** Erases the node's disk. The caller takes the node down, before or after this call. */
   wipe(node: Node, effect: Effect): void {
     if (wipe(this.world, node, effect)) effect.count++;
   }
@@ -64,7 +67,7 @@ export class Outages {
   resume(node: Node, effect: Effect): void {
     if (!node.pauseEffects.includes(effect)) return;
     resume(this.world, node, effect);
-    // Others that pause it still: but for them it would run now.
+    // Credit the faults that still pause the node, because it would be running without them.
     if (node.status === 'paused') credit(node.pauseEffects);
   }
 
@@ -73,11 +76,14 @@ export class Outages {
   }
 }
 
-/** Products of the factors in force on each target: taking one away leaves exactly what the others make. */
+/**
+ * Tracks the product of the active slowdown factors on each target. Removing a factor recomputes the product, so no
+ * rounding error accumulates.
+ */
 export class Factors<T> {
   private readonly factors = new Map<T, number[]>();
 
-  /** Adds a factor. Returns the product. */
+  /** Adds a factor and returns the new product. */
   add(target: T, factor: number): number {
     const list = this.factors.get(target) ?? [];
     list.push(factor);
@@ -85,7 +91,7 @@ export class Factors<T> {
     return product(list);
   }
 
-  /** Takes a factor away. Returns the product of those left. */
+  /** Removes a factor and returns the product of the remaining ones. */
   remove(target: T, factor: number): number {
     const list = this.factors.get(target) ?? [];
     const at = list.indexOf(factor);

@@ -1,10 +1,13 @@
-/** Which phases nodes were in when faults struck: what a search has exercised, and what there would have been to exercise. */
+/**
+ * Records the phases that nodes were in when faults started and ended. A search uses this to compare the combinations
+ * it has covered with those that exist.
+ */
 import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';
 
-/** A role and a phase that one of its nodes was in. */
+/** A role, and a phase that one of its nodes was observed in. */
 export interface Sighting {
   readonly role: string;
   readonly phase: string;
@@ -23,7 +26,10 @@ export class Sightings {
     this.world = world;
   }
 
-  /** A fault is about to begin, or has just ended: notes what its targets are doing, and everybody else. */
+  /**
+   * Records the phases of a fault's targets and of all other nodes. It is called just before the fault starts and when
+   * it ends.
+   */
   look(fault: Fault): void {
     const { nodes, now } = this.world;
     const isRepeat = nodes.length > MANY_NODES && now === this.lookedAt;
@@ -33,22 +39,22 @@ export class Sightings {
     if (struck === undefined) this.struck.set(fault.id, (struck = new Map()));
     for (const node of isRepeat && 'node' in fault ? [this.world.named(fault.node)] : nodes) {
       const sighting = this.note(node);
-      // A fault that names no node hits them all.
+      // A fault that names no node affects all nodes.
       if (targets.size === 0 || targets.has(node.id)) struck.set(keyOf(sighting), sighting);
     }
   }
 
-  /** Looks at every node. */
+  /** Records the current phase of every node. */
   lookAround(): void {
     for (const node of this.world.nodes) this.note(node);
   }
 
-  /** Everything seen so far, in order of its first sight. */
+  /** All role and phase pairs observed so far, in order of first observation. */
   get all(): readonly Sighting[] {
     return [...this.seen.values()];
   }
 
-  /** What the targets of a fault were doing when it began and when it ended. */
+  /** Returns the phases that a fault's targets were in when it started and ended. */
   of(fault: string): readonly Sighting[] {
     return [...(this.struck.get(fault)?.values() ?? [])];
   }

@@ -1,4 +1,4 @@
-/** How a bad version takes hold of nodes, and lets go of them when they run another one. */
+/** Injects a bad version into nodes, and removes its effects when they switch to another version. */
 import { oneOf } from '../../base/one-of.ts';
 import type { Cpu } from '../../world/cpu.ts';
 import type { Node } from '../../world/node.ts';
@@ -14,7 +14,10 @@ interface Shared {
   readonly cpus: Factors<Cpu>;
 }
 
-/** Throws ConfigError for a version that no node can run, as far as actors say what they can. */
+/**
+ * Checks that some node can run the fault's version, if any actors declare their versions.
+ * @throws ConfigError if none can.
+ */
 export function checkVersion({ version }: BadVersion, field: string, nodes: readonly Node[]): void {
   const known = [...new Set(nodes.flatMap(({ actor }) => actor.spec.versions ?? []))];
   if (version !== undefined && known.length > 0) oneOf(version, known, `${field}.version`);
@@ -28,7 +31,7 @@ export function spread(fault: BadVersion, force: InForce, nodes: readonly Node[]
   }
 }
 
-/** Does harm while the node runs the version. */
+/** Applies the fault's effects whenever the node runs the bad version. */
 function follow(fault: BadVersion, force: InForce, node: Node, shared: Shared): void {
   const spoiling: Spoiling = { probability: fault.errors ?? 0, random: force.stream(node), effect: force.effect };
   let stop: (() => void) | undefined;
@@ -45,7 +48,7 @@ function follow(fault: BadVersion, force: InForce, node: Node, shared: Shared): 
   look();
 }
 
-/** Returns what undoes it. */
+/** Applies the effects of a bad version to a node. Returns a function that removes them. */
 function harm(fault: BadVersion, force: InForce, node: Node, spoiling: Spoiling, shared: Shared): () => void {
   const undoing: (() => void)[] = [];
   const { spoilings } = node.release;

@@ -1,39 +1,39 @@
-/** Faults of node clocks, as data. What each does is said at its constructor, which has the name of the kind. */
+/** The data types of clock faults. The constructor with the same name as each kind documents its behaviour. */
 import type { Lasting, OnNode } from './timing.ts';
 
-/** Made by `clockOffset`. */
+/** The data of a `clockOffset` fault. */
 export type ClockOffsetFault = Lasting &
   OnNode & {
     readonly kind: 'clock-offset';
-    /** What the wall clock reads too much, µs; negative: too little. */
+    /** The amount by which the wall clock is ahead, in µs, or behind if negative. */
     readonly by: number;
   };
 
-/** Made by `clockStep`. */
+/** The data of a `clockStep` fault. */
 export type ClockStepFault = Lasting &
   OnNode & {
     readonly kind: 'clock-step';
-    /** How far the wall clock jumps forwards, µs; negative: backwards. */
+    /** The size of the wall clock's jump forwards, in µs, or backwards if negative. */
     readonly by: number;
   };
 
-/** Made by `clockDrift`. */
+/** The data of a `clockDrift` fault. */
 export type ClockDriftFault = Lasting &
   OnNode & {
     readonly kind: 'clock-drift';
-    /** Parts per million by which both clocks run fast; negative: slow. */
+    /** The drift of both clocks in parts per million: positive if fast, negative if slow. */
     readonly ppm: number;
   };
 
-/** Made by `clockFreeze`. */
+/** The data of a `clockFreeze` fault. */
 export type ClockFreezeFault = Lasting &
   OnNode & {
     readonly kind: 'clock-freeze';
-    /** Which of the node's clocks stands still. */
+    /** The clock that is stopped. */
     readonly clock: 'wall' | 'monotonic' | 'both';
   };
 
-/** Made by `ntpLoss`. */
+/** The data of an `ntpLoss` fault. */
 export type NtpLossFault = Lasting & OnNode & { readonly kind: 'ntp-loss' };
 
 export type ClockFault = ClockOffsetFault | ClockStepFault | ClockDriftFault | ClockFreezeFault | NtpLossFault;

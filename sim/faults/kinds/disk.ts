@@ -1,31 +1,31 @@
-/** Faults of disks, as data. What each does is said at its constructor, which has the name of the kind. */
+/** The data types of disk faults. The constructor with the same name as each kind documents its behaviour. */
 import type { Lasting, Momentary, OnNode } from './timing.ts';
 
-/** Made by `diskSlow`. */
+/** The data of a `diskSlow` fault. */
 export type DiskSlowFault = Lasting &
   OnNode & {
     readonly kind: 'disk-slow';
-    /** How many times as long each flush takes. */
+    /** The factor by which each `fsync` takes longer. */
     readonly factor: number;
   };
 
-/** Made by `diskFull`. */
+/** The data of a `diskFull` fault. */
 export type DiskFullFault = Lasting & OnNode & { readonly kind: 'disk-full' };
 
-/** Made by `fsyncFail`. */
+/** The data of an `fsyncFail` fault. */
 export type FsyncFailFault = Lasting & OnNode & { readonly kind: 'fsync-fail' };
 
-/** Made by `lostWrites`. */
+/** The data of a `lostWrites` fault. */
 export type LostWritesFault = Lasting & OnNode & { readonly kind: 'lost-writes' };
 
-/** Made by `tornWrite`. */
+/** The data of a `tornWrite` fault. */
 export type TornWriteFault = Lasting & OnNode & { readonly kind: 'torn-write' };
 
-/** Made by `bitRot`. */
+/** The data of a `bitRot` fault. */
 export type BitRotFault = Momentary &
   OnNode & {
     readonly kind: 'bit-rot';
-    /** How likely each durable record is damaged. */
+    /** The probability that each durable record is corrupted. */
     readonly probability: number;
   };
 

@@ -1,36 +1,36 @@
-/** Faults of load, as data. What each does is said at its constructor, which has the name of the kind. */
+/** The data types of load faults. The constructor with the same name as each kind documents its behaviour. */
 import type { Lasting, Nodes, OnNode } from './timing.ts';
 
 type OnClients = {
-  /** The nodes whose load it changes. */
+  /** The nodes whose load changes. */
   readonly nodes: Nodes;
 };
 
-/** Made by `trafficSpike`. */
+/** The data of a `trafficSpike` fault. */
 export type TrafficSpikeFault = Lasting &
   OnClients & {
     readonly kind: 'traffic-spike';
-    /** How many times as often operations come. */
+    /** The factor by which the request rate is multiplied. */
     readonly factor: number;
   };
 
-/** Made by `hotKey`. */
+/** The data of a `hotKey` fault. */
 export type HotKeyFault = Lasting &
   OnClients & {
     readonly kind: 'hot-key';
-    /** The key that is asked for. */
+    /** The hot key. */
     readonly key: string;
-    /** How likely each operation goes to it. */
+    /** The probability that each operation uses the hot key. */
     readonly share: number;
   };
 
-/** Made by `brownOut`. */
+/** The data of a `brownOut` fault. */
 export type BrownOutFault = Lasting &
   OnNode & {
     readonly kind: 'brown-out';
-    /** How likely each request is refused. */
+    /** The probability that each request is rejected. */
     readonly probability: number;
-    /** How many times as long CPU work takes. */
+    /** The factor by which CPU work takes longer. */
     readonly factor?: number | undefined;
   };
 

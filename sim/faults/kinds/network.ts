@@ -1,110 +1,110 @@
-/** Faults of the network, as data. What each does is said at its constructor, which has the name of the kind. */
+/** The data types of network faults. The constructor with the same name as each kind documents its behaviour. */
 import type { Micros } from '../../base/time.ts';
 import type { DistributionSpec } from '../../random/distribution-spec.ts';
 import type { Lasting, Momentary, Nodes, OnLinks, OnNode } from './timing.ts';
 
 type OnGroups = {
-  /** Names of nodes; the group `['*']` is all that the others do not name. */
+  /** The groups of node names. The group `['*']` stands for all nodes that the other groups do not name. */
   readonly groups: readonly (readonly string[])[];
 };
 
-/** Made by `partition`. */
+/** The data of a `partition` fault. */
 export type PartitionFault = Lasting & OnGroups & { readonly kind: 'partition' };
 
-/** Made by `partitionOneWay`. */
+/** The data of a `partitionOneWay` fault. */
 export type PartitionOneWayFault = Lasting & OnLinks & { readonly kind: 'partition-one-way' };
 
-/** Made by `partitionPartial`. */
+/** The data of a `partitionPartial` fault. */
 export type PartitionPartialFault = Lasting & {
   readonly kind: 'partition-partial';
   /** The pairs of nodes that cannot reach each other. */
   readonly pairs: readonly (readonly [string, string])[];
 };
 
-/** Made by `flapping`. */
+/** The data of a `flapping` fault. */
 export type FlappingFault = Lasting &
   OnGroups & {
     readonly kind: 'flapping';
-    /** How long the network is whole each time. */
+    /** The length of each connected period. */
     readonly up: Micros;
-    /** How long it is cut each time. */
+    /** The length of each partitioned period. */
     readonly down: Micros;
   };
 
-/** Made by `isolate`. */
+/** The data of an `isolate` fault. */
 export type IsolateFault = Lasting & OnNode & { readonly kind: 'isolate' };
 
-/** Made by `clog`: it has either `nodes`, or `from` or `to` or both. */
+/** The data of a `clog` fault. It has either `nodes`, or at least one of `from` and `to`. */
 export type ClogFault = Lasting & {
   readonly kind: 'clog';
-  /** The senders on the links that it clogs. */
+  /** The senders on the clogged links. */
   readonly from?: Nodes | undefined;
-  /** The receivers on the links that it clogs. */
+  /** The receivers on the clogged links. */
   readonly to?: Nodes | undefined;
-  /** Nodes of which all links are clogged, both ways. */
+  /** The nodes whose links are all clogged, in both directions. */
   readonly nodes?: readonly string[] | undefined;
 };
 
-/** Made by `connectionReset`. */
+/** The data of a `connectionReset` fault. */
 export type ConnectionResetFault = Momentary & OnLinks & { readonly kind: 'connection-reset' };
 
-/** Made by `linkDelay`. */
+/** The data of a `linkDelay` fault. */
 export type LinkDelayFault = Lasting &
   OnLinks & {
     readonly kind: 'link-delay';
-    /** What is added to the latency, drawn once for each link. */
+    /** The latency to add, sampled once per link. */
     readonly extra?: DistributionSpec | undefined;
-    /** How many times as long the latency is. */
+    /** The factor by which the latency is multiplied. */
     readonly factor?: number | undefined;
   };
 
-/** Made by `jitter`. */
+/** The data of a `jitter` fault. */
 export type JitterFault = Lasting &
   OnLinks & {
     readonly kind: 'jitter';
-    /** What is added to the latency, drawn for each message. */
+    /** The latency to add, sampled per message. */
     readonly extra: DistributionSpec;
   };
 
-/** Made by `loss`. */
+/** The data of a `loss` fault. */
 export type LossFault = Lasting &
   OnLinks & {
     readonly kind: 'loss';
-    /** How likely each message is lost. */
+    /** The probability that each message is lost. */
     readonly probability: number;
   };
 
-/** Made by `duplicate`. */
+/** The data of a `duplicate` fault. */
 export type DuplicateFault = Lasting &
   OnLinks & {
     readonly kind: 'duplicate';
-    /** How likely each message arrives twice. */
+    /** The probability that each message is delivered twice. */
     readonly probability: number;
   };
 
-/** Made by `reorder`. */
+/** The data of a `reorder` fault. */
 export type ReorderFault = Lasting &
   OnLinks & {
     readonly kind: 'reorder';
-    /** How likely each message is late. */
+    /** The probability that each message is delayed. */
     readonly probability: number;
-    /** The most that it is late by. */
+    /** The maximum delay. */
     readonly window: Micros;
   };
 
-/** Made by `bandwidth`. */
+/** The data of a `bandwidth` fault. */
 export type BandwidthFault = Lasting &
   OnLinks & {
     readonly kind: 'bandwidth';
-    /** The most that each link carries in a second. */
+    /** The bandwidth of each link. */
     readonly bytesPerSecond: number;
   };
 
-/** Made by `nodeBandwidth`. */
+/** The data of a `nodeBandwidth` fault. */
 export type NodeBandwidthFault = Lasting &
   OnNode & {
     readonly kind: 'node-bandwidth';
-    /** The most that all links of the node carry together in a second, each way. */
+    /** The total bandwidth of all the node's links, in each direction. */
     readonly bytesPerSecond: number;
   };
 

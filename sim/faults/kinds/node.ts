@@ -1,49 +1,49 @@
-/** Faults of nodes, as data. What each does is said at its constructor, which has the name of the kind. */
+/** The data types of node faults. The constructor with the same name as each kind documents its behaviour. */
 import type { Micros } from '../../base/time.ts';
 import type { DistributionSpec } from '../../random/distribution-spec.ts';
 import type { Lasting, Momentary, OnNode } from './timing.ts';
 
-/** Made by `crash`. */
+/** The data of a `crash` fault. */
 export type CrashFault = Lasting &
   OnNode & {
     readonly kind: 'crash';
-    /** False: the node stays down when `for` is over. */
+    /** If false, the node stays down after `for` has elapsed. */
     readonly restart?: boolean | undefined;
   };
 
-/** Made by `restart`. */
+/** The data of a `restart` fault. */
 export type RestartFault = Momentary & OnNode & { readonly kind: 'restart' };
 
-/** Made by `wipe`. */
+/** The data of a `wipe` fault. */
 export type WipeFault = Lasting & OnNode & { readonly kind: 'wipe' };
 
-/** Made by `crashLoop`. */
+/** The data of a `crashLoop` fault. */
 export type CrashLoopFault = Lasting &
   OnNode & {
     readonly kind: 'crash-loop';
-    /** From one crash to the next. */
+    /** The time from one crash to the next. */
     readonly every: Micros;
-    /** From a crash to the restart. */
+    /** The time from each crash to the restart. */
     readonly down: Micros;
   };
 
-/** Made by `pause`. */
+/** The data of a `pause` fault. */
 export type PauseFault = Lasting & OnNode & { readonly kind: 'pause' };
 
-/** Made by `stall`. */
+/** The data of a `stall` fault. */
 export type StallFault = Lasting & OnNode & { readonly kind: 'stall' };
 
-/** Made by `slow`. */
+/** The data of a `slow` fault. */
 export type SlowFault = Lasting &
   OnNode & {
     readonly kind: 'slow';
-    /** How many times as long CPU work takes. */
+    /** The factor by which CPU work takes longer. */
     readonly factor?: number | undefined;
-    /** How long each arriving message waits before it is handled. */
+    /** The time that each arriving message waits before it is handled. */
     readonly delay?: DistributionSpec | undefined;
   };
 
-/** Made by `destroy`. */
+/** The data of a `destroy` fault. */
 export type DestroyFault = Momentary & OnNode & { readonly kind: 'destroy' };
 
 export type NodeFault =

@@ -1,64 +1,67 @@
-/** Faults that hit many nodes at once, as data. What each does is said at its constructor, which has the name of the kind. */
+/**
+ * The data types of faults that affect many nodes. The constructor with the same name as each kind documents its
+ * behaviour.
+ */
 import type { Micros } from '../../base/time.ts';
 import type { Lasting } from './timing.ts';
 
 type Outage = {
-  /** Whether the nodes are down, or run and are cut off from all others. */
+  /** Whether the nodes crash, or keep running but are partitioned from all others. */
   readonly mode: 'crash' | 'isolate';
 };
 
-/** Made by `zoneOutage`. */
+/** The data of a `zoneOutage` fault. */
 export type ZoneOutageFault = Lasting &
   Outage & {
     readonly kind: 'zone-outage';
-    /** The zone that is out. */
+    /** The affected zone. */
     readonly zone: string;
-    /** Its region. Left out: the zones of this name in all regions. */
+    /** The region of the zone. If it is absent, the zones with this name in all regions are affected. */
     readonly region?: string | undefined;
   };
 
-/** Made by `regionOutage`. */
+/** The data of a `regionOutage` fault. */
 export type RegionOutageFault = Lasting &
   Outage & {
     readonly kind: 'region-outage';
-    /** The region that is out. */
+    /** The affected region. */
     readonly region: string;
   };
 
-/** Made by `correlated`. */
+/** The data of a `correlated` fault. */
 export type CorrelatedFault = Lasting & {
   readonly kind: 'correlated';
-  /** The nodes that it hits, in this order. */
+  /** The affected nodes, in the order in which they fail. */
   readonly nodes: readonly string[];
-  /** What becomes of each. */
+  /** Whether each node crashes or pauses. */
   readonly mode: 'crash' | 'pause';
-  /** From one node to the next. */
+  /** The time between one node's failure and the next. */
   readonly stagger: Micros;
 };
 
-/** Made by `noisyNeighbour`. */
+/** The data of a `noisyNeighbour` fault. */
 export type NoisyNeighbourFault = Lasting & {
   readonly kind: 'noisy-neighbour';
-  /** The nodes on its host. */
+  /** The nodes that share a host with the noisy neighbour. */
   readonly nodes: readonly string[];
-  /** How many times as long CPU work and flushes take in a burst. */
+  /** The factor by which CPU work and `fsync` take longer during a burst. */
   readonly factor: number;
-  /** Mean length of a burst. */
+  /** The mean length of a burst. */
   readonly busy: Micros;
-  /** Mean time between two bursts. */
+  /** The mean time between bursts. */
   readonly quiet: Micros;
 };
 
-/** Made by `breakdowns`. */
+/** The data of a `breakdowns` fault. */
 export type BreakdownsFault = Lasting & {
   readonly kind: 'breakdowns';
-  /** The nodes that break down. */
+  /** The nodes that fail. */
   readonly nodes: readonly string[];
-  /** Mean time from a repair to the next failure. */
+  /** The mean time from a repair to the next failure. */
   readonly mtbf: Micros;
-  /** Mean time to repair. */
+  /** The mean time to repair. */
   readonly mttr: Micros;
-  /** Whether all fail at once, from one cause, or each by itself. */
+  /** Whether all nodes fail together, from a common cause, or independently. */
   readonly together: boolean;
 };
 

@@ -1,23 +1,23 @@
-/** Faults of what is released, as data. What each does is said at its constructor, which has the name of the kind. */
+/** The data type of release faults. The constructor with the same name as the kind documents its behaviour. */
 import type { Micros } from '../../base/time.ts';
 import type { Lasting, Nodes } from './timing.ts';
 
-/** Made by `badVersion`. */
+/** The data of a `badVersion` fault. */
 export type BadVersionFault = Lasting & {
   readonly kind: 'bad-version';
-  /** The nodes that get it, in this order. */
+  /** The nodes that receive the bad version, in rollout order. */
   readonly nodes: Nodes;
-  /** It is bad only while a node runs the version of this name. Left out: whatever runs. */
+  /** The name of the faulty version. If it is absent, the fault applies whichever version a node runs. */
   readonly version?: string | undefined;
-  /** From one node to the next. */
+  /** The time between the rollout to one node and the next. */
   readonly stagger: Micros;
-  /** How likely each request ends in an error, after it has been done. */
+  /** The probability that each request ends in an error after it has been processed. */
   readonly errors?: number | undefined;
-  /** How many times as long CPU work takes. */
+  /** The factor by which CPU work takes longer. */
   readonly factor?: number | undefined;
-  /** How long the process runs before it dies. */
+  /** The time that the process runs before it crashes. */
   readonly diesAfter?: Micros | undefined;
-  /** From its death to the restart. */
+  /** The time from each crash to the restart. */
   readonly down: Micros;
 };
 

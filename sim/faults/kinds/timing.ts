@@ -1,46 +1,46 @@
 /**
- * What faults of several kinds have in common, as data: durations are whole microseconds, nodes are given by name.
+ * Fields that several kinds of fault share. Durations are integer microseconds, and nodes are given by name.
  *
- * Faults are types and not interfaces, because an interface is no `Record<string, unknown>`, which is what a function asks for that
- * prints any record.
+ * Faults are type aliases rather than interfaces, because an interface is not assignable to `Record<string, unknown>`,
+ * which generic printing functions require.
  */
 import type { Micros } from '../../base/time.ts';
 
-/** What every fault has. */
+/** The fields of every fault. */
 type Planned = {
-  /** Names the fault in results, and its random draws; '' until a schedule has given it a name. */
+  /** The id that names the fault in results and seeds its random streams. It is '' until a schedule assigns one. */
   readonly id: string;
-  /** When it begins. */
+  /** The start time. */
   readonly at: Micros;
 };
 
-/** A fault that lasts for a while. */
+/** The fields of a fault that has a duration. */
 export type Lasting = Planned & {
-  /** How long it lasts. Left out: to the end of the run. */
+  /** The duration. If it is absent, the fault lasts until the end of the run. */
   readonly for?: Micros | undefined;
-  /** It lasts to the end of the run, and the system is owed to recover all the same. */
+  /** Set if the fault lasts until the end of the run but liveness is still required. */
   readonly stays?: true | undefined;
 };
 
-/** A fault that happens at one instant. */
+/** The fields of an instantaneous fault. */
 export type Momentary = Planned & {
-  /** It has no length. The field is there so that it can be asked of every fault. */
+  /** Always undefined. It is declared so that `for` can be read on every fault. */
   readonly for?: undefined;
-  /** It has no length that could last. */
+  /** Always undefined, because an instantaneous fault cannot last. */
   readonly stays?: undefined;
 };
 
 export type OnNode = {
-  /** The node that it hits. */
+  /** The affected node. */
   readonly node: string;
 };
 
-/** Nodes by name, or '*' for all. */
+/** A list of node names, or '*' for all nodes. */
 export type Nodes = '*' | readonly string[];
 
 export type OnLinks = {
-  /** The senders on the links that it bends. */
+  /** The senders on the affected links. */
   readonly from: Nodes;
-  /** The receivers on the links that it bends. */
+  /** The receivers on the affected links. */
   readonly to: Nodes;
 };

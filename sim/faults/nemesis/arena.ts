@@ -1,11 +1,14 @@
-/** The world as a nemesis sees it: who may be hit by what, when, and who is down already. */
+/**
+ * The state of schedule generation: which nodes each fault family may target, when faults may happen, and which nodes
+ * are already down.
+ */
 import type { Micros } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { FaultFamily } from './family.ts';
 import type { ResolvedLimits } from './limits.ts';
 import type { NemesisNode, NemesisTopology } from './topology.ts';
 
-/** When a fault is in force. */
+/** The interval in which a fault is active. */
 export interface Window {
   readonly at: Micros;
   readonly for: Micros;
@@ -20,7 +23,7 @@ export class Arena {
   readonly unrestricted: boolean;
   private readonly limits: ResolvedLimits;
   private readonly down: Down[] = [];
-  /** Instants and lengths are whole multiples of it, so that schedules read well: 1 ms, or 1 µs in a very short run. */
+  /** The unit to which times are rounded, so that schedules are readable: 1 ms, or 1 µs in a very short run. */
   private readonly grain: Micros;
 
   constructor(topology: NemesisTopology, limits: ResolvedLimits, unrestricted: boolean) {
@@ -35,30 +38,30 @@ export class Arena {
     return this.limits.releaseEffects;
   }
 
-  /** Nodes that faults of a family may aim at. */
+  /** Returns the nodes that a fault family may target. */
   targets(family: FaultFamily): readonly NemesisNode[] {
     const { spare, roles } = this.limits;
     return this.nodes.filter(({ id, role }) => !spare.has(id) && (roles[role]?.includes(family) ?? true));
   }
 
-  /** Whether a family may aim at every node there is. */
+  /** Returns whether a family may target every node. */
   all(family: FaultFamily): boolean {
     return this.targets(family).length === this.nodes.length;
   }
 
-  /** How many nodes have the role. */
+  /** Returns the number of nodes with the role. */
   sizeOf(role: string): number {
     return this.nodes.filter((node) => node.role === role).length;
   }
 
-  /** How many nodes of the role may be down at once. */
+  /** Returns the maximum number of nodes with the role that may be down at the same time. */
   mayBeDown(role: string): number {
     if (this.unrestricted) return Infinity;
     const { maxConcurrentDown } = this.limits;
     return maxConcurrentDown === 'minority' ? Math.max(1, Math.ceil(this.sizeOf(role) / 2) - 1) : maxConcurrentDown;
   }
 
-  /** A time for a fault: the heavier, the longer it may last. `least` is a length below which it makes no sense. */
+  /** Samples an interval for a fault. A higher severity allows a longer one. `least` is the minimum useful length. */
   window(random: RandomStream, severity: number, least: Micros = 1): Window | undefined {
     const { begin, heal, minDuration, maxDuration } = this.limits;
     const shortest = Math.max(minDuration, least);
@@ -68,19 +71,22 @@ export class Arena {
     return { at: this.whole(random.between(begin, heal - length), begin), for: length };
   }
 
-  /** A part of a window, from `from` to `to` of it (0…1). */
+  /** Returns the part of a window between the fractions `from` and `to` (0 to 1). */
   within(window: Window, from: number, to: number): Window {
     const at = window.at + this.whole(Math.floor(window.for * from), 0);
     const until = window.at + (to === 1 ? window.for : this.whole(Math.floor(window.for * to), 0));
     return { at, for: Math.max(1, until - at) };
   }
 
-  /** Rounds down to the grain, unless that would pass below `least`. */
+  /** Rounds a time down to the grain, but not below `least`. */
   whole(time: Micros, least: Micros): Micros {
     return Math.max(least, time - (time % this.grain));
   }
 
-  /** Takes nodes down for a while, if so many of their roles may be down at once. */
+  /**
+   * Reserves nodes as down during a window. Returns false if too many nodes of one role would then be down at the same
+   * time.
+   */
   claim(nodes: readonly NemesisNode[], window: Window): boolean {
     if (!this.unrestricted) {
       const next = [...this.down, ...nodes.map((node) => ({ node, ...window }))];
@@ -93,7 +99,7 @@ export class Arena {
   }
 }
 
-/** The largest number of nodes that are down at one instant; both ends of a window belong to it. */
+/** Returns the largest number of nodes that are down at one instant. Windows include both ends. */
 function mostAtOnce(down: readonly Down[]): number {
   let most = 0;
   for (const { at } of down) {

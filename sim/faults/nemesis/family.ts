@@ -1,21 +1,23 @@
-/** Families of faults: what a swarm switches on and off as a whole, and what limits speak about. */
+/** Fault families: the groups of faults that swarm testing enables or disables together, and that limits refer to. */
 
 /**
- * - `crash` a node loses its volatile state and restarts (once, in a loop, or with a torn last write)
- * - `pause` nothing runs on a node for a while
- * - `slow` a node works slowly
- * - `partition` nodes cannot reach each other: uniform, one isolated, by size, one way, partial, flapping
- * - `clog` messages are held and released: nodes one after the other, released in another order
- * - `delay` longer or uneven ways
- * - `loss`, `duplicate`, `reorder` fates of datagrams
- * - `bandwidth` narrow links
- * - `clock` offset, step, drift, freeze, lost NTP
- * - `disk` slow, full, failing fsync
- * - `zone` nodes of one place, or with one cause, fail together
- * - `load` spikes, hot keys, brown-outs
- * - `release` a bad version reaches nodes: errors, slowness, a process that dies
- * - `corruption` a disk that lies, rots or comes back empty: only where recovery is not owed
- * - `permanent` a node that never comes back: only where recovery is not owed
+ * The fault families that the nemesis can generate.
+ *
+ * - `crash`: a node loses its volatile state and restarts (once, in a loop, or with a torn last write)
+ * - `pause`: a node is suspended for a while
+ * - `slow`: a node works slowly
+ * - `partition`: nodes cannot reach each other (uniform, one isolated, by size, one-way, partial or flapping)
+ * - `clog`: messages are held back, node by node, and released in another order
+ * - `delay`: extra latency or jitter
+ * - `loss`, `duplicate`, `reorder`: datagrams are dropped, duplicated or reordered
+ * - `bandwidth`: links are throttled
+ * - `clock`: offset, step, drift, freeze or NTP loss
+ * - `disk`: a slow disk, a full disk or a failing fsync
+ * - `zone`: the nodes of one zone or region, or with a common cause, fail together
+ * - `load`: traffic spikes, hot keys and brown-outs
+ * - `release`: a bad version returns errors, runs slowly or crashes
+ * - `corruption`: lost writes, bit rot or a wiped disk (only if liveness is not required)
+ * - `permanent`: a node never comes back (only if liveness is not required)
  */
 export const FAULT_FAMILIES = [
   'crash',
@@ -39,11 +41,11 @@ export const FAULT_FAMILIES = [
 
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 
-/** Families after which a design need not recover: drawn by unrestricted profiles only. */
+/** Families from which a design need not recover. Only unrestricted profiles generate them. */
 export const UNRECOVERABLE: readonly FaultFamily[] = ['corruption', 'permanent'];
 
-/** Families that the first profiles do not draw, so that a seed keeps its schedules. */
+/** Families that `mixed` and `safety` do not include, so that their schedules stay the same for a given seed. */
 export const LATER_FAMILIES: readonly FaultFamily[] = ['release'];
 
-/** A role of so many nodes goes on without one of them. */
+/** The minimum number of nodes with which a role keeps a quorum when one fails. */
 export const KEEPS_QUORUM_FROM = 3;

@@ -1,13 +1,16 @@
-/** Wrong node clocks: offset, step, drift, freeze, lost NTP; on any node, clients too. */
+/** Generates clock faults (offset, step, drift, freeze and NTP loss) on any node, including clients. */
 import { ms, s } from '../../base/time.ts';
 import { clockDrift, clockFreeze, clockOffset, clockStep, ntpLoss } from '../constructors/index.ts';
 import { upTo, type Drawer } from './generator.ts';
 
 const SHIFTS = [ms(10), ms(100), ms(500), s(2), s(10)] as const;
-/** From a bad oscillator, about 200 ppm, to a virtual machine that is starved of time. */
+/** Drift rates, from a poor oscillator (about 200 ppm) to a virtual machine that is starved of CPU time. */
 const PPM = [200, 2_000, 20_000, 100_000, 300_000] as const;
 
-/** Drift and freezing twice: every timer feels them, and a wrong wall clock only who reads it. */
+/**
+ * Drift and freeze have double weight, because they affect every timer, while a wrong wall clock affects only code that
+ * reads it.
+ */
 const MODES = ['offset', 'step', 'drift', 'drift', 'freeze', 'freeze', 'ntp'] as const;
 
 export const drawClock: Drawer = ({ arena, random, severity }) => {

@@ -1,4 +1,4 @@
-/** Accidents of links: what happens to messages that do get through, or wait. */
+/** Generates link faults: delay, loss, duplication, reordering, bandwidth limits and clogs. */
 import { ms } from '../../base/time.ts';
 import {
   bandwidth,
@@ -23,7 +23,10 @@ interface Bent extends Window {
   readonly to: '*' | string[];
 }
 
-/** Links of the family and a time: every link, all that leave or reach some nodes, or those from some nodes to some others. */
+/**
+ * Samples an interval and a set of links: all links, those from or to some nodes, or those from some nodes to the
+ * others.
+ */
 function bend({ arena, random, severity }: Draw, family: FaultFamily): Bent | undefined {
   const nodes = arena.targets(family);
   const window = arena.window(random, severity);
@@ -56,7 +59,7 @@ export const drawLoss = bending('loss', (bent, { random, severity }) =>
   loss({ ...bent, probability: upTo(random, severity, [0.01, 0.05, 0.2, 0.5, 0.9]) }),
 );
 
-/** The same, or connections that are reset: a stream shows a lost datagram as delay only. */
+/** Generates either message loss or a connection reset, because on a stream, loss appears only as delay. */
 export const drawLossOrReset: Drawer = (draw) => (draw.random.chance(0.5) ? drawLoss(draw) : drawReset(draw));
 
 const drawReset = bending('loss', ({ at, from, to }) => connectionReset({ at, from, to }));
@@ -79,7 +82,7 @@ export const drawBandwidth = bending('bandwidth', (bent, { random, severity }) =
   bandwidth({ ...bent, bytesPerSecond: upTo(random, severity, RATES) }),
 );
 
-/** The same, or one limit for all links of a node. */
+/** Generates a bandwidth limit, either per link or shared by all links of a node. */
 export const drawAnyBandwidth: Drawer = (draw) => {
   const { arena, random, severity } = draw;
   if (random.chance(0.5)) return drawBandwidth(draw);
@@ -90,8 +93,8 @@ export const drawAnyBandwidth: Drawer = (draw) => {
 };
 
 /**
- * Swizzle-clog (FoundationDB's name for it): nodes are clogged one after the other in random order and unclogged one after the
- * other in another order, so that each sees a different part of the rest. With one node it is a plain clog.
+ * Generates a swizzle-clog, as FoundationDB calls it: nodes are clogged one by one in random order and unclogged in
+ * another order, so that each sees a different subset of the others. With one node, it is a plain clog.
  */
 export const drawClog: Drawer = ({ arena, random, severity, room }) => {
   const window = arena.window(random, severity, 4);

@@ -1,4 +1,4 @@
-/** More load, load on one key, a dependency that half works. */
+/** Generates a traffic spike, a hot key or a brown-out. */
 import { hotKey, trafficSpike } from '../constructors/index.ts';
 import { drawBrownOut } from './generate-nodes.ts';
 import { idsOf, some, upTo, type Drawer } from './generator.ts';

@@ -1,4 +1,4 @@
-/** Accidents of single nodes: crashes, pauses, slow work, disks, and what no node recovers from. */
+/** Generates faults on single nodes: crashes, pauses, slowdowns, disk faults and permanent failures. */
 import { ms } from '../../base/time.ts';
 import { KEEPS_QUORUM_FROM } from './family.ts';
 import {
@@ -29,7 +29,7 @@ interface Hit extends Window {
   readonly node: string;
 }
 
-/** A node of the family and a time; when it takes the node `down`, the limits must allow that. */
+/** Samples a target node and an interval. If the fault takes the node `down`, the limits must allow that. */
 function aim({ arena, random, severity }: Draw, family: FaultFamily, options: { down: boolean; least?: number }) {
   const node: NemesisNode = random.pick(arena.targets(family));
   const window = arena.window(random, severity, options.least);
@@ -54,7 +54,7 @@ export const drawPause: Drawer = (draw) => {
   return aimed === undefined ? [] : [pause(aimed.hit)];
 };
 
-/** A node stops: at an instant, or before it sends what it has decided. */
+/** Generates either a pause or a stall. */
 export const drawStop: Drawer = (draw) => {
   const aimed = aim(draw, 'pause', { down: true });
   if (aimed === undefined) return [];
@@ -67,11 +67,11 @@ export const drawSlow: Drawer = (draw) => {
   if (aimed === undefined) return [];
   const factor = upTo(random, severity, [2, 5, 10, 50]);
   const delay = { kind: 'exponential', mean: upTo(random, severity, [ms(1), ms(5), ms(20), ms(100)]) } as const;
-  // Not every node does CPU work; what arrives late is felt by all.
+  // Sometimes add a message delay, because it also affects nodes that do no CPU work.
   return [slow(random.chance(0.5) ? { ...aimed.hit, factor } : { ...aimed.hit, factor, delay })];
 };
 
-/** The same, or bursts that two nodes feel together. */
+/** Generates either a slow node or a noisy neighbour that affects up to two nodes. */
 export const drawSlowHost: Drawer = (draw) => {
   const { arena, random, severity } = draw;
   if (random.chance(0.5)) return drawSlow(draw);
@@ -84,9 +84,9 @@ export const drawSlowHost: Drawer = (draw) => {
 const DISK_MODES = ['slow', 'full', 'fsync', 'torn'] as const;
 
 /**
- * A disk that is full or does not sync, and a power failure that tears the last write, take the node down: after a write or a
- * sync that failed, a careful node has stopped. So it is restarted at the end of the fault. A sync that fails may lose what was
- * written; that is drawn only where a quorum goes on without the node.
+ * Generates a disk fault. A full disk, a failing `fsync` and a torn write count as taking the node down, because a
+ * careful node stops after a failed write or sync. The node is therefore restarted when the fault ends. A failing
+ * `fsync` may lose data, so it is generated only if a quorum survives without the node.
  */
 export const drawDisk: Drawer = (draw) => {
   const { arena, random, severity, room } = draw;
@@ -105,7 +105,10 @@ export const drawDisk: Drawer = (draw) => {
   return arena.unrestricted || arena.sizeOf(node.role) >= KEEPS_QUORUM_FROM ? [fsyncFail(hit), again] : [];
 };
 
-/** A disk that lies is found out by a crash; rot shows when what has rotted is read, at the latest after a restart. */
+/**
+ * Generates lost writes or bit rot, followed by a crash where allowed. Lost writes show only after a crash, and bit rot
+ * shows at the latest when a restart reads the disk.
+ */
 export const drawCorruption: Drawer = (draw) => {
   const { arena, random, severity, room } = draw;
   const aimed = aim(draw, 'corruption', { down: true, least: 4 });
@@ -119,14 +122,14 @@ export const drawCorruption: Drawer = (draw) => {
   return [harm, crash({ node: hit.node, at, ...rest })];
 };
 
-/** The same, or a disk that is lost while its node goes on. */
+/** Generates either disk corruption or a wiped disk. */
 export const drawAmnesia: Drawer = (draw) => {
   if (draw.random.chance(0.5)) return drawCorruption(draw);
   const aimed = aim(draw, 'corruption', { down: true });
   return aimed === undefined ? [] : [wipe(aimed.hit)];
 };
 
-/** A node that is gone with its disk, or that nobody starts again. */
+/** Generates a permanent failure: a destroyed node, or a crash without a restart. */
 export const drawPermanent: Drawer = (draw) => {
   const aimed = aim(draw, 'permanent', { down: true });
   if (aimed === undefined) return [];

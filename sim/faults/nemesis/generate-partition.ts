@@ -1,6 +1,7 @@
 /**
- * Partitions: uniform, one node isolated, a minority of a role cut off, even halves, one way, a bridge (two halves that only
- * the bridge can reach both of: partial connectivity, Alfatafta et al., OSDI 2020), single broken pairs, flapping.
+ * Generates partitions: a uniform random split, one isolated node, a minority of a role, even halves, one-way, a
+ * bridge, single broken pairs, or flapping. In a bridge, only one node can reach both halves (a partial partition:
+ * Alfatafta et al., OSDI 2020).
  */
 import { ms } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
@@ -12,7 +13,7 @@ import type { NemesisNode } from './topology.ts';
 type Nodes = readonly NemesisNode[];
 type Sides = readonly [Nodes, Nodes];
 
-/** Both sides have somebody. */
+/** Splits nodes uniformly at random into two non-empty sides. */
 function uniform(random: RandomStream, nodes: Nodes): Sides {
   const order = random.shuffle(nodes);
   const [first, second, ...rest] = order as [NemesisNode, NemesisNode, ...NemesisNode[]];
@@ -23,7 +24,10 @@ function uniform(random: RandomStream, nodes: Nodes): Sides {
   ];
 }
 
-/** A role with at least `least` nodes among these is split in `share` of it and the rest; all others fall to either side. */
+/**
+ * Picks a role with at least `least` nodes and splits it at the position that `cut` returns. Other nodes join either
+ * side at random.
+ */
 function byRole(random: RandomStream, nodes: Nodes, least: number, cut: (size: number) => number): Sides | undefined {
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const large = roles.filter((role) => nodes.filter((node) => node.role === role).length >= least);
@@ -46,7 +50,7 @@ const minority = (random: RandomStream, nodes: Nodes): Sides | undefined =>
 const halves = (random: RandomStream, nodes: Nodes): Sides | undefined =>
   byRole(random, nodes, 2, (size) => Math.floor(size / 2));
 
-/** The sides in the order of the topology, so that schedules read well. */
+/** Returns the names of a side in topology order, so that schedules are readable. */
 const inOrder = (nodes: Nodes, side: Nodes): string[] => idsOf(nodes.filter((node) => side.includes(node)));
 
 const MODES = ['uniform', 'isolate', 'minority', 'halves', 'one-way', 'bridge', 'pairs', 'flapping'] as const;
@@ -88,7 +92,7 @@ export const drawPartition: Drawer = (draw) => {
 const flap = ({ arena, random }: Draw, window: Window): number =>
   arena.whole(Math.floor(window.for / random.between(2, 8)), ms(1));
 
-/** From one side to the other; half of the time the one side is a single node. */
+/** Generates a one-way partition. In half of the cases, one side is a single node. */
 function oneWay({ random }: Draw, nodes: Nodes, window: Window) {
   const lone = random.pick(nodes);
   const others = nodes.filter((node) => node !== lone);
@@ -97,7 +101,7 @@ function oneWay({ random }: Draw, nodes: Nodes, window: Window) {
   return [partitionOneWay({ ...window, from: inOrder(nodes, from), to: inOrder(nodes, to) })];
 }
 
-/** A node in no group keeps contact with everybody: that is the bridge. */
+/** Generates a bridge partition. The bridge node is in no group, so it can reach all nodes. */
 function bridge({ random }: Draw, nodes: Nodes, window: Window) {
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const large = roles.filter((role) => nodes.filter((node) => node.role === role).length >= 3);

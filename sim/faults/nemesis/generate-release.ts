@@ -1,4 +1,7 @@
-/** A bad version: what somebody has released on some nodes and takes back, or one that a release of the scenario is about to put out. */
+/**
+ * Generates a bad version: either one that is deployed to some nodes and rolled back, or one that the scenario's own
+ * release is about to deploy.
+ */
 import { ms } from '../../base/time.ts';
 import { badVersion } from '../constructors/index.ts';
 import { idsOf, some, upTo, type Draw, type Drawer } from './generator.ts';

@@ -1,12 +1,13 @@
 /**
- * The nemesis: fault schedules drawn at random from what is there to be hit.
+ * The nemesis, which generates random fault schedules for a topology.
  *
- * A schedule is a swarm's (Groce et al., "Swarm testing", ISSTA 2012): each family of faults is off with probability ½, because
- * a run in which everything happens hides what needs one thing to go on happening. How many faults there are, and how heavy
- * each is, share one budget. Restricted profiles heal, and leave of each role more nodes up than down, so that recovery is
- * owed; the unrestricted one may destroy what it likes, and only safety may be judged.
+ * It uses swarm testing (Groce et al., "Swarm testing", ISSTA 2012): each fault family is disabled with probability ½,
+ * because a run with every kind of fault hides bugs that need one kind to persist. The number of faults and their
+ * severity share one budget. Restricted profiles heal all faults and keep a majority of each role up, so liveness is
+ * required. Unrestricted profiles may destroy anything, so only safety is checked.
  *
- * Each accident draws from a stream of its own, so that it does not depend on how many draws another one took.
+ * Each incident (one fault, or several related ones) has its own random stream, so it does not depend on how many
+ * values another incident used.
  */
 import { RandomStream } from '../../random/stream.ts';
 import { parseSchedule, schedule, scheduleJson, type FaultSchedule } from '../core/schedule.ts';
@@ -20,16 +21,18 @@ import type { NemesisProfile } from './profile.ts';
 import type { NemesisTopology } from './topology.ts';
 import { knownFrom } from '../core/targets.ts';
 
-/** How often an accident that the limits forbid is drawn again before it is left out. */
+/** The number of attempts to generate an incident that the limits allow, before it is skipped. */
 const ATTEMPTS = 4;
 
-/** The stream of schedule `k` of `seed` under a profile: the same schedule whatever was drawn before. */
+/**
+ * Returns the random stream for schedule number `k` of a seed and profile. It does not depend on any earlier schedule.
+ */
 export const scheduleStream = (seed: string, profile: NemesisProfile, k: number): RandomStream =>
   new RandomStream(seed, `nemesis/${profile.name}/${k}`);
 
 /**
- * Draws a schedule. It may be empty, when limits or chance leave nothing to hit. Throws ConfigError for limits that cannot be
- * kept in this world.
+ * Generates a random fault schedule. It may be empty if the limits or chance leave nothing to target.
+ * @throws ConfigError if the limits cannot be met in this topology.
  */
 export function drawSchedule(
   topology: NemesisTopology,
@@ -68,14 +71,14 @@ function possible(profile: NemesisProfile, limits: ResolvedLimits, arena: Arena)
   );
 }
 
-/** Each family is off with probability ½; where chance switches all of them off, one is left on. */
+/** Disables each family with probability ½. If that disables all of them, one is kept. */
 function swarm(families: readonly FaultFamily[], on: boolean, random: RandomStream): readonly FaultFamily[] {
   if (!on || families.length < 2) return families;
   const kept = families.filter(() => random.chance(0.5));
   return kept.length > 0 ? kept : [random.pick(families)];
 }
 
-/** Severities, each above 0 and at most 1, of 1 to `most` accidents: uneven shares of the budget. */
+/** Splits the severity budget unevenly among 1 to `most` incidents. Each severity is above 0 and at most 1. */
 function share(budget: number, random: RandomStream, most: number): number[] {
   const weights = Array.from({ length: random.between(1, most) }, () => 0.1 + random.next());
   const sum = weights.reduce((all, weight) => all + weight, 0);

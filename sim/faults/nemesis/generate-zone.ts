@@ -1,4 +1,7 @@
-/** Nodes that fail together: a zone, a region, or nodes with a cause in common (a rack, a hypervisor, a bad deployment). */
+/**
+ * Generates correlated failures: of a zone, a region, or nodes with a common cause such as a rack, a hypervisor or a
+ * bad deployment.
+ */
 import { correlated, regionOutage, zoneOutage } from '../constructors/index.ts';
 import { idsOf, some, type Draw, type Drawer } from './generator.ts';
 import type { Window } from './arena.ts';
@@ -6,7 +9,7 @@ import type { NemesisNode } from './topology.ts';
 
 type Place = (node: NemesisNode) => string;
 
-/** The nodes of one place, where there is more than one place; undefined otherwise. */
+/** Returns the nodes of a random zone or region, or undefined if there is only one. */
 function insideOne({ arena, random }: Draw, place: Place): readonly NemesisNode[] | undefined {
   const places = [...new Set(arena.nodes.map(place))];
   if (places.length < 2) return undefined;
@@ -14,7 +17,10 @@ function insideOne({ arena, random }: Draw, place: Place): readonly NemesisNode[
   return arena.nodes.filter((node) => place(node) === name);
 }
 
-/** A real outage where every node of the place may be hit; of the others, those that may be hit fail together. */
+/**
+ * Generates a full outage if every node in the zone or region may be targeted. Otherwise the allowed nodes fail
+ * together.
+ */
 function outage(
   draw: Draw,
   place: Place,
@@ -32,7 +38,7 @@ function outage(
 }
 
 function together({ arena, random }: Draw, nodes: readonly NemesisNode[], window: Window) {
-  // No more of each role than may be down at once.
+  // Limit each role to the number of nodes that may be down at the same time.
   const hit = nodes.filter(
     ({ role }, i) => nodes.slice(0, i).filter((other) => other.role === role).length < arena.mayBeDown(role),
   );

@@ -1,4 +1,4 @@
-/** What draws one accident of a family. */
+/** The interface of a generator, which creates one incident of a fault family. */
 import type { RandomStream } from '../../random/stream.ts';
 import type { Fault } from '../core/fault.ts';
 import type { Arena } from './arena.ts';
@@ -7,21 +7,24 @@ import type { NemesisNode } from './topology.ts';
 export interface Draw {
   readonly arena: Arena;
   readonly random: RandomStream;
-  /** Above 0 and at most 1. */
+  /** The severity of the incident, above 0 and at most 1. */
   readonly severity: number;
-  /** How many faults it may have; at least 1. */
+  /** The maximum number of faults in the incident, at least 1. */
   readonly room: number;
 }
 
-/** The faults of one accident: one, or several that belong together. None when limits or topology forbid what was drawn. */
+/**
+ * Generates the faults of one incident: a single fault or several related ones. Returns none if the limits or the
+ * topology forbid the sampled incident.
+ */
 export type Drawer = (draw: Draw) => readonly Fault[];
 
 export const idsOf = (nodes: readonly NemesisNode[]): string[] => nodes.map(({ id }) => id);
 
-/** Some of the items, at least one and at most `most`, in random order. */
+/** Returns a random subset of the items, with 1 to `most` elements, in random order. */
 export const some = <T>(random: RandomStream, items: readonly T[], most = items.length): T[] =>
   random.shuffle(items).slice(0, random.between(1, Math.max(1, Math.min(most, items.length))));
 
-/** One of the steps of a scale from mild to heavy; severity says how far up it may go. */
+/** Samples a value from a scale that runs from mild to severe. The severity limits how far up the scale it can be. */
 export const upTo = <T>(random: RandomStream, severity: number, scale: readonly T[]): T =>
   scale[random.int(Math.max(1, Math.ceil(severity * scale.length)))] as T;

@@ -1,4 +1,4 @@
-/** Which drawer each family has. */
+/** The generator for each fault family. */
 import { drawClock } from './generate-clock.ts';
 import {
   drawAnyBandwidth,
@@ -49,7 +49,7 @@ export const DRAWERS: Readonly<Record<FaultFamily, Drawer>> = {
   permanent: drawPermanent,
 };
 
-/** Those that draw more kinds, for profiles with `allKinds`. */
+/** The generators that cover more kinds of fault, for profiles with `allKinds`. */
 const WIDER: Readonly<Partial<Record<FaultFamily, Drawer>>> = {
   pause: drawStop,
   slow: drawSlowHost,

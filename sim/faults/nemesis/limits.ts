@@ -1,4 +1,4 @@
-/** What a nemesis may do to a scenario. */
+/** Limits on the faults that the nemesis may generate for a scenario. */
 import { byName } from '../../base/by-name.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { refuseUnknownFields } from '../../base/known-fields.ts';
@@ -7,21 +7,27 @@ import { FAULT_KINDS, type FaultKind } from '../core/fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
 import type { NemesisTopology } from './topology.ts';
 
-/** What a generated bad version can do: fail requests, slow down, or crash repeatedly. */
+/** The possible effects of a generated bad version: failing requests, slowing down, or crashing repeatedly. */
 export const RELEASE_EFFECTS = ['errors', 'slow', 'dies'] as const;
 
 export type ReleaseEffect = (typeof RELEASE_EFFECTS)[number];
 
 export interface NemesisLimits {
   /**
-   * Families that may hit the nodes of a role; a role that is not named may be hit by all. Default: clients (role `client`)
-   * are hit by `pause`, `slow`, `clock`, `load` and by everything of the network, never by the rest. What is given here is added to
-   * that, role by role.
+   * The fault families that may target each role. Roles that are not listed may be targeted by all families. Entries
+   * are merged with the default, role by role.
+   * @defaultValue The role `client` is limited to `pause`, `slow`, `clock`, `load` and the network families.
    */
   readonly roles?: Readonly<Record<string, readonly FaultFamily[]>>;
-  /** Names of nodes that no fault aims at. A partition may still separate others from them. Default: none. */
+  /**
+   * The names of nodes that no fault targets. A partition may still separate other nodes from them.
+   * @defaultValue None.
+   */
   readonly spare?: readonly string[];
-  /** Families that may be drawn at all. Default: all that the profile has. */
+  /**
+   * The fault families that may be generated.
+   * @defaultValue All families of the profile.
+   */
   readonly families?: readonly FaultFamily[];
   /**
    * The effects that a bad version of the `release` family may have, at least one.
@@ -29,24 +35,42 @@ export interface NemesisLimits {
    */
   readonly releaseEffects?: readonly ReleaseEffect[];
   /**
-   * How many nodes of one role may be down, paused, isolated or without a working disk at the same time. `minority`, the
-   * default: fewer than half of them, but one where there are only one or two. Unrestricted profiles do not ask.
+   * The maximum number of nodes of one role that may be down, paused, isolated or without a working disk at the same
+   * time. `'minority'` means fewer than half, but at least one. Unrestricted profiles ignore it.
+   * @defaultValue `'minority'`
    */
   readonly maxConcurrentDown?: number | 'minority';
   /**
-   * Kinds of faults that always heal: a search does not let one of them last on a minority while it demands progress of the rest. For what
-   * a design does not see: clients that cannot reach a leader which all servers hear, say. Default: none.
+   * The kinds of fault that must always heal. A liveness search does not leave them active on a minority while it
+   * requires progress from the rest. Use it for faults that a design cannot detect, such as clients that cannot reach a
+   * leader that all servers can reach.
+   * @defaultValue None.
    */
   readonly mustHeal?: readonly FaultKind[];
-  /** Faults begin no earlier than this. Default: a tenth of the run. */
+  /**
+   * The earliest time at which a fault may start.
+   * @defaultValue A tenth of the run.
+   */
   readonly quietBefore?: Duration;
-  /** Faults have healed this long before the end. Default: a quarter of the run. Unrestricted profiles do not ask. */
+  /**
+   * The fault-free time at the end of the run. Unrestricted profiles ignore it.
+   * @defaultValue A quarter of the run.
+   */
   readonly quietAfter?: Duration;
-  /** A fault lasts at least this long. Default: 50 ms, or a hundredth of the run if that is less. */
+  /**
+   * The minimum duration of a fault.
+   * @defaultValue `'50ms'`, or a hundredth of the run if that is less.
+   */
   readonly minDuration?: Duration;
-  /** A fault lasts at most this long. Default: all the time between `quietBefore` and `quietAfter`. */
+  /**
+   * The maximum duration of a fault.
+   * @defaultValue The whole time between `quietBefore` and `quietAfter`.
+   */
   readonly maxDuration?: Duration;
-  /** Most faults in one schedule. Default: the profile's own number. */
+  /**
+   * The maximum number of faults in one schedule.
+   * @defaultValue The profile's `maxFaults`.
+   */
   readonly maxFaults?: number;
 }
 
@@ -64,24 +88,24 @@ const LIMITS = [
   'maxFaults',
 ] as const satisfies readonly (keyof NemesisLimits)[];
 
-/** Families that bend links. */
+/** The families that affect network links. */
 const NETWORK: readonly FaultFamily[] = ['partition', 'clog', 'delay', 'loss', 'duplicate', 'reorder', 'bandwidth'];
 
-/** Roles that need no naming: a client that crashes loses nothing but its own questions. */
+/** The default families for each role. Clients do not crash, because that would lose only their own requests. */
 export const DEFAULT_ROLES: Readonly<Record<string, readonly FaultFamily[]>> = {
   client: [...NETWORK, 'pause', 'slow', 'clock', 'load'],
 };
 
-/** Limits with their defaults filled in, for one world. */
+/** The limits for one topology, with all defaults filled in. */
 export interface ResolvedLimits {
   readonly roles: Readonly<Record<string, readonly FaultFamily[]>>;
   readonly spare: ReadonlySet<string>;
   readonly families: readonly FaultFamily[] | undefined;
   readonly releaseEffects: readonly ReleaseEffect[];
   readonly maxConcurrentDown: number | 'minority';
-  /** Faults begin at or after this instant. */
+  /** The earliest start time of a fault. */
   readonly begin: Micros;
-  /** Faults have ended at this instant. */
+  /** The time by which all faults have ended. */
   readonly heal: Micros;
   readonly minDuration: Micros;
   readonly maxDuration: Micros;
@@ -91,7 +115,7 @@ export interface ResolvedLimits {
 function checkFamilies(families: readonly FaultFamily[] | undefined, field: string): void {
   for (const [i, family] of (families ?? []).entries()) {
     if (!FAULT_FAMILIES.includes(family)) {
-      throw new ConfigError(`${field}[${i}]`, family, `a family of faults: ${FAULT_FAMILIES.join(', ')}`);
+      throw new ConfigError(`${field}[${i}]`, family, `a fault family: ${FAULT_FAMILIES.join(', ')}`);
     }
   }
 }
@@ -106,18 +130,18 @@ function releaseEffectsOf({ releaseEffects = RELEASE_EFFECTS }: NemesisLimits): 
   );
 }
 
-/** `word`: what may stand in place of a number. */
+/** Validates an optional integer. `word` is a keyword that is accepted in place of a number. */
 function wholeOr(value: unknown, least: number, field: string, word?: string): void {
   if (value === undefined || value === word) return;
   if (!Number.isSafeInteger(value) || (value as number) < least) {
     const otherwise = word === undefined ? '' : `, or "${word}"`;
-    throw new ConfigError(field, value, `a whole number of at least ${least}${otherwise}`);
+    throw new ConfigError(field, value, `an integer of at least ${least}${otherwise}`);
   }
 }
 
 /**
- * Fills in what is not given and checks the rest against the world. Throws ConfigError naming the field, and when the limits leave no
- * time for any fault.
+ * Fills in the defaults and validates the limits against a topology.
+ * @throws ConfigError if a field is invalid or the limits leave no time for any fault.
  */
 export function resolveLimits(
   limits: NemesisLimits,

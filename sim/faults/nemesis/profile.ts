@@ -1,25 +1,26 @@
-/** Profiles: named temperaments of a nemesis. */
+/** A fault profile: a named configuration of the nemesis, which determines the faults that it generates. */
 import type { FaultFamily } from './family.ts';
 
 export interface NemesisProfile {
   readonly name: string;
-  /** One line for people. */
+  /** A one-line description of the profile. */
   readonly doc: string;
   readonly families: readonly FaultFamily[];
-  /** Swarm: in each schedule each family is off with probability ½. */
+  /** Whether to use swarm testing, which disables each family with probability ½ in each schedule. */
   readonly swarm: boolean;
-  /** Most faults in one schedule, at least 1. */
+  /** The maximum number of faults in one schedule, at least 1. */
   readonly maxFaults: number;
   /**
-   * What all faults of one schedule may weigh together: each weighs its severity, 0 to 1. A schedule of few faults has heavy
-   * ones, one of many has light ones.
+   * The total severity of one schedule, where each fault has a severity from 0 to 1. A schedule has either a few severe
+   * faults or many mild ones.
    */
   readonly severity: number;
-  /** True: nothing has to heal and no quorum is kept. Only safety is judged then. */
+  /** Whether faults may be permanent and may take down a quorum. If so, only safety is checked. */
   readonly unrestricted: boolean;
   /**
-   * True: its families have all their kinds of faults. Otherwise they lack those that came later, such as `stall`, so that a seed keeps its
-   * schedules.
+   * Whether each family generates all its kinds of fault. If false, some kinds, such as `stall`, are left out, so that
+   * the schedules for a given seed stay the same.
+   * @defaultValue `false`
    */
   readonly allKinds?: boolean;
 }

@@ -1,4 +1,4 @@
-/** The bundled profiles. */
+/** The built-in fault profiles. */
 import { ConfigError } from '../../base/errors.ts';
 import { hint } from '../../base/nearest.ts';
 import { FAULT_FAMILIES, LATER_FAMILIES, UNRECOVERABLE, type FaultFamily } from './family.ts';
@@ -14,45 +14,59 @@ const restricted = (
 const FIRST = FAULT_FAMILIES.filter((family) => !LATER_FAMILIES.includes(family));
 const RECOVERABLE = FIRST.filter((family) => !UNRECOVERABLE.includes(family));
 
-/** Every bundled profile by name. All but `amnesia` and `safety` heal and keep a quorum, so that recovery is owed. */
+/**
+ * The built-in fault profiles by name. All except `amnesia` and `safety` heal their faults and keep a quorum, so
+ * liveness is required.
+ */
 export const PROFILES: Readonly<Record<string, NemesisProfile>> = {
   crashes: restricted('crashes', 'nodes crash, pause and slow down', ['crash', 'pause', 'slow']),
-  pauses: restricted('pauses', 'nodes stop, also between deciding and sending', ['pause'], {
+  pauses: restricted('pauses', 'nodes pause, including between a decision and its message', ['pause'], {
     maxFaults: 4,
     allKinds: true,
   }),
   incidents: restricted(
     'incidents',
-    'what operators report: crashes, stalls, resets, slow neighbours, narrow links',
+    'typical incidents: crashes, stalls, connection resets, noisy neighbours, low bandwidth',
     ['crash', 'pause', 'slow', 'loss', 'bandwidth'],
     { allKinds: true },
   ),
-  partitions: restricted('partitions', 'nodes cannot reach each other', ['partition'], { maxFaults: 4 }),
-  network: restricted('network', 'messages are lost, doubled, late, out of order, held', [
+  partitions: restricted('partitions', 'network partitions', ['partition'], { maxFaults: 4 }),
+  network: restricted('network', 'messages are lost, duplicated, delayed, reordered or held back', [
     ...(['loss', 'duplicate', 'reorder', 'delay', 'clog', 'bandwidth'] as const),
   ]),
-  clocks: restricted('clocks', 'node clocks are wrong', ['clock']),
-  disks: restricted('disks', 'disks are slow, full, fail to sync, tear a last write', ['disk', 'crash']),
-  zones: restricted('zones', 'nodes of one place or one cause fail together', ['zone'], { maxFaults: 4 }),
-  load: restricted('load', 'clients ask for more; a dependency half works', ['load', 'slow']),
-  releases: restricted('releases', 'a bad version reaches nodes', ['release'], {
+  clocks: restricted('clocks', 'clock skew, jumps, drift and freezes', ['clock']),
+  disks: restricted('disks', 'slow or full disks, failing fsync and torn writes', ['disk', 'crash']),
+  zones: restricted('zones', 'zone outages, region outages and correlated failures', ['zone'], { maxFaults: 4 }),
+  load: restricted('load', 'traffic spikes, hot keys, brown-outs and slow nodes', ['load', 'slow']),
+  releases: restricted('releases', 'a bad version is deployed', ['release'], {
     maxFaults: 2,
     allKinds: true,
   }),
-  mixed: restricted('mixed', 'a swarm over everything that heals', RECOVERABLE, { maxFaults: 8, severity: 4 }),
-  amnesia: restricted('amnesia', 'disks lie, rot and come back empty; only safety is judged', ['corruption', 'crash'], {
-    maxFaults: 4,
-    unrestricted: true,
-    allKinds: true,
+  mixed: restricted('mixed', 'a random mix of recoverable faults (swarm testing)', RECOVERABLE, {
+    maxFaults: 8,
+    severity: 4,
   }),
-  safety: restricted('safety', 'everything, for good if need be; only safety is judged', FIRST, {
+  amnesia: restricted(
+    'amnesia',
+    'lost writes, bit rot and wiped disks; only safety is checked',
+    ['corruption', 'crash'],
+    {
+      maxFaults: 4,
+      unrestricted: true,
+      allKinds: true,
+    },
+  ),
+  safety: restricted('safety', 'any fault, including permanent ones; only safety is checked', FIRST, {
     maxFaults: 8,
     severity: 6,
     unrestricted: true,
   }),
 };
 
-/** The profile called so. Throws ConfigError, with the one that was probably meant. */
+/**
+ * Returns the built-in profile with this name.
+ * @throws ConfigError, with a suggestion, if there is none.
+ */
 export function profileNamed(name: string, field = 'profile'): NemesisProfile {
   const names = Object.keys(PROFILES);
   const profile = Object.hasOwn(PROFILES, name) ? PROFILES[name] : undefined;

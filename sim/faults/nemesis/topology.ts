@@ -1,4 +1,4 @@
-/** What a nemesis needs to know of a world. */
+/** The description of a simulated system that the nemesis needs. */
 import type { Micros } from '../../base/time.ts';
 
 export interface NemesisNode {
@@ -6,12 +6,12 @@ export interface NemesisNode {
   readonly role: string;
   readonly zone: string;
   readonly region: string;
-  /** Versions that it can run, the one that it begins with first. */
+  /** The versions that the node can run, starting with its initial one. */
   readonly versions?: readonly string[];
 }
 
 export interface NemesisTopology {
   readonly nodes: readonly NemesisNode[];
-  /** Length of the run. */
+  /** The length of the run. */
   readonly end: Micros;
 }

@@ -1,4 +1,4 @@
-/** What is read as a fault of a node clock. */
+/** The schemas of clock faults. */
 import * as v from 'valibot';
 import { node, ppm, shift, timed } from './fields.ts';
 

@@ -1,4 +1,4 @@
-/** What is read as a fault of a disk. */
+/** The schemas of disk faults. */
 import * as v from 'valibot';
 import { factor, named, node, probability, timed } from './fields.ts';
 

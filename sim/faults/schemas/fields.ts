@@ -1,4 +1,7 @@
-/** The fields that faults are made of. Each schema's message says what is expected there; fault.ts adds the path and the value. */
+/**
+ * The schemas of the fields that faults share. Each message describes the expected value, and fault.ts adds the path
+ * and the actual value.
+ */
 import * as v from 'valibot';
 import { ConfigError } from '../../base/errors.ts';
 import { ms, parseDuration, type Micros } from '../../base/time.ts';
@@ -18,7 +21,10 @@ function pathTo(value: unknown, keys: Keys): Path {
   return items as Path;
 }
 
-/** A field read by a function that throws ConfigError. What it says of a part, such as `.mean`, becomes part of the path. */
+/**
+ * Creates a schema from a parser that throws ConfigError. A subfield in the error, such as `.mean`, is appended to the
+ * path.
+ */
 const readBy = <T>(read: (value: unknown) => T) =>
   v.pipe(
     v.unknown(),
@@ -35,7 +41,9 @@ const readBy = <T>(read: (value: unknown) => T) =>
     }),
   );
 
-/** A rule between fields of one fault: `judge` says which field breaks it and what is expected there. */
+/**
+ * Creates a rule that relates several fields of a fault. `judge` returns the offending field and its expected value.
+ */
 export const rule = <T extends object>(judge: (fault: T) => { at: Keys; expected: string } | undefined) =>
   v.rawCheck<T>(({ dataset, addIssue }) => {
     const broken = dataset.typed ? judge(dataset.value) : undefined;
@@ -49,16 +57,16 @@ const atLeast = (least: Micros, text: string) =>
     return read + 0;
   });
 
-/** An instant or a duration from 0 on. */
+/** A time or a duration of 0 or more. */
 export const duration = atLeast(0, '');
 /** A duration above 0. */
 export const lasting = atLeast(1, 'a duration above 0, such as "250ms"');
-/** A duration that repeats: at least 1 ms, so that a fault alone does not fill the event queue. */
+/** A repeating interval of at least 1 ms, so that a fault cannot flood the event queue. */
 export const period = atLeast(ms(1), 'a duration of at least 1ms');
 
-/** A duration either way, not 0: µs or text such as "-250ms". */
+/** A non-zero signed duration, in µs or as a string such as "-250ms". */
 export const shift = readBy<number>((value) => {
-  const expected = 'a duration forwards or backwards, such as 250000 (microseconds), "250ms" or "-1.5s", not 0';
+  const expected = 'a non-zero signed duration, such as 250000 (microseconds), "250ms" or "-1.5s"';
   const back = typeof value === 'number' ? value < 0 : typeof value === 'string' && value.trim().startsWith('-');
   try {
     const size = back ? (typeof value === 'number' ? -value : (value as string).trim().slice(1)) : value;
@@ -70,7 +78,7 @@ export const shift = readBy<number>((value) => {
   throw new ConfigError('', value, expected);
 });
 
-/** A distribution of durations, or a bare duration for a constant. */
+/** A distribution of durations, or a single duration as a constant. */
 export const distribution = readBy<DistributionSpec>((value) => toDistribution(value, ''));
 
 const numberFrom = (min: number, max: number, expected: string) =>
@@ -80,16 +88,16 @@ const numberFrom = (min: number, max: number, expected: string) =>
     v.transform((x) => x + 0), // −0 is written as 0 and must be read as the same
   );
 
-/** 0…1, both included. */
+/** A probability from 0 to 1, inclusive. */
 export const probability = numberFrom(0, 1, 'a number from 0 to 1');
-/** How many times as much: 0.001…1,000,000. */
+/** A multiplier from 0.001 to 1,000,000. */
 export const factor = numberFrom(0.001, 1_000_000, 'a factor from 0.001 to 1000000');
-/** Parts per million by which an oscillator is fast (or slow, when negative): −1,000,000 stops it. */
+/** A clock drift in parts per million: positive if fast, negative if slow. −1,000,000 stops the clock. */
 export const ppm = numberFrom(-1_000_000, 1_000_000, 'parts per million from -1000000 to 1000000');
-/** 1…10^12. */
+/** A bandwidth from 1 to 10^12 bytes per second. */
 export const bytesPerSecond = numberFrom(1, 1e12, 'bytes per second from 1 to 1e12');
 
-/** A name of a node, a zone, a region or a key. */
+/** Creates the schema for the name of a node, a zone, a region or a key. */
 export const nameOf = (what: string) =>
   v.pipe(v.string(`the name of a ${what}`), v.minLength(1, `the name of a ${what}`));
 
@@ -97,24 +105,24 @@ export const node = nameOf('node');
 
 const once = (names: string[]): boolean => new Set(names).size === names.length;
 
-/** At least one node, each once. */
+/** A non-empty list of distinct node names. */
 export const nodeList = v.pipe(
   v.array(node, 'a list of node names'),
   v.minLength(1, 'at least one node name'),
   v.check(once, 'each node once'),
 );
 
-/** Nodes by name, or '*' for all. */
+/** A list of node names, or '*' for all nodes. */
 export const nodesOrAll = v.lazy((input) =>
   typeof input === 'string' ? v.literal('*', '"*" for every node, or a list of node names') : nodeList,
 );
 
-/** The end of a link; '*', the default, is any node. */
+/** One end of a set of links. The default, '*', matches any node. */
 export const linkEnd = v.optional(nodesOrAll, '*');
 
 /**
- * Groups of nodes, each node in one of them at most. One group may be `["*"]`: all nodes that the others do not name. A node
- * in no group keeps contact with everybody.
+ * Disjoint groups of nodes. One group may be `["*"]`, which stands for all nodes that the others do not name. A node
+ * that is in no group can reach all others.
  */
 export const groups = v.pipe(
   v.array(nodeList, 'a list of groups of node names'),
@@ -134,17 +142,17 @@ export const groups = v.pipe(
 
 const ID = 'an id of 1 to 64 letters, digits, "_", "-", "." or ":"';
 
-/** What every fault has. An empty id stands for none: `schedule` gives one. */
+/** The fields of every fault. An empty id means that `schedule` assigns one. */
 export const named = {
   id: v.optional(v.pipe(v.string(ID), v.regex(/^[\w.:-]{0,64}$/, ID)), ''),
   at: duration,
 } as const;
 
 /**
- * A fault that lasts `for` a while, or without it to the end of the run.
+ * The fields of a fault that lasts for the duration `for`, or otherwise until the end of the run.
  *
- * `stays` marks a fault that lasts to the end although the system is owed to recover: it hits none of the quorum core, which has
- * healed when all faults without the mark have. Liveness is then judged from that instant on.
+ * `stays` marks a permanent fault under which liveness is still required, because it spares a quorum. That quorum is
+ * healthy once all unmarked faults have healed, and liveness is checked from then on.
  */
 export const timed = {
   ...named,

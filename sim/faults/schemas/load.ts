@@ -1,4 +1,4 @@
-/** What is read as a fault of load. */
+/** The schemas of load faults. */
 import * as v from 'valibot';
 import { factor, nameOf, node, nodesOrAll, probability, timed } from './fields.ts';
 

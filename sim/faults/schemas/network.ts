@@ -1,4 +1,4 @@
-/** What is read as a fault of the network. */
+/** The schemas of network faults. */
 import * as v from 'valibot';
 import {
   bytesPerSecond,

@@ -1,4 +1,4 @@
-/** What is read as a fault of a node. */
+/** The schemas of node faults. */
 import * as v from 'valibot';
 import { distribution, factor, node, period, rule, timed, named } from './fields.ts';
 
@@ -24,7 +24,7 @@ const crashLoop = v.pipe(
   v.strictObject({ kind: v.literal('crash-loop'), ...timed, node, every: period, down: period }),
   rule((fault) =>
     fault.down >= fault.every
-      ? { at: ['down'], expected: '`down` shorter than `every`: the node must come up between' }
+      ? { at: ['down'], expected: '`down` shorter than `every`, so that the node can restart between crashes' }
       : undefined,
   ),
 );

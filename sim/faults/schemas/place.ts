@@ -1,4 +1,4 @@
-/** What is read as a fault of many nodes at once. */
+/** The schemas of faults that affect many nodes. */
 import * as v from 'valibot';
 import { ms, s } from '../../base/time.ts';
 import { duration, factor, nameOf, nodeList, period, rule, timed } from './fields.ts';
@@ -25,7 +25,7 @@ const correlated = v.pipe(
   }),
   rule((fault) =>
     fault.for !== undefined && fault.stagger * (fault.nodes.length - 1) >= fault.for
-      ? { at: ['stagger'], expected: 'so short that the last node is hit before the end' }
+      ? { at: ['stagger'], expected: 'a duration short enough that the last node is affected before the fault ends' }
       : undefined,
   ),
 );

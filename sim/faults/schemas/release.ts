@@ -1,4 +1,4 @@
-/** What is read as a fault of what is released. */
+/** The schema of release faults. */
 import * as v from 'valibot';
 import { s } from '../../base/time.ts';
 import { duration, factor, nameOf, nodesOrAll, period, probability, rule, timed } from './fields.ts';
@@ -17,12 +17,12 @@ const badVersion = v.pipe(
   }),
   rule(({ errors, factor: slower, diesAfter }) =>
     errors === undefined && slower === undefined && diesAfter === undefined
-      ? { at: ['errors'], expected: 'what is bad: errors, a factor, diesAfter, or several of them' }
+      ? { at: ['errors'], expected: 'at least one of errors, factor and diesAfter' }
       : undefined,
   ),
   rule((fault) =>
     fault.for !== undefined && fault.nodes !== '*' && fault.stagger * (fault.nodes.length - 1) >= fault.for
-      ? { at: ['stagger'], expected: 'so short that the last node is hit before the end' }
+      ? { at: ['stagger'], expected: 'a duration short enough that the last node is affected before the fault ends' }
       : undefined,
   ),
 );

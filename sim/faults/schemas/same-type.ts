@@ -1,14 +1,14 @@
 /**
- * Types that are written by hand, held to the schemas that read them: users need no types of the schemas' library, and a change of
- * one without the other does not compile.
+ * Checks at compile time that hand-written types match their schemas. Users then do not depend on the schema library's
+ * types, and changing one without the other does not compile.
  */
 
-/** True when both are the same to the letter, optional and read-only fields included. */
+/** True if both types are identical, including optional and read-only modifiers. */
 type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 1 : 2 ? true : false;
 
 /**
- * What `satisfies` asks of a value that a schema has read: each field in which its type, `Read`, is not the same as the one written by
- * hand, and of a type that no value has. Nothing when there is none.
+ * A constraint for `satisfies` on a parsed value. It requires an impossible value for each field whose type in `Read`
+ * differs from that in `Written`, and is empty if all match.
  */
 export type Alike<Written, Read> = {
   readonly [

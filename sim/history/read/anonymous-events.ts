@@ -1,6 +1,6 @@
 /**
- * Events without a process, as in the examples of Elle. A completion belongs to the oldest open invocation that it repeats. Each
- * operation gets a client of its own, so no session order is assumed.
+ * Pairs events that name no process, as in Elle's examples. A completion belongs to the oldest open invocation that it
+ * matches. Each operation gets its own client, so no session order is assumed.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -8,7 +8,10 @@ import { placeOf, type RecordedEvent } from './recorded.ts';
 
 export interface NamedEvents {
   readonly events: readonly RecordedEvent[];
-  /** By operation id: the id of the oldest invocation that its completion may belong to. Absent if all pairs are certain. */
+  /**
+   * For each operation id, the id of the oldest invocation that its completion may belong to. Absent if all pairs are
+   * certain.
+   */
   readonly earliest?: ReadonlyMap<number, number>;
 }
 
@@ -17,7 +20,10 @@ interface OpenInvocation {
   readonly event: RecordedEvent;
 }
 
-/** Gives a client to every event that has none. Throws ConfigError for a completion without an open invocation. */
+/**
+ * Assigns a client to every event that has none.
+ * @throws ConfigError if a completion has no open invocation.
+ */
 export function withClients(events: readonly RecordedEvent[], name: string): NamedEvents {
   const open = new Set<OpenInvocation>();
   const earliest = new Map<number, number>();
@@ -32,7 +38,11 @@ export function withClients(events: readonly RecordedEvent[], name: string): Nam
     const candidates = candidatesFor(event, [...open]);
     const [first] = candidates;
     if (first === undefined)
-      throw new ConfigError(placeOf(name, event.line), event.f, 'a process, or an invocation without one before it');
+      throw new ConfigError(
+        placeOf(name, event.line),
+        event.f,
+        'a process, or an earlier invocation without a process',
+      );
     open.delete(first);
     // The candidates are interchangeable: any of them may have been invoked as early as the oldest.
     const oldest = candidates.reduce((least, { id }) => Math.min(least, earliest.get(id) ?? id), first.id);

@@ -1,11 +1,14 @@
-/** When an event happened, by the fields of it that say so. */
+/** Reads the time of a recorded event from its fields. */
 import { instantOf, NANOSECOND, PLACES, type Instant } from './instants.ts';
 import type { RecordedEvent } from './recorded.ts';
 
-/** Other names of the instant than Jepsen's `time`. They have no unit of their own. */
+/** Alternative names for Jepsen's `time` field. They imply no unit. */
 const NAMES = ['timestamp', 'ts'];
 
-/** `time`, in nanoseconds, and `index` are Jepsen's; a time that has a fraction is not. */
+/**
+ * Reads an event's time and index. An integer `time` is in nanoseconds, as in Jepsen. A fractional one, or a field with
+ * another name, has an unknown unit.
+ */
 export function clockOf(
   fields: Readonly<Record<string, unknown>>,
 ): Pick<RecordedEvent, 'time' | 'isUnitless' | 'isVague' | 'index'> {
@@ -21,7 +24,10 @@ export function clockOf(
   return { ...number, time, ...(isUnitless ? { isUnitless } : {}) };
 }
 
-/** What numbers without a unit have to be multiplied by, if they count from 1970; else they are taken to be seconds. */
+/**
+ * Returns the multiplier that converts unitless times to nanoseconds. It is inferred from their size if they are Unix
+ * times; otherwise they are treated as seconds.
+ */
 export function unitOf(times: readonly Instant[]): bigint {
   const latest = times.reduce((last, time) => (time > last ? time : last), 0n) / NANOSECOND;
   let unit = 1n;

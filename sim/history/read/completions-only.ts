@@ -1,4 +1,7 @@
-/** Histories without invocations, as in Elle's documentation: each completion stands for a whole operation. */
+/**
+ * Supports histories without invocations, as in Elle's documentation, where each completion stands for a whole
+ * operation.
+ */
 import { ConfigError } from '../../base/errors.ts';
 import { ASKING, isPair } from './keyed-values.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
@@ -6,7 +9,10 @@ import { placeOf, type RecordedEvent } from './recorded.ts';
 /** Operations whose completion must repeat the input. */
 const NEED_INPUT = ['write', 'put', 'cas', 'add', 'append', 'remove', 'enqueue', 'txn'];
 
-/** Inserts an invocation directly before each completion. Throws ConfigError if a completion does not determine its invocation. */
+/**
+ * Inserts an invocation directly before each completion.
+ * @throws ConfigError if a completion does not determine its invocation.
+ */
 export function withInvocations(completions: readonly RecordedEvent[], name: string): RecordedEvent[] {
   const valued = completions.filter(({ value }) => (value ?? null) !== null);
   const isKeyed =
@@ -19,7 +25,11 @@ export function withInvocations(completions: readonly RecordedEvent[], name: str
     // A read without a key and a result constrains nothing.
     if (isKeyed && !isPair(value) && (f === 'read' || f === 'get')) return [];
     if (isUnknown)
-      throw new ConfigError(placeOf(name, line), f, 'an invocation of it before, or its f and its input as the value');
+      throw new ConfigError(
+        placeOf(name, line),
+        f,
+        'an earlier invocation, or a completion with f and its input as the value',
+      );
     const asked = isKeyed && isPair(value) ? [value[0], null] : undefined;
     return [{ ...completion, type: 'invoke', value: ASKING.includes(f) ? asked : value }, completion];
   });

@@ -1,9 +1,10 @@
 /**
- * Histories of Jepsen and Knossos: EDN maps, one after the other or in one vector or list, such as
- * `{:process 4, :type :invoke, :f :write, :value 2}`; `:key` (as in Porcupine's key-value logs), `:time` (nanoseconds) and
- * `:error` where they are known. `:process` may be missing.
- * A process that has a name is a client too, unless it is `:nemesis` or only ever says `:info`.
- * A completed operation whose value is nil returned something unknown. `:fail` did not happen, `:info` is unknown.
+ * Reads Jepsen and Knossos histories: EDN maps such as `{:process 4, :type :invoke, :f :write, :value 2}`, in sequence
+ * or in one vector or list.
+ *
+ * `:process`, `:key` (as in Porcupine's key-value logs), `:time` (nanoseconds) and `:error` are optional. A named
+ * process is a client too, unless it is `:nemesis` or only ever reports `:info`. A completed operation whose value is
+ * nil has an unknown result. `:fail` means that it did not happen, and `:info` that its outcome is unknown.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
@@ -14,18 +15,18 @@ import { outputOf, Pairing, type Answer } from './pairing.ts';
 import { isEventType, NEMESIS, placeOf, type HistoryReader, type RecordedEvent } from './recorded.ts';
 import { operationName } from './transaction-name.ts';
 
-/** Operations whose completion carries an answer, even when it is what the invocation said. */
+/** Operations whose completion value is a result, even if it equals the invocation's value. */
 const ANSWERS = ['read', 'get', 'dequeue'];
 
-/** What an operation of Jepsen's returned. */
+/** Returns the output of a Jepsen operation. */
 export const jepsenAnswer: Answer = ({ f, value: input }, { value }) => {
   const given = value ?? undefined;
   const output = ANSWERS.includes(f) ? given : outputOf(input, given);
-  // A dequeue that returned nil found nothing; a read that returned nil said nothing.
+  // A dequeue that returned nil found the queue empty, but a read that returned nil has an unknown result.
   return f === 'dequeue' ? (output ?? null) : output;
 };
 
-/** A number, or the name of one. */
+/** Converts a Jepsen process, which is a number or a name, to a client. */
 export const clientOf = (process: number | string): Pick<RecordedEvent, 'client' | 'isNamed'> =>
   typeof process === 'number' ? { client: `c${process}` } : { client: process, isNamed: true };
 

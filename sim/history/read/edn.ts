@@ -1,8 +1,10 @@
 /**
- * EDN, the notation of Clojure's data, read line by line: numbers, texts, keywords (as text), nil, booleans, vectors, lists,
- * sets (as lists), maps with keyword or text keys, comments, discarded forms; a tag is left out and its value kept. Ratios, and
- * whole numbers beyond 2^53, become text, so that none are taken for each other; so do regular expressions.
- * Inside `:error` and `:exception` Clojure prints arbitrary objects, so malformed atoms and maps are accepted there.
+ * A line-by-line reader for EDN, Clojure's data notation.
+ *
+ * It supports numbers, strings, keywords (as strings), nil, booleans, vectors, lists, sets (as lists), maps with
+ * keyword or string keys, comments and discarded forms. Tags are dropped and their values kept. Ratios, integers beyond
+ * 2^53 and regular expressions become strings, so that distinct values stay distinct. Clojure prints arbitrary objects
+ * inside `:error` and `:exception`, so malformed atoms and maps are accepted there.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { placeOf } from './recorded.ts';
@@ -12,30 +14,32 @@ const TOKEN =
 
 const CLOSES: Readonly<Record<string, string>> = { '[': ']', '(': ')', '{': '}', '#{': '}' };
 
-/** Values may be nested this deep, and texts be this long. */
+/** The maximum nesting depth of values, and the maximum length of a string. */
 const DEEPEST = 64;
 const LONGEST_TEXT = 1_000_000;
 
-/** Fields of an event that never affect a verdict by their structure. */
+/** The fields of an event whose structure never affects a verdict. */
 const DIAGNOSTICS: readonly unknown[] = ['error', 'exception'];
 
 interface Frame {
   readonly opened: string;
   readonly line: number;
   readonly items: unknown[];
-  /** Values still to be discarded (#_). */
+  /** The number of values that remain to be discarded (#_). */
   discard: number;
-  /** Whether it is inside one of the DIAGNOSTICS. */
+  /** Whether the frame is inside one of the DIAGNOSTICS. */
   readonly isLenient: boolean;
 }
 
-/** Hands over each value of a text, or each item where the text is one long vector or list, as soon as it is complete. */
+/**
+ * Emits each top-level value as soon as it is complete. If the input is one long vector or list, it emits each item.
+ */
 export class EdnReader {
   private readonly name: string;
   private readonly found: (value: unknown, line: number) => void;
   private readonly frames: Frame[] = [];
   private number = 0;
-  /** A text that goes on in the next line, and where it began. */
+  /** A string that continues on the next line. `began` is the line on which it started. */
   private unfinished = '';
   private began = 0;
   private discard = 0;
@@ -104,7 +108,7 @@ export class EdnReader {
     if (frame === undefined || CLOSES[frame.opened] !== token) {
       const expected =
         frame === undefined
-          ? 'an opening bracket before'
+          ? 'an earlier opening bracket'
           : `${CLOSES[frame.opened]}, for the ${frame.opened} of line ${frame.line}`;
       throw this.error(this.number, token, expected);
     }
@@ -137,13 +141,13 @@ export class EdnReader {
   }
 
   private text(token: string): string {
-    // JSON has the same escapes, and wants them for characters that EDN takes as they are.
+    // JSON has the same escapes as EDN, but also requires them for control characters.
     const escaped = token.replaceAll(/\p{Cc}/gu, (raw) => JSON.stringify(raw).slice(1, -1));
     try {
       return JSON.parse(escaped) as string;
     } catch {
       if (this.isLenient()) return token.slice(1, -1);
-      throw this.error(this.began, token, 'a text with known escapes');
+      throw this.error(this.began, token, 'a string with valid escapes');
     }
   }
 
@@ -180,7 +184,7 @@ export function splitFirstValue(text: string): readonly [value: string, rest: st
   return [text, ''];
 }
 
-/** The values of one text, at the top level or in the one vector or list that it is. */
+/** Parses EDN and returns its top-level values, or the items of its single vector or list. */
 export function readEdn(text: string, name = 'EDN'): unknown[] {
   const values: unknown[] = [];
   const reader = new EdnReader(name, (value) => values.push(value));

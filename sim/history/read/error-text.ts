@@ -1,10 +1,10 @@
-/** The `error` field of a recorded event. Clients record strings, keywords, lists and whole exceptions there. */
+/** Reads the `error` field of a recorded event, which may be a string, a keyword, a list or a whole exception. */
 import { canonicalJson } from '../../base/json.ts';
 
 /** Values that are nested deeper than this are abbreviated. */
 const MAX_DEPTH = 16;
 
-/** The error as a string, ready to be spread into an event. Empty if there is no error. */
+/** Returns the error as a string, in an object to spread into an event. The object is empty if there is no error. */
 export function errorOf(value: unknown): { readonly error?: string } {
   if (value === undefined || value === null || value === '') return {};
   return { error: typeof value === 'string' ? value : canonicalJson(truncate(value, MAX_DEPTH)) };

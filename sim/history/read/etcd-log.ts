@@ -1,7 +1,8 @@
 /**
- * The log lines of a register test, as Porcupine keeps them of etcd: `INFO  jepsen.util - 4\t:invoke\t:cas\t[1 2]`. Here nil is
- * a value, `:fail :cas` without an error means that the comparison failed, and the order of the lines is the only clock. Lines
- * about anything else (the nemesis, other loggers, stack traces) are left out.
+ * Reads the log of a register test, in the format of Porcupine's etcd logs:
+ * `INFO  jepsen.util - 4\t:invoke\t:cas\t[1 2]`. In this format, nil is a value, `:fail :cas` without an error means
+ * that the comparison failed, and the line order is the only clock. Other lines (the nemesis, other loggers, stack
+ * traces) are ignored.
  */
 import { clientOf } from './edn-history.ts';
 import { OperationLines } from './jepsen-line.ts';

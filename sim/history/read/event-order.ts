@@ -1,6 +1,6 @@
 /**
- * The order of recorded events: that of the lines, unless their instants run backwards. Then logs of several clients stand one
- * after the other, or lines were shuffled, and the order of the text would make up what came before what.
+ * Orders recorded events. The line order is used unless the timestamps decrease. In that case several clients' logs
+ * were concatenated or lines were shuffled, and the line order would imply a false real-time order.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { unitOf } from './clock.ts';
@@ -9,11 +9,14 @@ import { placeOf, type RecordedEvent } from './recorded.ts';
 
 export interface Ordered {
   readonly events: readonly RecordedEvent[];
-  /** The lines were in another order: events of one instant are concurrent. */
+  /** Whether the events had to be sorted by time. If so, events with the same timestamp are concurrent. */
   readonly isSorted: boolean;
 }
 
-/** Throws ConfigError for a clock that only some events have, where that matters. */
+/**
+ * Returns the events in chronological order.
+ * @throws ConfigError if only some events have a timestamp and the order depends on it.
+ */
 export function ordered(events: readonly RecordedEvent[], name: string): Ordered {
   const timed = events.some(({ at }) => at !== undefined) ? events : withoutGaps(events, name);
   let isBackwards = false;
@@ -23,17 +26,20 @@ export function ordered(events: readonly RecordedEvent[], name: string): Ordered
       throw new ConfigError(
         placeOf(name, line),
         at === undefined ? at : microsOf(at),
-        'an instant with every event, or with none',
+        'a timestamp on every event, or on none',
       );
     if (at !== undefined && at < (before as Instant)) isBackwards = true;
     before = at;
   }
   if (!isBackwards) return { events: timed, isSorted: false };
-  // Stable: what a client did within one instant stays in its order.
+  // The sort is stable, so a client's events with the same timestamp keep their order.
   return { events: timed.toSorted((a, b) => compared(a.at as Instant, b.at as Instant)), isSorted: true };
 }
 
-/** Jepsen's `time` as the instant, where every event has one; else its `index`, where that says another order than the lines. */
+/**
+ * Uses Jepsen's `time` as the timestamp if every event has one. Otherwise uses `index`, if it contradicts the line
+ * order.
+ */
 function withoutGaps(events: readonly RecordedEvent[], name: string): readonly RecordedEvent[] {
   if (events.every(({ time }) => time !== undefined)) {
     const unit = events.some(({ isUnitless }) => isUnitless) ? unitOf(events.map(({ time }) => time as Instant)) : 1n;
@@ -47,7 +53,7 @@ function withoutGaps(events: readonly RecordedEvent[], name: string): readonly R
     throw new ConfigError(
       placeOf(name, back.line),
       microsOf(back.time as Instant),
-      'an instant with every event, since the lines are in another order',
+      'a timestamp on every event, because the lines are not in time order',
     );
   const isIndexed =
     new Set(events.map(({ index }) => index)).size === events.length &&

@@ -1,4 +1,4 @@
-/** The formats of recorded histories: which there are, and which one a text is in. */
+/** Lists the formats of recorded histories, and detects the format of a file. */
 import { ConfigError } from '../../base/errors.ts';
 import { ednHistory } from './edn-history.ts';
 import { etcdLog } from './etcd-log.ts';
@@ -8,45 +8,46 @@ import { jsonLines } from './json-lines.ts';
 import { placeOf, type HistoryReader } from './recorded.ts';
 
 /**
- * jsonl: JSON, one object a line or all in one array; edn: Jepsen and Knossos; etcd: Porcupine's register logs; kv: Porcupine's
- * key-value logs (EDN too); jepsen: what Jepsen prints, its history.txt and jepsen.log.
+ * The supported formats. `jsonl`: JSON, with one object per line or all in one array. `edn`: Jepsen and Knossos.
+ * `etcd`: Porcupine's register logs. `kv`: Porcupine's key-value logs, which are also EDN. `jepsen`: Jepsen's
+ * history.txt and jepsen.log.
  */
 export const HISTORY_FORMATS = ['jsonl', 'edn', 'etcd', 'kv', 'jepsen'] as const;
 export type HistoryFormat = (typeof HISTORY_FORMATS)[number];
 
-/** `name`: the file's, for errors. */
+/** Creates the reader for a format. `name` is the file name for error messages. */
 function historyReader(format: HistoryFormat, name: string): HistoryReader {
   if (format === 'jsonl') return jsonLines(name);
   if (format === 'jepsen') return jepsenText(name);
   return format === 'etcd' ? etcdLog(name) : ednHistory(name);
 }
 
-/** The format of a text by its first lines that are not blank; undefined if it is neither JSON nor EDN. */
+/** Detects the format from the first non-blank lines. Returns undefined if they are neither JSON nor EDN. */
 function formatOf(text: string): HistoryFormat | undefined {
   if (/^\[?\s*\{\s*["}]/.test(text)) return 'jsonl';
   if (!/^(?:[[({;]|#\S)/.test(text) || isLogLine(text)) return undefined;
   return /:f\s+:(?:get|put|append)\b/.test(text) ? 'kv' : 'edn';
 }
 
-/** The format of a log by its first operation; undefined if the line is no operation. */
+/** Detects the format of a log from its first operation. Returns undefined if the line is not an operation. */
 function logFormatOf(line: string): HistoryFormat | undefined {
   const layout = operationLine(line)?.layout;
   return layout && (layout === 'legacy' ? 'etcd' : 'jepsen');
 }
 
-/** Brackets alone begin JSON as well as EDN. */
+/** Matches a line with only opening brackets, which could start either JSON or EDN. */
 const OPEN = /^[[{\s]*$/;
 
-/** A reader that finds out the format by itself, unless it is given. */
+/** Creates a history reader that detects the format, unless one is given. */
 export function anyHistory(
   name: string,
   given?: HistoryFormat,
 ): HistoryReader & { readonly format: HistoryFormat | undefined } {
   let format = given;
   let reader = format === undefined ? undefined : historyReader(format, name);
-  /** The lines up to the first one that is more than brackets. */
+  /** The lines up to and including the first that has more than opening brackets. */
   const head: string[] = [];
-  /** Lines after the head that are not operations: a log may start with any other output. */
+  /** The number of lines after the head that are not operations. A log may start with any other output. */
   let skipped: number | undefined;
   const detect = (line: string): void => {
     if (skipped === undefined) {

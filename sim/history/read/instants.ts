@@ -1,14 +1,14 @@
 /**
- * Instants of recorded histories, exactly: a clock that counts nanoseconds since 1970 is beyond the whole numbers that a
- * JavaScript number can hold, and a rounded instant turns "before" into "at the same time".
+ * Exact timestamps for recorded histories. Nanoseconds since 1970 exceed the safe integer range of a JavaScript number,
+ * and rounding would turn "before" into "at the same time".
  */
 import type { Micros } from '../../base/time.ts';
 
-/** Billionths of a nanosecond, so that seconds with a fraction keep all their digits, too. */
+/** A timestamp in billionths of a nanosecond, so that fractional seconds also keep all their digits. */
 export type Instant = bigint;
 export const NANOSECOND = 1_000_000_000n;
 
-/** How many decimal places a unit is away from the instant's. */
+/** The number of decimal places between each unit and an Instant. */
 export const PLACES = { seconds: 18, micros: 12, nanos: 9 } as const;
 
 const DECIMAL = /^([+-]?)(\d+)(?:\.(\d*))?(?:[eE]([+-]?\d{1,3}))?$/;
@@ -17,7 +17,7 @@ const RATIO = /^([+-]?\d{1,40})\/(\d{1,40})$/;
 const DATE =
   /^(\d{4})-(\d\d)-(\d\d)(?:[T ]|, ?)(\d\d):(\d\d):(\d\d)(?:[.,](\d{1,18}))?\s?(?:Z|UTC|GMT|([+-])(\d\d):?(\d\d)?)?$/i;
 
-/** A date with a time, as ISO 8601 and logs have it; without a zone it is taken to be in UTC. */
+/** Parses a date and time in ISO 8601 or a common log format. Without a time zone, it is treated as UTC. */
 function dateOf(text: string): Instant | undefined {
   const [found, year, month, day, hours, minutes, seconds, fraction = '', sign, zoneHours, zoneMinutes] =
     DATE.exec(text) ?? [];
@@ -28,14 +28,17 @@ function dateOf(text: string): Instant | undefined {
   return BigInt(whole) * 1_000_000_000n * NANOSECOND + BigInt(fraction.padEnd(18, '0'));
 }
 
-/** Years begin in March here, so that the day that some years lack is their last. */
+/** Returns the days since 1970. The calculation starts years in March, so that the leap day comes last. */
 function daysSince1970(year: number, month: number, day: number): number {
   const [years, months] = month > 2 ? [year, month - 3] : [year - 1, month + 9];
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
   return 365 * years + leapDays + Math.floor((153 * months + 2) / 5) + day - 719_469;
 }
 
-/** A number, its digits as text, or a date; undefined when it is none of them. What is finer than an instant is cut off. */
+/**
+ * Parses a number, a numeric string or a date. Returns undefined for anything else. Precision beyond an Instant is
+ * truncated.
+ */
 export function instantOf(value: unknown, places: number): Instant | undefined {
   if (typeof value !== 'number' && typeof value !== 'string') return undefined;
   const text = String(value).trim();
@@ -58,7 +61,7 @@ export const microsOf = (instant: Instant): Micros => Number(instant) / 1e12;
 
 interface Interval {
   readonly from: Instant;
-  /** Undefined: it never ended, as far as is known. */
+  /** The end of the interval, or undefined if it is not known to have ended. */
   readonly to: Instant | undefined;
 }
 
@@ -67,7 +70,10 @@ export interface Numbered {
   readonly completed: number | undefined;
 }
 
-/** Numbers the events of intervals that are in order of their beginnings. Of equal instants, beginnings come first: they are concurrent. */
+/**
+ * Assigns sequence numbers to the starts and ends of intervals, which must be sorted by start. At equal times, starts
+ * come first, so that the intervals are concurrent.
+ */
 export function numbered(intervals: readonly Interval[]): Numbered[] {
   const ends = intervals.flatMap(({ to }, id) => (to === undefined ? [] : [{ id, to }]));
   ends.sort((a, b) => compared(a.to, b.to));

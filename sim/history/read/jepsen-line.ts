@@ -17,9 +17,9 @@ export interface OperationLine {
   readonly process: number | string;
   readonly type: RecordedEvent['type'];
   readonly f: string;
-  /** The value in EDN, unparsed. */
+  /** The value as unparsed EDN. */
   readonly value: string;
-  /** '' if there is none. */
+  /** The error, or '' if there is none. */
   readonly error: string;
 }
 
@@ -33,7 +33,7 @@ const COLOUR = /\u001b\[[\d;]*m/g;
 export const isLogLine = (line: string): boolean =>
   /^(?:\[[\w -]+\]\s+)?\[?(?:(?:TRACE|DEBUG|INFO|WARN|ERROR|FATAL)\b|\d{4}-\d\d-\d\d[ T]\d)/.test(line);
 
-/** Parses a line; undefined if it is not an operation. */
+/** Parses a line. Returns undefined if it is not an operation. */
 export function operationLine(text: string): OperationLine | undefined {
   const line = text.replaceAll(COLOUR, '').trimEnd();
   const bare = OPERATION.exec(line);
@@ -44,13 +44,13 @@ export function operationLine(text: string): OperationLine | undefined {
   return { layout, process: /^\d+$/.test(who) ? Number(who) : who.replaceAll(/^:|"/g, ''), type, f, value, error };
 }
 
-/** The message that Jepsen's operation logger wrote; '' for any other line. */
+/** Returns the message of a line from Jepsen's operation logger, or '' for any other line. */
 function messageOf(line: string): string {
   const logger = LOGGER.exec(line);
   return logger === null ? '' : line.slice(logger.index + logger[0].length);
 }
 
-/** Selects the operations of clients from the lines of one test. */
+/** Extracts the client operations from the output of one test. */
 export class OperationLines {
   /** The number of the last line, counted from 1. */
   number = 0;
@@ -62,7 +62,10 @@ export class OperationLines {
     this.name = name;
   }
 
-  /** Returns undefined for any other output. Throws ConfigError for a truncated operation, and for a second test in the log. */
+  /**
+   * Parses the next line, and returns undefined if it is not a client operation.
+   * @throws ConfigError if an operation is truncated or the log contains a second test.
+   */
   next(text: string): OperationLine | undefined {
     this.number++;
     const operation = operationLine(text);
@@ -79,11 +82,14 @@ export class OperationLines {
     return operation.process === NEMESIS ? undefined : operation;
   }
 
-  /** The value of the last line's operation; undefined if it has none. Throws ConfigError. */
+  /**
+   * Parses the value of the last line's operation, or returns undefined if it has none.
+   * @throws ConfigError if it is not valid EDN.
+   */
   valueOf({ type, value }: OperationLine): unknown {
     if (/^\d{1,15}$/.test(value)) return Number(value);
     try {
-      // In one more vector, because the outermost one is taken apart.
+      // Wrap the value in a vector, because the reader unpacks the outermost one.
       return readEdn(`[${value}]`)[0];
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;

@@ -1,6 +1,6 @@
 /**
- * The operations that Jepsen prints: its `history.txt` (`4<tab>:invoke<tab>:write<tab>1`), and the same in `jepsen.log` or on the
- * console, among other output. They mean what they mean in `history.edn`.
+ * Reads the operations that Jepsen prints in `history.txt` (`4<tab>:invoke<tab>:write<tab>1`), or among other output in
+ * `jepsen.log` or on the console. They have the same meaning as in `history.edn`.
  */
 import { clientOf, jepsenAnswer } from './edn-history.ts';
 import { errorOf } from './error-text.ts';

@@ -1,18 +1,19 @@
 /**
- * Histories as JSON, one object a line or all in one array, which may be a field of an object, in one of two forms.
+ * Reads JSON histories, with one object per line or all in one array, which may be a field of an enclosing object.
+ * There are two forms.
  *
- * Events, in the order in which they happened: `{"type":"invoke","client":"c1","f":"write","key":"x","value":1}`, later
- * `{"type":"ok","client":"c1","f":"write"}`. `type` is invoke, ok, fail or info; `value` is the input of an invocation and the
- * output of an ok (null is a value, none is unknown); `client`, `key`, `error` (any JSON value) and `at` (microseconds) may be left out;
- * `process` is
- * another name for `client`, and `time` (nanoseconds) for `at`, as Jepsen has them; `timestamp` and `ts` may be in any unit, and
- * each may be a date. Where instants run backwards, as in logs of several clients one after the other, they count and not the
- * lines; without instants Jepsen's `index` does.
+ * Events, in the order in which they happened:
+ * `{"type":"invoke","client":"c1","f":"write","key":"x","value":1}`, and later `{"type":"ok","client":"c1","f":"write"}`. `type` is invoke, ok, fail or info. `value`
+ * is the input of an invocation and the output of an ok; null is a value, and a missing value is unknown. `client`,
+ * `key`, `error` (any JSON value) and `at` (microseconds) are optional. As in Jepsen, `process` is an alias of
+ * `client`, and `time` (nanoseconds) of `at`. `timestamp` and `ts` may be in any unit, and any of these may be a date.
+ * If timestamps decrease, as in concatenated client logs, they take precedence over the line order. Without timestamps,
+ * Jepsen's `index` does.
  *
- * Whole operations, in any order: `{"client":"c1","f":"read","key":"x","output":1,"outcome":"ok","invoked":3,"completed":7}`.
- * `outcome` is ok, fail, info or pending; `invoked` and `completed` are numbers on one scale (sequence numbers, or instants),
- * of which equal ones count as concurrent; `input`, `output`, `error`, `node`, `invokedAt` and `completedAt` (microseconds) may
- * be left out.
+ * Whole operations, in any order:
+ * `{"client":"c1","f":"read","key":"x","output":1,"outcome":"ok","invoked":3,"completed":7}`. `outcome` is ok, fail, info or pending. `invoked` and `completed`
+ * are numbers on one scale (sequence numbers or timestamps), and equal numbers count as concurrent. `input`, `output`,
+ * `error`, `node`, `invokedAt` and `completedAt` (microseconds) are optional.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { NEVER } from '../../base/time.ts';
@@ -69,7 +70,7 @@ export function jsonLines(name: string): HistoryReader {
 const isOfHistory = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && ('type' in value || 'outcome' in value);
 
-/** The history inside an object that is about it, such as `{"history": […], "valid": true}`. */
+/** Returns the history inside an enclosing object, such as `{"history": […], "valid": true}`. */
 function listIn(fields: Fields): readonly Fields[] | undefined {
   if (isOfHistory(fields)) return undefined;
   const lists = Object.values(fields).filter(
@@ -78,7 +79,7 @@ function listIn(fields: Fields): readonly Fields[] | undefined {
   return lists.length === 1 ? lists[0] : undefined;
 }
 
-/** The fields of a line, each checked as it is asked for. */
+/** The fields of one line, each validated when it is read. */
 class Checked {
   readonly fields: Fields;
   private readonly place: string;
@@ -98,15 +99,15 @@ class Checked {
 
   text(name: string): string {
     const value = this.fields[name];
-    if (typeof value !== 'string' || value === '') throw this.error(value, 'a text', name);
+    if (typeof value !== 'string' || value === '') throw this.error(value, 'a string', name);
     return value;
   }
 
-  /** '' when it is not there. */
+  /** Returns a string field, or '' if it is absent. */
   optionalText(name: string): string {
     const value = this.fields[name];
     if (value === undefined || value === null) return '';
-    if (typeof value !== 'string' && typeof value !== 'number') throw this.error(value, 'a text', name);
+    if (typeof value !== 'string' && typeof value !== 'number') throw this.error(value, 'a string', name);
     return String(value);
   }
 
@@ -135,7 +136,7 @@ class Checked {
     return at === undefined || at === null ? clockOf(this.fields) : { at: this.instant('at', PLACES.micros) };
   }
 
-  /** A value of the object's; whole numbers that JSON cannot carry exactly are refused. */
+  /** Returns an input or output value. Integers that JSON cannot represent exactly are rejected. */
   value(name: string): unknown {
     const value = this.fields[name];
     this.verifyExact(value, name, 0);
@@ -145,7 +146,7 @@ class Checked {
   private verifyExact(value: unknown, name: string, depth: number): void {
     if (depth > 64) throw this.error('…', 'at most 64 levels', name);
     if (typeof value === 'number' && Number.isInteger(value) && !Number.isSafeInteger(value))
-      throw this.error(value, 'whole numbers up to 2^53; write greater ones as text', name);
+      throw this.error(value, 'integers up to 2^53; write larger ones as strings', name);
     if (typeof value === 'object' && value !== null)
       for (const item of Object.values(value)) this.verifyExact(item, name, depth + 1);
   }
@@ -185,7 +186,7 @@ function rowOf(line: Checked, number: number): Row {
   return { line: number, fields: line.fields, invoked, completed };
 }
 
-/** Operations by invocation, their events numbered afresh: of equal numbers, invocations come first. */
+/** Sorts whole operations by invocation and renumbers their events. At equal numbers, invocations come first. */
 function assembled(rows: readonly Row[], name: string): RecordedHistory {
   const sorted = rows.toSorted((a, b) => compared(a.invoked, b.invoked));
   const byInvocation = withKeysOut(sorted, name);
@@ -194,7 +195,7 @@ function assembled(rows: readonly Row[], name: string): RecordedHistory {
   return { operations, lines: byInvocation.map(({ line }) => line), notes: keyNotes(byInvocation !== sorted) };
 }
 
-/** As withKeys, for whole operations. */
+/** Extracts keys from `[key, value]` pairs like `withKeys`, but for whole operations. */
 function withKeysOut(rows: readonly Row[], name: string): readonly Row[] {
   const events = rows.flatMap(({ fields, line }, id): RecordedEvent[] => {
     const common = { line, client: `${id}`, f: fields['f'] as string, key: String(fields['key'] ?? '') };

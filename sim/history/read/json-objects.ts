@@ -1,4 +1,7 @@
-/** The objects of a JSON text: one a line, over several lines, or in one long array. Each is handed over as soon as it is complete. */
+/**
+ * A streaming reader for JSON objects, which may be one per line, span several lines, or form one long array. It emits
+ * each object as soon as it is complete.
+ */
 import { ConfigError } from '../../base/errors.ts';
 import { isEventType, placeOf } from './recorded.ts';
 
@@ -6,7 +9,7 @@ export type Fields = Readonly<Record<string, unknown>>;
 
 const TOKEN = /"(?:\\.|[^"\\])*"|[{}[\]]|[^\s,"{}[\]]+|"/g;
 
-/** JSON.parse rounds long numbers: where they are instants, their digits are kept as text. */
+/** Matches long numbers, which JSON.parse would round. Long timestamps are quoted to keep their digits. */
 const LONG = /\d[\d.]{15}/;
 const LONG_INSTANT =
   /("(?:at|time|timestamp|ts|invoked|completed|invokedAt|completedAt)"\s*:\s*)(-?\d[\d.]{15,400})(?=\s*[,}])/g;
@@ -16,7 +19,10 @@ export class JsonObjects {
   private readonly found: (fields: Fields, line: number, text: string) => void;
   private number = 0;
   private isInArray = false;
-  /** An object that goes on in the next line: its lines so far, the brackets that are open, and where it began. */
+  /**
+   * The lines so far of an object that continues on the next line. `open` holds its open brackets, and `began` its
+   * first line.
+   */
   private readonly unfinished: string[] = [];
   private readonly open: string[] = [];
   private began = 0;
@@ -33,7 +39,7 @@ export class JsonObjects {
     const whole = trimmed.startsWith('{') ? trimmed.replace(/,$/, '') : '';
     const fields = whole.endsWith('}') ? attempt(whole) : undefined;
     if (this.open.length === 0 && fields !== undefined) this.found(fields, this.number, whole);
-    // An event where a field should be is none: the one before was cut off.
+    // A complete event where a field is expected means that the previous event was truncated.
     else if (this.open.at(-1) === '{' && fields !== undefined && (isEventType(fields['type']) || 'outcome' in fields))
       this.broken();
     else this.scan(text);

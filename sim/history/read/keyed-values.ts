@@ -1,12 +1,16 @@
 /**
- * Values that are `[key value]`: Jepsen's independent generators, and Maelstrom, put the object into the value. Taken as they are,
- * many objects would be one whose values are pairs, and an answer about one key would contradict those about the others.
+ * Extracts keys from values of the form `[key value]`, which Jepsen's independent generators and Maelstrom produce.
+ * Otherwise many objects would look like one object that stores pairs, and results for different keys would contradict
+ * each other.
  */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
 
-/** Operations that are invoked without a value of their own: theirs can only be `[key nil]`. A transaction has a list of lists. */
+/**
+ * Operations that have no input, so a pair in their invocation can only be `[key nil]`. An unkeyed transaction has a
+ * list of lists instead.
+ */
 export const ASKING = ['read', 'get', 'dequeue', 'acquire', 'release', 'generate', 'timestamp'];
 
 type Pair = readonly [key: unknown, value: unknown];
@@ -20,7 +24,7 @@ const isAsking = ({ f, type, key, value }: RecordedEvent): boolean =>
   isPair(value) &&
   (f === 'txn' ? !Array.isArray(value[0]) : ASKING.includes(f) && (value[1] ?? null) === null);
 
-/** A compare-and-set of one object has a pair: one inside another names a key. */
+/** Returns whether a compare-and-set has a key. Its plain input is a pair, so a nested pair indicates a key. */
 const isKeyedCas = ({ f, type, key, value }: RecordedEvent): boolean =>
   type === 'invoke' &&
   key === '' &&
@@ -30,7 +34,10 @@ const isKeyedCas = ({ f, type, key, value }: RecordedEvent): boolean =>
   Array.isArray(value[1]) &&
   value[1].length === 2;
 
-/** The events with the keys out of their values, where they are in there. Throws ConfigError where only some have one. */
+/**
+ * Moves keys from the values of events to their `key` fields, if the values are pairs.
+ * @throws ConfigError if only some values have a key.
+ */
 export function withKeys(events: readonly RecordedEvent[], name: string): readonly RecordedEvent[] {
   const invocations = events.filter(({ type }) => type === 'invoke');
   const asking = invocations.find(isAsking);
@@ -53,13 +60,13 @@ export function withKeys(events: readonly RecordedEvent[], name: string): readon
     const isSaid = type === 'ok' && value !== undefined && value !== null;
     if (!isSaid) return { ...event, value: undefined };
     if (!isPair(value) || nameOf(value[0]) !== keys.get(client))
-      throw new ConfigError(placeOf(name, line), value, `a pair of ${keys.get(client)} and what ${f} gave`);
+      throw new ConfigError(placeOf(name, line), value, `a pair of ${keys.get(client)} and the result of ${f}`);
     return { ...event, value: value[1] };
   });
 }
 
 const nameOf = (key: unknown): string => (typeof key === 'string' ? key : canonicalJson(key));
 
-/** What is said of a history whose keys were in its values. */
+/** Returns the note for a history whose keys were extracted from its values. */
 export const keyNotes = (isKeyed: boolean): string[] =>
   isKeyed ? ['values are [key, value]: each key is an object'] : [];

@@ -1,4 +1,4 @@
-/** Pairs the invocations and completions of a recorded history, and refuses what cannot be one. */
+/** Pairs the invocations and completions of a recorded history, and rejects malformed histories. */
 import { ConfigError } from '../../base/errors.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { NEVER } from '../../base/time.ts';
@@ -11,7 +11,7 @@ import { keyNotes, withKeys } from './keyed-values.ts';
 import { NEMESIS, placeOf, type RecordedEvent, type RecordedHistory } from './recorded.ts';
 import { concurrent, invokedEarlier } from './relaxed-order.ts';
 
-/** What an operation returned, by what its two events say. */
+/** Derives an operation's output from its invocation and completion. */
 export type Answer = (invocation: RecordedEvent, completion: RecordedEvent) => unknown;
 
 interface Pair {
@@ -21,13 +21,13 @@ interface Pair {
   completed?: number;
 }
 
-/** Collects operations from events in the order of the text; from a text whose clock runs backwards, in that of their instants. */
+/** Builds operations from events, in line order or, if the timestamps decrease, in time order. */
 export class Pairing {
   private readonly name: string;
   private readonly answer: Answer;
   private readonly events: RecordedEvent[] = [];
 
-  /** `name`: the file's, for errors. */
+  /** `name` is the file name for error messages. */
   constructor(name: string, answer: Answer = (_invocation, { value }) => value) {
     this.name = name;
     this.answer = answer;
@@ -37,7 +37,10 @@ export class Pairing {
     this.events.push(event);
   }
 
-  /** `isOneLog`: a single process logged all events as they happened, so the order of the lines needs no note. */
+  /**
+   * Returns the history. `isOneLog` means that a single process logged all events as they happened, so the line order
+   * needs no note.
+   */
   end(isOneLog = false): RecordedHistory {
     const bystanders = bystandersAmong(this.events);
     const own = bystanders.size === 0 ? this.events : this.events.filter(({ client }) => !bystanders.has(client));
@@ -59,9 +62,9 @@ export class Pairing {
       ...(isCompletionsOnly ? { isCompletionsOnly } : {}),
       ...(isAnonymous ? { isAnonymous } : {}),
       notes: [
-        ...(isSorted ? ['the lines are not in the order of their instants: the instants count'] : []),
+        ...(isSorted ? ['the lines are not in time order: the timestamps are used'] : []),
         ...(events.some(({ isVague }) => isVague)
-          ? ['some events have a time that is neither a number nor a date: the order of the lines counts']
+          ? ['some events have a time that is neither a number nor a date: the line order is used']
           : []),
         ...(isOneLog || isCompletionsOnly ? [] : timelessNotes(events)),
         ...(isCompletionsOnly
@@ -73,7 +76,7 @@ export class Pairing {
     };
   }
 
-  /** Lines of several logs say nothing about what came first at one instant. */
+  /** Numbers events by timestamp. The line order of merged logs says nothing about events with the same timestamp. */
   private byInstant(pairs: readonly Pair[]): Operation[] {
     const numbers = numbered(
       pairs.map(({ invocation, completion }) => ({
@@ -109,19 +112,27 @@ export class Pairing {
   }
 }
 
-/** Without instants, only the lines say what one client did before another: which is nothing, where logs were put one after another. */
+/**
+ * Returns a note if there are no timestamps. The line order is then the only order between clients, and it is
+ * meaningless if logs were concatenated.
+ */
 function timelessNotes(events: readonly RecordedEvent[]): readonly string[] {
   const clients = new Set(events.map(({ client }) => client));
   if (clients.size < 2 || events.some(({ at, isVague }) => at !== undefined || isVague === true)) return [];
   const blocks = events.filter(({ client }, i) => client !== events[i - 1]?.client).length;
-  const assumed = 'no line has a time: what stands earlier is taken to have happened earlier, also between clients';
+  const assumed = 'no line has a timestamp: the line order is treated as real-time order, even between clients';
   const isJoined = blocks === clients.size && events.length > 2 * clients.size;
   return [
-    isJoined ? `${assumed}. If these are the clients’ own logs, one after another, give each line its time` : assumed,
+    isJoined
+      ? `${assumed}. If these are separate client logs that were concatenated, add a timestamp to each line`
+      : assumed,
   ];
 }
 
-/** The nemesis, and named processes that only ever say `info`, inject faults: they have no operations. */
+/**
+ * Returns the processes that inject faults and have no operations: the nemesis, and named processes that only report
+ * `info`.
+ */
 function bystandersAmong(events: readonly RecordedEvent[]): ReadonlySet<string> {
   const candidates = new Set<string>();
   for (const { client, isNamed, type } of events) if (isNamed === true && type === 'info') candidates.add(client);
@@ -129,7 +140,7 @@ function bystandersAmong(events: readonly RecordedEvent[]): ReadonlySet<string> 
   return events.some(({ client }) => client === NEMESIS) ? candidates.add(NEMESIS) : candidates;
 }
 
-/** Operations in order of invocation. */
+/** Pairs invocations with their completions, in invocation order. */
 function paired(events: readonly RecordedEvent[], name: string): Pair[] {
   const pairs: Pair[] = [];
   const open = new Map<string, Pair>();
@@ -140,13 +151,13 @@ function paired(events: readonly RecordedEvent[], name: string): Pair[] {
       `the completion of ${client}'s ${other?.invocation.f} of line ${other?.invocation.line}`;
     if (type === 'invoke') {
       if (other !== undefined)
-        throw new ConfigError(placeOf(name, line), f, `${known()} first: one operation of a client at a time`);
+        throw new ConfigError(placeOf(name, line), f, `${known()} first: a client may have only one open operation`);
       const pair = { invocation: event, invoked: sequence };
       open.set(client, pair);
       pairs.push(pair);
     } else {
       if (other === undefined || (f !== '' && other.invocation.f !== f))
-        throw new ConfigError(placeOf(name, line), f, other === undefined ? 'an invocation of it before' : known());
+        throw new ConfigError(placeOf(name, line), f, other === undefined ? 'an earlier invocation of it' : known());
       open.delete(client);
       [other.completion, other.completed] = [event, sequence];
     }
@@ -154,7 +165,10 @@ function paired(events: readonly RecordedEvent[], name: string): Pair[] {
   return pairs;
 }
 
-/** The output in formats that have one value for both: the completion repeats the input, unless it has something to say. */
+/**
+ * Returns the output in formats that use one field for input and output. A completion that only repeats the input has
+ * no output.
+ */
 export function outputOf(input: unknown, value: unknown): unknown {
   return value !== undefined && canonicalJson(input) === canonicalJson(value) ? undefined : value;
 }

@@ -1,40 +1,40 @@
-/** What a recorded history is made of while it is read, and what comes of it. */
+/** The types of a recorded history, during and after parsing. */
 import type { Operation } from '../operation.ts';
 import type { Instant } from './instants.ts';
 
-/** Something began (`invoke`) or ended. */
+/** An invocation or a completion. */
 export interface RecordedEvent {
-  /** Where it stands in the text, counted from 1. */
+  /** The line number, counted from 1. */
   readonly line: number;
-  /** '' if the event names no client. */
+  /** The client, or '' if the event names none. */
   readonly client: string;
-  /** The client has a name where others have a number: it may be the one that injects faults. */
+  /** Whether the process has a name instead of a number, so that it may be a fault injector. */
   readonly isNamed?: boolean;
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
-  /** '' where a completion does not repeat it. */
+  /** The name of the operation, or '' if a completion does not repeat it. */
   readonly f: string;
   readonly key: string;
-  /** invoke: the input; ok: the output; undefined when nothing is said. */
+  /** The input of an invocation or the output of an `ok`, or undefined if it is absent. */
   readonly value: unknown;
   readonly error?: string;
-  /** Its instant, where the history has a clock; else events are one millisecond apart. */
+  /** The timestamp, if the history has them. Otherwise events are placed one millisecond apart. */
   readonly at?: Instant;
-  /** Jepsen's clock, or one by another name, which counts when all events have it. */
+  /** Jepsen's `time` or an equivalent field. It is used only if all events have it. */
   readonly time?: Instant;
-  /** `time` is a number of something: seconds, or what a clock since 1970 would be counted in. */
+  /** Whether the unit of `time` is unknown and must be inferred: seconds, or the unit of a Unix time. */
   readonly isUnitless?: boolean;
-  /** It has a time that is neither a number nor a date. */
+  /** Whether the event has a time that is neither a number nor a date. */
   readonly isVague?: boolean;
-  /** Jepsen's number of the event. */
+  /** Jepsen's `index` of the event. */
   readonly index?: number;
 }
 
-/** A history as it was read. */
+/** A parsed history. */
 export interface RecordedHistory {
   readonly operations: readonly Operation[];
-  /** By operation id: the line of its invocation, counted from 1. */
+  /** For each operation id, the line number of its invocation, counted from 1. */
   readonly lines: readonly number[];
-  /** How the text was understood where that is not plain. */
+  /** Notes on the assumptions that the reader made about ambiguous input. */
   readonly notes: readonly string[];
   /**
    * Set if the file does not determine when each operation was invoked. `operations` is then one possible timing, and these are the
@@ -47,7 +47,7 @@ export interface RecordedHistory {
   readonly isAnonymous?: true;
 }
 
-/** Reads a history line by line. Both methods throw ConfigError that names the line. */
+/** Reads a history line by line. Both methods throw a ConfigError that names the line if the input is invalid. */
 export interface HistoryReader {
   line(text: string): void;
   end(): RecordedHistory;
@@ -60,5 +60,5 @@ export const isEventType = (type: unknown): type is RecordedEvent['type'] => TYP
 /** The process that injects faults in Jepsen. Its events are not operations. */
 export const NEMESIS = 'nemesis';
 
-/** The place of an error: `history.jsonl:12`. */
+/** Formats the location of an error: `history.jsonl:12`. */
 export const placeOf = (name: string, line: number): string => `${name}:${line}`;

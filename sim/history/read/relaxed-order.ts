@@ -2,10 +2,13 @@
 import type { Operation } from '../operation.ts';
 import { numbered, type Numbered } from './instants.ts';
 
-/** All operations are invoked before the first one completes. */
+/** Makes all operations concurrent, by moving every invocation before the first completion. */
 export const concurrent = (operations: readonly Operation[]): Operation[] => renumbered(operations, () => -1);
 
-/** `earliest`: by operation id, the id of the operation whose invocation time it takes. */
+/**
+ * Moves invocations earlier. `earliest` maps an operation's id to the id of the operation whose invocation time it
+ * takes.
+ */
 export const invokedEarlier = (operations: readonly Operation[], earliest: ReadonlyMap<number, number>): Operation[] =>
   renumbered(operations, ({ id }) => (operations[earliest.get(id) ?? id] as Operation).invoked);
 

@@ -1,6 +1,9 @@
-/** Elle's histories leave out what every operation is: a transaction. */
+/** Infers the operation name in Elle's histories, which omit it because every operation is a transaction. */
 
-/** The operation's name; '' for a completion that does not say; undefined for an invocation that does not say. */
+/**
+ * Returns the operation's name. If it cannot be determined, returns '' for a completion and undefined for an
+ * invocation.
+ */
 export function operationName(f: unknown, type: unknown, value: unknown): string | undefined {
   if (typeof f === 'string' && f !== '') return f;
   if (f !== undefined && f !== null) return undefined;
