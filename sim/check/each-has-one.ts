@@ -10,6 +10,7 @@ import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface EachHasOneOptions {
+  /** The title of the check. */
   readonly name: string;
   /** The noun for an item of the first list, such as `order`. */
   readonly cause: string;
@@ -39,6 +40,10 @@ const OPTIONS: OptionFields<EachHasOneOptions> = {
   pending: true,
 };
 
+/**
+ * Checks that each cause has exactly one effect at the end of the run, such as one bill per order. A cause with no
+ * effect or with several, and an effect without a cause, violate it.
+ */
 export function eachHasOne(options: EachHasOneOptions): Check {
   checkOptions(options, OPTIONS, 'eachHasOne');
   const { name, cause, effect } = options;

@@ -52,6 +52,11 @@ interface Fault {
   readonly operations: readonly number[];
 }
 
+/**
+ * Checks exactly-once processing: every successful operation takes effect once. A duplicate effect, a missing effect,
+ * an effect of a failed operation and an effect that no client requested all violate it. An operation with an unknown
+ * outcome may have one effect or none.
+ */
 export function exactlyOnce(options: EffectsOptions): Check {
   checkOptions(options, EFFECTS_OPTIONS, 'exactlyOnce');
   const { f, name = 'no operation takes effect twice' } = options;

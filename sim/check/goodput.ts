@@ -9,6 +9,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, ms, parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import { clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
+import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, FaultlessRun, RunView } from './core/check.ts';
 import { withOperations } from './client-scope.ts';
 import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
@@ -74,7 +75,7 @@ export function goodputReturns(options: GoodputOptions): Check {
   numberWithin(share, 'goodputReturns.share', { above: 0, most: 1 }, 'a share');
   const target = { name, within, share };
   return {
-    name,
+    ...titleAndId(name),
     kind: 'slo',
     needsFaults: true,
     promise: `goodput is back at ${percentText(share)} of its baseline within ${durationText(within)} after the last fault`,

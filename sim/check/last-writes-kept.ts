@@ -8,6 +8,7 @@ import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
+import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
 import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
@@ -86,7 +87,7 @@ export function lastWritesKept(options: LastWritesOptions): Check {
     };
   };
   return {
-    name,
+    ...titleAndId(name),
     kind: 'history',
     promise: `at the end, each key holds its last acknowledged ${f} or a later one`,
     begin: (view) => ({ finish: () => verdict(view) }),

@@ -11,6 +11,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
 import { awaitedFrom } from '../metrics/latency-start.ts';
+import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
@@ -94,7 +95,7 @@ export function latencySlo(options: AnsweredInTimeOptions): Check {
     };
   };
   return {
-    name,
+    ...titleAndId(name),
     kind: 'slo',
     promise: `${percent(share)} of requests succeed within ${durationText(within)}`,
     begin: (view) => ({ finish: () => verdict(view) }),

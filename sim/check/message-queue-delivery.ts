@@ -16,6 +16,7 @@ import { withPending } from './core/pending.ts';
 import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
+/** The messages that a broker holds at the end of a run. */
 export interface QueueContents {
   /** The ids of the messages that are waiting or in flight. */
   readonly queued: Iterable<string>;

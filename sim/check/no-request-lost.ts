@@ -10,6 +10,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, instantText, NEVER, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
+import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, NodeView, RunView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
@@ -56,7 +57,7 @@ export function noRequestLost(options: NoRequestLostOptions): Check {
   const grace = parseDuration(within, 'noRequestLost.within');
   if (needs.length === 0) throw new ConfigError('noRequestLost.needs', needs, 'at least one role');
   return {
-    name,
+    ...titleAndId(name),
     kind: 'history',
     promise: `while a ${needs.join(' and a ')} is up, every request succeeds, except within ${durationText(grace)} after one goes down`,
     // Watch all nodes, because a pause becomes visible only at the next event on any node.

@@ -40,6 +40,7 @@ export interface Specification extends Replay {
   decide(operations: readonly Operation[]): LinearizabilityResult;
 }
 
+/** Limits the search of a linearizability checker. */
 export interface SearchBudget {
   /**
    * The maximum number of search steps for all objects together, after which the result is `undecided`. A step takes
@@ -190,6 +191,7 @@ export interface SpecificationOptions<S> extends SearchBudget {
   readonly name: string;
   /** The names of the operations that the object supports. */
   readonly operations: readonly string[];
+  /** Returns the initial state. */
   init(): S;
   /**
    * Returns the state after `call`, or undefined if the call could not have had its result in `state`. It must not

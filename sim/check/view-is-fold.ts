@@ -13,6 +13,7 @@ import { nothingJudged } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface ViewIsFoldOptions<V, E> {
+  /** The title of the check. */
   readonly name: string;
   /** The noun for the view, such as `sales report`. */
   readonly view: string;
@@ -44,6 +45,10 @@ const OPTIONS: OptionFields<ViewIsFoldOptions<unknown, unknown>> = {
   apply: 'a function that applies an event to a view',
 };
 
+/**
+ * Checks that a materialised view, such as a CQRS read model, equals the result of replaying its event log at the end
+ * of the run.
+ */
 export function viewIsFold<V, E>(options: ViewIsFoldOptions<V, E>): Check {
   checkOptions(options, OPTIONS, 'viewIsFold');
   const { name, view, events } = options;

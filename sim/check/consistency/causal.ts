@@ -28,6 +28,7 @@ import type { Contradiction } from './saturation.ts';
 import { NONE } from './session-steps.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
 
+/** The consistency models that `checkCausal` supports. */
 export type CausalModel = 'causal' | 'causal+' | 'causal memory' | 'pram';
 
 /** Returns a contradiction that violates the model, or undefined if the model holds. */

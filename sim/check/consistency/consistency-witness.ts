@@ -10,6 +10,7 @@ import type { UnexplainedRead } from './reads-from.ts';
 import type { Contradiction } from './saturation.ts';
 import type { Sessions, SessionStep } from './session-steps.ts';
 
+/** The result of checking a history against a consistency model. */
 export interface ConsistencyResult {
   readonly status: Status;
   /** A human-readable summary. For a violation, it is the sentence of the witness. */

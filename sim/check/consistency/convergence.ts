@@ -17,12 +17,14 @@ import type { ConsistencyResult } from './consistency-witness.ts';
 import { grouped } from './group-by.ts';
 import { placedText, valueText } from './format-operation.ts';
 
+/** The final state of one replica. */
 export interface ReplicaState {
   readonly replica: string;
   /** The replica's state, as plain data. Two replicas agree if their canonical JSON is equal. */
   readonly state: unknown;
 }
 
+/** Relates the elements of a replicated collection to the operations that add and remove them. */
 export interface Elements {
   /** Returns the elements that a replica's state contains. */
   readonly of: (state: unknown) => Iterable<unknown>;

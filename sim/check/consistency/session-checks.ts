@@ -165,6 +165,7 @@ export function writesFollowReads(options: VersionOptions = {}): Check {
 export type StalenessOptions =
   | {
       /** The maximum staleness of a read, in virtual time. */ readonly within: Duration;
+      /** The value of every key before its first write. @defaultValue `null` */
       readonly initial?: unknown;
       /** The maximum number of search steps, which are needed only if values repeat. @defaultValue `2_000_000` */ readonly budget?: number;
     }

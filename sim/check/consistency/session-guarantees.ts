@@ -23,6 +23,7 @@ import { LatestSeen } from './latest-seen.ts';
 import { isOlder, isSame } from './session-versions.ts';
 import type { Version, VersionedStep } from './session-versions.ts';
 
+/** The name of one of the four session guarantees. */
 export type SessionGuarantee = 'read your writes' | 'monotonic reads' | 'monotonic writes' | 'writes follow reads';
 
 /**

@@ -77,6 +77,7 @@ export interface FaultlessRun {
   readonly operations: readonly Operation[];
 }
 
+/** A property that a run must satisfy, with the code that evaluates it. */
 export interface Check {
   /** The title that reports show. */
   readonly name: string;

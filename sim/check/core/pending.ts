@@ -2,6 +2,7 @@
 import { undecidedIfHeld } from './not-evaluated.ts';
 import type { Verdict } from './verdict.ts';
 
+/** The progress of a backlog at the end of a run. */
 export interface PendingWork {
   /** The number of accepted items that have not been processed yet. */
   readonly pending: number;

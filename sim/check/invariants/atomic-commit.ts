@@ -13,7 +13,7 @@
  * The cost per event is linear in the number of transactions that the view returns, so a view may return only those
  * that changed.
  */
-import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
@@ -42,6 +42,7 @@ export interface CommitView {
   readonly coordinates?: Iterable<readonly [transaction: string, part: Coordinated]>;
 }
 
+/** A coordinator's record of one transaction. */
 export interface Coordinated {
   /** The names of the participant nodes. */
   readonly participants: readonly string[];
@@ -50,12 +51,15 @@ export interface Coordinated {
 }
 
 export interface AtomicCommitOptions<S> extends ReadingOptions {
+  /** Returns the transactions in a node's state. */
   readonly view: (state: S) => CommitView;
   /**
    * The maximum time that a prepared participant may wait while its coordinator is up, counted from the end of the last
    * fault.
    * @defaultValue No limit.
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly waitsAtMost?: Duration;
   /**
    * Whether a participant may block while its coordinator is down. Use true for two-phase commit and false for
@@ -74,7 +78,8 @@ export interface AtomicCommitOptions<S> extends ReadingOptions {
 const ATOMIC_COMMIT_OPTIONS: OptionFields<AtomicCommitOptions<never>> = {
   ...READING_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
-  waitsAtMost: true,
+  maxWait: true,
+  waitsAtMost: renamedTo('maxWait'),
   mayBlock: true,
   presumedAbort: true,
 };
@@ -89,11 +94,11 @@ const WAITS = 'no participant blocks for ever';
  * Checks the invariants of two-phase or three-phase commit: agreement, unanimity, final decisions and bounded blocking.
  * Returns one check per invariant.
  */
-export function atomicCommitInvariants<S>(options: AtomicCommitOptions<S>): readonly Check[] {
-  checkOptions(options, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
-  const { waitsAtMost, mayBlock = true } = options;
+export function atomicCommitInvariants<S>(given: AtomicCommitOptions<S>): readonly Check[] {
+  const options = checkOptions(given, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
+  const { maxWait, mayBlock = true } = options;
   const bound =
-    waitsAtMost === undefined ? undefined : parseDuration(waitsAtMost, 'atomicCommitInvariants.waitsAtMost');
+    maxWait === undefined ? undefined : parseDuration(maxWait, 'atomicCommitInvariants.maxWait');
   const decided = ({ decided: count }: CommitReading<S>): string => `${count} transactions decided`;
   return sharedChecks<CommitReading<S>>({
     ...options,

@@ -43,6 +43,7 @@ export interface CacheView {
 }
 
 export interface CacheOptions<S, T> extends ReadingOptions {
+  /** Returns the entries, loads and invalidations in a cache's state. */
   readonly view: (state: S) => CacheView;
   /**
    * The source of truth: its roles, and a function that returns the current version of each key, or of each key that

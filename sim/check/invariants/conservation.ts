@@ -16,6 +16,7 @@ import type { Verdict } from '../core/verdict.ts';
 export interface ConservationOptions {
   /** The sum of all balances that every read must observe. */
   readonly total: number;
+  /** The names of all accounts, at least one. */
   readonly accounts: readonly string[];
   /**
    * Whether an account may be overdrawn.

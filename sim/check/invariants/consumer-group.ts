@@ -6,7 +6,7 @@
  *
  * The cost per event is linear in the number of partitions that the member owns.
  */
-import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
@@ -25,6 +25,7 @@ export interface ConsumerView {
   readonly partitions: Iterable<readonly [partition: string, at: PartitionProgress]>;
 }
 
+/** A member's offsets in one partition. */
 export interface PartitionProgress {
   /** The next offset to process. All lower offsets have been processed. */
   readonly processed: number;
@@ -33,19 +34,23 @@ export interface PartitionProgress {
 }
 
 export interface ConsumerGroupOptions<S> extends ReadingOptions {
+  /** Returns the generation and the partitions in a member's state. */
   readonly view: (state: S) => ConsumerView;
   /**
    * Whether commit confirmations can arrive late. If true, a lower offset reported by a member of an earlier generation
    * is a late confirmation and not a violation. If false, it counts as a new commit.
    * @defaultValue `false`
    */
+  readonly lateConfirmations?: boolean;
+  /** @deprecated Use `lateConfirmations`. */
   readonly lateNews?: boolean;
 }
 
 const CONSUMER_GROUP_OPTIONS: OptionFields<ConsumerGroupOptions<never>> = {
   ...READING_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
-  lateNews: true,
+  lateConfirmations: true,
+  lateNews: renamedTo('lateConfirmations'),
 };
 
 const OWNER = 'one owner per partition and generation';
@@ -56,8 +61,8 @@ const FORWARD = 'committed offsets never go back';
  * Checks the invariants of a Kafka-style consumer group: exclusive partition ownership and safe offset commits. Returns
  * one check per invariant.
  */
-export function consumerGroupInvariants<S>(options: ConsumerGroupOptions<S>): readonly Check[] {
-  checkOptions(options, CONSUMER_GROUP_OPTIONS, 'consumerGroupInvariants');
+export function consumerGroupInvariants<S>(given: ConsumerGroupOptions<S>): readonly Check[] {
+  const options = checkOptions(given, CONSUMER_GROUP_OPTIONS, 'consumerGroupInvariants');
   const commits = ({ commits: count }: GroupReading<S>): string => `${count} commits`;
   return sharedChecks<GroupReading<S>>({
     ...options,
@@ -139,7 +144,7 @@ class GroupReading<S> implements Reading {
     const highest = this.committed.get(partition);
     if (highest === undefined || committed > highest.offset) {
       this.committed.set(partition, { offset: committed, id, generation });
-    } else if (committed < highest.offset && !(this.options.lateNews === true && generation < highest.generation)) {
+    } else if (committed < highest.offset && !(this.options.lateConfirmations === true && generation < highest.generation)) {
       this.breaches.report(FORWARD, {
         sentence: `${id} rewinds partition ${partition} to offset ${committed}, although ${highest.id} had committed it up to ${highest.offset}`,
         nodes: [id, highest.id],

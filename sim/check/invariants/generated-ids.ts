@@ -7,7 +7,7 @@
  * The check reads the history. An id is created between the invocation and the completion of its operation, so an
  * operation that completed before another was invoked has the older id. It takes O(n log n).
  */
-import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -43,6 +43,8 @@ export interface GeneratedIdsOptions {
    * Whether the ids from each node must increase strictly.
    * @defaultValue `false`
    */
+  readonly monotonicPerNode?: boolean;
+  /** @deprecated Use `monotonicPerNode`. */
   readonly growsByNode?: boolean;
   /**
    * Decodes an id, to check that its fields are in range and that each generator has its own worker number.
@@ -60,7 +62,8 @@ const GENERATED_IDS_OPTIONS: OptionFields<GeneratedIdsOptions> = {
   f: true,
   compare: true,
   sortedWithin: true,
-  growsByNode: true,
+  monotonicPerNode: true,
+  growsByNode: renamedTo('monotonicPerNode'),
   layout: true,
   name: true,
 };
@@ -83,15 +86,15 @@ interface Fault {
  * Checks that generated ids, such as Snowflake ids, are ordered by time, have all fields in range, and come from
  * generators with distinct worker numbers.
  */
-export function generatedIds(options: GeneratedIdsOptions = {}): Check {
-  checkOptions(options, GENERATED_IDS_OPTIONS, 'generatedIds');
+export function generatedIds(given: GeneratedIdsOptions = {}): Check {
+  const options = checkOptions(given, GENERATED_IDS_OPTIONS, 'generatedIds');
   const { f = 'generate', name = 'ids are in order and well-formed', compare = byValue, layout } = options;
   const within =
     options.sortedWithin === undefined ? undefined : parseDuration(options.sortedWithin, 'generatedIds.sortedWithin');
   const faultIn = (made: readonly Operation[]): Fault | undefined =>
     (layout === undefined ? undefined : malformed(made, layout)) ??
     (within === undefined ? undefined : outOfOrder(made, compare, within, '')) ??
-    (options.growsByNode === true ? outOfNodeOrder(made, compare) : undefined);
+    (options.monotonicPerNode === true ? outOfNodeOrder(made, compare) : undefined);
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
     const made = view.operations.filter((op) => op.f === f && op.outcome === 'ok' && op.output !== undefined);

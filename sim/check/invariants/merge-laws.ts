@@ -18,6 +18,7 @@ import {
   type ReadingOptions,
 } from './shared-observer.ts';
 
+/** The merge function of a state-based CRDT, with its notion of equality. */
 export interface MergeLaws<T> {
   /** Returns the least upper bound of two states, without modifying either. */
   merge(a: T, b: T): T;
@@ -30,6 +31,7 @@ export interface MergeLaws<T> {
 
 const MERGE_LAWS_OPTIONS: OptionFields<MergeLaws<never>> = { merge: 'a function that merges two states', textOf: true };
 
+/** A merge law that does not hold, with a description of the counterexample. */
 export interface BrokenLaw {
   readonly law: 'commutative' | 'associative' | 'idempotent' | 'absorbing';
   readonly sentence: string;

@@ -5,7 +5,7 @@
  * record `publish` operations and consumers `process` operations, each with the message id as input. The check takes
  * O(n log n).
  */
-import { checkOptions, type OptionFields } from '../../base/options.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
@@ -17,6 +17,8 @@ export interface MessageOrderOptions {
    * Returns the ordering group of a message, or undefined if the message may arrive in any order.
    * @defaultValue The producer.
    */
+  readonly orderingKey?: (publish: Operation) => string | undefined;
+  /** @deprecated Use `orderingKey`. */
   readonly lane?: (publish: Operation) => string | undefined;
   /**
    * If several subscribers each receive every message, the one to check, identified by the key of its `process`
@@ -29,6 +31,8 @@ export interface MessageOrderOptions {
    * process it after later messages.
    * @defaultValue None.
    */
+  readonly deadLettered?: (view: RunView) => Iterable<string>;
+  /** @deprecated Use `deadLettered`. */
   readonly setAside?: (view: RunView) => Iterable<string>;
   /**
    * The title of the check.
@@ -38,9 +42,11 @@ export interface MessageOrderOptions {
 }
 
 const MESSAGE_ORDER_OPTIONS: OptionFields<MessageOrderOptions> = {
-  lane: true,
+  orderingKey: true,
+  lane: renamedTo('orderingKey'),
   subscriber: true,
-  setAside: true,
+  deadLettered: true,
+  setAside: renamedTo('deadLettered'),
   name: true,
 };
 
@@ -54,18 +60,18 @@ const idOf = ({ input }: Operation): string => (typeof input === 'string' ? inpu
 /**
  * Checks FIFO message order: no message is processed before one that was published earlier in the same ordering group.
  */
-export function messageOrder(options: MessageOrderOptions = {}): Check {
-  checkOptions(options, MESSAGE_ORDER_OPTIONS, 'messageOrder');
+export function messageOrder(given: MessageOrderOptions = {}): Check {
+  const options = checkOptions(given, MESSAGE_ORDER_OPTIONS, 'messageOrder');
   const {
-    lane = ({ client }) => client,
+    orderingKey = ({ client }) => client,
     subscriber,
-    setAside = () => [],
+    deadLettered = () => [],
     name = 'messages of one producer are processed in order',
   } = options;
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
-    const aside = new Set(setAside(view));
-    const kept = (publish: Operation): string | undefined => (aside.has(idOf(publish)) ? undefined : lane(publish));
+    const aside = new Set(deadLettered(view));
+    const kept = (publish: Operation): string | undefined => (aside.has(idOf(publish)) ? undefined : orderingKey(publish));
     const lanes = lanesOf(view.operations, kept, subscriber);
     let compared = 0;
     for (const [which, messages] of lanes) {

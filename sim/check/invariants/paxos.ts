@@ -67,6 +67,7 @@ export interface PaxosView {
 }
 
 export interface PaxosOptions<S> extends ReadingOptions {
+  /** Returns the promise and the accepted and learned values in a node's state. */
   readonly view: (state: S) => PaxosView;
   /**
    * The size of the phase 2 (accept) quorum, which chooses a value.

@@ -30,6 +30,7 @@ export interface ShardView {
 }
 
 export interface ShardOptions<S> extends ReadingOptions {
+  /** Returns the epoch and the shards in a node's state. */
   readonly view: (state: S) => ShardView;
   /**
    * The names of all shards. Each must have an owner at the end of the run.
@@ -153,6 +154,7 @@ export interface RingView {
 }
 
 export interface RingOptions<S> extends ReadingOptions {
+  /** Returns the hash ring in a node's state. */
   readonly view: (state: S) => RingView;
   /** The sample keys to check. A few hundred are enough. */
   readonly keys: readonly string[];

@@ -1,6 +1,7 @@
 /** The view of a Raft server that the checks read. */
 import type { LogView } from './log-trie.ts';
 
+/** The role of a Raft server. */
 export type RaftRole = 'follower' | 'precandidate' | 'candidate' | 'leader';
 
 /**

@@ -30,6 +30,7 @@ import {
 } from './shared-observer.ts';
 
 export interface RaftOptions<S> extends ReadingOptions {
+  /** Returns the term, role, log and indexes in a server's state. */
   readonly view: (state: S) => RaftView;
   /**
    * Returns the voters of which a leader in this state needs a majority: one list per configuration, so two during

@@ -30,21 +30,25 @@ export interface LimiterCounts {
   readonly refused?: number;
 }
 
+/** The limit to enforce: a sliding window or a token bucket. */
 export type RateBound =
   | {
       /** The maximum number of admissions in any interval of length `window`. */
       readonly limit: number;
+      /** The length of the sliding window. */
       readonly window: Duration;
     }
   | {
       /** The sustained rate per second: at most burst + rate · t requests are admitted in any t seconds. */
       readonly rate: number;
+      /** The capacity of the token bucket. */
       readonly burst: number;
     };
 
 export interface RateLimitOptions<S> extends ReadingOptions {
   /** Returns a limiter's counts, either in total or for each subject that it limits, such as a client or a key. */
   readonly counts: (state: S) => LimiterCounts | Iterable<readonly [subject: string, counts: LimiterCounts]>;
+  /** The limit to enforce. */
   readonly bound: RateBound;
   /**
    * Whether the bound applies to each node separately or to all nodes together.

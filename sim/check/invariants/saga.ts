@@ -4,6 +4,7 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson } from '../../base/json.ts';
+import { titleAndId } from '../core/built-in-ids.ts';
 import type { Check, RunView } from '../core/check.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
@@ -32,6 +33,7 @@ const SAGA_OPTIONS: OptionFields<SagaOptions> = {
   name: true,
 };
 
+/** A saga as its coordinator reports it. */
 export interface Saga {
   readonly id: string;
   readonly steps: readonly string[];
@@ -70,7 +72,7 @@ export function sagaCompletion(options: SagaOptions): Check {
     return { ...base, status: running > 0 ? 'undecided' : 'held', message };
   };
   return {
-    name,
+    ...titleAndId(name),
     kind: 'history',
     promise: 'every saga either runs all its steps once, or compensates each completed step once, in reverse order',
     begin: (view) => ({ finish: () => verdict(view) }),

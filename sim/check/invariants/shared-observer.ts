@@ -7,6 +7,7 @@ import { ConfigError } from '../../base/errors.ts';
 import { hint } from '../../base/nearest.ts';
 import type { Micros } from '../../base/time.ts';
 import type { NodeRef } from '../../world/actor.ts';
+import { titleAndId } from '../core/built-in-ids.ts';
 import type { Check, CheckRun, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
 import { nothingJudged } from '../core/not-evaluated.ts';
@@ -148,16 +149,16 @@ export function sharedChecks<R extends Reading>(options: SharedReading<R>): read
     };
   };
   return options.properties.map((property): Check => {
-    const name = group === undefined ? property.name : `${property.name} (${group})`;
+    const titled = titleAndId(property.name, group);
     const { promise, kind = 'always' } = property;
     return {
-      name,
+      ...titled,
       kind,
       promise,
       watches: (view) => readNodes(options, view),
       begin(view): CheckRun {
         const handled = begun(view);
-        const finish = (): Verdict => verdictOf(property, runs.get(view) as Shared<R>, name, kind);
+        const finish = (): Verdict => verdictOf(property, runs.get(view) as Shared<R>, titled.name, kind);
         return handled === undefined ? { finish } : { handled, finish };
       },
     };

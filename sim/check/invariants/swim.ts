@@ -25,6 +25,7 @@ import {
 } from './shared-observer.ts';
 import { Completeness, readNoticeBound, type NoticeBound, type OwnPeriods } from './swim-completeness.ts';
 
+/** One member's view of another member. */
 export interface MemberOpinion {
   readonly status: 'alive' | 'suspect' | 'dead';
   readonly incarnation: number;
@@ -68,6 +69,7 @@ export interface AccuracyWatch {
 }
 
 export interface SwimOptions<S> extends ReadingOptions {
+  /** Returns the incarnation and the membership table in a member's state. */
   readonly view: (state: S) => SwimView;
   /**
    * The time within which every running member must detect a crash. A bound in protocol periods applies under any

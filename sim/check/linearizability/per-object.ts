@@ -6,6 +6,7 @@ import { wholeNumber } from '../../base/numbers.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Status, Witness } from '../core/verdict.ts';
 
+/** The result of checking a history for linearizability. */
 export interface LinearizabilityResult {
   readonly status: Status;
   /** A human-readable summary. For a violation, it is the sentence of the witness. */

@@ -27,6 +27,7 @@ import { pairAnomalies } from './update-anomalies.ts';
 import type { PairAnomaly } from './update-anomalies.ts';
 import { versionOrder } from './version-choices.ts';
 
+/** An isolation anomaly that was found in a history. */
 export interface Anomaly {
   /** The name of the anomaly, such as `G0`, `G1a`, `lost update` or `G-single-realtime`. */
   readonly name: string;
@@ -35,6 +36,7 @@ export interface Anomaly {
   readonly witness: Witness;
 }
 
+/** The result of checking a history against an isolation level. */
 export interface IsolationResult {
   /** The result for the requested isolation level. */
   readonly status: Status;

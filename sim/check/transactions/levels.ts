@@ -18,6 +18,7 @@ export const LEVELS = [
   'strict serializable',
 ] as const;
 
+/** The name of an isolation level. */
 export type Level = (typeof LEVELS)[number];
 
 /** The levels that each level directly implies. */

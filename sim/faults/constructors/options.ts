@@ -9,6 +9,7 @@ export type Target = string | { /** The name of the node. */ readonly id: string
 /** One or more nodes, or '*' for all. */
 export type Targets = Target | readonly Target[];
 
+/** The options of every fault. */
 export interface Instant {
   /** The start time, measured from the start of the run: `s(4)` or `'4s'`. */
   readonly at: Duration;
@@ -20,6 +21,7 @@ export interface Instant {
   readonly id?: string;
 }
 
+/** The options of a fault that has a duration. */
 export interface Timed extends Instant {
   /**
    * The duration of the fault, above 0.

@@ -39,6 +39,7 @@ export const FAULT_FAMILIES = [
   'permanent',
 ] as const;
 
+/** The name of a fault family. */
 export type FaultFamily = (typeof FAULT_FAMILIES)[number];
 
 /** Families from which a design need not recover. Only unrestricted profiles generate them. */

@@ -12,6 +12,7 @@ export const RELEASE_EFFECTS = ['errors', 'slow', 'dies'] as const;
 
 export type ReleaseEffect = (typeof RELEASE_EFFECTS)[number];
 
+/** Restricts the targets, kinds and timing of generated faults. */
 export interface NemesisLimits {
   /**
    * The fault families that may target each role. Roles that are not listed may be targeted by all families. Entries

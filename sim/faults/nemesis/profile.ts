@@ -1,6 +1,7 @@
-/** A fault profile: a named configuration of the nemesis, which determines the faults that it generates. */
+/** The type of a fault profile. */
 import type { FaultFamily } from './family.ts';
 
+/** A fault profile: a named configuration of the nemesis, which determines the faults that it generates. */
 export interface NemesisProfile {
   readonly name: string;
   /** A one-line description of the profile. */

@@ -1,6 +1,7 @@
 /** The description of a simulated system that the nemesis needs. */
 import type { Micros } from '../../base/time.ts';
 
+/** A node that generated faults may target. */
 export interface NemesisNode {
   readonly id: string;
   readonly role: string;
@@ -10,6 +11,7 @@ export interface NemesisNode {
   readonly versions?: readonly string[];
 }
 
+/** The nodes and the length of a run, for which a schedule is generated. */
 export interface NemesisTopology {
   readonly nodes: readonly NemesisNode[];
   /** The length of the run. */
