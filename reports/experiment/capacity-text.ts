@@ -2,7 +2,7 @@
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
 import { formatMetric } from './metric-text.ts';
 import { capacityCells, loadText } from './rows.ts';
-import { narrowIntervalWarning } from './narrow-text.ts';
+import { narrowIntervalWarning } from './interval-warning.ts';
 import { textTable } from './text-table.ts';
 
 export function capacityText(load: string, probes: readonly Probe[], answer: Capacity): string {

@@ -2,7 +2,7 @@
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import { formatVerdictCounts } from './metric-text.ts';
 import { comparisonCells } from './rows.ts';
-import { narrowIntervalWarning } from './narrow-text.ts';
+import { narrowIntervalWarning } from './interval-warning.ts';
 import { textTable } from './text-table.ts';
 
 /** Formats a comparison as a table with one row for each metric. `names` are the names of the two designs. */

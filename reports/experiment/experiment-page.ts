@@ -15,7 +15,7 @@ import { capacityConclusion } from './capacity-text.ts';
 import { chartAxis, type ChartAxis } from './chart-axis.ts';
 import { formatVerdictCounts, formatMetric, paramText } from './metric-text.ts';
 import { intervalChart, type ChartLine } from './interval-chart.ts';
-import { narrowIntervalWarning } from './narrow-text.ts';
+import { narrowIntervalWarning } from './interval-warning.ts';
 import { pairsPart, sideBySide } from './side-by-side.ts';
 import { capacityCells, comparisonCells, loadText, formatConfiguration, sweepCells } from './rows.ts';
 

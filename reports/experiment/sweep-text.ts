@@ -1,7 +1,7 @@
 /** Formats a parameter sweep as a table for the terminal. */
 import type { SweepPlace } from '../../sim/experiment/sweep.ts';
 import { formatConfiguration, sweepCells } from './rows.ts';
-import { narrowIntervalWarning } from './narrow-text.ts';
+import { narrowIntervalWarning } from './interval-warning.ts';
 import { textTable } from './text-table.ts';
 
 export function sweepText(places: readonly SweepPlace[]): string {

@@ -14,7 +14,7 @@ import {
 } from '../analysis/operation-explanation.ts';
 import { formatResponse, formatRequest } from '../analysis/operation-text.ts';
 import { counted, instant } from '../base/quantity.ts';
-import { operationsFigure } from './operations-figure.ts';
+import { operationsFigure } from './operations-chart.ts';
 
 const MOST_EDGES = 40;
 /** A table with more rows is collapsed, because the chart shows the same data. */
