@@ -1,11 +1,12 @@
 /**
- * A merchant who takes payments by card: authorises, captures, and writes each sale into a double-entry ledger.
+ * A merchant that takes card payments: it authorises, captures, and records each sale in a double-entry ledger.
  *
- * What matters is what he makes of a request without an answer. `same-payment`: he asks again under the same name until he knows, and since he
- * writes down what he begins, a restart goes on with it. `new-payment`: he begins anew, and the customer may pay twice. `no`: he takes
- * silence for a refusal, and the provider may have the money of an order that he has turned away.
+ * The main design choice is how to handle a timeout. With `same-payment`, the merchant retries with the same
+ * idempotency key until it learns the outcome. It logs each order before it starts, so it resumes after a restart. With
+ * `new-payment`, it starts a new payment, and the customer may pay twice. With `no`, it treats the timeout as a
+ * decline, and the provider may keep the money for an order that the merchant rejected.
  *
- * Settlement files are posted once each, by their number, or, with `files: 'as-they-come'`, as often as they come.
+ * Settlement files are deduplicated by number. With `files: 'as-they-come'`, every delivery of a file is posted.
  */
 import {
   CallError,
@@ -31,17 +32,37 @@ export type OnSilence = 'same-payment' | 'new-payment' | 'no';
 
 export interface CardMerchantOptions {
   readonly provider: NodeRef<CardProtocol>;
-  /** What to make of a request that nobody answers. Default `same-payment`. */
+  /**
+   * How to handle a provider request that gets no response: retry the same payment, start a new payment, or treat it as
+   * declined.
+   * @defaultValue `'same-payment'`
+   */
   readonly onSilence?: OnSilence;
-  /** Share of the orders that are sent back and refunded, 0…1, decided by the order's name. Default 0. */
+  /**
+   * The fraction of orders that are returned and refunded, from 0 to 1. The order id determines which ones.
+   * @defaultValue `0`
+   */
   readonly returns?: number;
-  /** What an order costs; whole, above 0. Default 100. */
+  /**
+   * The price of an order, as a positive integer.
+   * @defaultValue `100`
+   */
   readonly price?: number;
-  /** The time between authorisation and capture, in which goods are packed. Default 0. */
+  /**
+   * The delay between authorisation and capture, during which the goods are packed.
+   * @defaultValue `0`
+   */
   readonly capturesAfter?: Duration;
-  /** What makes an order a sale. With `authorised` it stays one when the hold has expired before its capture. Default `captured`. */
+  /**
+   * The step at which an order counts as a sale. With `authorised`, it still counts if the authorisation expires before
+   * the capture.
+   * @defaultValue `'captured'`
+   */
   readonly soldWhen?: 'captured' | 'authorised';
-  /** How settlement files are posted. Default `once`. */
+  /**
+   * Whether a settlement file is posted once, or again on every duplicate delivery.
+   * @defaultValue `'once'`
+   */
   readonly files?: 'once' | 'as-they-come';
   /**
    * How to handle a request for an order that is still in progress: `reject` it as `under-way`, or `wait` for the outcome
@@ -49,12 +70,15 @@ export interface CardMerchantOptions {
    * @defaultValue `'reject'`
    */
   readonly concurrentDuplicates?: 'reject' | 'wait';
-  /** How long the provider may take, above 0. Default 200 ms. */
+  /**
+   * The timeout for each call to the provider. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<CardMerchantOptions> = {
-  provider: 'the node of a card provider',
+  provider: 'a card provider node',
   onSilence: true,
   returns: true,
   price: true,
@@ -67,11 +91,11 @@ const OPTIONS: OptionFields<CardMerchantOptions> = {
 
 export interface CardMerchantState {
   ledger: Ledger;
-  /** Orders that are begun and not over. */
+  /** The orders that are in progress. */
   open: Set<string>;
-  /** Orders that are over, and whether they were paid. */
+  /** Maps each finished order to whether it was paid. */
   over: Map<string, boolean>;
-  /** Settlement files that have come. */
+  /** The number of settlement files received. */
   received: number;
   broken: boolean;
 }
@@ -85,10 +109,14 @@ type BookRecord =
 
 type MerchantContext = Context<CardMerchantState>;
 
-/** Payments that `new-payment` begins for an order at most. */
+/** The maximum number of payments that `new-payment` starts for one order. */
 const MOST_PAYMENTS = 3;
 
-/** The actor. Its accounts are `sales`, `receivable` and `bank`. Throws ConfigError. */
+/**
+ * Creates a merchant that takes card payments and records them in a double-entry ledger with the accounts `sales`,
+ * `receivable` and `bank`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cardMerchant(options: CardMerchantOptions): Actor<CardMerchantState, CardMerchantProtocol> {
   checkOptions(options, OPTIONS, 'cardMerchant');
   const till = new CardTill(options);
@@ -125,7 +153,7 @@ function note(state: CardMerchantState, record: BookRecord): void {
 
 const JOURNAL = new Journal<CardMerchantState, BookRecord>('books', emptyBooks, note);
 
-/** Holds options only. */
+/** Implements the merchant's flows. Holds configuration only, no simulation state. */
 class CardTill {
   private readonly provider: NodeRef<CardProtocol>;
   private readonly onSilence: OnSilence;
@@ -174,7 +202,9 @@ class CardTill {
     throw reject('not-paid', operation);
   }
 
-  /** After a restart. Only who asks again under the same name can find out what has become of a payment. */
+  /**
+   * Resumes an open order after a restart. Its outcome can only be learned by retrying with the same idempotency key.
+   */
   *goesOn(order: string, ctx: MerchantContext): Flow {
     if (this.onSilence === 'same-payment') yield* this.collect(order, ctx);
     else yield* this.write(ctx, { kind: 'over', order, paid: false });
@@ -213,7 +243,10 @@ class CardTill {
     }
   }
 
-  /** The goods came back: so does the money, however long it takes. */
+  /**
+   * Refunds the order if it is one of the returned ones, retrying until the provider responds. Returns whether it was
+   * refunded.
+   */
   private *isReturned(order: string, payment: string, ctx: MerchantContext): Flow<boolean> {
     if (!inShare(order, this.returns)) return false;
     const request = { payment, id: `refund ${payment}`, amount: this.price };
@@ -223,20 +256,20 @@ class CardTill {
         return true;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
-        // Somebody else has given it back: a dispute.
+        // A dispute has already returned the money.
         if (error.code === 'too-much') return false;
         yield* ctx.sleep(PAUSE);
       }
     }
   }
 
-  /** What customers owe, or are given back. */
+  /** Builds the ledger entry for a sale, or for a refund if the amount is negative. */
   private readonly entry = (id: string, amount: number): BookRecord => ({
     kind: 'entry',
     entry: { id, postings: { receivable: amount, sales: -amount } },
   });
 
-  /** The provider pays: what was receivable is in the bank. */
+  /** Posts a settlement file, which moves the settled amount from `receivable` to `bank`. */
   *settle({ file, lines }: SettlementFile, ctx: MerchantContext): Flow {
     const received = ctx.update((state) => ++state.received);
     let paid = 0;
@@ -246,7 +279,7 @@ class CardTill {
       if (kind === 'dispute') disputed += amount;
     }
     const id = this.postsOnce ? `settlement ${file}` : `settlement ${file}, ${received}`;
-    // What is disputed was a sale until now.
+    // A disputed payment was booked as a sale, so the sale is reversed.
     const postings = { bank: paid, receivable: disputed - paid, sales: -disputed };
     yield* this.write(ctx, { kind: 'entry', entry: { id, postings } });
   }

@@ -1,11 +1,12 @@
 /**
- * A provider of card payments: authorise, capture, refund, void, dispute, and files that say what is paid out.
+ * A card payment provider with authorisation, capture, refund, void, dispute and settlement files.
  *
- * An authorisation holds an amount for a while; captures take from it, whole or in parts, never more than was authorised; refunds give back what was captured,
- * never more. Each request has a name, and asked again it is answered as before: who gets no answer asks under the same name. What was answered survives crashes.
+ * An authorisation holds an amount for a limited time. Captures take all or part of it, but never more than was
+ * authorised. Refunds return at most what was captured. Every request carries an idempotency key, so a retry gets the
+ * same response. Acknowledged requests survive crashes.
  *
- * Every so often a settlement file lists what has been captured, refunded and disputed since the last one. It is sent to the merchant until he
- * confirms it, so that it can come twice.
+ * A periodic settlement file lists the captures, refunds and disputes since the previous file. The provider resends it
+ * until the merchant acknowledges it, so the merchant can receive duplicates.
  */
 import {
   CallError,
@@ -34,35 +35,35 @@ import { inShare } from '../hashing/in-share.ts';
 import { Journal } from '../storage/journal.ts';
 
 interface Requested {
-  /** The payment's name. */
+  /** The id of the payment. */
   readonly payment: string;
 }
 
-/** Takes or gives back money, under a name of its own. */
+/** A capture or refund request, with its own idempotency key. */
 export interface AmountRequest extends Requested {
-  /** The same for all attempts. */
+  /** The idempotency key, which is the same for all attempts. */
   readonly id: string;
-  /** Whole, above 0. */
+  /** The amount, as a positive integer. */
   readonly amount: number;
 }
 
 export interface CardProtocol {
-  /** Refused as `declined`, and as `voided` when it has been given back. */
+  /** Places a hold on the amount. Rejected with `declined`, or with `voided` if the authorisation was cancelled. */
   authorise(request: Requested & { readonly amount: number }): void;
-  /** Refused as `unknown`, `expired`, `voided` or `too-much`. */
+  /** Collects all or part of an authorised amount. Rejected with `unknown`, `expired`, `voided` or `too-much`. */
   capture(request: AmountRequest): void;
-  /** Refused as `unknown` or `too-much`. */
+  /** Returns all or part of a captured amount. Rejected with `unknown` or `too-much`. */
   refund(request: AmountRequest): void;
-  /** Gives an authorisation back; refused as `captured`. */
+  /** Cancels an authorisation. Rejected with `captured` if any of it has been captured. */
   void(request: Requested): void;
-  /** The holder of the card wants back what is left of the payment. */
+  /** Charges back to the cardholder whatever was captured and not yet refunded. */
   dispute(request: Requested): void;
 }
 
 export interface SettlementLine {
   readonly kind: 'capture' | 'refund' | 'dispute';
   readonly payment: string;
-  /** Above 0 what the merchant is paid, below 0 what he pays back. */
+  /** The amount paid to the merchant. It is negative if the merchant pays it back. */
   readonly amount: number;
 }
 
@@ -72,20 +73,35 @@ export interface SettlementFile {
 }
 
 export interface SettlementProtocol {
-  /** Durable when it is answered. */
+  /** Delivers a settlement file. The merchant responds once the file is durable. */
   settlement(file: SettlementFile): void;
 }
 
 export interface CardProviderOptions {
-  /** How long an authorisation holds, above 0. Default 7 days. */
+  /**
+   * The time until an authorisation expires. Must be positive.
+   * @defaultValue 7 days.
+   */
   readonly holdFor?: Duration;
-  /** Share of payments that are declined, 0…1, decided by the payment's name. Default 0. */
+  /**
+   * The fraction of payments that are declined, from 0 to 1. The payment id determines which ones.
+   * @defaultValue `0`
+   */
   readonly declines?: number;
-  /** Who gets settlement files. Default: nobody. */
+  /**
+   * The node that receives settlement files.
+   * @defaultValue No files are sent.
+   */
   readonly merchant?: NodeRef<SettlementProtocol>;
-  /** Time between two files, above 0. Default 1 day. */
+  /**
+   * The interval between settlement files. Must be positive.
+   * @defaultValue 1 day.
+   */
   readonly settleEvery?: Duration;
-  /** CPU work of a request. Default none. */
+  /**
+   * The CPU time per request.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
 }
 
@@ -101,21 +117,21 @@ export interface CardPayment {
   authorised: number;
   captured: number;
   refunded: number;
-  /** On the provider's wall clock. */
+  /** The time at which the authorisation expires, on the provider's wall clock. */
   expiresAt: Micros;
   voided: boolean;
 }
 
 export interface CardProviderState {
   payments: Map<string, CardPayment>;
-  /** Names of captures and refunds that are done. */
+  /** The idempotency keys of completed captures and refunds. */
   done: Set<string>;
-  /** What the next file will say. */
+  /** The lines of the next settlement file. */
   lines: SettlementLine[];
-  /** Files that the merchant has not confirmed. */
+  /** The settlement files that the merchant has not acknowledged. */
   files: SettlementFile[];
   closed: number;
-  /** Records in the log. */
+  /** The number of records in the log. */
   logged: number;
   broken: boolean;
 }
@@ -131,7 +147,11 @@ type ProviderContext = Context<CardProviderState>;
 
 const DAY: Micros = s(86_400);
 
-/** The actor. Counters: authorised, captured, refunded. Throws ConfigError. */
+/**
+ * Creates a card payment provider with idempotent authorisation, capture, refund, void and dispute, and periodic
+ * settlement files. Counters: `authorised`, `captured`, `refunded`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cardProvider(options: CardProviderOptions = {}): Actor<CardProviderState, CardProtocol> {
   checkOptions(options, OPTIONS, 'cardProvider');
   const desk = new CardDesk(options);
@@ -199,7 +219,7 @@ function take(state: CardProviderState, deed: Deed): void {
 
 const JOURNAL = new Journal<CardProviderState, Deed>('deeds', emptyProvider, take);
 
-/** Holds options only. */
+/** Implements the provider's flows. Holds configuration only, no simulation state. */
 class CardDesk {
   private readonly holdFor: Micros;
   private readonly declines: number;
@@ -237,9 +257,9 @@ class CardDesk {
       const { authorised, captured, refunded, voided, expiresAt } = held(state, payment);
       if (kind === 'capture' && voided) throw reject('voided', payment);
       if (kind === 'capture' && ctx.clock.wall >= expiresAt)
-        throw reject('expired', `the authorisation of ${payment} is over`);
+        throw reject('expired', `the authorisation of ${payment} has expired`);
       const left = kind === 'capture' ? authorised - captured : captured - refunded;
-      if (amount > left) throw reject('too-much', `${kind} ${amount} of ${payment}, of which ${left} is left`);
+      if (amount > left) throw reject('too-much', `cannot ${kind} ${amount} of ${payment}: only ${left} is left`);
       ctx.count(kind === 'capture' ? 'captured' : 'refunded');
       return { kind, payment, id, amount };
     });
@@ -260,10 +280,13 @@ class CardDesk {
     });
   }
 
-  /** `decide` says what is to be done; undefined: it has been done. Answered when that is on disk. */
+  /**
+   * Logs the record that `decide` returns and waits until it is durable. `decide` returns undefined for a duplicate
+   * request.
+   */
   private *perform(ctx: ProviderContext, decide: (state: CardProviderState) => Deed | undefined): Flow {
     if (this.service !== undefined) yield* ctx.work(this.service.sample(ctx.random));
-    // Also of what has been done: it may not be on disk yet.
+    // A duplicate also waits for the sync, because the original may not be durable yet.
     yield* JOURNAL.perform(ctx, decide);
   }
 
@@ -290,7 +313,7 @@ class CardDesk {
   }
 }
 
-/** Between two attempts to send a file. */
+/** The delay between attempts to send a settlement file. */
 const PAUSE: Micros = 500_000;
 
 function held(state: CardProviderState, payment: string): CardPayment {
@@ -301,5 +324,5 @@ function held(state: CardProviderState, payment: string): CardPayment {
 
 function checkAmount(amount: number, what: string): void {
   if (!Number.isSafeInteger(amount) || amount <= 0)
-    throw new ConfigError(`${what}.amount`, amount, 'a whole number above 0');
+    throw new ConfigError(`${what}.amount`, amount, 'a positive integer');
 }

@@ -1,11 +1,16 @@
 /**
- * The checkout of a shop: goods from a warehouse against money from a card.
+ * A shop checkout that coordinates stock in a warehouse with a card payment.
  *
- * `reserve`: it reserves, authorises the payment, confirms, captures. Each step is asked for under the order's name until it is answered, and what is begun is written
- * down, so that a restart goes on where it was. A payment that comes after the reservation is over is given back: the customer keeps his money.
- * `look-first`: it looks whether there are any, takes the money, and then takes the goods: so do the others who have looked.
+ * With `reserve`, it reserves the item, authorises the payment, confirms the reservation and captures the payment. Each
+ * step is retried with the order id as its idempotency key until it gets a response. Orders are logged before they
+ * start, so they resume after a restart. If the reservation expires before the payment is authorised, the authorisation
+ * is voided and the customer pays nothing.
  *
- * Others can follow how orders end in an event store, before the customer hears of it: whoever packs, and whoever writes the letters.
+ * With `look-first`, it checks the stock, authorises the payment and then takes the item. Concurrent orders that saw
+ * the same stock can oversell.
+ *
+ * The outcome of each order can be published to an event store, for shipping and email services, before the customer
+ * gets a response.
  */
 import { CallError, checkOptions, defineActor, oneOf, parsePeriod, reject } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -20,21 +25,37 @@ import type { WarehouseProtocol } from './warehouse.ts';
 export interface CheckoutOptions {
   readonly warehouse: NodeRef<WarehouseProtocol>;
   readonly provider: NodeRef<CardProtocol>;
-  /** When goods are set aside for a customer. Default `reserve`. */
+  /**
+   * Whether to reserve the item before payment (`reserve`), or only to check that it is in stock (`look-first`).
+   * @defaultValue `'reserve'`
+   */
   readonly goods?: 'reserve' | 'look-first';
-  /** Where it looks first: whoever answers a read with how many there are. Default: the warehouse. */
+  /**
+   * The component that `look-first` reads the stock level from, such as a cache.
+   * @defaultValue The warehouse.
+   */
   readonly shownBy?: NodeRef<ComponentProtocol>;
-  /** What is one order: all requests of the same name, or each request. Then who asks again orders again. Default `name`. */
+  /**
+   * Whether requests with the same idempotency key are one order (`name`), or every request is a new order (`request`),
+   * so that a retry orders again.
+   * @defaultValue `'name'`
+   */
   readonly oneOrder?: 'name' | 'request';
-  /** Is told how each order ends: `bought`, or `refused` with the reason, in the order's stream. Default: nobody. */
+  /**
+   * An event store that receives the outcome in each order's stream: `bought`, or `refused` with the reason.
+   * @defaultValue No events are published.
+   */
   readonly events?: NodeRef<EventStoreProtocol>;
-  /** How long each of the two may take, above 0. Default 200 ms. */
+  /**
+   * The timeout for each call to the warehouse or the provider. Must be positive.
+   * @defaultValue `'200ms'`
+   */
   readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<CheckoutOptions> = {
-  warehouse: 'the node of a warehouse',
-  provider: 'the node of a card provider',
+  warehouse: 'a warehouse node',
+  provider: 'a card provider node',
   goods: true,
   shownBy: true,
   oneOrder: true,
@@ -43,11 +64,11 @@ const OPTIONS: OptionFields<CheckoutOptions> = {
 };
 
 export interface CheckoutState {
-  /** Orders that are under way. */
+  /** The orders that are in progress. */
   open: Set<string>;
-  /** Orders that are over: bought, or why not. */
+  /** Maps each finished order to `bought` or to the reason why it failed. */
   over: Map<string, string>;
-  /** How orders end that are not over, since not everybody has been told yet. */
+  /** The outcomes that are decided but not yet published to the event store. */
   decided?: Map<string, string>;
   broken: boolean;
 }
@@ -56,21 +77,28 @@ type CheckoutContext = Context<CheckoutState>;
 
 interface Noted {
   readonly order: string;
-  /** Absent: it is begun. */
+  /** The outcome of the order. It is absent in the record that starts the order. */
   readonly end?: string;
-  /** Others have to be told of the end first. */
+  /** Set if the outcome must still be published before the order is finished. */
   readonly isUntold?: true;
 }
 
 const BOUGHT = 'bought';
-/** What is looked for where stock is shown: there is one article. */
+/** The key under which the stock level is read. The shop has a single product. */
 const STOCK = 'stock';
 const PRICE = 100;
 const PAUSE: Micros = 50_000;
-/** Hundreds of orders that ask again at once keep a provider too slow for all of them, long after it has recovered. */
+/**
+ * The maximum retry backoff. Without backoff, hundreds of retrying orders keep a provider overloaded long after it has
+ * recovered.
+ */
 const LONGEST_PAUSE: Micros = 1_000_000;
 
-/** The actor. Throws ConfigError. */
+/**
+ * Creates a checkout service that reserves stock in a warehouse and charges a card, and resumes unfinished orders after
+ * a crash.
+ * @throws ConfigError if an option is invalid.
+ */
 export function checkout(options: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'checkout');
   const desk = new CheckoutDesk(options);
@@ -101,7 +129,7 @@ const JOURNAL = new Journal<CheckoutState, Noted>(
   note,
 );
 
-/** Holds options only. */
+/** Implements the checkout's flows. Holds configuration only, no simulation state. */
 class CheckoutDesk {
   private readonly warehouse: NodeRef<WarehouseProtocol>;
   private readonly provider: NodeRef<CardProtocol>;
@@ -127,7 +155,7 @@ class CheckoutDesk {
     const { open, over } = ctx.state;
     const order = this.knowsNames ? operation : `${operation}#${open.size + over.size + 1}`;
     if (!over.has(order)) {
-      // Another attempt of the same order is at it.
+      // Another attempt at the same order is in progress.
       if (open.has(order)) throw reject('under-way', order, undefined, false);
       yield* this.write({ order }, ctx);
       yield* this.finish(order, ctx);
@@ -141,7 +169,7 @@ class CheckoutDesk {
     const known = ctx.state.decided?.get(order);
     const end = known ?? (yield* this.endOf(order, ctx));
     if (this.events !== undefined) {
-      // Tried again after a crash the order could end in another way than others have heard.
+      // Log the outcome before publishing it. Otherwise a rerun after a crash could contradict the published event.
       if (known === undefined) yield* this.write({ order, end, isUntold: true }, ctx);
       const told = end === BOUGHT ? { type: BOUGHT } : { type: 'refused', data: end };
       yield* this.until(this.events, 'append', { stream: order, events: [{ id: `${order}/end`, ...told }] }, ctx);
@@ -153,7 +181,7 @@ class CheckoutDesk {
     return (yield* this.reserves ? this.reserved(order, ctx) : this.lookedAt(order, ctx)) ?? BOUGHT;
   }
 
-  /** Why it came to nothing; undefined: goods and money have changed hands. */
+  /** Runs an order with a reservation. Returns the reason for failure, or undefined if the purchase succeeded. */
   private *reserved(order: string, ctx: CheckoutContext): Flow<string | undefined> {
     const soldOut = yield* this.until(this.warehouse, 'reserve', { order }, ctx);
     if (soldOut !== undefined) return soldOut;

@@ -1,6 +1,7 @@
 /**
- * Whoever takes things to people: a carrier with parcels, a provider of mail. It sends each thing once, by its name, however often it is asked to; what was answered
- * is on its way whatever happens. Asked as any other part (`ask`), it sends something under the operation's name.
+ * A delivery service, such as a parcel carrier or an email provider. It deduplicates shipments by id, and an
+ * acknowledged shipment survives any crash. A generic `ask` request sends a shipment whose id is the request's
+ * idempotency key.
  */
 import { checkOptions, compile, constant, defineActor, ms } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
@@ -9,18 +10,24 @@ import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface CourierOptions {
-  /** What taking one thing takes of the CPU. Default constant 1 ms. */
+  /**
+   * The CPU time to accept one shipment.
+   * @defaultValue A constant 1 ms.
+   */
   readonly service?: Distribution;
-  /** Default `courier`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'courier'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<CourierOptions> = { service: true, role: true };
 
 export interface Sending {
-  /** The same for all attempts. */
+  /** The idempotency key, which is the same for all attempts. */
   readonly id: string;
-  /** For whom, or what it belongs to: an order. */
+  /** The recipient, or the order that the shipment belongs to. */
   readonly of: string;
 }
 
@@ -39,7 +46,11 @@ const JOURNAL = new Journal<CourierState, Sending>(
   ({ sent }, sending) => void sent.set(sending.id, sending),
 );
 
-/** The actor. Counter: sent. Throws ConfigError. */
+/**
+ * Creates a delivery service (parcels or email) that sends each shipment exactly once, however often it is requested.
+ * Counter: `sent`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function courier(options: CourierOptions = {}): Actor<CourierState, CourierProtocol> {
   checkOptions(options, OPTIONS, 'courier');
   const service = compile(options.service ?? constant(ms(1)), 'courier.service');

@@ -1,6 +1,14 @@
 /**
- * Application building blocks: payments, shopping carts, a warehouse and a web site with sessions.
+ * Application building blocks: a payment API with idempotency keys, a card provider and a merchant with a double-entry
+ * ledger, a warehouse with reservations, a checkout, a courier for parcels and email, shopping carts, and web servers
+ * with sessions.
  *
+ * Payments follow Stripe's API and the IETF draft "The Idempotency-Key HTTP Header Field". Carts follow Dynamo
+ * (DeCandia et al. 2007). A payment with an idempotency key takes effect at most once, even across crashes if the keys
+ * are durable. The ledger balances at every instant.
+ *
+ * Idempotency keys expire after `keepFor`. Fees, currencies and partial shipments are not modelled, and items are never
+ * removed from a cart.
  * @module orrery/models/applications
  */
 export {

@@ -1,11 +1,10 @@
 /**
- * A double-entry ledger: every entry moves money from accounts to accounts, so that all balances together are 0 at every instant (Pacioli 1494).
- *
- * An entry has a name, and one that is posted again changes nothing.
+ * A double-entry ledger (Pacioli 1494). Every entry moves money between accounts, so the balances always sum to 0.
+ * Posting is idempotent: a second entry with the same id has no effect.
  */
 import { ConfigError } from '../../sim/index.ts';
 
-/** By account: above 0 what it receives, below 0 what it gives. */
+/** Maps each account to the amount that it receives. The amount is negative if the account pays. */
 export type Postings = Readonly<Record<string, number>>;
 
 export interface LedgerEntry {
@@ -15,18 +14,21 @@ export interface LedgerEntry {
 
 export interface Ledger {
   balances: Map<string, number>;
-  /** Names of all entries. */
+  /** The ids of all posted entries. */
   entries: Set<string>;
 }
 
 export const emptyLedger = (): Ledger => ({ balances: new Map(), entries: new Set() });
 
-/** False when the entry has been posted before. Throws ConfigError unless it moves whole amounts that add up to 0. */
+/**
+ * Posts an entry to the ledger. Returns false if it was already posted.
+ * @throws ConfigError unless the amounts are integers that sum to 0.
+ */
 export function post({ balances, entries }: Ledger, { id, postings }: LedgerEntry): boolean {
   const amounts = Object.entries(postings);
   let sum = 0;
   for (const [account, amount] of amounts) {
-    if (!Number.isSafeInteger(amount)) throw new ConfigError(`entry ${id}: ${account}`, amount, 'a whole number');
+    if (!Number.isSafeInteger(amount)) throw new ConfigError(`entry ${id}: ${account}`, amount, 'an integer');
     sum += amount;
   }
   if (sum !== 0) throw new ConfigError(`entry ${id}`, postings, 'amounts that add up to 0');
@@ -36,7 +38,7 @@ export function post({ balances, entries }: Ledger, { id, postings }: LedgerEntr
   return true;
 }
 
-/** Of all accounts: 0, unless somebody has changed one by itself. */
+/** Returns the sum of all balances, which is 0 unless a balance was modified directly. */
 export function sumOfBalances({ balances }: Ledger): number {
   let sum = 0;
   for (const balance of balances.values()) sum += balance;

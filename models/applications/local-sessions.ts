@@ -1,30 +1,39 @@
 /**
- * Sessions in the memory of web servers, as a policy of their admission (`server({ admission: [ownSessions(…)] })`): whoever is sent to a server that does not have
- * his session is logged out, once, and logs in there. Balancers that place requests by their key on a hash ring (`consistentHash`) send everybody to his own server
- * while it can be reached. A server that has crashed has nobody's session any more.
+ * Sessions held in the memory of web servers, modelled as an admission policy:
+ * `server({ admission: [localSessions(…)] })`.
+ *
+ * A user who reaches a server that does not have their session is logged out once and logs in there. A load balancer
+ * with consistent hashing (`consistentHash`) sends each user to the same server while it is reachable. A server loses
+ * all its sessions when it crashes.
  */
 import { checkOptions, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import { hashRing } from '../hashing/hash-ring.ts';
 import type { Policy } from '../resilience/policy.ts';
 
 export interface OwnSessionsOptions {
-  /** All that the balancer knows. */
+  /** All servers behind the load balancer. */
   readonly servers: readonly NodeRef[];
 }
 
 const OWN_SESSIONS_OPTIONS: OptionFields<OwnSessionsOptions> = { servers: 'a list of at least one server' };
 
 interface Sessions {
-  /** In its first life it has those of all that belong to it. */
+  /**
+   * True until the first restart. Until then, the server has the sessions of all keys that it owns on the hash ring.
+   */
   readonly isFirstLife: boolean;
-  /** Who has logged in since it booted. */
+  /** The users who have logged in since the server booted. */
   readonly since: Set<string>;
 }
 
 /** A ring depends only on its list of servers, so all servers in one list share it. */
 const rings = new WeakMap<OwnSessionsOptions['servers'], ReturnType<typeof hashRing>>();
 
-/** Counter: logged-out. Throws ConfigError. */
+/**
+ * Creates an admission policy that keeps sessions in a server's memory and counts the users who are logged out because
+ * they reach another server. Counter: `logged-out`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function ownSessions(options: OwnSessionsOptions): Policy<Sessions> {
   checkOptions(options, OWN_SESSIONS_OPTIONS, 'ownSessions');
   const { servers } = options;

@@ -1,15 +1,17 @@
 /**
- * An interface for payments with idempotency keys (as Stripe's, and the IETF draft "The Idempotency-Key HTTP Header Field").
+ * A payment API with idempotency keys, as in Stripe's API and the IETF draft "The Idempotency-Key HTTP Header Field".
  *
- * A client that gets no answer cannot know whether its card was charged; if it tries again, it may be charged twice. So it makes up a key
- * for each payment and sends it with every attempt; the server remembers keys, and answers a known one with the answer that it
- * gave, or would have given, without charging again. It promises: with a key, a payment takes effect at most once, under lost and doubled messages and,
- * if keys are `durable`, under crashes of the server; and a charge that was answered is never lost.
+ * A client that gets no response cannot know whether the card was charged, and a retry may charge it twice. The client
+ * therefore generates a key for each payment and sends it with every attempt. The server stores the keys and answers a
+ * known key with the original response, without charging again.
  *
- * What decides is that charge and key are *one* record on the disk: with two, a crash between them would leave a charge without its key, or a
- * key without its charge. A key that comes with another payment is refused, since it cannot be a retry. An attempt that comes
- * while the first is being written waits for the same write. Keys are forgotten after `keepFor`: who tries again later pays twice.
- * After a failed sync everything is refused until a restart, which reads what is really there (sync-or-stop.ts).
+ * Guarantees: a payment with a key takes effect at most once despite lost and duplicated messages, and despite server
+ * crashes if keys are `durable`. An acknowledged charge is never lost.
+ *
+ * The charge and its key are written as *one* record. With two records, a crash between them would leave a charge
+ * without a key, or a key without a charge. A key that is reused for a different payment is rejected. A retry that
+ * arrives during the first write waits for that write. Keys expire after `keepFor`, so a later retry pays twice. After
+ * a failed sync, the server rejects all requests until a restart reloads the state from disk (see sync-or-stop.ts).
  */
 import {
   checkOptions,
@@ -26,13 +28,25 @@ import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../
 import { syncOrStop } from '../base/sync-or-stop.ts';
 
 export interface PaymentsOptions {
-  /** Whether keys are looked at, and what becomes of them in a crash. Default `durable`. */
+  /**
+   * How idempotency keys are handled: ignored, kept in memory and lost in a crash, or stored durably.
+   * @defaultValue `'durable'`
+   */
   readonly keys?: 'ignored' | 'in-memory' | 'durable';
-  /** On the server's own wall clock. Default 24 hours. */
+  /**
+   * How long idempotency keys are kept, measured on the server's wall clock.
+   * @defaultValue `'24h'`
+   */
   readonly keepFor?: Duration;
-  /** CPU work of a charge. Default none. */
+  /**
+   * The CPU time per charge.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** Default `payments`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'payments'`
+   */
   readonly role?: string;
 }
 
@@ -44,11 +58,11 @@ const PAYMENTS_OPTIONS: OptionFields<PaymentsOptions> = {
 };
 
 export interface Payment {
-  /** What is paid for. */
+  /** The order that is being paid for. */
   readonly order: string;
-  /** Whole, above 0. */
+  /** The amount, as a positive integer. */
   readonly amount: number;
-  /** The same for all attempts of one payment. */
+  /** The idempotency key, which is the same for all attempts of one payment. */
   readonly key?: string;
 }
 
@@ -56,7 +70,10 @@ export interface Receipt {
   readonly charge: string;
 }
 
-/** Asked by `ask`, every operation that does not read is a payment of 1, under its own name as the key. */
+/**
+ * The messages of the payment API. A generic `ask` request other than a read charges an amount of 1 with the request's
+ * idempotency key.
+ */
 export interface PaymentsProtocol extends ComponentProtocol {
   charge(payment: Payment): Receipt;
 }
@@ -69,16 +86,16 @@ interface KnownKey {
 }
 
 export interface PaymentsState {
-  /** How often each order has been charged. */
+  /** The number of times that each order has been charged. */
   charged: Map<string, number>;
   charges: number;
-  /** The oldest first. */
+  /** The stored idempotency keys, oldest first. */
   keys: Map<string, KnownKey>;
-  /** A sync has failed: nothing is answered until a restart. */
+  /** True after a failed sync. All requests are rejected until a restart. */
   stopped: boolean;
 }
 
-/** On the disk: a charge, with its key where that is durable. */
+/** The log record of a charge. It includes the idempotency key if keys are durable. */
 interface ChargeRecord {
   readonly order: string;
   readonly amount: number;
@@ -89,7 +106,11 @@ interface ChargeRecord {
 
 const LOG = 'charges';
 
-/** The actor. Counters: charged, repeated. Throws ConfigError. */
+/**
+ * Creates a payment service that uses an idempotency key to charge each payment at most once, however often the client
+ * retries. Counters: `charged`, `repeated`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function payments(options: PaymentsOptions = {}): Actor<PaymentsState, PaymentsProtocol> {
   checkOptions(options, PAYMENTS_OPTIONS, 'payments');
   const { keys = 'durable' } = options;
@@ -99,7 +120,7 @@ export function payments(options: PaymentsOptions = {}): Actor<PaymentsState, Pa
 
   function* pay(payment: Payment, ctx: Context<PaymentsState>): Flow<Receipt> {
     if (!Number.isInteger(payment.amount) || payment.amount <= 0)
-      throw reject('bad-amount', `an amount is a whole number above 0, got ${payment.amount}`);
+      throw reject('bad-amount', `the amount must be a positive integer, got ${payment.amount}`);
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
     const receipt = ctx.update((state) => charge(state, payment, keys, keepFor, ctx));
     yield* syncOrStop(ctx, (state) => void (state.stopped = true));
@@ -111,7 +132,7 @@ export function payments(options: PaymentsOptions = {}): Actor<PaymentsState, Pa
     init: () => ({ charged: new Map(), charges: 0, keys: new Map(), stopped: false }),
     recover: (disk) => recovered(disk),
     start(_state, ctx) {
-      // A torn record would hide what is appended after it.
+      // Truncate a torn record, which would otherwise hide everything appended after it.
       if (ctx.disk.damage().length > 0) ctx.disk.truncate(LOG, ctx.disk.log(LOG).length);
     },
     flows: { charge: pay },

@@ -1,11 +1,11 @@
 /**
- * A client that keeps shopping carts in a Dynamo-style store (Dynamo, sections 4.4, 6.1): it gets the cart, merges the
- * siblings that it is given by taking all items of all of them, adds its item, and puts the cart with the context that came
- * with it.
+ * A client that keeps shopping carts in a Dynamo-style store (Dynamo paper, sections 4.4 and 6.1). It reads the cart,
+ * merges any siblings by taking the union of their items, adds its item, and writes the cart back with the context from
+ * the read.
  *
- * Items are unique, so that a checker knows which of them were lost. An add is `ok` when the put was acknowledged, `fail`
- * when the cart could not be read or each put was certainly refused, else `info`. Simplified: items are never taken out (one
- * that was would come back with a sibling that still has it, as the paper says).
+ * Items are unique, so a check can tell which ones were lost. An add is recorded as `ok` if the put was acknowledged,
+ * as `fail` if the read failed or every put definitely failed, and as `info` otherwise. Items are never removed. As the
+ * paper notes, a removed item would reappear from a sibling that still has it.
  */
 import {
   CallError,
@@ -31,30 +31,42 @@ import { nextLife } from '../base/next-incarnation.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
 
 export interface ShopperState {
-  /** Names this client until it crashes. */
+  /** Identifies this incarnation of the client. */
   session: string;
-  /** Items that it has begun to add. */
+  /** The number of adds started. */
   items: number;
-  /** Place in the list of the node that it talks to. */
+  /** The index in `nodes` of the node that the client currently uses. */
   target: number;
-  /** Gets that gave it several siblings to merge. */
+  /** The number of reads that returned several siblings. */
   merged: number;
-  /** Its latest acknowledged put: what the coordinator's copy was then. */
+  /** The latest acknowledged put, with the version that the coordinator held at the time. */
   latest: { readonly operation: number; readonly key: string; readonly version: unknown } | null;
 }
 
 export interface ShopperOptions {
-  /** Nodes that it may ask: the first one, and the next one when that does not answer. */
+  /** The nodes to send requests to. The client starts with the first and fails over to the next. */
   readonly nodes: readonly NodeRef<DynamoProtocol>[];
-  /** Keys of the carts, all equally likely. */
+  /** The keys of the carts. Each add picks one uniformly at random. */
   readonly carts: readonly string[];
-  /** Time between two adds. Default exponential with mean 150 ms. */
+  /**
+   * The think time between adds.
+   * @defaultValue Exponential with a mean of 150 ms.
+   */
   readonly think?: Distribution;
-  /** No add begins after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time on the client's clock after which no add starts.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
-  /** Nodes that it asks for one get or put at most, from 1 on. Default 3. */
+  /**
+   * The maximum number of attempts for one get or put, at least 1. Each attempt uses the next node.
+   * @defaultValue `3`
+   */
   readonly attempts?: number;
-  /** How long it waits for one of them, above 0. Default 600 ms. */
+  /**
+   * The timeout for each attempt. Must be positive.
+   * @defaultValue `'600ms'`
+   */
   readonly attempt?: Duration;
 }
 
@@ -69,7 +81,10 @@ const SHOPPER_OPTIONS: OptionFields<ShopperOptions> = {
 
 type ShopperContext = Context<ShopperState>;
 
-/** Throws ConfigError naming the option. */
+/**
+ * Creates a client that adds items to shopping carts in a Dynamo-style store and merges conflicting versions.
+ * @throws ConfigError if an option is invalid.
+ */
 export function shopper(options: ShopperOptions): Actor<ShopperState, Record<never, never>> {
   checkOptions(options, SHOPPER_OPTIONS, 'shopper');
   const { nodes, carts, attempts = 3 } = options;
@@ -100,7 +115,7 @@ interface Settings {
   readonly deadline: number;
 }
 
-/** One item into one cart, from its invocation to its one completion. */
+/** Adds one item to a cart and records the operation in the history. */
 function* add(key: string, settings: Settings, ctx: ShopperContext): Flow {
   const item = ctx.update((state) => `${state.session}.${++state.items}`);
   const id = ctx.invoked({ f: 'add', key, input: item });
@@ -117,7 +132,7 @@ function* add(key: string, settings: Settings, ctx: ShopperContext): Flow {
         ctx.completed(id, 'ok');
         return;
       } catch (error) {
-        // Somebody was quicker: read again.
+        // Another client wrote first, so read again.
         if (!(error instanceof CallError && error.code === 'version-conflict' && error.definite) || turn === 5)
           throw error;
       }
@@ -128,13 +143,15 @@ function* add(key: string, settings: Settings, ctx: ShopperContext): Flow {
   }
 }
 
-/** The items of all siblings, each once, in ascending order. */
+/** Merges sibling carts into the sorted union of their items. */
 export const cartOf = (siblings: readonly unknown[]): readonly string[] =>
   [...new Set((siblings as readonly (readonly string[])[]).flat())].toSorted();
 
 type Asked = Pick<DynamoProtocol, 'get' | 'put'>;
 
-/** Asks one node after the other. The failure is definite if all failures were. */
+/**
+ * Sends a request, failing over from node to node. The final error is definite only if every attempt failed definitely.
+ */
 function* ask<M extends keyof Asked>(
   message: M,
   payload: Parameters<Asked[M]>[0],

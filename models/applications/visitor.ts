@@ -1,7 +1,7 @@
 /**
- * A visitor of a web site: logs in, looks at pages, and logs in again when he is not known any more. Requests go to the server that answered
- * last (sticky); when it does not answer, to the next. The history has his logins and pages; a page that is refused with `no-session` is
- * a failed one with that error.
+ * A web site visitor who logs in, views pages, and logs in again when the session is lost. Requests stick to the server
+ * that responded last and fail over to the next one. The history records logins and page views. A page view that is
+ * rejected with `no-session` is recorded as failed with that code.
  */
 import {
   CallError,
@@ -18,13 +18,22 @@ import type { WebProtocol } from './web-server.ts';
 
 export interface VisitorOptions {
   readonly servers: readonly NodeRef<WebProtocol>[];
-  /** Between two requests. Default exponential with a mean of 200 ms. */
+  /**
+   * The think time between requests.
+   * @defaultValue Exponential with a mean of 200 ms.
+   */
   readonly think?: Distribution;
-  /** For each attempt. Default 300 ms. */
+  /**
+   * The timeout for each attempt.
+   * @defaultValue `'300ms'`
+   */
   readonly deadline?: Duration;
-  /** Nothing begins after this instant of the visitor's clock. */
+  /** The time on the visitor's clock after which no request starts. */
   readonly until: Duration;
-  /** Default `client`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'client'`
+   */
   readonly role?: string;
 }
 
@@ -37,15 +46,19 @@ const VISITOR_OPTIONS: OptionFields<VisitorOptions> = {
 };
 
 export interface VisitorState {
-  /** Undefined: not logged in. */
+  /** The session id, or undefined if the visitor is not logged in. */
   session: string | undefined;
-  /** Index of the server that answered last. */
+  /** The index of the server that responded last. */
   server: number;
 }
 
 type VisitorContext = Context<VisitorState>;
 
-/** The actor. Counters: logged-out. Throws ConfigError. */
+/**
+ * Creates a client that logs in to a web site and views pages, using sticky sessions with failover. Counter:
+ * `logged-out`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function visitor(options: VisitorOptions): Actor<VisitorState, Record<never, never>> {
   checkOptions(options, VISITOR_OPTIONS, 'visitor');
   const { servers } = options;
@@ -99,7 +112,7 @@ export function visitor(options: VisitorOptions): Actor<VisitorState, Record<nev
     }
   }
 
-  /** Asks each server once at most, the one that answered last first. */
+  /** Tries each server at most once, starting with the one that responded last. */
   function* ask(ctx: VisitorContext, message: 'login' | 'page', payload: object): Flow<unknown> {
     for (let attempt = 1; ; attempt++) {
       const target = servers[ctx.state.server] as NodeRef;

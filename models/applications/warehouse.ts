@@ -1,11 +1,12 @@
 /**
- * A warehouse: so many of one article, reservations that expire, and what is sold.
+ * An inventory service for a single product, with reservations that expire.
  *
- * `reserve` takes from what is free, if there is enough, and `confirm` sells it; a reservation that nobody confirms in time is free again. At every instant free +
- * reserved + sold is what there was. `take` sells without looking, as a shop does that has looked before: it can sell what is not there.
- * Each order is known by its name, and asked again it is answered as before. What was answered survives crashes.
+ * `reserve` holds a free item, and `confirm` sells it. A reservation that is not confirmed in time is released. At
+ * every instant, free + reserved + sold equals the initial stock. `take` sells without checking the stock, for shops
+ * that checked it earlier, so it can oversell.
  *
- * Asked as any other part (`ask`), it answers a read with how many are free; anything else buys one, if there is one.
+ * Requests are idempotent by order id, and acknowledged requests survive crashes. A generic `ask` read returns the
+ * number of free items. Any other `ask` request buys one item if one is available.
  */
 import { checkOptions, defineActor, parsePeriod, reject, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
@@ -14,37 +15,43 @@ import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface WarehouseOptions {
-  /** How many there are at the beginning. */
+  /** The initial number of items. */
   readonly stock: number;
-  /** How long a reservation holds, above 0. Default 15 minutes. */
+  /**
+   * The time until a reservation expires. Must be positive.
+   * @defaultValue 15 minutes.
+   */
   readonly expiresAfter?: Duration;
 }
 
-const OPTIONS: OptionFields<WarehouseOptions> = { stock: 'how many there are', expiresAfter: true };
+const OPTIONS: OptionFields<WarehouseOptions> = { stock: 'the initial number of items', expiresAfter: true };
 
-/** What an order is about. */
+/** A warehouse request, identified by its order id. */
 export interface Ordered {
   readonly order: string;
 }
 
 export interface WarehouseProtocol extends ComponentProtocol {
   look(request: Record<never, never>): { readonly free: number };
-  /** Refused as `sold-out`. */
+  /** Reserves one item. Rejected with `sold-out` if none is free. */
   reserve(request: Ordered): void;
-  /** Refused as `expired`: the reservation is gone, or there was none. */
+  /** Sells the reserved item. Rejected with `expired` if the order has no current reservation. */
   confirm(request: Ordered): void;
-  /** Gives a reservation back; one that is sold stays sold. */
+  /** Releases a reservation. It has no effect on an item that is already sold. */
   release(request: Ordered): void;
   take(request: Ordered): void;
 }
 
 export interface WarehouseState {
-  /** Below 0 when more was sold than there was. */
+  /** The number of free items. It is negative if the stock was oversold. */
   free: number;
-  /** By order: until when it is reserved, on the wall clock. */
+  /** Maps each order to the wall-clock time at which its reservation expires. */
   reserved: Map<string, Micros>;
   sold: Set<string>;
-  /** Orders whose reservation is over. They get no other: copies of their requests that come late would sell what nobody pays for any more. */
+  /**
+   * The orders whose reservation expired or was released. They cannot reserve again, or a delayed duplicate request
+   * could sell an item that is never paid for.
+   */
   lapsed: Set<string>;
   broken: boolean;
 }
@@ -55,7 +62,10 @@ type Move =
 
 type WarehouseContext = Context<WarehouseState>;
 
-/** The actor. Counters: sold, expired. Throws ConfigError. */
+/**
+ * Creates an inventory service with idempotent reservations that expire. Counters: `sold`, `expired`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function warehouse(options: WarehouseOptions): Actor<WarehouseState, WarehouseProtocol> {
   checkOptions(options, OPTIONS, 'warehouse');
   const stock = wholeNumber(options.stock, 'warehouse.stock', { least: 0 });
@@ -68,7 +78,7 @@ export function warehouse(options: WarehouseOptions): Actor<WarehouseState, Ware
     broken: false,
   });
   const journal = new Journal<WarehouseState, Move>('moves', full, apply);
-  /** `decide` says what is to be moved; undefined: nothing. Answered when that is on disk. */
+  /** Releases expired reservations, logs the change that `decide` returns (if any), and waits until it is durable. */
   function* perform(ctx: WarehouseContext, decide: (state: WarehouseState) => Move | undefined): Flow {
     ctx.update((state) => {
       for (const [order, until] of [...state.reserved]) {

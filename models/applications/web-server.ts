@@ -1,30 +1,38 @@
 /**
- * A web server with sessions, stateful or stateless.
+ * A stateful or stateless web server with sessions.
  *
- * *Stateful*: sessions are in the server's memory, so every request of a visitor must go to the server that has his (sticky routing), and they
- * are gone with the server: in a crash, at a deployment, when the pool shrinks. *Stateless*: sessions are in a store that all servers
- * share; any server can answer any request, and a server can come and go unnoticed. It costs a call to the store with each
- * request, and the store is then what must not fail.
+ * A *stateful* server keeps sessions in memory. It needs sticky routing, and its sessions are lost in a crash, a
+ * deployment or a scale-in. A *stateless* server keeps sessions in a shared store, so any server can handle any
+ * request. This costs one store call per request and makes the store a critical dependency.
  *
- * It promises, stateless and with a store that keeps what it acknowledges: who has logged in stays logged in, whichever servers crash.
+ * Guarantee: with stateless servers and a durable store, a user stays logged in whichever servers crash.
  */
 import { ConfigError, checkOptions, defineActor, parseDuration, reject, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef } from '../../sim/index.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 
 export interface WebServerOptions {
-  /** Where sessions are: `in-memory`, or a store that all servers share. */
+  /** Where sessions are kept: `in-memory`, or in a key-value store that all servers share. */
   readonly sessions: 'in-memory' | NodeRef<KvProtocol>;
-  /** For each call to the store. Default 100 ms. */
+  /**
+   * The timeout for each call to the store.
+   * @defaultValue `'100ms'`
+   */
   readonly deadline?: Duration;
-  /** Work of a request. Default 1 ms. */
+  /**
+   * The CPU time per request.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Duration;
-  /** Default `web`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'web'`
+   */
   readonly role?: string;
 }
 
 const WEB_SERVER_OPTIONS: OptionFields<WebServerOptions> = {
-  sessions: 'in-memory, or the node of a store',
+  sessions: 'in-memory, or a store node',
   deadline: true,
   service: true,
   role: true,
@@ -32,25 +40,29 @@ const WEB_SERVER_OPTIONS: OptionFields<WebServerOptions> = {
 
 export interface WebProtocol {
   login(payload: { readonly user: string }): { readonly session: string };
-  /** Refused with `no-session` when the session is not known. */
+  /** Serves a page. Rejected with `no-session` if the session is unknown. */
   page(payload: { readonly session: string }): { readonly user: string };
 }
 
 export interface WebServerState {
-  /** Users by session, of a stateful server. */
+  /** Maps session ids to users. Only a stateful server uses it. */
   sessions: Map<string, string>;
-  /** Number of the next session of this life, and when that began: names of sessions are not given twice. */
+  /** The next session number. Together with the boot time, it keeps session ids unique across restarts. */
   next: number;
   booted: number;
 }
 
-/** The actor. Counters: logins, pages, strangers. Throws ConfigError. */
+/**
+ * Creates a web server that keeps sessions in memory (stateful) or in a shared store (stateless). Counters: `logins`,
+ * `pages`, and `strangers` for requests with an unknown session.
+ * @throws ConfigError if an option is invalid.
+ */
 export function webServer(options: WebServerOptions): Actor<WebServerState, WebProtocol> {
   checkOptions(options, WEB_SERVER_OPTIONS, 'webServer');
   const deadline = parseDuration(options.deadline ?? '100ms', 'webServer.deadline');
   const service = parseDuration(options.service ?? '1ms', 'webServer.service');
   if (options.sessions !== 'in-memory' && typeof options.sessions !== 'object')
-    throw new ConfigError('webServer.sessions', options.sessions, 'in-memory, or the node of a store');
+    throw new ConfigError('webServer.sessions', options.sessions, 'in-memory, or a store node');
   const store = options.sessions === 'in-memory' ? undefined : options.sessions;
   return defineActor<WebServerState, WebProtocol>({
     role: options.role ?? 'web',
@@ -70,7 +82,7 @@ export function webServer(options: WebServerOptions): Actor<WebServerState, WebP
           store === undefined ? ctx.state.sessions.get(session) : yield* stored(ctx, store, session, deadline);
         if (user === undefined) {
           ctx.count('strangers');
-          throw reject('no-session', `${ctx.self.id} knows no session ${session}`);
+          throw reject('no-session', `${ctx.self.id} has no session ${session}`);
         }
         ctx.count('pages');
         return { user };

@@ -1,11 +1,14 @@
 /**
- * Session affinity: requests of one session go to the same backend while it can be used, whatever the policy says.
+ * Session affinity (sticky sessions): the requests of a session go to the same backend while it is available,
+ * overriding the balancing policy.
  *
- * *Stick table*: the balancer remembers (HAProxy's). Nothing is asked of clients; a crash of the balancer forgets all sessions,
- * and a second balancer knows nothing of the first one's. *Cookie*: the client remembers. The balancer writes the backend's
- * name into the reply and reads it from the next request: survives any balancer, needs clients that play along.
+ * With a *stick table*, as in HAProxy, the load balancer stores the mapping. Clients need no support, but the table is
+ * lost in a crash and is not shared between load balancers. With a *cookie*, the load balancer writes the backend's
+ * name into the response and reads it from the next request. This works across load balancers, but clients must return
+ * the cookie.
  *
- * Either way a session whose backend has gone moves to another one, and what the backend alone knew of it is lost.
+ * In both cases, a session moves to another backend when its own fails, and loses any state that only that backend
+ * held.
  */
 import {
   checkOptions,
@@ -19,19 +22,25 @@ import {
 
 export interface StickTableOptions {
   readonly kind: 'table';
-  /** The session that a request belongs to; '' for none. */
+  /** Returns the session id of a request, or `''` if it has none. */
   readonly sessionOf: (message: string, payload: unknown) => string;
-  /** A session that has not been seen for this long is forgotten. Default 30 min. */
+  /**
+   * The idle time after which a session is removed from the table.
+   * @defaultValue `'30min'`
+   */
   readonly expire?: Duration;
-  /** Most sessions remembered, at least 1; beyond it the one longest unseen is forgotten. Default 100,000. */
+  /**
+   * The maximum number of sessions in the table, at least 1. The least recently used session is evicted first.
+   * @defaultValue `100_000`
+   */
   readonly size?: number;
 }
 
 export interface StickyCookieOptions {
   readonly kind: 'cookie';
-  /** The name of the backend in a request's cookie; undefined: it has none. */
+  /** Returns the backend name in a request's cookie, or undefined if there is no cookie. */
   readonly read: (message: string, payload: unknown) => string | undefined;
-  /** The reply with the name of the backend in a cookie; must not change `reply`. */
+  /** Returns a copy of the response with the backend name in a cookie. It must not modify `reply`. */
   readonly write: (reply: unknown, backend: string) => unknown;
 }
 
@@ -55,22 +64,25 @@ export interface StuckSession {
   readonly seenAt: Micros;
 }
 
-/** In the order in which they were last seen. */
+/** Maps sessions to backends, least recently used first. */
 export type StickTable = Map<string, StuckSession>;
 
-/** Checked affinity. */
+/** Validated affinity options. */
 export interface Affinity {
-  /** The backend's name that the session is bound to by cookie. */
+  /** Returns the name of the backend that a request's cookie points to. */
   readonly cookie: ((message: string, payload: unknown) => string | undefined) | undefined;
   readonly write: ((reply: unknown, backend: string) => unknown) | undefined;
   readonly sessionOf: ((message: string, payload: unknown) => string) | undefined;
-  /** The backend that the table has for a session. */
+  /** Looks up the backend of a session in the stick table. */
   find(table: StickTable, session: string, now: Micros): number | undefined;
-  /** Binds the session, as of now. */
+  /** Binds a session to a backend and marks it as just used. */
   stick(table: StickTable, session: string, backend: number, now: Micros): void;
 }
 
-/** Throws ConfigError. */
+/**
+ * Validates the affinity options.
+ * @throws ConfigError if an option is invalid.
+ */
 export function affinity(options: AffinityOptions): Affinity {
   const kind = oneOf(options.kind, ['table', 'cookie'], 'balancer.affinity.kind');
   checkOptions(options, kind === 'table' ? TABLE_OPTIONS : COOKIE_OPTIONS, 'balancer.affinity');

@@ -1,11 +1,11 @@
 /**
- * Consistent hashing: the key's owner among all backends, on a ring (Envoy's `RING_HASH`, HAProxy's `hash-type consistent`), in
- * a Maglev table (Envoy's `MAGLEV`), or any other placement; when the owner cannot be used, the next in the key's order. So a
- * backend that goes moves only its own keys, which is what keeps caches behind the balancer warm.
+ * Consistent hashing: a request goes to the backend that owns its key on a hash ring (Envoy's `RING_HASH`, HAProxy's
+ * `hash-type consistent`), in a Maglev table (Envoy's `MAGLEV`), or in any other placement. If the owner is
+ * unavailable, the request goes to the next backend for that key. Removing a backend moves only its own keys, which
+ * keeps the other backends' caches warm.
  *
- * With `factor` loads are bounded (Mirrokni et al.; HAProxy's `hash-balance-factor`): a backend with more than `factor` times
- * its share of the requests in progress counts as full, and the key goes to the next: a hot key spills over instead of drowning
- * its owner.
+ * `factor` enables bounded loads (Mirrokni et al.; HAProxy's `hash-balance-factor`). A backend with more than `factor`
+ * times its fair share of in-flight requests is skipped, so a hot key spills over instead of overloading its owner.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { balanceFactor, boundedCapacity, firstWithRoom } from '../hashing/bounded-loads.ts';
@@ -14,9 +14,15 @@ import type { Placement, WeightedMember } from '../hashing/placement.ts';
 import type { BackendIdentity, BackendView, BalancerPolicy } from './policy.ts';
 
 export interface ConsistentHashOptions {
-  /** How keys are placed on the backends, whose names are the members. Default: a ring with 100 points each. */
+  /**
+   * Builds the placement of keys from the backends' names and weights.
+   * @defaultValue A hash ring with 100 points per backend.
+   */
   readonly placement?: (members: readonly WeightedMember[]) => Placement;
-  /** Most requests in progress, as a multiple of the backend's share, above 1. Default: no bound. */
+  /**
+   * The limit on a backend's in-flight requests, as a multiple of its fair share. Must be greater than 1.
+   * @defaultValue No limit.
+   */
   readonly factor?: number;
 }
 
@@ -26,12 +32,16 @@ export interface ConsistentHashState {
   readonly backends: readonly BackendIdentity[];
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a load balancing policy that uses consistent hashing to send each key to the same backend, optionally with
+ * bounded loads.
+ * @throws ConfigError if an option is invalid.
+ */
 export function consistentHash(options: ConsistentHashOptions = {}): BalancerPolicy<ConsistentHashState> {
   checkOptions(options, CONSISTENT_HASH_OPTIONS, 'consistentHash');
   const { placement: make = (members) => hashRing({ members }) } = options;
   const factor = options.factor === undefined ? undefined : balanceFactor(options.factor, 'consistentHash.factor');
-  // A placement is a pure value of its members, made once for all balancers and runs that have the same.
+  // A placement depends only on its members, so it is cached across load balancers and runs.
   const made = new Map<string, Placement>();
   const placementOf = ({ backends }: ConsistentHashState): Placement => {
     const name = backends.map(({ id, weight }) => `${id}=${weight}`).join(' ');

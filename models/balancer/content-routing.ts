@@ -1,34 +1,47 @@
 /**
- * Content routing: the pool of backends follows from the request's path and headers, as in an application gateway. Of the
- * routes that match, the one with the longest path wins, then one with a header over one without, then the first in the list (the
- * order of the Kubernetes Gateway API's HTTPRoute).
+ * Content-based routing, as in an application gateway: the request's path and headers select a backend pool. Among the
+ * matching routes, the longest path wins, then a route with a header, then the first in the list. This is the
+ * precedence of HTTPRoute in the Kubernetes Gateway API.
  */
 import { ConfigError } from '../../sim/index.ts';
 
-/** What routing looks at in a payload. */
+/** The fields of a request payload that routing uses. */
 export interface ContentRequest {
-  /** Such as `/api/orders/7`. Default `/`. */
+  /**
+   * The request path, such as `/api/orders/7`.
+   * @defaultValue `'/'`
+   */
   readonly path?: string;
-  /** Names in lower case. */
+  /** The request headers, with lower-case names. */
   readonly headers?: Readonly<Record<string, string>>;
 }
 
 export interface ContentRoute {
-  /** Matches paths that begin with these elements: `/api` matches `/api` and `/api/orders`, not `/apiary`. Default `/`: all. */
+  /**
+   * The path prefix to match, by whole segments: `/api` matches `/api` and `/api/orders`, but not `/apiary`.
+   * @defaultValue `'/'`, which matches every path.
+   */
   readonly path?: string;
-  /** A header that must have this value. Default: none need be there. */
+  /**
+   * A header that must be present with this value.
+   * @defaultValue No header is required.
+   */
   readonly header?: { readonly name: string; readonly value: string };
-  /** Name of the pool. */
+  /** The name of the backend pool that receives matching requests. */
   readonly pool: string;
 }
 
-/** The pool of a request; undefined: no route matches. To be given to a balancer as `poolOf`. Throws ConfigError. */
+/**
+ * Creates a `poolOf` function for a load balancer that routes by path and header. The function returns undefined if no
+ * route matches.
+ * @throws ConfigError if a path is malformed.
+ */
 export function contentRouting(
   routes: readonly ContentRoute[],
 ): (message: string, payload: unknown) => string | undefined {
   for (const [i, { path = '/' }] of routes.entries()) {
     if (!path.startsWith('/') || (path.length > 1 && path.endsWith('/')))
-      throw new ConfigError(`contentRouting[${i}].path`, path, 'a path such as /api, without a / at its end');
+      throw new ConfigError(`contentRouting[${i}].path`, path, 'a path such as /api, without a trailing slash');
   }
   const specific = routes.toSorted(
     (a, b) =>

@@ -1,14 +1,14 @@
 /**
- * Which backends may be used.
+ * Passive and active health checks, which decide which backends receive requests.
  *
- * *Passively*, from what requests find out, as in Envoy's outlier detection: so many failures in a row eject a backend for
- * `ejectFor` times the number of its ejections, at most `longest`; each `interval` without an ejection takes one off that
- * number. With `successRate` a backend whose share of successes in an interval is far below that of the others is ejected too
- * (gray: some of its requests fail, never enough in a row). No more than `maxEjected` of the backends are out at a time.
+ * *Passive* checks observe real requests, like Envoy's outlier detection. A run of consecutive failures ejects a
+ * backend for `ejectFor` times its ejection count, up to `maxEjectFor`. Each `interval` without an ejection reduces
+ * that count by one. `successRate` also ejects a backend whose success rate is far below the others', which catches
+ * gray failures that never fail enough requests in a row. At most `maxEjected` of the backends are ejected at once.
  *
- * *Actively*: a probe each interval; so many failures in a row and it is down, so many successes and it is up again. A backend
- * that dies is found after (k−1)·I + t at the earliest and k·I + t at the latest, with k failures, interval I and timeout t.
- * A successful probe ends an ejection (Envoy since 1.28), unless `endsEjection` is false: for backends that answer probes and fail requests.
+ * *Active* checks send a probe at each interval. Consecutive failures mark a backend as down, and consecutive successes
+ * mark it as up. With k failures, interval I and timeout t, a dead backend is detected after between (k−1)·I + t and
+ * k·I + t. A successful probe ends an ejection, as in Envoy since 1.28, unless `endsEjection` is false.
  */
 import {
   ConfigError,
@@ -25,43 +25,95 @@ import type { Duration, Micros } from '../../sim/index.ts';
 import type { BackendIdentity } from './policy.ts';
 
 export interface PassiveHealth {
-  /** Failures in a row that eject a backend, at least 1. Default 3 (Envoy: 5). */
+  /**
+   * The number of consecutive failures that ejects a backend, at least 1.
+   * @defaultValue `3` (Envoy uses 5).
+   */
   readonly failures?: number;
-  /** Whether refusals count as failures too. A backend that says no is alive, but may be of no use. Default false. */
+  /**
+   * Whether rejected requests count as failures. A backend that rejects requests is alive, but may be useless.
+   * @defaultValue `false`
+   */
   readonly refusals?: boolean;
-  /** First ejection, above 0; the second in a row lasts twice as long, the third three times. Default 5 s (Envoy: 30 s). */
+  /**
+   * The duration of the first ejection. The second in a row lasts twice as long, and the third three times as long.
+   * Must be positive.
+   * @defaultValue `'5s'` (Envoy uses 30 s).
+   */
   readonly ejectFor?: Duration;
-  /** Longest ejection. Default 60 s (Envoy: 300 s). */
+  /**
+   * The maximum duration of an ejection.
+   * @defaultValue `'60s'` (Envoy uses 300 s).
+   */
   readonly longest?: Duration;
-  /** Share of the backends that may be out at a time, 0…1: below one backend, none is ever ejected. Default 0.5 (Envoy: 0.1). */
+  /**
+   * The maximum fraction of backends that are ejected at once, from 0 to 1. If this is less than one backend, none is
+   * ever ejected.
+   * @defaultValue `0.5` (Envoy uses 0.1).
+   */
   readonly maxEjected?: number;
-  /** Length of an interval, above 0: success rates are compared at its end. Default 10 s. */
+  /**
+   * The analysis interval, at the end of which success rates are compared. Must be positive.
+   * @defaultValue `'10s'`
+   */
   readonly interval?: Duration;
-  /** Default: success rates are not compared. */
+  /**
+   * Ejects backends whose success rate is a statistical outlier.
+   * @defaultValue Success rates are not compared.
+   */
   readonly successRate?: SuccessRate;
 }
 
 export interface SuccessRate {
-  /** Below the mean less so many standard deviations is an outlier, above 0. Default 1.9. */
+  /**
+   * A backend is an outlier if its success rate is more than this many standard deviations below the mean. Must be
+   * positive.
+   * @defaultValue `1.9`
+   */
   readonly deviations?: number;
-  /** Backends with fewer requests in the interval are not judged, at least 1. Default 100. */
+  /**
+   * The minimum number of requests in an interval for a backend to be evaluated, at least 1.
+   * @defaultValue `100`
+   */
   readonly requests?: number;
-  /** With fewer backends to compare none is judged, at least 2. Default 5. */
+  /**
+   * The minimum number of evaluated backends for outlier detection to run, at least 2.
+   * @defaultValue `5`
+   */
   readonly backends?: number;
 }
 
 export interface ActiveHealth {
-  /** Between the beginnings of two probes of a backend, above 0. Default 5 s. */
+  /**
+   * The time between the starts of two probes of a backend. Must be positive.
+   * @defaultValue `'5s'`
+   */
   readonly interval?: Duration;
-  /** Default 2 s. */
+  /**
+   * The timeout for each probe.
+   * @defaultValue `'2s'`
+   */
   readonly timeout?: Duration;
-  /** Failed probes in a row after which a backend is down, at least 1. Default 2. */
+  /**
+   * The number of consecutive failed probes that marks a backend as down, at least 1.
+   * @defaultValue `2`
+   */
   readonly down?: number;
-  /** Successful probes in a row after which it is up again, at least 1. Default 2. */
+  /**
+   * The number of consecutive successful probes that marks a backend as up again, at least 1.
+   * @defaultValue `2`
+   */
   readonly up?: number;
-  /** Whether a successful probe ends the ejection of a backend that is up. Default true. */
+  /**
+   * Whether a successful probe ends the passive ejection of a backend that is up. Set it to false for backends that
+   * pass probes but fail requests.
+   * @defaultValue `true`
+   */
   readonly endsEjection?: boolean;
-  /** The message that backends answer to a probe; its payload is `{}`. Default `health`. */
+  /**
+   * The name of the probe message. Its payload is `{}`.
+   * @defaultValue `'health'`
+   */
   readonly message?: string;
 }
 
@@ -86,34 +138,37 @@ const ACTIVE_OPTIONS: OptionFields<ActiveHealth> = {
 
 export interface BackendState extends BackendIdentity {
   inFlight: number;
-  /** Failures in a row. */
+  /** The number of consecutive failures. */
   failures: number;
-  /** Ejections, less one for each interval without. */
+  /** The number of ejections, minus one for each interval without an ejection. */
   ejections: number;
-  /** Not used before this instant of the balancer's clock. */
+  /** The time on the load balancer's clock at which the ejection ends. */
   ejectedUntil: Micros;
-  /** What probes say. */
+  /** Whether active health checks consider the backend up. */
   up: boolean;
-  /** Probes in a row that contradict `up`. */
+  /** The number of consecutive probe results that contradict `up`. */
   contrary: number;
-  /** When it came back last, or will: its slow start begins; undefined: it was never away. */
+  /**
+   * The time at which the backend returned or will return to service, which starts its slow start. It is undefined if
+   * the backend was never out of service.
+   */
   backAt: Micros | undefined;
-  /** Since the interval began: requests that ended, and those of them that failed. */
+  /** The number of requests that finished in the current interval. `failed` counts those that failed. */
   ended: number;
   failed: number;
 }
 
-/** Checked passive health. */
+/** Validated passive health check options. */
 export interface PassiveRules {
   readonly refusals: boolean;
   readonly interval: Micros;
   readonly comparesRates: boolean;
-  /** Whether this failure makes the backend one to eject. */
+  /** Records a failure and returns whether the backend should be ejected. */
   failed(backend: BackendState): boolean;
   succeeded(backend: BackendState): void;
-  /** Ejects it, unless too many are out already. */
+  /** Ejects the backend unless too many are already ejected. Returns whether it did. */
   eject(backend: BackendState, all: readonly BackendState[], now: Micros): boolean;
-  /** An interval is over: those whose success rate is an outlier. */
+  /** Ends an interval and returns the backends whose success rate was an outlier. */
   outliers(all: readonly BackendState[]): readonly BackendState[];
 }
 
@@ -134,7 +189,10 @@ export const freshBackend = ({ index, id, weight }: BackendIdentity): BackendSta
 
 export const isUsable = ({ up, ejectedUntil }: BackendState, now: Micros): boolean => up && ejectedUntil <= now;
 
-/** Throws ConfigError. */
+/**
+ * Validates the passive health check options.
+ * @throws ConfigError if an option is invalid.
+ */
 export function passiveRules(options: PassiveHealth): PassiveRules {
   const field = 'balancer.passive';
   checkOptions(options, PASSIVE_OPTIONS, field);
@@ -178,7 +236,10 @@ export function passiveRules(options: PassiveHealth): PassiveRules {
   };
 }
 
-/** Envoy's success rate outliers: below mean − factor · deviation of those with enough requests. */
+/**
+ * Implements Envoy's success rate detection: among backends with enough requests, an outlier is below mean − factor ·
+ * standard deviation.
+ */
 function rateOutliers(options: SuccessRate) {
   const field = 'balancer.passive.successRate';
   checkOptions(options, RATE_OPTIONS, field);
@@ -197,16 +258,19 @@ function rateOutliers(options: SuccessRate) {
   };
 }
 
-/** Checked active health. */
+/** Validated active health check options. */
 export interface ActiveRules {
   readonly interval: Micros;
   readonly timeout: Micros;
   readonly message: string;
-  /** What a probe found. True: the backend is now down, or up again. */
+  /** Records a probe result. Returns true if the backend changed between up and down. */
   probed(backend: BackendState, healthy: boolean, now: Micros): boolean;
 }
 
-/** Throws ConfigError. */
+/**
+ * Validates the active health check options.
+ * @throws ConfigError if an option is invalid.
+ */
 export function activeRules(options: ActiveHealth): ActiveRules {
   checkOptions(options, ACTIVE_OPTIONS, 'balancer.active');
   const interval = parsePeriod(options.interval ?? '5s', 'balancer.active.interval');

@@ -1,6 +1,14 @@
 /**
- * Load balancers: policies, health checks, affinity, and pairs with an address that moves.
+ * A load balancer for any protocol, with eight balancing policies, active and passive health checks, priority levels,
+ * subsetting, slow start, session affinity, content-based routing, TLS termination and a response cache.
+ * `virtualAddress` models a floating IP address for a high-availability pair.
  *
+ * The models follow Mitzenmacher 2001 (power of two choices), Finagle's Peak EWMA, NGINX's smooth weighted round robin
+ * (2012), Envoy's outlier detection and panic mode, and VRRP (RFC 5798). No request is lost while a healthy backend is
+ * reachable. After a timeout, only idempotent messages are retried.
+ *
+ * A load balancer that crashes loses its health data, counts, sessions and cached responses. VRRP authentication and
+ * the priorities 0 and 255 are not modelled.
  * @module orrery/models/balancer
  */
 export type { AffinityOptions, StickTableOptions, StickyCookieOptions } from './affinity.ts';

@@ -1,10 +1,12 @@
 /**
- * Least connections: the backend with the fewest requests in progress, ties at random ("join the shortest queue" when the
- * balancer sees every request). Adapts to slow backends without measuring anything. Two weaknesses are the real algorithm's: a
- * backend that fails quickly has few connections and attracts requests, and several balancers each see their own requests only.
- * Ties must be random: with "the first one" the low indices get more, and several balancers move in step.
+ * Creates a load balancing policy that picks the backend with the fewest in-flight requests. This is "join the shortest
+ * queue" if the load balancer sees every request. With weights, it compares in-flight requests per unit of weight, as
+ * NGINX and HAProxy do.
  *
- * With weights, the least in progress per weight, as in NGINX and HAProxy.
+ * The policy adapts to slow backends without measuring latency. It has the real algorithm's two weaknesses: a backend
+ * that fails fast attracts requests until a passive health check ejects it, and each load balancer sees only its own
+ * requests. Ties are broken at random, because taking the first would favour low indices and synchronise several load
+ * balancers.
  */
 import type { BackendView, BalancerPolicy } from './policy.ts';
 
@@ -23,7 +25,7 @@ export const leastConnections = (): BalancerPolicy<Record<never, never>> => ({
         ties = 1;
       } else if (order === 0) ties++;
     }
-    // Found again instead of kept in a list: this is done for every request.
+    // Scan again instead of collecting the ties in a list, because this runs for every request.
     let left = random.int(ties);
     let i = first;
     while (left > 0) if (compared(candidates[++i] as BackendView, best) === 0) left--;
@@ -31,5 +33,5 @@ export const leastConnections = (): BalancerPolicy<Record<never, never>> => ({
   },
 });
 
-/** Below 0 when `a` has less in progress per weight. */
+/** Returns a negative number if `a` has fewer in-flight requests per unit of weight than `b`. */
 const compared = (a: BackendView, b: BackendView): number => a.inFlight * b.weight - b.inFlight * a.weight;

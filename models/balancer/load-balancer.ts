@@ -1,18 +1,20 @@
 /**
- * A load balancer: a proxy for any protocol that spreads requests over backends and keeps away from those that fail.
+ * A load balancer: a proxy for any protocol that spreads requests over backends and avoids those that fail.
  *
- * It promises that no request is lost while a healthy backend can be reached: an attempt that failed *definitely* (refused, or
- * never begun) is repeated on another backend. After a timeout or a reset the request may have taken effect, so it is repeated
- * only when its message is declared idempotent; otherwise the caller is told.
+ * Guarantee: no request is lost while a healthy backend is reachable. An attempt that failed *definitely* (rejected, or
+ * never started) is retried on another backend. After a timeout or a reset the request may have taken effect, so it is
+ * retried only if its message is declared idempotent. Otherwise the error goes to the caller.
  *
- * Which backend: the pool that the request's content belongs to, if there are pools; of that, the backend that the session
- * sticks to, or the policy's choice among those that are healthy (health.ts). When fewer than `panic` of the pool are healthy,
- * all of them are used: what is left would be crushed by the whole load, and health checks that fail everywhere are more likely
- * wrong than right (Envoy's panic mode). With `priorities` the level is chosen first (priority-levels.ts). Pools are what Envoy calls subsets,
- * chosen by the request instead of by metadata; `fallback` says what becomes of requests of none.
+ * The backend is selected in steps. If there are pools, the request's content selects one. Pools correspond to Envoy's
+ * subsets, but are selected by the request instead of by metadata. With `priorities`, a level is selected next
+ * (priority-levels.ts). Then the request goes to its session's backend, or to the policy's choice among the healthy
+ * backends (health.ts).
  *
- * A crash of the balancer forgets everything: health, counts, sessions, and the requests in progress. A second one helps:
- * clients that know both (active-active), or a virtual address that moves (active-passive, vrrp.ts).
+ * If the healthy fraction of the pool is below `panic`, all its backends are used (Envoy's panic mode). The remaining
+ * backends could not carry the load, and health checks that fail everywhere are probably wrong.
+ *
+ * A crash loses all state: health data, counts, sessions and in-flight requests. For redundancy, give clients two load
+ * balancers (active-active) or use a virtual IP address (active-passive, see vrrp.ts).
  */
 import {
   CallError,
@@ -42,41 +44,92 @@ import { VrrpRouter, type VrrpAdvertisement, type VrrpOptions, type VrrpState } 
 export interface LoadBalancerOptions<P, S> {
   readonly backends: readonly NodeRef<P>[];
   readonly policy: BalancerPolicy<S>;
-  /** Relative capacities, one for each backend, for a policy that weighs (all but round robin do). Default 1 each. */
+  /**
+   * The relative capacity of each backend. Every policy except round robin supports weights.
+   * @defaultValue 1 for each backend.
+   */
   readonly weights?: readonly number[];
-  /** For each attempt on a backend. Default 1 s. */
+  /**
+   * The timeout for each attempt on a backend.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Backends tried for one request, at least 1. Default: all of them. */
+  /**
+   * The maximum number of backends to try for one request, at least 1.
+   * @defaultValue All backends.
+   */
   readonly attempts?: number;
-  /** Messages that may take effect twice, and are therefore repeated after a timeout or a reset too. Default none. */
+  /**
+   * The messages that are safe to apply twice, and are therefore also retried after a timeout or a reset.
+   * @defaultValue None.
+   */
   readonly idempotent?: readonly (keyof P & string)[];
-  /** What hashing policies go by: a key, or who asks. Default: nothing. */
+  /**
+   * Returns the hash key of a request for hashing policies, such as a data key or the client's id.
+   * @defaultValue The empty key for every request.
+   */
   readonly keyOf?: (message: string, payload: unknown) => string;
-  /** Backends of each pool, which may overlap; requests of no pool are refused (`no-route`), unless `fallback` is `any`. Default: one pool of all. */
+  /**
+   * Named pools of backends, which may overlap. See `fallback` for requests that match no pool.
+   * @defaultValue One pool of all backends.
+   */
   readonly pools?: Readonly<Record<string, readonly NodeRef<P>[]>>;
-  /** The pool of a request, such as `contentRouting(…)`; needed with `pools`. */
+  /** Returns the pool name for a request, for example `contentRouting(…)`. Required if `pools` is given. */
   readonly poolOf?: (message: string, payload: unknown) => string | undefined;
-  /** Where requests of no pool go: `none`, they are refused; `any`, to any backend. Default `none`. */
+  /**
+   * How to handle a request that matches no pool: `none` rejects it with `no-route`, and `any` sends it to any backend.
+   * @defaultValue `'none'`
+   */
   readonly fallback?: 'none' | 'any';
-  /** Default: all backends are of one level. */
+  /**
+   * Priority levels for failover between groups of backends.
+   * @defaultValue All backends have the same priority.
+   */
   readonly priorities?: PriorityOptions;
-  /** Default: none. */
+  /**
+   * Session affinity, by stick table or cookie.
+   * @defaultValue No affinity.
+   */
   readonly affinity?: AffinityOptions;
-  /** Default: `{}`, all defaults; `false`: off. */
+  /**
+   * Passive health checks (outlier detection), or `false` to disable them.
+   * @defaultValue `{}`, which enables them with default settings.
+   */
   readonly passive?: PassiveHealth | false;
-  /** Default: off. */
+  /**
+   * Active health checks, which probe each backend periodically.
+   * @defaultValue Disabled.
+   */
   readonly active?: ActiveHealth;
-  /** Default: off. */
+  /**
+   * Gradually raises the weight of a backend that returns to service.
+   * @defaultValue Disabled.
+   */
   readonly slowStart?: SlowStartOptions;
-  /** When a smaller share of the pool is healthy, 0…1, all of it is used. Default 0: only when none is (Envoy: 0.5). */
+  /**
+   * The panic threshold, from 0 to 1. If a smaller fraction of the pool is healthy, all its backends are used.
+   * @defaultValue `0`, which panics only if no backend is healthy (Envoy uses 0.5).
+   */
   readonly panic?: number;
-  /** What encryption costs that ends here. Default: nothing. */
+  /**
+   * The CPU cost of TLS termination.
+   * @defaultValue No cost.
+   */
   readonly tls?: TlsOptions;
-  /** Replies that it gives again without asking a backend. Default: none. */
+  /**
+   * A short-lived response cache that answers repeated requests without calling a backend.
+   * @defaultValue No cache.
+   */
   readonly cached?: ReplyCacheOptions;
-  /** Default: the balancer has an address of its own. */
+  /**
+   * Shares a virtual IP address with other load balancers through VRRP.
+   * @defaultValue The load balancer is reached at its own address.
+   */
   readonly vrrp?: VrrpOptions;
-  /** Default `balancer`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'balancer'`
+   */
   readonly role?: string;
 }
 
@@ -105,19 +158,27 @@ const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, never>> = {
 
 export interface LoadBalancerState<S> {
   backends: BackendState[];
-  /** By pool; with one pool of all its name is ''. */
+  /** The policy state of each pool. The pool of all backends has the name `''`. */
   policies: Record<string, S>;
   sessions: StickTable;
   vrrp: VrrpState | undefined;
-  /** Backends that probes say are down, and when the last ejection is over: mostly a look at these two is enough. */
+  /**
+   * The number of backends that probes report as down. With `outUntil`, the end of the last ejection, it usually avoids
+   * scanning all backends.
+   */
   down: number;
   outUntil: Micros;
-  /** With the options of these names. */
+  /** The state of the `tls` and `cached` options, if they are used. */
   tls?: TlsSessions;
   replies?: KeptReplies;
 }
 
-/** The actor. Counters: forwarded, retried, ejected, panic, rebound, probes, takeovers, handshakes, resumptions, cached. Throws ConfigError. */
+/**
+ * Creates a load balancer that spreads requests over backends by a policy, runs health checks and retries failed
+ * attempts on another backend. Counters: `forwarded`, `retried`, `ejected`, `panic`, `rebound`, `probes`, `takeovers`,
+ * `handshakes`, `resumptions`, `cached`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function loadBalancer<P, S>(options: LoadBalancerOptions<P, S>): Actor<LoadBalancerState<S>, P> {
   checkOptions(options, LOAD_BALANCER_OPTIONS, 'balancer');
   const desk = new BalancerDesk<P, S>(options);
@@ -157,14 +218,14 @@ export function loadBalancer<P, S>(options: LoadBalancerOptions<P, S>): Actor<Lo
 
 interface Pool {
   readonly name: string;
-  /** Indices of its backends, ascending. */
+  /** The indices of the pool's backends, in ascending order. */
   readonly members: readonly number[];
 }
 
 const WEIGHING =
   'smoothWeightedRoundRobin, leastConnections, randomBackend, powerOfChoices, peakEwma, sourceHash and consistentHash';
 
-/** What a balancer does. Holds options only. */
+/** Implements the load balancer's flows. Holds configuration only, no simulation state. */
 class BalancerDesk<P, S> {
   readonly active: ActiveRules | undefined;
   readonly passive: PassiveRules | undefined;
@@ -192,9 +253,13 @@ class BalancerDesk<P, S> {
     if (!Array.isArray(backends) || backends.length === 0)
       throw new ConfigError('balancer.backends', backends, 'at least one backend');
     if (weights !== undefined && (weights.length !== backends.length || weights.some((w) => !(w > 0 && w < Infinity))))
-      throw new ConfigError('balancer.weights', weights, `${backends.length} numbers above 0, one for each backend`);
+      throw new ConfigError('balancer.weights', weights, `${backends.length} positive numbers, one for each backend`);
     if (weights !== undefined && policy.ignoresWeights === true)
-      throw new ConfigError('balancer.weights', weights, `none with ${policy.name}: ${WEIGHING} weigh`);
+      throw new ConfigError(
+        'balancer.weights',
+        weights,
+        `no weights with ${policy.name}; the policies that support weights are ${WEIGHING}`,
+      );
     shareOf(panic, 'balancer.panic');
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
@@ -230,7 +295,8 @@ class BalancerDesk<P, S> {
 
   *receive(message: string, payload: unknown, ctx: Context<LoadBalancerState<S>>): Flow<unknown> {
     const { router, tls, cached } = this;
-    if (router !== undefined && ctx.state.vrrp?.role !== 'master') throw reject('standby', `${ctx.self.id} stands by`);
+    if (router !== undefined && ctx.state.vrrp?.role !== 'master')
+      throw reject('standby', `${ctx.self.id} is on standby`);
     if (tls !== undefined) yield* tls.greet(message, payload, ctx);
     const key = cached?.keyOf(message, payload);
     if (cached === undefined || key === undefined) return yield* this.forward(message, payload, ctx);
@@ -245,7 +311,7 @@ class BalancerDesk<P, S> {
   private *forward(message: string, payload: unknown, ctx: Context<LoadBalancerState<S>>): Flow<unknown> {
     const { keyOf, poolOf, backends } = this.options;
     const pool = this.poolNamed(poolOf === undefined ? '' : poolOf(message, payload)) ?? this.poolNamed('');
-    if (pool === undefined) throw reject('no-route', `no pool of ${ctx.self.id} is for this request`);
+    if (pool === undefined) throw reject('no-route', `${ctx.self.id} has no pool for this request`);
     const request: Placed = {
       pool,
       key: keyOf?.(message, payload) ?? '',
@@ -277,7 +343,9 @@ class BalancerDesk<P, S> {
     return undefined;
   }
 
-  /** The backend that the session sticks to, or the policy's choice; either one that is not yet tried for this request. */
+  /**
+   * Selects a backend that this request has not tried: the session's backend if possible, or else the policy's choice.
+   */
   private choose(state: LoadBalancerState<S>, request: Placed, ctx: Context<LoadBalancerState<S>>): number {
     const now = ctx.clock.monotonic;
     const { policy } = this.options;
@@ -297,7 +365,10 @@ class BalancerDesk<P, S> {
     return chosen;
   }
 
-  /** Healthy backends of the pool that are not yet tried; in panic, or if there are none, all that are not yet tried. */
+  /**
+   * Returns the untried healthy backends of the pool. In panic mode, or if there are none, returns all untried
+   * backends.
+   */
   private candidates(
     { backends, down, outUntil }: LoadBalancerState<S>,
     { pool, tried }: Placed,
@@ -322,7 +393,7 @@ class BalancerDesk<P, S> {
     return this.starting(usable.length === 0 ? untried : usable, now);
   }
 
-  /** While one of them starts slowly: with the weights that they have now. */
+  /** Returns the backends with reduced weights for those that are in slow start. */
   private starting(backends: readonly BackendState[], now: Micros): readonly BackendView[] {
     const { slowStart: start } = this;
     if (start === undefined) return backends;
@@ -370,7 +441,7 @@ class BalancerDesk<P, S> {
     ctx.note(`ejects ${backend.id}`);
   }
 
-  /** One active health check. */
+  /** Runs one active health check of a backend. */
   *probe(index: number, ctx: Context<LoadBalancerState<S>>): Flow {
     const { active } = this;
     if (active === undefined) return;
@@ -391,14 +462,14 @@ class BalancerDesk<P, S> {
   }
 }
 
-/** A request on its way to a backend. */
+/** The routing data of a request in progress. */
 interface Placed {
   readonly pool: Pool;
   readonly key: string;
-  /** '' for none. */
+  /** The session id, or `''` if there is none. */
   readonly session: string;
   readonly cookie: string | undefined;
-  /** Backends that have failed it. */
+  /** The backends on which this request has already failed. */
   readonly tried: number[];
 }
 
@@ -406,17 +477,17 @@ function poolsOf<P, S>(options: LoadBalancerOptions<P, S>): readonly Pool[] {
   const { backends, pools, poolOf } = options;
   const fallback = oneOf(options.fallback ?? 'none', ['none', 'any'], 'balancer.fallback');
   if ((pools === undefined) !== (poolOf === undefined))
-    throw new ConfigError('balancer.poolOf', poolOf, 'a function together with pools, and only then');
+    throw new ConfigError('balancer.poolOf', poolOf, 'a function if pools is given, and nothing otherwise');
   const all: Pool = { name: '', members: backends.map((_, index) => index) };
   if (pools === undefined) return [all];
-  if (Object.hasOwn(pools, '')) throw new ConfigError('balancer.pools', '', 'pools with a name');
+  if (Object.hasOwn(pools, '')) throw new ConfigError('balancer.pools', '', 'non-empty pool names');
   const named = Object.entries(pools).map(([name, refs]) => {
     const members = refs.map(({ id }) => backends.findIndex((backend) => backend.id === id));
     if (members.length === 0 || members.includes(-1) || new Set(members).size < members.length)
       throw new ConfigError(
         `balancer.pools.${name}`,
         refs.map(({ id }) => id),
-        'at least one of the backends, each once',
+        'at least one of the backends, without duplicates',
       );
     return { name, members: members.toSorted((a, b) => a - b) };
   });

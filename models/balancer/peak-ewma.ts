@@ -1,14 +1,16 @@
 /**
- * Peak EWMA (Finagle's `PeakEwma`; also Linkerd's and the NGINX Ingress Controller's): two candidates at random, the cheaper
- * one gets the request. The cost of a backend is a moving average of its latency that jumps *up* at once and comes down slowly,
- * times the requests that would then be in progress: cost · (inFlight + 1). So a backend that turns slow is left within one
- * answer (or one timeout), where round robin goes on feeding it and least connections first has to fill it up.
+ * Peak EWMA, as in Finagle (`PeakEwma`), Linkerd and the NGINX Ingress Controller: sample two backends and pick the one
+ * with the lower cost.
  *
- * The average decays with time, also while nothing is sent: after a few `decay` times the backend looks cheap again and gets a
- * request that finds out. A backend that has never answered is free to be tried once, and costs a `PENALTY` while that first
- * request is out.
+ * The cost is average latency · (inFlight + 1). The moving average jumps *up* immediately and decays slowly, so traffic
+ * leaves a slow backend after one response or timeout. Round robin would keep sending to it, and least connections
+ * would first have to fill it.
  *
- * What it cannot see: a backend that fails *quickly* looks cheap. That is what ejection is for.
+ * The average also decays while the backend is idle. After a few `decay` periods it looks cheap again and receives a
+ * request that re-measures it. A backend that has never responded costs nothing for its first request, and `PENALTY`
+ * while that request is in flight.
+ *
+ * A backend that fails *fast* looks cheap. Use passive health checks to eject it.
  */
 import {
   checkOptions,
@@ -23,24 +25,33 @@ import { drawDistinct } from './sample-distinct.ts';
 import type { BackendView, BalancerPolicy } from './policy.ts';
 
 export interface PeakEwmaOptions {
-  /** After this time an old latency counts 1/e of what it did, above 0. Default 10 s, as in Finagle. */
+  /**
+   * The time constant of the moving average: after this time, a sample has 1/e of its weight. Must be positive.
+   * @defaultValue `'10s'`, as in Finagle.
+   */
   readonly decay?: Duration;
-  /** Candidates compared, at least 1; Infinity: all. Default 2. */
+  /**
+   * The number of backends to compare, at least 1. `Infinity` compares all.
+   * @defaultValue `2`
+   */
   readonly choices?: number;
 }
 
 const PEAK_EWMA_OPTIONS: OptionFields<PeakEwmaOptions> = { decay: true, choices: true };
 
 export interface PeakEwmaState {
-  /** By backend index: the average, µs, and when it was brought up to date. */
+  /** The average latency in µs, by backend index. `at` holds the time of each average's last update. */
   cost: number[];
   at: Micros[];
 }
 
-/** More than any latency: about four years. */
+/** A cost greater than any real latency (about four years). */
 const PENALTY = 2 ** 47;
 
-/** Throws ConfigError. */
+/**
+ * Creates a latency-aware load balancing policy that picks the cheaper of two random backends by Peak EWMA.
+ * @throws ConfigError if an option is invalid.
+ */
 export function peakEwma(options: PeakEwmaOptions = {}): BalancerPolicy<PeakEwmaState> {
   checkOptions(options, PEAK_EWMA_OPTIONS, 'peakEwma');
   const decay = parsePeriod(options.decay ?? '10s', 'peakEwma.decay');
@@ -61,7 +72,7 @@ export function peakEwma(options: PeakEwmaOptions = {}): BalancerPolicy<PeakEwma
     },
     pick(state, candidates, { now, random }) {
       const load = ({ index, inFlight, weight }: BackendView): number => {
-        // Nothing is observed: time alone brings the average down.
+        // Observing a latency of 0 only decays the average by the elapsed time.
         const cost = observe(state, index, 0, now);
         return (cost === 0 && inFlight > 0 ? PENALTY + inFlight : cost * (inFlight + 1)) / weight;
       };

@@ -1,58 +1,61 @@
 /**
- * The contract of balancing policies: which of the backends that may be used gets the next request.
+ * The interface of load balancing policies, which pick the backend for each request.
  *
- * A policy is plain functions over a plain state that the load balancer keeps for it (so that it is recorded, and lost in a
- * crash, like any state). Every policy: returns the index of one of the candidates; is given at least one candidate; draws only
- * from the source that it is given, and not at all when there is one candidate.
+ * A policy consists of plain functions over plain state. The load balancer owns that state, so it is recorded and lost
+ * in a crash like any other. A policy receives at least one candidate and must return the index of one. It may use only
+ * the random stream that it is given, and must not use it when there is a single candidate.
  */
 import type { Micros, RandomStream } from '../../sim/index.ts';
 
-/** A backend, for as long as the balancer runs. */
+/** The fixed properties of a backend. */
 export interface BackendIdentity {
-  /** Its place in the balancer's list, stable for the whole run. */
+  /** The position in the load balancer's backend list, which is stable for the whole run. */
   readonly index: number;
-  /** Its node's name. */
+  /** The name of the backend's node. */
   readonly id: string;
-  /** Relative capacity, above 0. */
+  /** The relative capacity, which is positive. */
   readonly weight: number;
 }
 
-/** A backend as a policy sees it when it chooses. While a backend starts slowly its weight is smaller. */
+/** A backend as a policy sees it. Its weight is reduced during slow start. */
 export interface BackendView extends BackendIdentity {
-  /** Requests sent to it by this balancer that have not ended. */
+  /** The number of in-flight requests from this load balancer. */
   readonly inFlight: number;
 }
 
-/** The request to place. */
+/** The inputs that a policy may use to pick a backend for one request. */
 export interface Placing {
-  /** What hashing goes by; '' when the balancer has no `keyOf`. */
+  /** The hash key of the request, or `''` if the load balancer has no `keyOf`. */
   readonly key: string;
-  /** The balancer's monotonic clock. */
+  /** The current time on the load balancer's monotonic clock. */
   readonly now: Micros;
   readonly random: RandomStream;
 }
 
-/** How a request ended. */
+/** The outcome of one attempt on a backend. */
 export interface Ending {
   readonly ok: boolean;
-  /** It failed definitely: the backend said no, which shows that it is alive. */
+  /** True if the attempt failed definitely. A rejection shows that the backend is alive. */
   readonly refused: boolean;
-  /** From sending to answer, µs on the balancer's clock. */
+  /** The time from request to response, in µs on the load balancer's clock. */
   readonly latency: Micros;
   readonly now: Micros;
 }
 
 export interface BalancerPolicy<S> {
   readonly name: string;
-  /** True: it chooses as if all weights were equal, and a balancer that is given weights refuses it. Default false. */
+  /**
+   * Set to true if the policy treats all weights as equal. Combining it with `weights` is then a configuration error.
+   * @defaultValue `false`
+   */
   readonly ignoresWeights?: boolean;
-  /** The state for these backends, ascending by index. */
+  /** Returns the initial state for these backends, which are sorted by index. */
   init(backends: readonly BackendIdentity[]): S;
-  /** Chooses among `candidates` (ascending by index, at least one) and returns the index of the chosen backend. */
+  /** Returns the index of the chosen backend. `candidates` is non-empty and sorted by index. */
   pick(state: S, candidates: readonly BackendView[], placing: Placing): number;
-  /** A request to `backend` has ended. */
+  /** Called when a request to `backend` has finished. */
   ended?(state: S, backend: number, ending: Ending): void;
 }
 
-/** Whether `a` has fewer requests in progress per weight than `b`. */
+/** Returns whether `a` has fewer in-flight requests per unit of weight than `b`. */
 export const isLessLoaded = (a: BackendView, b: BackendView): boolean => a.inFlight * b.weight < b.inFlight * a.weight;

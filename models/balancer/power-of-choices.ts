@@ -1,24 +1,30 @@
 /**
- * The power of two choices (M. Mitzenmacher, "The power of two choices in randomized load balancing", TPDS 2001; Y. Azar et
- * al., "Balanced allocations", 1994): draw two different candidates at random, take the one with fewer requests in progress
- * (per weight). Almost as good as asking all of them (queues are doubly exponentially short), at a constant cost, and free of
- * the herd that all balancers form when they see the same stale "least loaded" backend. The first drawn wins a tie, which is a
- * fair one.
+ * The power of two choices (M. Mitzenmacher, "The power of two choices in randomized load balancing", TPDS 2001; Y.
+ * Azar et al., "Balanced allocations", 1994): sample two distinct backends and pick the one with fewer in-flight
+ * requests per unit of weight. The first sample wins a tie, which is unbiased.
  *
- * NGINX's `random two least_conn`, Envoy's `LEAST_REQUEST` with equal weights.
+ * At constant cost, it is almost as good as comparing all backends: queue lengths fall off doubly exponentially. It
+ * also avoids the herd effect of several load balancers that pick the same "least loaded" backend from stale data. It
+ * corresponds to NGINX's `random two least_conn` and to Envoy's `LEAST_REQUEST` with equal weights.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { drawDistinct } from './sample-distinct.ts';
 import { isLessLoaded, type BackendView, type BalancerPolicy } from './policy.ts';
 
 export interface PowerOfChoicesOptions {
-  /** How many are drawn, at least 1 (which is random). Default 2. */
+  /**
+   * The number of backends to sample, at least 1. With 1, the choice is random.
+   * @defaultValue `2`
+   */
   readonly choices?: number;
 }
 
 const POWER_OF_CHOICES_OPTIONS: OptionFields<PowerOfChoicesOptions> = { choices: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a "power of two choices" load balancing policy, which picks the less loaded of two random backends.
+ * @throws ConfigError if an option is invalid.
+ */
 export function powerOfChoices(options: PowerOfChoicesOptions = {}): BalancerPolicy<Record<never, never>> {
   checkOptions(options, POWER_OF_CHOICES_OPTIONS, 'powerOfChoices');
   const choices = wholeNumber(options.choices ?? 2, 'powerOfChoices.choices', { most: Infinity });

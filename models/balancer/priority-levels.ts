@@ -1,9 +1,11 @@
 /**
- * Priority levels, as Envoy has them: requests go to the first level while it is healthy enough, and as it is not, spill over to the next.
+ * Priority levels, as in Envoy: requests go to the first level while it is healthy enough, and spill over to the next
+ * as it degrades.
  *
- * A level is as healthy as the share of its backends that may be used, times `overProvisioning`, at most 1: with 1.4 it may lose two
- * sevenths of them before any request leaves it. Each level takes of the load what its health allows and those before it have left. When
- * all of them together are not healthy enough for the whole load, each takes its part of their sum; only then can a level panic.
+ * A level's health is its available fraction of backends times `overProvisioning`, capped at 1. With 1.4, a level can
+ * lose two sevenths of its backends before any traffic leaves it. Each level takes as much of the remaining load as its
+ * health allows. If the total health is below 1, the load is split in proportion to health, and only then can a level
+ * enter panic mode.
  */
 import {
   ConfigError,
@@ -15,27 +17,30 @@ import {
 } from '../../sim/index.ts';
 
 export interface PriorityOptions {
-  /** The level of each backend, from 0 on, which is the first. */
+  /** The priority level of each backend. Level 0 is preferred. */
   readonly levels: readonly number[];
-  /** At least 1. Default 1.4. */
+  /**
+   * The overprovisioning factor by which a level's healthy fraction is multiplied, at least 1.
+   * @defaultValue `1.4`
+   */
   readonly overProvisioning?: number;
 }
 
 const PRIORITY_OPTIONS: OptionFields<PriorityOptions> = {
-  levels: 'a list of a level for each backend',
+  levels: 'a list with one level for each backend',
   overProvisioning: true,
 };
 
-/** A level of a pool that a request may go to. */
+/** The priority level selected for an attempt. */
 export interface ChosenLevel<B> {
   readonly members: readonly B[];
-  /** The levels together are not healthy enough for the whole load. */
+  /** True if all levels together are not healthy enough for the whole load. */
   readonly mayPanic: boolean;
 }
 
-/** Checked priority levels. */
+/** Validated priority options. */
 export interface PriorityLevels {
-  /** The level of the next attempt: one with a usable backend that has not been tried, if there is one. */
+  /** Selects the level for the next attempt, preferring levels that have an available, untried backend. */
   choose<B extends { readonly index: number }>(
     backends: readonly B[],
     isUsable: (backend: B) => boolean,
@@ -44,7 +49,10 @@ export interface PriorityLevels {
   ): ChosenLevel<B>;
 }
 
-/** Throws ConfigError. */
+/**
+ * Validates the priority options.
+ * @throws ConfigError if an option is invalid.
+ */
 export function priorityLevels(options: PriorityOptions, backends: number): PriorityLevels {
   const field = 'balancer.priorities';
   checkOptions(options, PRIORITY_OPTIONS, field);
@@ -74,7 +82,7 @@ export function priorityLevels(options: PriorityOptions, backends: number): Prio
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((total, one) => total + one, 0);
 
-/** The share of the load that each level takes; they add up to 1 unless none is healthy. */
+/** Returns the fraction of the load for each level. The fractions sum to 1 unless no level is healthy. */
 function levelLoads(health: readonly number[]): number[] {
   const total = Math.min(1, sum(health));
   let left = total === 0 ? 0 : 1;
@@ -85,7 +93,7 @@ function levelLoads(health: readonly number[]): number[] {
   });
 }
 
-/** One of the groups, as likely as its load says; no draw when only one has any. */
+/** Samples a group with probability proportional to its load. Uses no random number if only one group has load. */
 function drawn<T>(groups: readonly T[], loads: readonly number[], random: RandomStream): T | undefined {
   const loaded = groups.flatMap((group, i) => ((loads[i] as number) > 0 ? [{ group, load: loads[i] as number }] : []));
   if (loaded.length < 2) return loaded[0]?.group;

@@ -1,7 +1,8 @@
 /**
- * Random: any candidate, in proportion to the weights. No state and no coordination: many balancers that do not know each other
- * give what one would give. Each backend then is an M/M/1 queue of its own under Poisson arrivals: the worst of the policies
- * that waste nothing (mean 1/(1−ρ)), and the yardstick for the others.
+ * Creates a load balancing policy that picks a backend at random, in proportion to the weights. It needs no state or
+ * coordination, so many independent load balancers behave like one. Under Poisson arrivals each backend is a separate
+ * M/M/1 queue with mean 1/(1−ρ). This is the worst result among the policies that use every backend, and the baseline
+ * for the others.
  */
 import type { BackendView, BalancerPolicy } from './policy.ts';
 

@@ -1,16 +1,23 @@
 /**
- * Replies that a balancer repeats for a moment: of many who ask the same one after the other the backends hear one in each such span, and those who ask before it is answered. A reply can be old by that much, and whoever changes
- * something sees it late; so it is for what everybody may see a little late. A crash forgets them.
+ * A short-lived response cache (microcache) in a load balancer. For identical requests, the backends see one per TTL,
+ * plus those that arrive before its response. Responses can be stale by up to the TTL, even for the client that made
+ * the change, so use it only where that is acceptable. A crash empties the cache.
  */
 import { checkOptions, copyOf, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 
 export interface ReplyCacheOptions {
-  /** What a request asks for, the same for all that get the same reply; undefined: it is always passed on. */
+  /** Returns the cache key of a request, or undefined if the request must bypass the cache. */
   readonly keyOf: (message: string, payload: unknown) => string | undefined;
-  /** How long a reply is repeated, above 0. Default 1 s. */
+  /**
+   * The TTL of a cached response. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly for?: Duration;
-  /** Replies that it keeps, at least 1; beyond it the oldest is forgotten. Default 1,000. */
+  /**
+   * The maximum number of cached responses, at least 1. The oldest is evicted first.
+   * @defaultValue `1_000`
+   */
   readonly most?: number;
 }
 
@@ -25,20 +32,20 @@ interface KeptReply {
   readonly until: Micros;
 }
 
-/** The oldest first. */
+/** The cached responses by key, oldest first. */
 export type KeptReplies = Map<string, KeptReply>;
 
 interface HasReplies {
   replies?: KeptReplies;
 }
 
-/** Holds options only. */
+/** Implements the response cache. Holds configuration only, no simulation state. */
 export class ReplyCache {
   readonly keyOf: ReplyCacheOptions['keyOf'];
   private readonly life: Micros;
   private readonly most: number;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options: ReplyCacheOptions) {
     checkOptions(options, OPTIONS, 'balancer.cached');
     this.keyOf = options.keyOf;
@@ -46,7 +53,10 @@ export class ReplyCache {
     this.most = wholeNumber(options.most ?? 1_000, 'balancer.cached.most');
   }
 
-  /** In a list of one, since a reply can be anything; undefined: there is none. */
+  /**
+   * Returns the cached response, or undefined on a miss. The response is wrapped in a tuple because it may itself be
+   * undefined.
+   */
   find<S extends HasReplies>(key: string, ctx: Context<S>): readonly [reply: unknown] | undefined {
     const kept = ctx.state.replies?.get(key);
     if (kept === undefined || ctx.clock.monotonic >= kept.until) return undefined;
@@ -54,7 +64,7 @@ export class ReplyCache {
     return [copyOf(kept.reply)];
   }
 
-  /** `askedAt`: it is as old as the question. */
+  /** Stores a response. Its TTL counts from `askedAt`, the time at which the request was sent. */
   keep<S extends HasReplies>(key: string, reply: unknown, askedAt: Micros, ctx: Context<S>): void {
     ctx.update((state) => {
       const replies = (state.replies ??= new Map());

@@ -1,4 +1,7 @@
-/** What hashing policies go by when requests have keys: `loadBalancer({ policy: consistentHash(), keyOf: requestKey(), … })`. */
+/**
+ * Creates a `keyOf` function that hashes by the `key` field of the payload: `loadBalancer({ policy: consistentHash(),
+ * keyOf: requestKey(), … })`.
+ */
 export const requestKey =
   () =>
   (_message: string, payload: unknown): string =>

@@ -1,12 +1,12 @@
 /**
- * Round robin: the backends in turn. Fair in numbers (over any n consecutive requests with all n backends usable each gets
- * exactly one), blind to load: a slow backend gets as many requests as a quick one. It knows no weights (smooth-weighted-round-robin.ts
- * does). State is one number, so a backend that leaves and comes back just takes its turn again.
+ * Round robin: each backend receives a request in turn. With n available backends, each gets exactly one of any n
+ * consecutive requests. The policy ignores load, so a slow backend gets as many requests as a fast one. For weights,
+ * see smooth-weighted-round-robin.ts. The state is a single index, so a backend that returns simply resumes its turn.
  */
 import type { BalancerPolicy } from './policy.ts';
 
 export interface RoundRobinState {
-  /** Whose turn it is. */
+  /** The index of the backend whose turn is next. */
   next: number;
 }
 

@@ -1,14 +1,14 @@
-/** A few different candidates, drawn at random. */
+/** Random sampling without replacement. */
 import type { RandomStream } from '../../sim/index.ts';
 
 /**
- * `wanted` different items in random order, all of them when there are not more. Without replacement: the same item drawn
- * twice would be no choice. One draw an item, none when there is only one.
+ * Returns `wanted` distinct items in random order, or all items if there are no more than that. Uses one random number
+ * per item, and none if there is only one item.
  */
 export function drawDistinct<T>(items: readonly T[], wanted: number, random: RandomStream): readonly T[] {
   if (items.length <= wanted) return random.shuffle(items);
   if (wanted === 2) {
-    // By far the most frequent case.
+    // Fast path for the most common case.
     const first = random.int(items.length);
     const second = random.int(items.length - 1);
     return [items[first] as T, items[second >= first ? second + 1 : second] as T];
@@ -16,7 +16,7 @@ export function drawDistinct<T>(items: readonly T[], wanted: number, random: Ran
   const taken: number[] = [];
   return Array.from({ length: wanted }, () => {
     let at = random.int(items.length - taken.length);
-    // The at-th of those that are left.
+    // Convert the index among the remaining items to an index among all items.
     for (const other of taken) if (at >= other) at++;
     taken.push(at);
     taken.sort((a, b) => a - b);

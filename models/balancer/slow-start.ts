@@ -1,7 +1,7 @@
 /**
- * Slow start: a backend that comes back gets its share step by step, so that cold caches and empty pools are not hit by full load
- * at once. Its weight grows over a window as weight · max(minimum, (time since / window)^(1/aggression)), which is Envoy's
- * formula; NGINX's and HAProxy's are linear. It has an effect on policies that look at weights.
+ * Slow start: a backend that returns to service receives its traffic gradually, which protects cold caches and empty
+ * connection pools. Its weight follows Envoy's formula, weight · max(minimum, (elapsed / window)^(1/aggression)). NGINX
+ * and HAProxy ramp up linearly. Slow start only affects policies that support weights.
  */
 import {
   checkOptions,
@@ -14,30 +14,42 @@ import {
 } from '../../sim/index.ts';
 
 export interface SlowStartOptions {
-  /** Above 0. Default 30 s. */
+  /**
+   * The duration of the ramp-up. Must be positive.
+   * @defaultValue `'30s'`
+   */
   readonly window?: Duration;
-  /** Above 0; 1 is linear, more is quicker at first. Default 1. */
+  /**
+   * The shape of the ramp-up: 1 is linear, and larger values rise faster at first. Must be positive.
+   * @defaultValue `1`
+   */
   readonly aggression?: number;
-  /** Least share of the weight, above 0 and at most 1. Default 0.1. */
+  /**
+   * The minimum fraction of the backend's weight, greater than 0 and at most 1.
+   * @defaultValue `0.1`
+   */
   readonly minimum?: number;
 }
 
 const SLOW_START_OPTIONS: OptionFields<SlowStartOptions> = { window: true, aggression: true, minimum: true };
 
-/** A checked slow start. */
+/** Validated slow start options. */
 export interface SlowStart {
   readonly window: Micros;
-  /** The share of its weight that a backend has `since` after it came back. */
+  /** Returns the fraction of its weight that a backend has when `since` has elapsed since its return. */
   readonly share: (since: Micros) => number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Validates the slow start options.
+ * @throws ConfigError if an option is invalid.
+ */
 export function slowStart(options: SlowStartOptions): SlowStart {
   checkOptions(options, SLOW_START_OPTIONS, 'balancer.slowStart');
   const window = parsePeriod(options.window ?? '30s', 'balancer.slowStart.window');
   const { aggression = 1, minimum = 0.1 } = options;
   numberWithin(aggression, 'balancer.slowStart.aggression', { above: 0 });
-  numberWithin(minimum, 'balancer.slowStart.minimum', { above: 0, most: 1 }, 'a share');
+  numberWithin(minimum, 'balancer.slowStart.minimum', { above: 0, most: 1 }, 'a fraction');
   return {
     window,
     share(since) {

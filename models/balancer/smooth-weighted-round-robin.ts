@@ -1,31 +1,40 @@
 /**
- * Smooth weighted round robin (NGINX, commit 52327e062, I. Sysoev and M. Dounin, 2012): in turn, in proportion to the weights,
- * and *spread*: weights 5, 1, 1 give a a b a c a a, not a a a a a b c, so that the heavy backend gets no bursts.
+ * Smooth weighted round robin (NGINX, commit 52327e062, I. Sysoev and M. Dounin, 2012). Backends take turns in
+ * proportion to their weights, and the turns are interleaved: weights 5, 1, 1 give a a b a c a a instead of a a a a a b
+ * c, so the heavy backend gets no bursts.
  *
- * Each time every candidate's current weight grows by its effective weight; the greatest is chosen (the first of equals) and
- * pays the total. Over any run of as many requests as the weights add up to each gets exactly its weight. A failure lowers the
- * effective weight by a `maxFails`-th of the weight, and each choice among candidates raises it by one again, as NGINX does: a
- * backend that fails now and then is asked less, without being ejected.
+ * On each pick, every candidate's current weight grows by its effective weight. The first candidate with the greatest
+ * current weight is chosen, and the total is subtracted from it. In any run of requests as long as the sum of the
+ * weights, each backend gets exactly its weight.
+ *
+ * As in NGINX, a failure lowers the effective weight by weight / `maxFails`, and each pick restores 1. A backend that
+ * fails occasionally gets less traffic without being ejected.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { BalancerPolicy } from './policy.ts';
 
 export interface SmoothWeightedRoundRobinOptions {
-  /** An indefinite failure takes weight / maxFails off the effective weight; 0: nothing does. Default 1, as in NGINX. */
+  /**
+   * An indefinite failure lowers the effective weight by weight / `maxFails`. With 0, failures have no effect.
+   * @defaultValue `1`, as in NGINX.
+   */
   readonly maxFails?: number;
 }
 
 const SMOOTH_WEIGHTED_ROUND_ROBIN_OPTIONS: OptionFields<SmoothWeightedRoundRobinOptions> = { maxFails: true };
 
 export interface SmoothWeightedRoundRobinState {
-  /** By backend index. */
+  /** The current weight, by backend index. */
   current: number[];
-  /** What failures have taken off the weights and time has not given back. */
+  /** The weight that each backend has lost through failures and not yet regained. */
   lost: number[];
   weights: number[];
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates NGINX's smooth weighted round robin load balancing policy.
+ * @throws ConfigError if an option is invalid.
+ */
 export function smoothWeightedRoundRobin(
   options: SmoothWeightedRoundRobinOptions = {},
 ): BalancerPolicy<SmoothWeightedRoundRobinState> {

@@ -1,9 +1,9 @@
 /**
- * Source hash: the backend follows from who asks (NGINX's `ip_hash`, HAProxy's `balance source` with a map): hash modulo the sum
- * of the weights, counted off along the usable backends. The same source gets the same backend without any table, as long as the
- * backends stay the same; when one comes or goes most sources move (modulo), and a busy source is one backend's alone.
+ * Source hashing, like NGINX's `ip_hash` and HAProxy's map-based `balance source`. The hash of the client, modulo the
+ * sum of the weights, selects among the available backends. The load balancer's `keyOf` identifies the client.
  *
- * What counts as the source is the balancer's `keyOf`. For the same with little movement: `consistentHash`.
+ * A client keeps its backend without any table while the set of backends is unchanged. When a backend is added or
+ * removed, most clients move; `consistentHash` avoids that. All load from a busy client goes to one backend.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
@@ -11,13 +11,19 @@ import type { HashFunction } from '../hashing/hash-function.ts';
 import type { BackendView, BalancerPolicy } from './policy.ts';
 
 export interface SourceHashOptions {
-  /** Default MurmurHash3. */
+  /**
+   * The hash function.
+   * @defaultValue MurmurHash3.
+   */
   readonly hash?: HashFunction;
 }
 
 const SOURCE_HASH_OPTIONS: OptionFields<SourceHashOptions> = { hash: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a load balancing policy that picks a backend by a modulo hash of the client (IP hash).
+ * @throws ConfigError if an option is invalid.
+ */
 export function sourceHash(options: SourceHashOptions = {}): BalancerPolicy<Record<never, never>> {
   checkOptions(options, SOURCE_HASH_OPTIONS, 'sourceHash');
   const { hash = murmur3 } = options;

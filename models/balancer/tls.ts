@@ -1,8 +1,10 @@
 /**
- * The end of TLS at a balancer: a client's first request costs a handshake, which is asymmetric cryptography, and the others come over the connection that is there. When that has
- * been idle for too long it is closed, and the next one resumes the session, which is cheap (RFC 8446, 2.2).
+ * TLS termination at a load balancer. A client's first request pays for a full handshake with asymmetric cryptography,
+ * and later requests reuse the connection. An idle connection is closed, and the next one resumes the session cheaply
+ * (RFC 8446, section 2.2).
  *
- * Sessions are what the balancer remembers. After a crash nobody can resume: all come at once, and each costs the whole.
+ * The session cache is in memory. After a crash no client can resume, so all clients pay for a full handshake at the
+ * same time.
  */
 import {
   checkOptions,
@@ -22,17 +24,32 @@ import {
 } from '../../sim/index.ts';
 
 export interface TlsOptions {
-  /** Whose connection a request comes over. */
+  /** Returns the id of the client whose connection carries the request. */
   readonly clientOf: (message: string, payload: unknown) => string;
-  /** CPU work of a whole handshake. Default constant 1 ms. */
+  /**
+   * The CPU time of a full handshake.
+   * @defaultValue A constant 1 ms.
+   */
   readonly handshake?: Distribution;
-  /** CPU work of one that resumes a session. Default constant 50 µs. */
+  /**
+   * The CPU time of a session resumption.
+   * @defaultValue A constant 50 µs.
+   */
   readonly resumption?: Distribution;
-  /** A connection is closed on which nothing has come for so long, above 0. Default 60 s. */
+  /**
+   * The idle time after which a connection is closed. Must be positive.
+   * @defaultValue `'60s'`
+   */
   readonly idle?: Duration;
-  /** How long after its last request a session can be resumed; 0: never. Default 5 min. */
+  /**
+   * How long a session can be resumed after its last request. 0 disables resumption.
+   * @defaultValue `'5min'`
+   */
   readonly sessionsFor?: Duration;
-  /** Sessions that it remembers, at least 1; beyond it the one longest unused is forgotten. Default 20,000. */
+  /**
+   * The size of the session cache, at least 1. The least recently used session is evicted first.
+   * @defaultValue `20_000`
+   */
   readonly sessions?: number;
 }
 
@@ -45,10 +62,10 @@ const OPTIONS: OptionFields<TlsOptions> = {
   sessions: true,
 };
 
-/** When each client was heard last, the one longest unheard first. */
+/** Maps each client to the time of its last request, least recent first. */
 export type TlsSessions = Map<string, Micros>;
 
-/** Holds options only. */
+/** Implements TLS termination. Holds configuration only, no simulation state. */
 export class TlsEnd {
   private readonly options: TlsOptions;
   private readonly handshake: Sampler;
@@ -57,7 +74,7 @@ export class TlsEnd {
   private readonly sessionsFor: Micros;
   private readonly sessions: number;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options: TlsOptions) {
     checkOptions(options, OPTIONS, 'balancer.tls');
     this.options = options;
@@ -68,7 +85,7 @@ export class TlsEnd {
     this.sessions = wholeNumber(options.sessions ?? 20_000, 'balancer.tls.sessions');
   }
 
-  /** What has to be done before a request can be read. */
+  /** Performs the handshake or resumption, if any, that must precede a request. */
   *greet<S extends { tls?: TlsSessions }>(message: string, payload: unknown, ctx: Context<S>): Flow {
     const client = this.options.clientOf(message, payload);
     const seenAt = ctx.state.tls?.get(client) ?? -Infinity;

@@ -1,18 +1,24 @@
 /**
- * A virtual address: where clients send to while the machine behind it changes. It stands for the switch of a network segment,
- * which has learnt from the last claim (an advertisement, or a gratuitous ARP) at which port the address is, and passes on what
- * is sent to it.
+ * A virtual IP address, which stays the same for clients while the machine behind it changes. The node models the
+ * network switch. It learns the owner from the latest claim (an advertisement or a gratuitous ARP) and forwards traffic
+ * there.
  *
- * It knows nothing of health: until the next claim, what is sent to a dead owner is lost; and when two claim the address, it
- * belongs to whoever spoke last.
+ * It does no health checks: traffic to a dead owner is lost until the next claim. If two nodes claim the address, the
+ * most recent claim wins.
  */
 import { checkOptions, defineActor, parsePeriod, reject, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Duration, NodeRef } from '../../sim/index.ts';
 
 export interface VirtualAddressOptions {
-  /** How long an answer is waited for; longer than any caller waits. Default 30 s. */
+  /**
+   * The timeout for a forwarded request. It should be longer than any caller's timeout.
+   * @defaultValue `'30s'`
+   */
   readonly deadline?: Duration;
-  /** Default `address`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'address'`
+   */
   readonly role?: string;
 }
 
@@ -23,11 +29,15 @@ export interface VirtualAddressProtocol {
 }
 
 export interface VirtualAddressState {
-  /** Who claimed it last. */
+  /** The node that claimed the address most recently. */
   owner: NodeRef | undefined;
 }
 
-/** The actor: passes on every message but `claim` to its owner. Counter: moves. Throws ConfigError. */
+/**
+ * Creates a virtual (floating) IP address that forwards every message except `claim` to its current owner. Counter:
+ * `moves`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function virtualAddress<P>(
   options: VirtualAddressOptions = {},
 ): Actor<VirtualAddressState, P & VirtualAddressProtocol> {
@@ -46,7 +56,7 @@ export function virtualAddress<P>(
     },
     *forward(message, payload, ctx) {
       const { owner } = ctx.state;
-      if (owner === undefined) throw reject('unreachable', 'nobody has claimed the address');
+      if (owner === undefined) throw reject('unreachable', 'no node has claimed the address');
       return yield* ctx.forward({ id: owner.id, index: owner.index }, message, payload, { deadline });
     },
   });

@@ -1,14 +1,17 @@
 /**
- * VRRP (RFC 5798): two or more routers share one address; the *master* serves it, the others stand by.
+ * VRRP (RFC 5798): two or more routers share one address. The *master* serves it while the others are on standby.
  *
- * The master sends an advertisement each `interval`. A backup that has heard none for the master-down interval, 3 · interval +
- * skew with skew = (256 − priority) / 256 · interval, becomes master; the skew lets the one with the highest priority be first.
- * A master that hears a higher priority (or the same from a greater name; there, from a greater address) steps down; a backup
- * ignores a lower one if it may pre-empt. So a crash of the master is over after 3 intervals and the skew at the latest, counted
- * from its last advertisement; and when the two cannot hear each other, both are master.
+ * The master sends an advertisement every `interval`. A backup becomes master if it receives none for 3 · interval +
+ * skew, where skew = (256 − priority) / 256 · interval. The skew lets the highest priority take over first. A master
+ * steps down when it hears a higher priority, or the same priority from a greater node name (a greater address in the
+ * RFC). A backup that may pre-empt ignores lower priorities.
  *
- * Advertisements come from the virtual router's own link address, which is how switches learn where it is; here, each of them
- * also claims the address. Left out: authentication, priority 0 (a master that says goodbye; a crash does not), priority 255.
+ * Failover therefore completes at most 3 intervals plus the skew after the master's last advertisement. Routers that
+ * are partitioned from each other both become master (split brain).
+ *
+ * Real advertisements come from the virtual router's MAC address, which tells switches where it is. Here, each
+ * advertisement also claims the address. Not modelled: authentication, priority 0 (graceful shutdown of a master) and
+ * priority 255.
  */
 import { ConfigError, checkOptions, parsePeriod, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Context, Duration, Micros, NodeRef } from '../../sim/index.ts';
@@ -16,18 +19,27 @@ import type { VirtualAddressProtocol } from './virtual-address.ts';
 
 export interface VrrpOptions {
   readonly address: NodeRef<VirtualAddressProtocol>;
-  /** The other routers of the address. */
+  /** The other routers that share the address. */
   readonly peers: readonly NodeRef[];
-  /** Higher is preferred, 1…254. Default 100. */
+  /**
+   * The election priority, from 1 to 254. The highest wins.
+   * @defaultValue `100`
+   */
   readonly priority?: number;
-  /** Between two advertisements, the same for all. Default 1 s. */
+  /**
+   * The advertisement interval, which must be the same for all routers.
+   * @defaultValue `'1s'`
+   */
   readonly interval?: Duration;
-  /** Whether a higher priority takes the address back when it returns. Default true. */
+  /**
+   * Whether a higher-priority router takes the address back when it recovers.
+   * @defaultValue `true`
+   */
   readonly preempt?: boolean;
 }
 
 const VRRP_OPTIONS: OptionFields<VrrpOptions> = {
-  address: 'the node of a virtual address',
+  address: 'a virtual address node',
   peers: 'a list of at least one other router',
   priority: true,
   interval: true,
@@ -43,12 +55,12 @@ export interface VrrpAdvertisement {
   readonly from: string;
 }
 
-/** What the routers say to each other. */
+/** The messages between routers. */
 export interface VrrpProtocol {
   vrrpAdvertisement(payload: VrrpAdvertisement): void;
 }
 
-/** A checked router. The host actor has the timers `vrrpAdvertise` and `vrrpMasterDown` and hands them on. */
+/** The VRRP logic of one router. The host actor must forward its `vrrpAdvertise` and `vrrpMasterDown` timers to it. */
 export class VrrpRouter {
   private readonly options: VrrpOptions;
   private readonly priority: number;
@@ -74,7 +86,7 @@ export class VrrpRouter {
     ctx.setTimer('vrrpMasterDown', this.masterDown);
   }
 
-  /** The master-down timer has fired. */
+  /** Becomes master. Called when the master-down timer fires. */
   takeOver(state: VrrpState, ctx: Context<never>): void {
     state.role = 'master';
     ctx.count('takeovers');
@@ -82,7 +94,7 @@ export class VrrpRouter {
     this.advertise(ctx);
   }
 
-  /** It is time for the next advertisement. */
+  /** Sends an advertisement, claims the address and schedules the next advertisement. */
   advertise(ctx: Context<never>): void {
     const payload: VrrpAdvertisement = { priority: this.priority, from: ctx.self.id };
     for (const peer of this.options.peers) ctx.send(peer as NodeRef<VrrpProtocol>, 'vrrpAdvertisement', payload);

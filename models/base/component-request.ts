@@ -1,27 +1,30 @@
 /**
- * What any part can be asked, so that any part can stand before any other: clients, balancers, limiters, servers, stores, queues, payments
- * and lock services speak it, each beside the protocol of its own.
+ * The generic `ask` request, which lets any component be placed in front of any other. Clients, load balancers, rate
+ * limiters, servers, stores, Raft groups, queues, payment and lock services, event stores, webhooks and couriers
+ * support it in addition to their own protocols.
  *
- * An operation keeps its name on its whole way, however often it is sent: by that stores, queues and payments recognise a retry. Answers
- * travel back through every part, so that what a store promises can be judged where the client is.
+ * A request keeps its idempotency key across all hops and retries. Stores, queues and payment services use the key to
+ * detect retries. Responses travel back through every component, so a store's guarantees can be checked at the client.
  */
 import type { ServiceRequest } from './service-protocol.ts';
 
 export interface ComponentRequest extends ServiceRequest {
-  /** `do`: something takes effect, once for each operation, where nothing is stored under a key. */
+  /** The kind of operation. `do` is a side effect that happens once per operation and stores nothing under a key. */
   readonly op: 'read' | 'write' | 'do';
-  /** What a write writes. */
+  /** The value to write. */
   readonly value?: string | number;
-  /** Names the operation for ever: all attempts have the same. */
+  /** The idempotency key, which is unique to the operation and the same for all attempts. */
   readonly operation?: string;
-  /** Of the lock under which it is asked: a store that checks tokens refuses those of earlier holders. */
+  /**
+   * The fencing token of the lock that the caller holds. A store with fencing rejects the tokens of earlier holders.
+   */
   readonly token?: number;
 }
 
 export interface ComponentResponse {
-  /** Who answered. */
+  /** The node that produced the response. */
   readonly by: string;
-  /** What was read; null: it has never been written. Absent when nothing was read. */
+  /** The value that was read, or null if the key has never been written. It is absent if nothing was read. */
   readonly value?: unknown;
 }
 

@@ -1,7 +1,10 @@
 import { ConfigError } from '../../sim/index.ts';
 
-/** Throws ConfigError naming the field when two of the nodes are one: it would count twice in a quorum. */
+/**
+ * Checks that no node is listed twice, which would count it twice in a quorum.
+ * @throws ConfigError if there is a duplicate.
+ */
 export function eachOnce(nodes: readonly { readonly id: string }[], field: string): void {
   const names = nodes.map(({ id }) => id);
-  if (new Set(names).size < names.length) throw new ConfigError(field, names, 'each node once');
+  if (new Set(names).size < names.length) throw new ConfigError(field, names, 'no duplicate nodes');
 }

@@ -1,7 +1,7 @@
-/** A node's context for a part of its actor that has a state of its own, which is a part of the whole. */
+/** A view of a node's context for a sub-component whose state is nested in the actor's state. */
 import type { Context } from '../../sim/index.ts';
 
-/** What such a part may do: everything that takes no timer. */
+/** Exposes the context operations that need no timer, with `state` and `update` narrowed to the nested state. */
 class InnerContext<S, T> {
   private readonly ctx: Context<S>;
   private readonly partOf: (state: S) => T;

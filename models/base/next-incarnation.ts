@@ -1,5 +1,8 @@
 import type { Context } from '../../sim/index.ts';
 
-/** A name for a node's life after a crash, for one that has forgotten what it did under the name before: nobody had it yet. */
+/**
+ * Returns a fresh id for a node's incarnation after a crash, for nodes that do not remember what they did under their
+ * previous id.
+ */
 export const nextLife = ({ self, random }: Pick<Context, 'self' | 'random'>): string =>
   `${self.id}~${random.uint32().toString(36)}`;

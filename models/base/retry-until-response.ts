@@ -1,17 +1,22 @@
-/** Asking others until they answer: for requests that bear being made twice, since they have a name. */
+/** Unlimited retries, for requests that are safe to repeat because they have an idempotency key. */
 import { CallError, ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 
-/** Refusals that say nothing of the request. */
+/** Rejection codes that indicate a transient problem, not a problem with the request. */
 const FOR_NOW = new Set(['disk-failed', 'unavailable', 'storage-failed', 'not-read', 'not-stored', 'conflict']);
 
-/** Whether the request itself was refused. After any other failure an earlier attempt may have been done. */
+/**
+ * Returns whether the request itself was rejected. After any other failure, an earlier attempt may have taken effect.
+ */
 export const isFinalRefusal = ({ kind, definite, code }: CallError): boolean =>
   kind === 'rejected' && definite && !FOR_NOW.has(code);
 
-/** Between two attempts. */
+/** The initial delay between attempts. */
 const PAUSE = ms(50);
 
-/** Returns the code of a refusal that is final; undefined: it is done. Pauses double up to `longestPause`. */
+/**
+ * Retries an idempotent call until it succeeds or is finally rejected. Returns the rejection code, or undefined on
+ * success. The delay starts at 50 ms and doubles up to `longestPause`.
+ */
 export function* retryUntilResponse<P, M extends keyof P & string>(
   ctx: Pick<Context, 'call' | 'sleep'>,
   target: NodeRef<P>,

@@ -1,12 +1,15 @@
-/** What clients do that have one thing in hand at a time (a closed loop of one user): pause, do it, pause again. */
+/** The closed loop of a single user: pause, perform one operation, and repeat. */
 import type { Context, Flow, Sampler } from '../../sim/index.ts';
 
 export interface Pace {
-  /** The pause before each thing. */
+  /** The think time before each operation. */
   readonly pause: Sampler;
-  /** Nothing begins at or after this instant of the client's monotonic clock, in µs; Infinity: it goes on for ever. */
+  /** The time in µs on the client's monotonic clock from which no operation starts. `Infinity` means no limit. */
   readonly until: number;
-  /** Things in all. Default: no limit. */
+  /**
+   * The maximum number of operations.
+   * @defaultValue No limit.
+   */
   readonly most?: number;
 }
 

@@ -1,28 +1,38 @@
-/** What servers are asked. */
+/** The request protocol of servers. */
 import type { Micros, NodeRef } from '../../sim/index.ts';
 
 export interface ServiceRequest {
-  /** What the request is about, for routing, hot keys and fair queueing. */
+  /** The key of the request, used for routing, hot keys and fair queueing. */
   readonly key?: string;
-  /** Time that the caller still has. */
+  /** The time that remains until the caller's deadline. */
   readonly within?: Micros;
-  /** 0, the default, is the most important. */
+  /**
+   * The priority of the request, where 0 is the most important.
+   * @defaultValue `0`
+   */
   readonly priority?: number;
-  /** Its name, by which it can be cancelled. */
+  /** The id by which the request can be cancelled. */
   readonly id?: string;
-  /** Another server that has the same request (and its id): told to forget it when this one begins. */
+  /**
+   * For tied requests: the other server that received the same request id. It is told to cancel when this server starts
+   * the work.
+   */
   readonly tie?: NodeRef;
 }
 
 export interface ServiceReply {
-  /** Who did it. */
+  /** The node that handled the request. */
   readonly by: string;
 }
 
 export interface ServiceProtocol {
   request(payload: ServiceRequest): ServiceReply;
-  /** Answers at once, past the queue: that the process runs, not that it keeps up. */
+  /**
+   * A health check that bypasses the queue. It shows that the process is running, not that it keeps up with the load.
+   */
   health(payload: Record<never, never>): { readonly ok: true };
-  /** Nobody wants the request any more: it leaves the queue of a `cancellable` server. What has begun runs to its end. */
+  /**
+   * Removes a request from the queue of a `cancellable` server. A request that has already started runs to completion.
+   */
   cancel(payload: { readonly id: string }): void;
 }

@@ -1,12 +1,13 @@
 /**
- * Waits until everything written is on disk, or stops the node's work.
+ * Waits until all writes are durable, or stops the node if the sync fails.
  *
- * A disk that has failed to sync may have lost what the state holds, and the next sync will not say so again ("fsyncgate", 2018).
- * The only safe answer, and the one that databases have taken since, is to stop and read at a restart what is really there.
+ * After a failed fsync, the disk may have lost data that the in-memory state still holds, and the next fsync will not
+ * report the error again ("fsyncgate", 2018). The only safe response, which databases have since adopted, is to stop
+ * and recover from disk on restart.
  */
 import { CallError, type Context, type Flow } from '../../sim/index.ts';
 
-/** `stop` marks the state as unusable when the sync fails; the failure goes on to the caller. */
+/** Syncs the disk. If the sync fails, calls `stop` to mark the state as unusable and rethrows the error. */
 export function* syncOrStop<S>(ctx: Context<S>, stop: (state: S) => void): Flow {
   if (ctx.disk.unsynced === 0) return;
   try {

@@ -1,6 +1,6 @@
 import { CallError } from '../../sim/index.ts';
 
-/** Runs a step that a full disk may refuse: then it is for another time. Whether it was done. */
+/** Runs a step that can fail on a full disk, and returns whether it succeeded. The caller can try again later. */
 export function unlessDiskFull(step: () => void): boolean {
   try {
     step();

@@ -1,20 +1,23 @@
-/** Waiting for a signal, and for what it tells of. */
+/** Helpers that wait for a signal or for the condition that it announces. */
 import { CallError, reject, type Context, type Flow, type Micros } from '../../sim/index.ts';
 
 export interface Wait {
   readonly signal: string;
   readonly patience: Micros;
-  /** Something may come of the request although it is refused. */
+  /** True if the request may still take effect after the wait times out. */
   readonly effect: boolean;
-  /** The refusal when patience has run out. Default: `no-quorum`. */
+  /**
+   * The rejection to throw when the wait times out.
+   * @defaultValue The code `no-quorum`.
+   */
   readonly refusal?: { readonly code: string; readonly what: string };
 }
 
 const NO_QUORUM = { code: 'no-quorum', what: 'gave up waiting for a quorum' };
 
 /**
- * Waits until `reached`, looking again each time that `signal` is given. Refuses after `patience`, definitely so unless the request may
- * have an effect; what `reached` throws ends the wait.
+ * Waits until `reached` returns true, checking again whenever `signal` is raised. After `patience` it rejects the
+ * request, definitely unless `effect` is set. An exception from `reached` ends the wait.
  */
 export function* untilSignalled<S>(
   { signal, patience, effect, refusal: { code, what } = NO_QUORUM }: Wait,
@@ -25,12 +28,12 @@ export function* untilSignalled<S>(
   while (!reached(ctx.state)) {
     const left = deadline - ctx.clock.monotonic;
     if (left <= 0) throw reject(code, `${ctx.self.id} ${what}`, undefined, !effect);
-    // Out of patience: the next turn says so.
+    // After a timeout, the next iteration throws the rejection.
     yield* signalWithin(signal, left, ctx);
   }
 }
 
-/** Until the signal comes, or for so long. */
+/** Waits until the signal is raised or `time` has elapsed. */
 export function* signalWithin(signal: string, time: Micros, ctx: Pick<Context, 'wait'>): Flow {
   try {
     yield* ctx.wait(signal, time);

@@ -9,13 +9,19 @@ const MAX_ALIASES = 10_000;
 const MAX_VALUES = 1_000_000;
 
 export interface YamlOptions {
-  /** Accepts tags that YAML does not define, such as `!reset` in a compose file. Default false. */
+  /**
+   * Accepts tags that YAML does not define, such as `!reset` in a compose file.
+   * @defaultValue `false`
+   */
   readonly allowsUnknownTags?: boolean;
 }
 
 type Reject = (position: number, expected: string) => never;
 
-/** Resolves aliases and merge keys (`<<`). Throws ConfigError with the line; `where` names the text. */
+/**
+ * Parses YAML text, resolving aliases and merge keys (`<<`). `where` names the source in errors.
+ * @throws ConfigError with the line and column if the text is invalid.
+ */
 export function dataOfYaml(text: string, where: string, { allowsUnknownTags = false }: YamlOptions = {}): unknown {
   const reject: Reject = (position, expected) => {
     const before = text.slice(0, position).split('\n');
@@ -24,9 +30,8 @@ export function dataOfYaml(text: string, where: string, { allowsUnknownTags = fa
     throw new ConfigError(at, line, `YAML: ${expected}`);
   };
   if (text.length > MAX_CHARACTERS) reject(0, 'at most 5,000,000 characters');
-  // Different words of another encoding would have become the same.
-  if (text.includes('\ufffd'))
-    reject(text.indexOf('\ufffd'), 'text in UTF-8 only; some of it was lost when it was decoded');
+  // Replacement characters would make distinct strings in another encoding compare equal.
+  if (text.includes('\ufffd')) reject(text.indexOf('\ufffd'), 'valid UTF-8; some characters could not be decoded');
   let parsed;
   try {
     // At level `silent` everything after the first document would be dropped without an error.
@@ -81,7 +86,7 @@ class Validator {
     if (++this.aliases > MAX_ALIASES) this.reject(position, 'at most 10,000 aliases');
     const target = this.anchors.get(name);
     if (target === undefined) this.reject(position, `Unresolved alias: define the anchor &${name} before it is used`);
-    return this.sizes.get(target) ?? this.reject(position, 'an alias of something that it is not itself a part of');
+    return this.sizes.get(target) ?? this.reject(position, 'an alias that does not refer to a node that contains it');
   }
 
   private sizeOfValue(node: unknown, level: number): Size {

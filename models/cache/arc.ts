@@ -1,9 +1,10 @@
 /**
- * ARC, the adaptive replacement cache (N. Megiddo, D. Modha, FAST 2003): one line for keys asked for once lately (`t1`), one for keys
- * asked for more often (`t2`), and the names of what each let go (`b1`, `b2`). A request for a name in `b1` says that `t1` is too
- * small, one in `b2` that `t2` is: `target`, the size wanted for `t1`, moves accordingly. Resists scans and needs no tuning.
+ * ARC, the adaptive replacement cache (N. Megiddo, D. Modha, FAST 2003). `t1` holds keys that were accessed once
+ * recently, and `t2` keys that were accessed more often. The ghost lists `b1` and `b2` hold the keys evicted from each.
+ * A hit in `b1` shows that `t1` is too small, and a hit in `b2` that `t2` is, so the target size of `t1` adapts. ARC is
+ * scan-resistant and needs no tuning.
  *
- * A cache that is not full (after removals) evicts nothing and learns nothing: the paper knows no removals.
+ * The paper has no removals. Here, a cache that is not full after removals neither evicts nor adapts.
  */
 import { append, moveToBack, noKeys, take, takeFront, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';
@@ -13,7 +14,7 @@ export interface ArcState {
   t2: KeyOrder;
   b1: KeyOrder;
   b2: KeyOrder;
-  /** The paper's p: how many of the capacity `t1` should have. */
+  /** The target size of `t1`, called p in the paper. */
   target: number;
   capacity: number;
 }
@@ -37,7 +38,7 @@ export const arc = (): EvictionPolicy<ArcState> => ({
     take(b1, key);
     take(b2, key);
     append(returns ? t2 : t1, key);
-    // Case IV: of both lists together 2c names are kept, and c of the first.
+    // Case IV of the paper: keep at most c keys in `t1` and `b1`, and 2c keys in all four lists.
     while (size(t1) + size(b1) > capacity && size(b1) > 0) takeFront(b1);
     while (size(t1) + size(t2) + size(b1) + size(b2) > 2 * capacity && size(b2) > 0) takeFront(b2);
   },

@@ -1,6 +1,6 @@
 /**
- * Cache-aside itself, whoever does it: an application (cache-aside.ts) or a server on one of its calls. What it races with, and what
- * `strict` and tokens do about it, stands in cache-aside.ts.
+ * The cache-aside logic that is shared by the `cacheAside` actor and by a server's cached downstream calls. See
+ * cache-aside.ts for its race conditions and how `strict` and lease tokens prevent them.
  */
 import { oneOf, parseDuration, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
@@ -11,21 +11,46 @@ import { TierHealth, type ServerHealth } from './tier-health.ts';
 
 export interface AsideOptions {
   readonly tier: CacheTier;
-  /** What a write does to the cache: delete after it (the default), delete before it (wrong), set after it. */
+  /**
+   * How a write updates the cache: delete the key afterwards (`drop`), delete it beforehand (`drop-first`, which is
+   * unsafe), or set it afterwards (`set`).
+   * @defaultValue `'drop'`
+   */
   readonly onWrite?: 'drop' | 'drop-first' | 'set';
-  /** Rather fail than serve what may be stale. Default false. */
+  /**
+   * Whether to fail a request instead of serving a value that may be stale.
+   * @defaultValue `false`
+   */
   readonly strict?: boolean;
-  /** For each call to a cache server. Default 20 ms. */
+  /**
+   * The timeout for each call to a cache server.
+   * @defaultValue `'20ms'`
+   */
   readonly cacheDeadline?: Duration;
-  /** How often whoever was told to wait looks again, above 0. Default 5 ms. */
+  /**
+   * The polling interval of a reader that waits for another reader to fill the key. Must be positive.
+   * @defaultValue `'5ms'`
+   */
   readonly poll?: Duration;
-  /** How long a reader goes on looking, waiting, starting over. Default 1 s. */
+  /**
+   * The maximum time that a read spends waiting and retrying.
+   * @defaultValue `'1s'`
+   */
   readonly patience?: Duration;
-  /** Calls to a cache server that fail in a row before it counts as away, at least 1. Default 3. */
+  /**
+   * The number of consecutive failed calls after which a cache server is marked as down, at least 1.
+   * @defaultValue `3`
+   */
   readonly failures?: number;
-  /** For how long it does; then one call tries it again. Default 1 s. */
+  /**
+   * How long a cache server stays marked as down before one call probes it again.
+   * @defaultValue `'1s'`
+   */
   readonly awayFor?: Duration;
-  /** Which of several holders it asks first, a whole number. Default: its node's. */
+  /**
+   * An integer that selects which replica of a key this client reads first.
+   * @defaultValue The index of the client's node.
+   */
   readonly reader?: number;
 }
 
@@ -41,13 +66,13 @@ export const ASIDE_OPTIONS: OptionFields<AsideOptions> = {
   reader: true,
 };
 
-/** What whoever reads and writes beside a cache remembers. */
+/** The state of a cache-aside client. */
 export interface AsideState {
-  /** Cache servers that have failed lately, by name. */
+  /** The cache servers that have failed recently, by name. */
   health: Map<string, ServerHealth>;
-  /** Reads that are asking the store. */
+  /** The number of store reads in progress. */
   loading: number;
-  /** How often it has asked the store. */
+  /** The total number of store reads. */
   loads: number;
 }
 
@@ -58,12 +83,15 @@ export interface AsideDesk {
   readonly cacheDeadline: Micros;
 }
 
-/** Counters: hits, misses, waited, loads, refused, past-the-cache, away, undropped. Holds options only. */
+/**
+ * Implements cache-aside reads and writes. Holds configuration only, no simulation state. Counters: `hits`, `misses`,
+ * `waited`, `loads`, `refused`, `past-the-cache`, `away`, `undropped`.
+ */
 export class Aside {
   readonly reads: AsideReads;
   readonly writes: AsideWrites;
 
-  /** Throws ConfigError naming `where` and the option. */
+  /** @throws ConfigError if an option is invalid. `where` is the prefix of the field name. */
   constructor(options: AsideOptions, where: string) {
     const { onWrite = 'drop', failures = 3, strict = false } = options;
     oneOf(onWrite, ['drop', 'drop-first', 'set'], `${where}.onWrite`);

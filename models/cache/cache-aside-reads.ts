@@ -1,4 +1,4 @@
-/** How an application reads with a cache beside the store. */
+/** The read path of cache-aside. */
 import { parseDuration, parsePeriod, reject } from '../../sim/index.ts';
 import type { Flow, Micros, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
@@ -7,7 +7,7 @@ import type { AsideDesk, AsideState } from './cache-aside-core.ts';
 import type { LookedUp } from './cache-server.ts';
 import type { CacheServerRef } from './cache-tier.ts';
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class AsideReads {
   private readonly desk: AsideDesk;
   private readonly poll: Micros;
@@ -20,7 +20,7 @@ export class AsideReads {
     this.patience = parseDuration(patience, `${where}.patience`);
   }
 
-  /** `ask`: reads the store. */
+  /** Reads a key through the cache. On a miss, `ask` reads it from the store. */
   *get(key: string, ask: () => Waitable<KvFound>, ctx: Inner<AsideState>): Flow<KvFound> {
     const { strict, health } = this.desk;
     const until = ctx.clock.monotonic + this.patience;
@@ -28,7 +28,7 @@ export class AsideReads {
       const [server] = health.holders(key, ctx);
       const looked = server === undefined ? undefined : yield* this.lookup(server, key, ctx);
       if (server === undefined || looked === undefined) {
-        if (strict) throw reject('cache-away', 'the cache does not answer, and nobody reads past it');
+        if (strict) throw reject('cache-away', 'the cache is unavailable, and strict mode does not bypass it');
         ctx.count('past-the-cache');
         return yield* this.load(ask, ctx);
       }
@@ -47,7 +47,7 @@ export class AsideReads {
       if (stored || !strict) return found;
       ctx.count('refused');
     } while (ctx.clock.monotonic < until);
-    if (strict) throw reject('contended', `${key} was written again and again while it was being read`);
+    if (strict) throw reject('contended', `${key} was overwritten repeatedly while it was being read`);
     return yield* this.load(ask, ctx);
   }
 
@@ -69,7 +69,7 @@ export class AsideReads {
     }
   }
 
-  /** Being strict the reader waits to hear whether it was stored; else nobody does. */
+  /** Fills the cache. Only in strict mode does it wait to learn whether the value was stored. */
   private *fill(
     server: CacheServerRef,
     key: string,

@@ -1,4 +1,4 @@
-/** How an application writes with a cache beside the store. */
+/** The write path of cache-aside. */
 import { CallError } from '../../sim/index.ts';
 import type { Flow, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
@@ -8,7 +8,7 @@ import type { CacheServerRef } from './cache-tier.ts';
 
 type AsideContext = Inner<AsideState>;
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class AsideWrites {
   private readonly desk: AsideDesk;
   private readonly onWrite: 'drop' | 'drop-first' | 'set';
@@ -18,7 +18,10 @@ export class AsideWrites {
     this.onWrite = onWrite;
   }
 
-  /** `send`: writes to the store. `written` says what the key holds after it; undefined: not known, or nothing. */
+  /**
+   * Writes to the store with `send` and updates the cache. `written` returns the key's new value, or undefined if it is
+   * unknown or removed.
+   */
   *write<R>(
     key: string,
     send: () => Waitable<R>,
@@ -34,7 +37,7 @@ export class AsideWrites {
     try {
       reply = yield* send();
     } catch (error) {
-      // Who knows whether it has been written.
+      // After an indefinite failure, the write may have taken effect.
       if (!(error instanceof CallError && error.definite)) yield* this.dropAll(key, ctx);
       throw error;
     }
@@ -42,13 +45,13 @@ export class AsideWrites {
     const set = this.onWrite === 'set' && value !== undefined && (yield* this.setAll(key, value, claims, ctx));
     if (!set && !(yield* this.dropAll(key, ctx))) {
       ctx.count('undropped');
-      // Written, and yet not: whoever reads may see the old value.
+      // The store has the new value, but readers may still get the old one from the cache.
       if (this.desk.strict) throw new CallError('timeout', 'cache-away', `${key} may still be in the cache`, false);
     }
     return reply;
   }
 
-  /** The right to set the key at each of its holders, before the store knows anything of the write. */
+  /** Obtains a lease token for the key from each of its cache servers, before the write reaches the store. */
   private *claim(key: string, ctx: AsideContext): Flow<(number | undefined)[]> {
     const { health, cacheDeadline } = this.desk;
     const holders = health.holders(key, ctx);
@@ -59,7 +62,7 @@ export class AsideWrites {
     return replies.map((reply) => reply?.token);
   }
 
-  /** True when every holder has it. */
+  /** Sets the key on all its cache servers. Returns true if all of them stored it. */
   private *setAll(
     key: string,
     value: KvValue,
@@ -78,7 +81,7 @@ export class AsideWrites {
     return replies.every((reply) => reply?.stored === true);
   }
 
-  /** True when every holder has dropped it; each is asked twice. */
+  /** Deletes the key from all its cache servers, with two attempts each. Returns true if all of them confirmed. */
   private *dropAll(key: string, ctx: AsideContext): Flow<boolean> {
     const holders = this.desk.health.holders(key, ctx);
     const dropped = yield* ctx.all(holders.map((server) => this.drop(server, key, ctx)));

@@ -1,18 +1,21 @@
 /**
- * Cache-aside: an application server that looks a key up in a cache, reads the store when it is not there, and fills it in; that
- * writes to the store and then deletes the key from the cache, or sets it. The commonest strategy and the one with the most races:
+ * Cache-aside: the application looks a key up in the cache, and on a miss reads the store and fills the cache. It
+ * writes to the store and then deletes or sets the key in the cache. This is the most common strategy, and it has the
+ * most race conditions:
  *
- * - *Delayed fill.* A reads the old value, B writes and deletes, A fills in the old value: pinned until the next write or expiry.
- * - *Deleting first* (`onWrite: 'drop-first'`). Between the delete and the write a reader brings the old value back.
- * - *Setting* (`'set'`). Of two writers the one whose write came first may set last.
+ * - *Stale fill.* A reads the old value, B writes and deletes, then A fills in the old value. It stays until the next
+ *   write or expiry.
+ * - *Deleting first* (`onWrite: 'drop-first'`). A reader restores the old value between the delete and the write.
+ * - *Setting* (`onWrite: 'set'`). Of two concurrent writers, the one that wrote first may set last.
  *
- * With a cache server that hands out tokens (cache-server.ts) the first and the last are refused there. `strict` does the rest, and
- * makes a single cache server with tokens linearizable: a write is acknowledged only when the key is gone from every holder, a read
- * whose fill was refused starts over, and nobody reads past the cache, not even when it is away; the price is that reads fail with
- * it. Not strict: the cache is an optimisation, and the time to live bounds what gets stale.
+ * A cache server with lease tokens (cache-server.ts) prevents the first and the last. Adding `strict` makes a single
+ * cache server with tokens linearizable: a write is acknowledged only after every cache server has deleted the key, a
+ * read whose fill was rejected starts again, and no read bypasses the cache. The price is that reads fail while the
+ * cache is down. Without `strict`, the cache is an optimisation and the TTL bounds staleness.
  *
- * A server that does not answer `failures` times in a row counts as away for `awayFor`; the tier then says who holds its keys.
- * Being strict, nobody is ever away: applications that disagree about that could not agree on a value.
+ * After `failures` consecutive failures, a cache server is marked as down for `ejectFor`, and the tier reassigns its
+ * keys. In strict mode no server is marked as down, because applications that disagreed about that would see different
+ * values.
  */
 import { checkOptions, compile, defineActor, parseDuration, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, NodeRef, Op, Payload } from '../../sim/index.ts';
@@ -21,17 +24,26 @@ import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cach
 
 export interface CacheAsideOptions extends AsideOptions {
   readonly store: NodeRef<KvProtocol>;
-  /** For each call to the store. Default 1 s. */
+  /**
+   * The timeout for each call to the store.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** CPU work of a request. Default none. */
+  /**
+   * The CPU time per request.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** Default `application`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'application'`
+   */
   readonly role?: string;
 }
 
 const CACHE_ASIDE_OPTIONS: OptionFields<CacheAsideOptions> = {
   ...ASIDE_OPTIONS,
-  store: 'the node of a store',
+  store: 'a store node',
   deadline: true,
   service: true,
   role: true,
@@ -39,7 +51,11 @@ const CACHE_ASIDE_OPTIONS: OptionFields<CacheAsideOptions> = {
 
 export type CacheAsideState = AsideState;
 
-/** The actor. Counters: hits, misses, waited, loads, refused, past-the-cache, away, undropped. */
+/**
+ * Creates an application server that uses the cache-aside (lazy loading) pattern with a tier of cache servers and a
+ * store. Counters: `hits`, `misses`, `waited`, `loads`, `refused`, `past-the-cache`, `away`, `undropped`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cacheAside(options: CacheAsideOptions): Actor<CacheAsideState, KvProtocol> {
   checkOptions(options, CACHE_ASIDE_OPTIONS, 'cacheAside');
   const { store } = options;

@@ -1,4 +1,4 @@
-/** How a cache that sits in the way reads: hits, loads, loads that are shared, loads behind the reader's back. */
+/** The read path of a read-through cache: hits, loads, coalesced loads and background refreshes. */
 import { CallError, copyOf } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef, Sampler } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
@@ -8,10 +8,10 @@ import type { Expiry } from './expiry.ts';
 import type { InvalidationFeed } from './invalidation-feed.ts';
 import type { RefreshPolicy, RefreshStep } from './refresh-policy.ts';
 
-/** A fill that is under way. */
+/** A cache fill in progress. */
 export interface Fill {
   readonly number: number;
-  /** Loads whose value may become it. */
+  /** The number of loads that compete to fill the key. */
   loads: number;
 }
 
@@ -26,7 +26,10 @@ export interface ReadOptions<S> {
   readonly feed: InvalidationFeed;
 }
 
-/** What a read has found, and whether the cache holds just that now: then whoever keeps a copy hears when it changes. */
+/**
+ * The result of a read. If `held` is true, the cache now holds this value, so a near cache that copies it is notified
+ * when it changes.
+ */
 export interface Fetched {
   readonly found: KvFound;
   readonly held: boolean;
@@ -44,7 +47,7 @@ type CacheContext<S> = Context<CacheState<S>>;
 
 const fillSignal = (fill: number): string => `fill ${fill}`;
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class CacheReads<S> {
   private readonly options: ReadOptions<S>;
 
@@ -65,7 +68,7 @@ export class CacheReads<S> {
     return found === undefined ? yield* this.miss(key, ctx) : { found, held: true };
   }
 
-  /** What may be served without a load; the load behind the reader's back begins here. */
+  /** Returns the cached value if it may be served without a load, and starts a background refresh if one is due. */
   private hit(key: string, ctx: CacheContext<S>): KvFound | undefined {
     const { step, found } = ctx.update((state) => this.look(state, key, ctx));
     ctx.count(step === 'load' ? 'misses' : 'hits');
@@ -79,7 +82,7 @@ export class CacheReads<S> {
     return running === undefined ? this.load(key, ctx) : this.join(running, ctx);
   }
 
-  /** Waits for somebody else's load. */
+  /** Waits for another reader's load. */
   private *join(fill: number, ctx: CacheContext<S>): Flow<Fetched> {
     ctx.count('shared');
     const read = (yield* ctx.wait(fillSignal(fill), this.options.deadline)) as Read;
@@ -93,7 +96,7 @@ export class CacheReads<S> {
     const { size } = state.table.entries;
     const entry = shape.lookup(state.table, key, now, refresh.grace);
     if (entry === undefined) {
-      // It was held, and has expired.
+      // The entry has just expired.
       if (state.table.entries.size < size) feed.publish(state.feed, key, ctx);
       return LOAD;
     }
@@ -103,7 +106,7 @@ export class CacheReads<S> {
     return { step, found: copyOf(entry.value) };
   }
 
-  /** Nobody waits for it: when it fails, the next reader tries again. */
+  /** Refreshes a key in the background. If the load fails, the next reader tries again. */
   private *loadBehind(key: string, ctx: CacheContext<S>): Flow {
     ctx.count('refreshed');
     try {
@@ -125,7 +128,7 @@ export class CacheReads<S> {
         state.fills.set(key, { number: state.nextFill, loads: 1 });
         return state.nextFill++;
       }
-      running.loads++; // whichever comes first fills
+      running.loads++; // the first load to finish fills the key
       return running.number;
     });
     const from = ctx.clock.monotonic;
@@ -143,7 +146,7 @@ export class CacheReads<S> {
     return read;
   }
 
-  /** True when what comes of the fill may be kept. */
+  /** Ends a fill. Returns true if it is still current, so that its value may be cached. */
   private endFill(state: CacheState<S>, key: string, number: number): boolean {
     if (state.fills.get(key)?.number !== number) return false;
     state.fills.delete(key);
@@ -151,8 +154,9 @@ export class CacheReads<S> {
   }
 
   /**
-   * What the reader gets instead of what it has loaded: what the cache holds, when that is not it. Else a write that was given up and
-   * that the store carries out late could be seen by one reader and be gone again for the next.
+   * Handles a completed load. If a write has invalidated the fill, the reader gets the cached value, if any, instead of
+   * the loaded one. Otherwise a timed-out write that the store applies late could be visible to one reader and then
+   * disappear for the next.
    */
   private loaded(
     state: CacheState<S>,
@@ -176,7 +180,7 @@ export class CacheReads<S> {
     const { shape, expiry, feed } = this.options;
     const filled = ctx.clock.monotonic;
     const entry = { value: copyOf(found), filled, expires: expiry.after(filled, ctx.random), took };
-    // Near caches may still hold what goes.
+    // Near caches may still hold the value that is being replaced.
     if (state.table.entries.has(key)) feed.publish(state.feed, key, ctx);
     const evicted = shape.insert(state.table, key, entry, ctx.random);
     if (evicted === undefined) return;

@@ -1,14 +1,17 @@
 /**
- * A cache beside the store, as memcached and Redis are: it knows no store. Applications look keys up, load what is missing
- * themselves and fill it in (cache-aside.ts).
+ * A look-aside cache server such as Memcached or Redis. It does not know the store: applications look keys up, load
+ * missing values themselves and fill them in (cache-aside.ts).
  *
- * Filling is where a stale value gets in: an application reads the store, is held up, and fills in what another one has replaced
- * and deleted meanwhile. With *tokens* a miss hands out the right to fill, a delete or another fill takes it back, and a fill
- * without a valid token is refused. `exclusive` tokens are the leases of R. Nishtala et al. ("Scaling Memcache at Facebook", NSDI
- * 2013, §3.2.1): one at a time for a key, others are told to wait until it is used or `tokenFor` is over, which also stops the
- * stampede. `shared` tokens go to everybody who misses, and the first fill wins, as memcached's `gets` and `cas`.
+ * Fills are how stale values get in. An application reads the store, is delayed, and fills in a value that another
+ * application has since replaced and deleted. *Lease tokens* prevent this. A miss returns a token, a delete or another
+ * fill revokes it, and a fill without a valid token is rejected.
  *
- * A token is drawn at random: none from before a crash is valid after it. A crash loses everything.
+ * `exclusive` tokens are the leases of R. Nishtala et al. ("Scaling Memcache at Facebook", NSDI 2013, §3.2.1). Each key
+ * has one at a time, and other readers wait until it is used or `tokenFor` has elapsed, which also prevents cache
+ * stampedes. A `shared` token goes to every reader that misses, and the first fill wins, as with Memcached's `gets` and
+ * `cas`.
+ *
+ * A crash loses all data. Tokens are random, so none is valid after a crash.
  */
 import { checkOptions, compile, copyOf, defineActor, oneOf, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros } from '../../sim/index.ts';
@@ -17,7 +20,10 @@ import { CacheShape, type CacheTable } from './cache-table.ts';
 import { EXPIRY_OPTIONS, Expiry, type ExpiryOptions } from './expiry.ts';
 import type { EvictionPolicy } from './policy.ts';
 
-/** What a lookup found: a value (which may be that the store has none), a token to fill with, or that somebody else is filling. */
+/**
+ * The result of a lookup: a cached result (which may record that the store has no value), a lease token for filling the
+ * key, or `wait` if another reader is filling it.
+ */
 export interface LookedUp {
   readonly hit?: KvFound;
   readonly token?: number;
@@ -26,9 +32,9 @@ export interface LookedUp {
 
 export interface CacheServerProtocol {
   lookup(payload: { readonly key: string }): LookedUp;
-  /** The right to fill, also when there is a value. */
+  /** Returns a lease token for the key, even if a value is cached. */
   claim(payload: { readonly key: string }): { readonly token: number };
-  /** With tokens: refused unless `token` is valid. */
+  /** Stores a value. If the server uses tokens, it stores nothing unless `token` is valid. */
   fill(payload: { readonly key: string; readonly found: KvFound; readonly token?: number }): {
     readonly stored: boolean;
   };
@@ -37,22 +43,34 @@ export interface CacheServerProtocol {
 }
 
 export interface CacheServerOptions<S> extends ExpiryOptions {
-  /** Keys that it holds, at least 1. */
+  /** The maximum number of keys, at least 1. */
   readonly capacity: number;
   readonly policy: EvictionPolicy<S>;
-  /** Default `none`: whoever fills, fills. */
+  /**
+   * The kind of lease tokens that guard fills. With `none`, every fill is accepted.
+   * @defaultValue `'none'`
+   */
   readonly tokens?: 'none' | 'shared' | 'exclusive';
-  /** A token that was not used for so long is void, on its own clock, above 0. Default 10 s, as at Facebook. */
+  /**
+   * The time on the server's clock after which an unused token expires. Must be positive.
+   * @defaultValue `'10s'`, as at Facebook.
+   */
   readonly tokenFor?: Duration;
-  /** CPU work of a message. Default none. */
+  /**
+   * The CPU time per message.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** Default `cache`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'cache'`
+   */
   readonly role?: string;
 }
 
 const CACHE_SERVER_OPTIONS: OptionFields<CacheServerOptions<never>> = {
   ...EXPIRY_OPTIONS,
-  capacity: 'a whole number of at least 1',
+  capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   tokens: true,
   tokenFor: true,
@@ -67,11 +85,15 @@ interface Token {
 
 export interface CacheServerState<S> {
   table: CacheTable<KvFound, S>;
-  /** The valid token of each key, the oldest first; as many as the capacity at most. */
+  /** The current lease token of each key, oldest first. There are at most `capacity` tokens. */
   tokens: Map<string, Token>;
 }
 
-/** The actor. Counters: hits, misses, waits, fills, refused, evicted, drops. */
+/**
+ * Creates a Memcached-style cache server with a TTL, an eviction policy and optional leases. Counters: `hits`,
+ * `misses`, `waits`, `fills`, `refused`, `evicted`, `drops`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cacheServer<S>(options: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
   checkOptions(options, CACHE_SERVER_OPTIONS, 'cacheServer');
   const desk = new ServerDesk(options);
@@ -94,7 +116,7 @@ export function cacheServer<S>(options: CacheServerOptions<S>): Actor<CacheServe
   });
 }
 
-/** What a cache server does. Holds options only. */
+/** Implements the cache server's messages. Holds configuration only, no simulation state. */
 class ServerDesk<S> {
   readonly shape: CacheShape<KvFound, S>;
   private readonly expiry: Expiry;
@@ -131,7 +153,7 @@ class ServerDesk<S> {
     return token === undefined || token.expires <= now ? undefined : token;
   }
 
-  /** A shared token that is valid already is given to everybody. */
+  /** Issues a lease token. With `shared` tokens, it reuses the key's valid token. */
   grant(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>): number {
     const now = ctx.clock.monotonic;
     const known = this.tokens === 'shared' ? this.validToken(state, key, now) : undefined;
@@ -139,7 +161,7 @@ class ServerDesk<S> {
     const number = ctx.random.int(2 ** 32);
     state.tokens.delete(key);
     state.tokens.set(key, { number, expires: now + this.tokenFor });
-    // Whoever holds the oldest must ask again.
+    // Evict the oldest token. Its holder has to request a new one.
     if (state.tokens.size > this.shape.capacity) state.tokens.delete(state.tokens.keys().next().value as string);
     return number;
   }

@@ -1,8 +1,8 @@
 /**
- * A bounded table of values that expire: what a cache holds. Plain data and functions, so that it can be part of a state and can
- * be driven without a simulation.
+ * The storage of a cache: a table of at most `capacity` values that expire. It consists of plain data and functions, so
+ * it can be part of an actor's state or be used without a simulation.
  *
- * A value expires lazily: it is found to be over when somebody asks for it, or leaves by eviction. Never more than `capacity` keys.
+ * Expiry is lazy: an expired value stays until it is looked up or evicted.
  */
 import { wholeNumber, withFunctions } from '../../sim/index.ts';
 import type { Micros, RandomStream } from '../../sim/index.ts';
@@ -10,11 +10,11 @@ import type { EvictionPolicy } from './policy.ts';
 
 export interface CacheEntry<V> {
   value: V;
-  /** When it came in. */
+  /** The time at which the value was cached. */
   filled: Micros;
-  /** Out of date at and after this instant. */
+  /** The time from which the value is stale. */
   expires: Micros;
-  /** How long it took to get it. */
+  /** The time that it took to load the value. */
   took: Micros;
 }
 
@@ -23,12 +23,12 @@ export interface CacheTable<V, S> {
   order: S;
 }
 
-/** The functions of one kind of table. */
+/** The operations on cache tables with a given capacity and eviction policy. */
 export class CacheShape<V, S> {
   readonly capacity: number;
   private readonly policy: EvictionPolicy<S>;
 
-  /** `capacity` is a whole number of at least 1. Throws ConfigError. */
+  /** @throws ConfigError unless `capacity` is an integer of at least 1. */
   constructor(capacity: number, policy: EvictionPolicy<S>) {
     wholeNumber(capacity, 'cache.capacity');
     this.capacity = capacity;
@@ -39,7 +39,7 @@ export class CacheShape<V, S> {
     return { entries: new Map(), order: this.policy.init(this.capacity) };
   }
 
-  /** The entry if it is there and did not expire `grace` ago or longer (default: at all); counts as use. */
+  /** Returns the entry and records the access. An entry that expired at least `grace` ago is removed instead. */
   lookup(table: CacheTable<V, S>, key: string, now: Micros, grace: Micros = 0): CacheEntry<V> | undefined {
     const entry = table.entries.get(key);
     if (entry === undefined) return undefined;
@@ -51,7 +51,7 @@ export class CacheShape<V, S> {
     return entry;
   }
 
-  /** Puts an entry in, in place of an older one or of the key that the policy evicts. Returns the evicted key. */
+  /** Inserts or replaces an entry, evicting another key if the table is full. Returns the evicted key. */
   insert(table: CacheTable<V, S>, key: string, entry: CacheEntry<V>, random: RandomStream): string | undefined {
     if (table.entries.has(key)) {
       table.entries.set(key, entry);
@@ -68,7 +68,7 @@ export class CacheShape<V, S> {
     return evicted;
   }
 
-  /** True when it was there. */
+  /** Removes a key and returns whether it was present. */
   remove(table: CacheTable<V, S>, key: string): boolean {
     if (!table.entries.delete(key)) return false;
     this.policy.removed(table.order, key);

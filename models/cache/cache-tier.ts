@@ -1,6 +1,7 @@
 /**
- * The contract of cache tiers: which of several cache servers hold a key, as an application sees it that has found some of them
- * away. Tiers are pure: applications that agree on who is away agree on the holders.
+ * The interface of cache tiers, which map each key to cache servers while skipping those that the application has
+ * marked as down. A tier is a pure function: applications that agree on which servers are down also agree on the
+ * mapping.
  */
 import type { NodeRef } from '../../sim/index.ts';
 import type { CacheServerProtocol } from './cache-server.ts';
@@ -11,8 +12,8 @@ export interface CacheTier {
   readonly name: string;
   readonly servers: readonly CacheServerRef[];
   /**
-   * Who holds `key`, whoever is to be asked first at the front; empty when nobody is left. `away`: names of servers that do not
-   * answer. `reader` spreads readers where there is a choice.
+   * Returns the servers that hold `key`, in the order in which to read them, or an empty list if all are down. `away`
+   * contains the names of the servers that are down. `reader` spreads reads over replicas.
    */
   holders(key: string, away: ReadonlySet<string>, reader: number): readonly CacheServerRef[];
 }

@@ -1,4 +1,4 @@
-/** How a cache that sits in the way writes: to the store first, then its own copy is dropped or replaced. */
+/** The write path of a read-through cache: write to the store first, then invalidate or update the cached value. */
 import type { Context, Flow, Micros, NodeRef, Payload, Sampler } from '../../sim/index.ts';
 import type { KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import type { CacheReads } from './cache-reads.ts';
@@ -7,7 +7,7 @@ import type { InvalidationFeed } from './invalidation-feed.ts';
 
 export interface OpenWrites {
   open: number;
-  /** Two were under way at the same time since `open` was last 0. */
+  /** True if two writes have overlapped since `open` was last 0. */
   overlapped: boolean;
 }
 
@@ -16,12 +16,12 @@ export interface WriteOptions {
   readonly deadline: Micros;
   readonly service: Sampler | undefined;
   readonly fillGuard: boolean;
-  /** The written value takes the place of the old one. */
+  /** Whether a write updates the cached value instead of invalidating it. */
   readonly keepsWritten: boolean;
   readonly feed: InvalidationFeed;
 }
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class CacheWrites<S> {
   private readonly options: WriteOptions;
   private readonly reads: CacheReads<S>;
@@ -31,7 +31,10 @@ export class CacheWrites<S> {
     this.reads = reads;
   }
 
-  /** `written` says what the key holds after a successful write; undefined: not known, or nothing. */
+  /**
+   * Forwards a write to the store. `written` returns the key's value after a successful write, or undefined if it is
+   * unknown or removed.
+   */
   *write<M extends 'put' | 'cas' | 'add' | 'remove'>(
     message: M,
     key: string,

@@ -1,18 +1,20 @@
 /**
- * A cache in front of a key-value store: a proxy that answers reads from memory when it can and loads what it misses
- * ("read-through"). A write goes to the store first and is acknowledged when that is done; then the key is dropped ("write-around")
- * or replaced by what was written ("write-through", `onWrite: 'update'`), also when the outcome of the write is unknown.
+ * A read-through cache in front of a key-value store. It serves reads from memory and loads the values that it misses.
+ * A write goes to the store first and is acknowledged when the store has it. The key is then invalidated (write-around)
+ * or updated (write-through, `onWrite: 'update'`). It is also invalidated if the outcome of the write is unknown.
  *
- * Three races are dealt with, each of which pins a stale value in naive designs:
- * 1. A read that missed, asked the store, and comes back after a write: it must not fill the cache with the old value. Each write
- *    therefore voids the fills that were under way when it began or ended (`fillGuard`; off, the race can be shown).
- * 2. Of two writes at the same time nobody knows which the store took last: then neither value is kept.
- * 3. A read that joins another one's load never joins one from before a write.
- * As the store's only client it is then linearizable, as the store is, provided that its requests arrive there in the order in which it
- * made them (a stream, not datagrams: a write that was given up and arrives late may else be seen by one reader and not by the next).
- * What remains is the time to live: a write that goes past the cache leaves a stale value for at most `ttl`.
+ * The cache handles three race conditions that leave stale values in naive designs:
  *
- * What happens when a value expires, and whether readers load together, is the refresh policy's. A crash empties the cache.
+ * 1. A load that returns after a write must not cache the old value. Each write therefore cancels the fills in progress
+ *    when it starts and ends. Set `fillGuard: false` to reproduce the race.
+ * 2. The cache cannot know which of two concurrent writes the store applied last, so it caches neither.
+ * 3. A read never joins a load that started before a write.
+ *
+ * If the cache is the store's only client, it is linearizable like the store. This requires its requests to reach the
+ * store in order (a stream, not datagrams). Otherwise a timed-out write that arrives late may be visible to one reader
+ * and not to the next. A write that bypasses the cache leaves a stale value for at most `ttl`.
+ *
+ * The refresh policy decides what happens at expiry and whether loads are coalesced. A crash empties the cache.
  */
 import {
   ConfigError,
@@ -42,41 +44,68 @@ import type { EvictionPolicy } from './policy.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
 export interface CacheProtocol extends KvProtocol {
-  /** Forgets a key. */
+  /** Removes a key from the cache. */
   invalidate(payload: { readonly key: string }): Record<never, never>;
-  /** As `get`, for near caches: `held` when the cache holds just that, so that they will hear when it changes. */
+  /**
+   * Reads a key for a near cache. `held` is true if this cache holds the value, so that the near cache is notified when
+   * it changes.
+   */
   fetch(payload: { readonly key: string }): Fetched;
-  /** What has been invalidated since: for near caches. */
+  /** Returns the invalidations since a position, so that a near cache can catch up. */
   changes(payload: FeedPosition): Changes;
 }
 
 export interface CacheOptions<S> extends ExpiryOptions {
   readonly store: NodeRef<KvProtocol>;
-  /** Keys that it holds, at least 1. */
+  /** The maximum number of keys, at least 1. */
   readonly capacity: number;
   readonly policy: EvictionPolicy<S>;
-  /** When values are loaded, and by whom. Default `loadOnMiss()`. */
+  /**
+   * The refresh policy, which decides when values are loaded and protects against cache stampedes.
+   * @defaultValue `loadOnMiss()`
+   */
   readonly refresh?: RefreshPolicy;
-  /** What a write does to the key. Default `invalidate`. */
+  /**
+   * Whether a write invalidates the cached value (write-around) or updates it (write-through).
+   * @defaultValue `'invalidate'`
+   */
   readonly onWrite?: 'invalidate' | 'update';
-  /** Reads do not fill in what a write may have changed meanwhile. Default true; false shows the race. */
+  /**
+   * Whether to discard a loaded value if a write overlapped the load. Set it to false to reproduce the stale fill race.
+   * @defaultValue `true`
+   */
   readonly fillGuard?: boolean;
-  /** Tells near caches what they must drop. Default: nobody is told. */
+  /**
+   * Sends invalidations to near caches.
+   * @defaultValue No invalidations are sent.
+   */
   readonly feed?: FeedOptions;
-  /** Keys that are loaded at every boot, one after the other, the first ones first: a warm-up. Default none. */
+  /**
+   * The keys to load, one at a time and in order, to warm the cache after every boot.
+   * @defaultValue None.
+   */
   readonly warm?: readonly string[];
-  /** CPU work of a lookup. Default none. */
+  /**
+   * The CPU time per request.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** For each call to the store. Default 1 s. */
+  /**
+   * The timeout for each call to the store.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Default `cache`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'cache'`
+   */
   readonly role?: string;
 }
 
 const CACHE_OPTIONS: OptionFields<CacheOptions<never>> = {
   ...EXPIRY_OPTIONS,
-  store: 'the node of a store',
-  capacity: 'a whole number of at least 1',
+  store: 'a store node',
+  capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   refresh: true,
   onWrite: true,
@@ -90,15 +119,19 @@ const CACHE_OPTIONS: OptionFields<CacheOptions<never>> = {
 
 export interface CacheState<S> {
   table: CacheTable<KvFound, S>;
-  /** Fills that are under way, by key. A write removes its key, which voids the fill. */
+  /** The fills in progress, by key. A write cancels a fill by removing its key. */
   fills: Map<string, Fill>;
   nextFill: number;
-  /** Writes that are under way, by key. */
+  /** The writes in progress, by key. */
   writes: Map<string, OpenWrites>;
   feed: FeedState;
 }
 
-/** The actor. Counters: hits, misses, shared, stale, refreshed, fills, voided, evicted, invalidated. */
+/**
+ * Creates a read-through cache with a TTL and an eviction policy, in front of a key-value store. Counters: `hits`,
+ * `misses`, `shared`, `stale`, `refreshed`, `fills`, `voided`, `evicted`, `invalidated`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function cache<S>(options: CacheOptions<S>): Actor<CacheState<S>, CacheProtocol> {
   checkOptions(options, CACHE_OPTIONS, 'cache');
   const shape = new CacheShape<KvFound, S>(options.capacity, options.policy);
@@ -109,7 +142,12 @@ export function cache<S>(options: CacheOptions<S>): Actor<CacheState<S>, CachePr
     store: options.store,
     deadline: parseDuration(options.deadline ?? '1s', 'cache.deadline'),
     service: options.service === undefined ? undefined : compile(options.service, 'cache.service'),
-    refresh: withFunctions(options.refresh ?? loadOnMiss(), ['step'], 'cache.refresh', 'one such as xFetch()'),
+    refresh: withFunctions(
+      options.refresh ?? loadOnMiss(),
+      ['step'],
+      'cache.refresh',
+      'a refresh policy, such as xFetch()',
+    ),
     fillGuard: options.fillGuard ?? true,
     keepsWritten: oneOf(options.onWrite ?? 'invalidate', ['invalidate', 'update'], 'cache.onWrite') === 'update',
     feed,

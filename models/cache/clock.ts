@@ -1,13 +1,13 @@
 /**
- * CLOCK, or second chance (F. Corbató, 1968): first in, first out, but a key that was asked for since the hand last came by is passed
- * over once. Nearly LRU's hit ratio, and a hit only sets a mark. An eviction passes over as many marks as hits have set: constant
- * time on average, not each time.
+ * CLOCK, or second-chance eviction (F. Corbató, 1968). It works like FIFO, but skips a key once if it was accessed
+ * since the hand last passed it. The hit ratio is close to LRU's, and a hit only sets a bit. Eviction takes amortised
+ * constant time, because it skips only the bits that hits have set.
  */
 import { append, moveToBack, noKeys, take, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface ClockState {
-  /** Where the hand stands is the front. */
+  /** The keys in clock order. The hand points at the front. */
   circle: KeyOrder;
   marked: Set<string>;
 }

@@ -1,28 +1,29 @@
 /**
- * Keys that a write-behind cache has not flushed, and their journal, if there is one.
+ * The dirty (unflushed) keys of a write-behind cache, and their optional journal.
  *
- * The journal is a log: each write a record, each flush a mark that the write with that number is in the store. Recovery takes of
- * each key the last write without a mark; a mark that a crash lost costs one flush too many. When the log has grown it is written
- * anew into the other one of two files: what is dirty, and a mark with the size, which makes the copy count; the old file goes when
- * the new one is durable.
+ * The journal is a log with a record for each write and a marker for each write that has been flushed. Recovery
+ * restores each key's last write that has no marker. A marker lost in a crash only causes one redundant flush.
+ *
+ * Compaction alternates between two files. It copies the dirty keys to the other file and appends a marker with their
+ * count, which commits the copy. The old file is deleted once the new one is durable.
  */
 import type { Context, DiskView, Flow } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 
 export interface Dirty {
   readonly value: KvValue;
-  /** Of the write; numbers grow. */
+  /** The sequence number of the write. */
   readonly number: number;
-  /** What the store holds, in a list; absent when that is not known. */
+  /** The value that the store currently holds, wrapped in a tuple. It is absent if unknown. */
   readonly stored?: readonly [KvValue];
 }
 
 export interface DirtyState {
-  /** Those dirty for the longest first. */
+  /** The dirty keys, oldest first. */
   dirty: Map<string, Dirty>;
-  /** Number of the next write. */
+  /** The sequence number of the next write. */
   next: number;
-  /** How often the journal has been written anew; its parity names the file. */
+  /** The number of compactions. Its parity selects the journal file. */
   generation: number;
   records: number;
   compacting: boolean;
@@ -31,15 +32,15 @@ export interface DirtyState {
 type JournalRecord =
   | { readonly key: string; readonly value: KvValue; readonly number: number }
   | { readonly key: string; readonly flushed: number }
-  /** Ends the copy at the head of a generation. */
+  /** Commits the copy at the start of a generation. */
   | { readonly generation: number; readonly copied: number };
 
-/** Records beyond the number of dirty keys after which the journal is written anew. */
+/** The journal is compacted when it has this many more records than there are dirty keys. */
 const COMPACT_AFTER = 1_000;
 
 const journalName = (generation: number): string => `journal-${generation % 2}`;
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class DirtyKeys {
   private readonly journal: boolean;
 
@@ -47,7 +48,10 @@ export class DirtyKeys {
     this.journal = journal;
   }
 
-  /** A write. `stored`: what the store holds, when the key was clean. Logs first: when the disk is full, nothing has changed. */
+  /**
+   * Records a write. `stored` is the store's value if the key was clean. The journal is written first, so a full disk
+   * leaves the state unchanged.
+   */
   mark<S extends DirtyState>(
     state: S,
     key: string,
@@ -62,7 +66,7 @@ export class DirtyKeys {
     state.dirty.set(key, { value, number, ...(known === undefined ? {} : { stored: known }) });
   }
 
-  /** The write with that number is in the store. True: there is no later one, and the key is clean. */
+  /** Records that a write has reached the store. Returns true if there is no later write, so that the key is clean. */
   flushed<S extends DirtyState>(state: S, key: string, number: number, value: KvValue, ctx: Context<S>): boolean {
     const dirty = state.dirty.get(key) as Dirty;
     if (dirty.number !== number) {
@@ -72,7 +76,8 @@ export class DirtyKeys {
     try {
       this.log(state, { key, flushed: number }, ctx);
     } catch {
-      // The disk is full. Without the mark the write is flushed once more after a crash, when it may be old: it stays dirty.
+      // The disk is full. Without the marker, a crash could flush this write again over a newer one, so the key stays
+      // dirty.
       state.dirty.set(key, { value: dirty.value, number, stored: [value] });
       return false;
     }
@@ -98,7 +103,7 @@ export class DirtyKeys {
       for (const [key, { value, number }] of state.dirty) ctx.disk.append(name, { key, value, number });
       ctx.disk.append(name, { generation: state.generation + 1, copied: state.dirty.size });
     } catch {
-      ctx.disk.remove(name); // the disk is full: another time
+      ctx.disk.remove(name); // the disk is full, so try again later
       return;
     }
     state.generation++;
@@ -107,7 +112,9 @@ export class DirtyKeys {
     ctx.spawn(dropOther(state.generation, ctx));
   }
 
-  /** A compaction that a crash has cut short goes on. A torn record would hide what comes after it. */
+  /**
+   * Runs after a boot. Truncates torn records, which would hide later appends, and resumes an interrupted compaction.
+   */
   booted<S extends DirtyState>(state: S, ctx: Context<S>): void {
     if (ctx.disk.damage().length > 0)
       for (const name of [journalName(0), journalName(1)]) ctx.disk.truncate(name, ctx.disk.log(name).length);
@@ -116,7 +123,7 @@ export class DirtyKeys {
 
   recovered(disk: DiskView): DirtyState {
     const logs = [disk.log<JournalRecord>(journalName(0)), disk.log<JournalRecord>(journalName(1))] as const;
-    // Generation 0 has no mark; it is there as long as no other is complete.
+    // Generation 0 has no commit marker. It is used unless a later generation is complete.
     let best: readonly JournalRecord[] = logs[0];
     let generation = 0;
     for (const log of logs) {
@@ -148,7 +155,7 @@ function* dropOther<S extends DirtyState>(generation: number, ctx: Context<S>): 
     ctx.disk.remove(journalName(generation + 1));
     yield* ctx.disk.fsync();
   } catch {
-    return; // both files stay, and the next recovery chooses
+    return; // both files remain, and the next recovery picks one
   }
   ctx.update((state) => (state.compacting = false));
 }

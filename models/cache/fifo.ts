@@ -1,7 +1,8 @@
 /**
- * First in, first out: the key that has been in the cache the longest goes, however often it was asked for. A hit changes nothing,
- * which makes it cheap to share between threads. Under independent references it hits as often as random eviction (E. Gelenbe, 1973).
- * Not a stack algorithm: a larger cache may miss more (Belady's anomaly).
+ * Creates a FIFO eviction policy, which evicts the oldest key regardless of accesses. A hit changes nothing, so real
+ * implementations are cheap to share between threads. Under the independent reference model, its hit ratio equals that
+ * of random eviction (E. Gelenbe, 1973). It is not a stack algorithm: a larger cache can miss more often (Belady's
+ * anomaly).
  */
 import { append, noKeys, take, takeFront, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';

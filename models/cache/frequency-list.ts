@@ -1,14 +1,13 @@
 /**
- * Keys by how often they were asked for: the least often first, of those asked for equally often the one that came there first.
- *
- * A line of frequencies, each with a line of its keys (K. Shah, A. Mitra, D. Matani, "An O(1) algorithm for implementing the LFU
- * cache eviction scheme", 2010): counting one more, and taking the front, need constant time.
+ * Keys ordered by access count, lowest first, with ties in order of arrival at that count. It is a linked list of
+ * frequencies, each with a list of keys (K. Shah, A. Mitra, D. Matani, "An O(1) algorithm for implementing the LFU
+ * cache eviction scheme", 2010). Incrementing a count and removing the front take constant time.
  */
 import { append, noKeys, take, takeFront, type KeyOrder } from './key-order.ts';
 
 interface Rank {
   keys: KeyOrder;
-  /** Frequencies next to this one that have keys; 0: none. */
+  /** The next lower and higher frequencies that have keys, or 0 if there is none. */
   below: number;
   above: number;
 }
@@ -16,13 +15,13 @@ interface Rank {
 export interface FrequencyList {
   frequencies: Map<string, number>;
   ranks: Map<number, Rank>;
-  /** The lowest frequency with keys; 0: there are none. */
+  /** The lowest frequency that has keys, or 0 if the list is empty. */
   lowest: number;
 }
 
 export const noFrequencies = (): FrequencyList => ({ frequencies: new Map(), ranks: new Map(), lowest: 0 });
 
-/** Puts in a key that is not there, asked for `frequency` times: O(1) for the lowest, else one step for each lower frequency. */
+/** Inserts a new key with the given count. Takes one step for each lower frequency in the list. */
 export function enter(list: FrequencyList, key: string, frequency: number): void {
   let below = 0;
   let above = list.lowest;
@@ -33,7 +32,7 @@ export function enter(list: FrequencyList, key: string, frequency: number): void
   place(list, key, frequency, below, above);
 }
 
-/** Counts a key that is there once more. */
+/** Increments the count of a key in the list. */
 export function raise(list: FrequencyList, key: string): void {
   const frequency = list.frequencies.get(key) as number;
   const rank = list.ranks.get(frequency) as Rank;
@@ -42,7 +41,7 @@ export function raise(list: FrequencyList, key: string): void {
   place(list, key, frequency + 1, left ? below : frequency, above);
 }
 
-/** Takes a key out; returns how often it had been asked for, 0 if it is not there. */
+/** Removes a key and returns its count, or 0 if it is absent. */
 export function remove(list: FrequencyList, key: string): number {
   const frequency = list.frequencies.get(key);
   if (frequency === undefined) return 0;
@@ -51,7 +50,7 @@ export function remove(list: FrequencyList, key: string): number {
   return frequency;
 }
 
-/** Takes the least often asked for out and returns it. */
+/** Removes and returns the least frequently used key. */
 export function takeLowest(list: FrequencyList): string | undefined {
   const rank = list.ranks.get(list.lowest);
   const key = rank === undefined ? undefined : takeFront(rank.keys);
@@ -71,7 +70,7 @@ function place(list: FrequencyList, key: string, frequency: number, below: numbe
   list.frequencies.set(key, frequency);
 }
 
-/** True when its frequency has no keys any more, and has left the line. */
+/** Removes a key from its frequency. Returns true if that frequency became empty and was unlinked. */
 function leave(list: FrequencyList, key: string, frequency: number, rank: Rank): boolean {
   take(rank.keys, key);
   if (rank.keys.places.size > 0) return false;

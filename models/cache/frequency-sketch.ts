@@ -1,16 +1,18 @@
 /**
- * About how often keys were asked for lately, in constant space: a count-min sketch (G. Cormode, S. Muthukrishnan, 2005) with
- * conservative update and counts up to 15, halved whenever as many requests have been counted as ten times the capacity
- * (G. Einziger, R. Friedman, M. Manes, "TinyLFU", ACM TOS 2017). An estimate is never below the true count since the last halving,
- * up to 15. The paper's "doorkeeper", a Bloom filter in front that saves space only, is left out.
+ * Estimates recent access counts in constant space. It is a count-min sketch (G. Cormode, S. Muthukrishnan, 2005) with
+ * conservative update and counters that saturate at 15. All counters are halved when the number of recorded accesses
+ * reaches ten times the capacity (G. Einziger, R. Friedman, M. Manes, "TinyLFU", ACM TOS 2017).
+ *
+ * Up to 15, an estimate is never below the true count since the last halving. The paper's doorkeeper, a Bloom filter
+ * that only saves space, is not modelled.
  */
 import { murmur3 } from '../hashing/murmur3.ts';
 
 export interface FrequencySketch {
-  /** ROWS rows of `width` counts. */
+  /** The counters, as `ROWS` rows of `width` entries. */
   counts: number[];
   width: number;
-  /** Requests counted since the last halving, and how many there may be. */
+  /** The number of accesses recorded. When it reaches `most`, it is halved along with the counters. */
   counted: number;
   most: number;
 }
@@ -19,14 +21,14 @@ const ROWS = 4;
 const HIGHEST = 15;
 const SAMPLE = 10;
 
-/** For about `capacity` keys. */
+/** Creates a sketch sized for about `capacity` keys. */
 export function emptySketch(capacity: number): FrequencySketch {
   let width = 16;
   while (width < capacity) width *= 2;
   return { counts: new Array<number>(ROWS * width).fill(0), width, counted: 0, most: SAMPLE * capacity };
 }
 
-/** Where the counts of `key` are: by double hashing (A. Kirsch, M. Mitzenmacher, 2006). */
+/** Returns the counter indices of `key`, using double hashing (A. Kirsch, M. Mitzenmacher, 2006). */
 function placesOf({ width }: FrequencySketch, key: string): number[] {
   const first = murmur3(key);
   const step = murmur3(key, 0x9e3779b9) | 1;

@@ -1,6 +1,16 @@
 /**
- * Caches: eviction policies, write strategies, leases, near caches, cache servers in tiers.
+ * Caches: a read-through cache, cache-aside with tiers of cache servers, near caches and write-behind, with TTLs, nine
+ * eviction policies and protection against cache stampedes. Every strategy speaks the store's protocol, so it can
+ * replace a store. An eviction policy picks the key to evict, a refresh policy decides whether a value is served,
+ * loaded or both, and a tier maps keys to cache servers.
  *
+ * The models follow Memcached's leases (Nishtala et al. 2013), ARC (2003), 2Q (1994), W-TinyLFU (2017), SIEVE (2024),
+ * XFetch (2015) and RFC 5861. A read-through cache is linearizable if it is the store's only client. With cache-aside,
+ * the TTL bounds staleness, and `strict` with lease tokens prevents it.
+ *
+ * W-TinyLFU's adaptive window and random admission, and TinyLFU's doorkeeper, are not modelled. The bundled cache
+ * scenarios make no claims for low-bandwidth links, because a stream queues without limit and an open loop's backlog
+ * would outlast the run.
  * @module orrery/models/cache
  */
 export { arc, type ArcState } from './arc.ts';

@@ -1,20 +1,22 @@
 /**
- * What near caches are told: each invalidation has a number, is sent to everybody once, as a datagram that may be lost, and is
- * remembered for a while, so that who has missed some can ask for them. A crash forgets all: numbers then belong to a new epoch, and
- * whoever comes with one of an old epoch must drop everything, as a client of Redis does when its connection has been lost.
+ * The invalidation feed for near caches. Each invalidation has a sequence number and is sent once to every subscriber,
+ * as a datagram that may be lost. Recent invalidations are retained so that subscribers can catch up.
+ *
+ * A crash loses the feed and starts a new epoch. A subscriber from an old epoch must flush its whole cache, as a Redis
+ * client does after losing its connection.
  */
 import { checkOptions, copyOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Context, NodeRef, RandomStream } from '../../sim/index.ts';
 
-/** Up to where somebody has heard. */
+/** The position up to which a subscriber has received the feed. */
 export interface FeedPosition {
   readonly epoch: number;
   readonly since: number;
 }
 
-/** `K` is plain data that says what is no longer valid: a key, unless the cache knows more than keys. */
+/** The invalidations since a position. `K` is plain data that identifies what is invalid, usually a key. */
 export interface Changes<K = string> extends FeedPosition {
-  /** What to drop; absent: everything. */
+  /** The keys to invalidate. If it is absent, the subscriber must invalidate everything. */
   readonly keys?: readonly K[];
 }
 
@@ -28,7 +30,10 @@ export interface FeedProtocol<K = string> {
 
 export interface FeedOptions<K = string> {
   readonly subscribers: readonly NodeRef<FeedProtocol<K>>[];
-  /** Invalidations remembered, at least 1. Default 1,000. */
+  /**
+   * The number of recent invalidations that are retained for catching up, at least 1.
+   * @defaultValue `1_000`
+   */
   readonly remembers?: number;
 }
 
@@ -36,20 +41,20 @@ const FEED_OPTIONS: OptionFields<FeedOptions> = { subscribers: 'a list of nodes'
 
 export interface FeedState<K = string> {
   epoch: number;
-  /** Number of the last invalidation. */
+  /** The sequence number of the latest invalidation. */
   last: number;
-  /** Keys of the last ones, the newest at the end. */
+  /** The keys of the retained invalidations, oldest first. */
   recent: K[];
 }
 
 const EPOCHS = 2 ** 31;
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class InvalidationFeed<K = string> {
   private readonly subscribers: readonly NodeRef<FeedProtocol<K>>[];
   private readonly remembers: number;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options: FeedOptions<K> = { subscribers: [] }) {
     checkOptions(options, FEED_OPTIONS, 'cache.feed');
     const { subscribers, remembers = 1_000 } = options;
@@ -59,7 +64,7 @@ export class InvalidationFeed<K = string> {
   }
 
   initial(random: RandomStream): FeedState<K> {
-    // Without subscribers nobody compares epochs, and nothing is drawn.
+    // Without subscribers the epoch is unused, so no random number is consumed.
     return { epoch: this.subscribers.length === 0 ? 0 : random.int(EPOCHS), last: 0, recent: [] };
   }
 

@@ -1,8 +1,8 @@
 /**
- * Keys in a line: to the back, out of the middle and off the front in constant time.
+ * An ordered set of keys with constant-time append, removal and pop from the front.
  *
- * A doubly linked list as plain data, so that it can be part of a state. (A Map keeps insertion order too, but finding its first
- * key steps over the holes that deletions left behind, which is not constant.)
+ * It is a doubly linked list stored as plain data, so it can be part of an actor's state. A Map also keeps insertion
+ * order, but finding its first key has to skip the holes left by deletions, which is not constant time.
  */
 
 interface Place {
@@ -18,7 +18,7 @@ export interface KeyOrder {
 
 export const noKeys = (): KeyOrder => ({ places: new Map(), front: undefined, back: undefined });
 
-/** Puts a key that is not in the line at its back. */
+/** Appends a key that is not yet in the list. */
 export function append(order: KeyOrder, key: string): void {
   order.places.set(key, { before: order.back, after: undefined });
   if (order.back === undefined) order.front = key;
@@ -26,7 +26,7 @@ export function append(order: KeyOrder, key: string): void {
   order.back = key;
 }
 
-/** Takes a key out. */
+/** Removes a key. */
 export function take(order: KeyOrder, key: string): void {
   const place = order.places.get(key);
   if (place === undefined) return;
@@ -38,7 +38,7 @@ export function take(order: KeyOrder, key: string): void {
   order.places.delete(key);
 }
 
-/** Moves a key of the line to its back. */
+/** Moves a key to the back of the list. */
 export function moveToBack(order: KeyOrder, key: string): void {
   const place = order.places.get(key);
   if (place === undefined || order.back === key) return;
@@ -52,12 +52,12 @@ export function moveToBack(order: KeyOrder, key: string): void {
   order.back = key;
 }
 
-/** Takes the front key and returns it. */
+/** Removes and returns the front key. */
 export function takeFront(order: KeyOrder): string | undefined {
   const key = order.front;
   if (key !== undefined) take(order, key);
   return key;
 }
 
-/** Which one comes after it, towards the back; undefined at the back. */
+/** Returns the next key towards the back, or undefined for the last key. */
 export const after = (order: KeyOrder, key: string): string | undefined => order.places.get(key)?.after;

@@ -1,17 +1,20 @@
 /**
- * Least frequently used: the key asked for least often goes; of equals the one that has waited the longest at its count. Best
- * possible under independent references of fixed popularity; what was popular once and is not any more stays far too long.
+ * LFU (least frequently used) eviction. Ties evict the key that has had its count the longest. LFU is optimal for
+ * independent references with fixed popularity, but keeps formerly popular keys far too long.
  *
- * Counts are of the time in the cache ("in-cache LFU") or, with `counts: 'for-ever'`, of all time ("perfect LFU", L. Breslau et
- * al., INFOCOM 1999), which needs memory for every key that was ever asked for, and to bring a key in as many steps as there are
- * lower counts in the cache (few: what was missing was rarely asked for).
+ * By default, counts cover only the time in the cache ("in-cache LFU"). With `counts: 'for-ever'` they cover all time
+ * ("perfect LFU", L. Breslau et al., INFOCOM 1999). This needs memory for every key ever accessed. An insertion then
+ * takes one step for each lower count in the cache, and there are few of those because missing keys are unpopular.
  */
 import { checkOptions, oneOf, type OptionFields } from '../../sim/index.ts';
 import { enter, noFrequencies, raise, remove, takeLowest, type FrequencyList } from './frequency-list.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface LfuOptions {
-  /** What becomes of a key's count when it leaves the cache. Default `while-cached`: it is forgotten. */
+  /**
+   * Whether a key's count is discarded on eviction (`while-cached`) or kept (`for-ever`).
+   * @defaultValue `'while-cached'`
+   */
   readonly counts?: 'while-cached' | 'for-ever';
 }
 
@@ -19,11 +22,14 @@ const LFU_OPTIONS: OptionFields<LfuOptions> = { counts: true };
 
 export interface LfuState {
   cached: FrequencyList;
-  /** Counts of keys that have left. */
+  /** The counts of keys that are no longer cached. */
   gone: Map<string, number>;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates an LFU eviction policy, which evicts the least frequently used key.
+ * @throws ConfigError if an option is invalid.
+ */
 export function lfu(options: LfuOptions = {}): EvictionPolicy<LfuState> {
   checkOptions(options, LFU_OPTIONS, 'lfu');
   const { counts = 'while-cached' } = options;

@@ -1,6 +1,7 @@
 /**
- * No protection: whoever finds nothing, or something expired, loads. Of a key that is asked for λ times a second and takes L to load, λL
- * loads are under way when it has expired; a store that becomes slow makes L, and so the herd, larger.
+ * Creates a refresh policy without stampede protection: every reader that finds a key missing or expired loads it. If a
+ * key has λ requests per second and takes L seconds to load, its expiry causes λL concurrent loads. A slow store
+ * increases L and makes the stampede worse.
  */
 import type { RefreshPolicy } from './refresh-policy.ts';
 

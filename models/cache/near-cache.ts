@@ -1,14 +1,16 @@
 /**
- * A near cache: the first of two tiers, in the process that reads, in front of a shared cache (Coherence's name; Redis calls it
- * client-side caching). A hit costs no message. A write goes to the shared cache, which tells every near cache to drop the key.
+ * A near cache (Coherence's term; client-side caching in Redis): an in-process first tier in front of a shared cache. A
+ * hit needs no message. A write goes to the shared cache, which sends an invalidation to every near cache.
  *
- * Those messages can be lost. With `coherence: 'messages'` whoever missed one serves the old value until it is evicted or `ttl` is
- * over, which nothing bounds unless there is one. With `'synced'` it asks the shared cache every so often what it has missed, and
- * trusts what it holds only until `trust` after it *sent* the last question that was answered: nothing older than `trust` is served
- * whatever is lost, late or crashed, as long as its own clock runs right; cut off from the shared cache, it stops serving.
+ * Invalidations can be lost. With `coherence: 'messages'`, a near cache that misses one serves the stale value until
+ * eviction or `ttl`, so staleness is unbounded without a TTL. With `'synced'`, it also polls for missed invalidations,
+ * and serves hits only until `trust` after it *sent* the last successful poll. Staleness is then bounded by `trust`
+ * despite lost messages, delays and crashes, provided that its clock rate is correct. If it is partitioned from the
+ * shared cache, it stops serving.
  *
- * A read that missed does not fill in what was invalidated meanwhile, as in the cache behind. Values expire `ttl` after they were
- * asked for, not after they came. A crash empties it.
+ * A load is not cached if its key was invalidated in the meantime, or if the shared cache does not hold the value,
+ * because no invalidation would follow. The TTL counts from the request, not from the response. A crash empties the
+ * cache.
  */
 import {
   CallError,
@@ -31,26 +33,40 @@ import type { EvictionPolicy } from './policy.ts';
 export interface NearCacheProtocol extends KvProtocol, FeedProtocol {}
 
 export interface NearCacheOptions<S> extends Omit<ExpiryOptions, 'renewOnHit'> {
-  /** The shared cache; its `feed` names this node. */
+  /** The shared cache. Its `feed` must list this node as a subscriber. */
   readonly remote: NodeRef<CacheProtocol>;
-  /** Keys that it holds, at least 1. */
+  /** The maximum number of keys, at least 1. */
   readonly capacity: number;
   readonly policy: EvictionPolicy<S>;
-  /** How it learns that a value is old. Default `synced`. */
+  /**
+   * How stale values are detected: by invalidation messages only (`messages`), or also by polling for missed ones
+   * (`synced`).
+   * @defaultValue `'synced'`
+   */
   readonly coherence?: 'messages' | 'synced';
-  /** With `synced`: for how long an answer is trusted, above 0. It asks three times as often. Default 1 s. */
+  /**
+   * With `synced`, how long cached values may be served after a successful poll. The cache polls three times in this
+   * period. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly trust?: Duration;
-  /** For each call to the shared cache. Default 1 s. */
+  /**
+   * The timeout for each call to the shared cache.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Default `near-cache`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'near-cache'`
+   */
   readonly role?: string;
 }
 
 const NEAR_CACHE_OPTIONS: OptionFields<NearCacheOptions<never>> = {
   ttl: true,
   jitter: true,
-  remote: 'the node of a shared cache',
-  capacity: 'a whole number of at least 1',
+  remote: 'a shared cache node',
+  capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   coherence: true,
   trust: true,
@@ -60,17 +76,21 @@ const NEAR_CACHE_OPTIONS: OptionFields<NearCacheOptions<never>> = {
 
 export interface NearCacheState<S> {
   table: CacheTable<KvFound, S>;
-  /** Reads that may fill, by key: the number of the last one. An invalidation removes it. */
+  /** The number of the latest read that may fill each key. An invalidation removes the entry. */
   fills: Map<string, number>;
   nextFill: number;
   epoch: number;
-  /** Every invalidation up to this one has been heard. */
+  /** The sequence number up to which all invalidations have been received. */
   heard: number;
-  /** What is held may be served before this instant of its own clock. */
+  /** The time on this node's clock until which cached values may be served. */
   trustedUntil: Micros;
 }
 
-/** The actor. Counters: hits, misses, distrusted, invalidated, missed, cleared. */
+/**
+ * Creates a near cache (client-side cache) in front of a shared cache, kept coherent by invalidations. Counters:
+ * `hits`, `misses`, `distrusted`, `invalidated`, `missed`, `cleared`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function nearCache<S>(options: NearCacheOptions<S>): Actor<NearCacheState<S>, NearCacheProtocol> {
   checkOptions(options, NEAR_CACHE_OPTIONS, 'nearCache');
   const desk = new NearDesk(options);
@@ -96,7 +116,7 @@ export function nearCache<S>(options: NearCacheOptions<S>): Actor<NearCacheState
 
 type NearContext<S> = Context<NearCacheState<S>>;
 
-/** What a near cache does. Holds options only. */
+/** Implements the near cache's flows. Holds configuration only, no simulation state. */
 class NearDesk<S> {
   readonly syncs: boolean;
   private readonly remote: NodeRef<CacheProtocol>;
@@ -135,7 +155,7 @@ class NearDesk<S> {
     let keeps: KvFound | undefined;
     try {
       const { found, held } = yield* ctx.call(this.remote, 'fetch', { key }, { deadline: this.deadline });
-      // Of what the shared cache does not hold itself it would not say that it is old.
+      // The shared cache sends invalidations only for the values that it holds.
       if (held) keeps = found;
       return found;
     } finally {
@@ -159,7 +179,7 @@ class NearDesk<S> {
     this.shape.insert(state.table, key, entry, ctx.random);
   }
 
-  /** Its own readers see its own writes. */
+  /** Forwards a write and invalidates the local copy, so that local readers see their own writes. */
   *write(
     message: 'put' | 'cas' | 'add' | 'remove',
     payload: { readonly key: string },
@@ -209,7 +229,7 @@ class NearDesk<S> {
       for (const key of keys) this.drop(state, key);
     }
     state.epoch = epoch;
-    // Messages that came meanwhile may be further on.
+    // Invalidations that arrived during the poll may be ahead of its result.
     state.heard = keys === undefined ? since : Math.max(state.heard, since);
     state.trustedUntil = from + this.trust;
   }

@@ -1,22 +1,22 @@
 /**
- * The contract of eviction policies: which key leaves a full cache.
+ * The interface of eviction policies, which pick the key to evict from a full cache.
  *
- * A policy is plain functions over a plain state; the cache keeps the values. Every policy: knows exactly the keys that were
- * inserted and neither evicted nor removed; evicts one of them, and only when asked; needs constant time for everything, except
- * where its file says otherwise. What it remembers of keys that are gone is bounded by its capacity, with the same exception.
+ * A policy consists of plain functions over plain state, and the cache stores the values. A policy tracks exactly the
+ * keys that were inserted and not yet evicted or removed, and evicts one of them only on request. Unless its file says
+ * otherwise, every operation takes constant time, and its memory of evicted keys is bounded by the capacity.
  */
 import type { RandomStream } from '../../sim/index.ts';
 
 export interface EvictionPolicy<S> {
   readonly name: string;
-  /** `capacity`: keys that the cache holds, at least 1. */
+  /** Returns the initial state for a cache of `capacity` keys, at least 1. */
   init(capacity: number): S;
-  /** A key that it knows was asked for. */
+  /** Called when a cached key is accessed. */
   touched(state: S, key: string): void;
-  /** A key that it does not know yet is now in the cache. */
+  /** Called when a new key is added to the cache. */
   inserted(state: S, key: string): void;
-  /** A key that it knows is gone for another reason: expired, invalidated. */
+  /** Called when a key is removed other than by eviction, such as by expiry or invalidation. */
   removed(state: S, key: string): void;
-  /** Chooses a key that it knows, forgets it, and returns it, to make room for `incoming`; undefined when it knows none. */
+  /** Removes and returns a key to make room for `incoming`. Returns undefined if there are no keys. */
   evict(state: S, random: RandomStream, incoming: string): string | undefined;
 }

@@ -1,12 +1,13 @@
 /**
- * Random: any key goes, each with the same probability. Keeps no order at all, so that a hit costs nothing; under independent
- * references it hits as often as FIFO (E. Gelenbe, 1973), and no sequence of requests makes it miss always.
+ * Random eviction: every key is equally likely to be evicted. No order is maintained, so a hit costs nothing. Under the
+ * independent reference model, its hit ratio equals FIFO's (E. Gelenbe, 1973), and no access pattern makes it miss
+ * every time.
  */
 import type { EvictionPolicy } from './policy.ts';
 
 export interface RandomEvictionState {
   keys: string[];
-  /** Where in `keys` each is. */
+  /** The index of each key in `keys`. */
   places: Map<string, number>;
 }
 
@@ -27,7 +28,7 @@ export const randomEviction = (): EvictionPolicy<RandomEvictionState> => ({
   },
 });
 
-/** The last one takes its place. */
+/** Removes a key by moving the last key into its slot. */
 function drop(state: RandomEvictionState, key: string): void {
   const place = state.places.get(key);
   const last = state.keys.pop();

@@ -1,21 +1,30 @@
 /**
- * Refresh ahead (Oracle Coherence's name): a value that is asked for late in its time to live is loaded again behind the reader's
- * back. What is asked for often is never missing and never old; what is not simply expires. A key that everybody asks for at
- * once after a pause is loaded by all of them, unless they share.
+ * Refresh-ahead (Oracle Coherence's term): a hit late in a value's TTL triggers a background reload. Popular values are
+ * never missing or stale, and the others simply expire. After an idle period, a burst of requests for an expired key
+ * still causes a stampede unless `shares` is set.
  */
 import { checkOptions, shareOf, type OptionFields } from '../../sim/index.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
 export interface RefreshAheadOptions {
-  /** Share of the time to live after which a request has the value loaded again, 0…1. Default 0.75. */
+  /**
+   * The fraction of the TTL after which a hit triggers a reload, from 0 to 1.
+   * @defaultValue `0.75`
+   */
   readonly after?: number;
-  /** Readers who miss share a load. Default false. */
+  /**
+   * Whether concurrent misses for a key share one load (single flight).
+   * @defaultValue `false`
+   */
   readonly shares?: boolean;
 }
 
 const REFRESH_AHEAD_OPTIONS: OptionFields<RefreshAheadOptions> = { after: true, shares: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a refresh-ahead policy, which reloads a value in the background before its TTL ends.
+ * @throws ConfigError if an option is invalid.
+ */
 export function refreshAhead(options: RefreshAheadOptions = {}): RefreshPolicy {
   checkOptions(options, REFRESH_AHEAD_OPTIONS, 'refreshAhead');
   const { after = 0.75, shares = false } = options;

@@ -1,26 +1,29 @@
 /**
- * The contract of refresh policies: what a reader does with the value that the cache has, and who loads a new one. What is at stake
- * is the stampede: a value that many ask for expires, and all of them load it at once.
+ * The interface of refresh policies, which decide whether a reader serves a cached value and who reloads it. Their
+ * purpose is to prevent a cache stampede, in which a popular value expires and all its readers load it at once.
  */
 import type { Micros, RandomStream } from '../../sim/index.ts';
 
-/** `serve` it; serve it and load a new one behind the reader's back, unless somebody does already (`serve-and-load`); `load` first. */
+/**
+ * The action for a cached value: `serve` it, serve it and start a background load unless one is running
+ * (`serve-and-load`), or `load` before responding.
+ */
 export type RefreshStep = 'serve' | 'serve-and-load' | 'load';
 
-/** What is known of a value in the cache. */
+/** The timing data of a cached value. */
 export interface Freshness {
   readonly filled: Micros;
   readonly expires: Micros;
-  /** How long it took to load. */
+  /** The time that it took to load the value. */
   readonly took: Micros;
 }
 
 export interface RefreshPolicy {
   readonly name: string;
-  /** Whoever must load waits for a load of the same key that is under way, instead of beginning another. */
+  /** Whether a reader joins a load of the same key that is in progress, instead of starting another. */
   readonly shares: boolean;
-  /** How long values are kept after they have expired. */
+  /** How long values are kept after they expire. */
   readonly grace: Micros;
-  /** For a value that has not been expired for `grace` or longer; a key without a value is loaded in any case. */
+  /** Decides the action for a value that is fresh or within `grace`. Missing keys are always loaded. */
   step(value: Freshness, now: Micros, random: RandomStream): RefreshStep;
 }

@@ -1,13 +1,17 @@
 /**
- * Every cache server holds every key: each reader has one that it asks first, and a write has to reach them all. Losing one costs no
- * hits elsewhere; the capacity is that of one, and each of them loads each key for itself.
+ * A replicated cache tier: every server holds every key. Each reader has a preferred server, and a write must reach all
+ * of them. Losing one server costs no hits on the others. However, the total capacity is that of one server, and each
+ * server loads each key separately.
  *
- * A server that a write could not reach still has the old value: what bounds how long it is served is the time to live.
+ * A server that a write could not reach keeps serving the old value until its TTL ends.
  */
 import { ConfigError } from '../../sim/index.ts';
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
-/** Throws ConfigError. */
+/**
+ * Creates a cache tier in which every server holds a replica of every key.
+ * @throws ConfigError if `servers` is empty.
+ */
 export function replicatedCaches(servers: readonly CacheServerRef[]): CacheTier {
   if (servers.length === 0) throw new ConfigError('replicatedCaches.servers', servers, 'at least one server');
   return {

@@ -1,9 +1,9 @@
 /**
- * Keys spread over cache servers by a placement: each key has one home. A server that is away is taken out of the placement, and the
- * keys that move are misses until they have been loaded: with consistent hashing its own K/N, with modulo hashing nearly all of
- * them, at a moment when the store can do with it least.
+ * A sharded cache tier: a placement assigns each key to one server. A server that is down is removed from the
+ * placement, and the keys that move are misses until they are reloaded. With consistent hashing, only that server's K/N
+ * keys move. With modulo hashing nearly all do, just when the store can least afford it.
  *
- * A key that has moved and comes back may find the copy that it left behind: what bounds how old that is, is the time to live.
+ * A key that moves back to a recovered server may find a stale copy there, whose age is bounded only by the TTL.
  */
 import { ConfigError, checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { Placement } from '../hashing/placement.ts';
@@ -11,7 +11,7 @@ import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
 export interface ShardedCachesOptions {
   readonly servers: readonly CacheServerRef[];
-  /** Its members are the names of the servers. */
+  /** The placement of keys, such as a hash ring. Its members must be the names of the servers. */
   readonly placement: Placement;
 }
 
@@ -20,7 +20,10 @@ const SHARDED_CACHES_OPTIONS: OptionFields<ShardedCachesOptions> = {
   placement: 'a placement, such as hashRing(…)',
 };
 
-/** Throws ConfigError. */
+/**
+ * Creates a cache tier that shards keys over servers, for example by consistent hashing.
+ * @throws ConfigError if the placement's members differ from the servers.
+ */
 export function shardedCaches(options: ShardedCachesOptions): CacheTier {
   checkOptions(options, SHARDED_CACHES_OPTIONS, 'shardedCaches');
   const { servers, placement } = options;
@@ -28,7 +31,7 @@ export function shardedCaches(options: ShardedCachesOptions): CacheTier {
   const unknown = placement.members.filter((member) => !byName.has(member));
   if (unknown.length > 0 || placement.members.length !== servers.length)
     throw new ConfigError('shardedCaches.placement', placement.members, `the servers ${[...byName.keys()].join(', ')}`);
-  // Few sets of absent servers ever occur, and each placement is worked out once.
+  // Only a few sets of down servers ever occur, so the placement for each set is cached.
   const known = new Map<string, Placement | undefined>();
   const placementWithout = (away: ReadonlySet<string>): Placement | undefined => {
     const absent = placement.members.filter((member) => away.has(member));

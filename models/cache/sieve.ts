@@ -1,16 +1,16 @@
 /**
- * SIEVE (Y. Zhang et al., NSDI 2024): as CLOCK, but what the hand passes over stays where it is and new keys come in at the young end, away
- * from the hand. So a key asked for once only is sifted out soon, and survivors are not moved. An eviction passes over as many marks
- * as hits have set: constant time on average, not each time.
+ * SIEVE eviction (Y. Zhang et al., NSDI 2024). It works like CLOCK, but the keys that the hand skips stay in place, and
+ * new keys enter at the young end, away from the hand. Keys that are accessed only once are evicted quickly, and
+ * survivors are not moved. Eviction takes amortised constant time, because it skips only the bits that hits have set.
  */
 import { after, append, noKeys, take, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface SieveState {
-  /** The oldest at the front. */
+  /** The keys, oldest first. */
   line: KeyOrder;
   marked: Set<string>;
-  /** Who is looked at next; undefined: the oldest. */
+  /** The next key to examine, or undefined to start at the oldest. */
   hand: string | undefined;
 }
 

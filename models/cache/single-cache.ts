@@ -1,4 +1,4 @@
-/** One cache server for everything. Away, there is none. */
+/** Creates a cache tier with a single server. While that server is down, there is no cache. */
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
 export const singleCache = (server: CacheServerRef): CacheTier => ({

@@ -1,6 +1,7 @@
 /**
- * Single flight, or a lock for each key: whoever misses while somebody loads the same key waits for that load. At most one load a key is
- * under way at any time; all who wait see its failure too, and its latency.
+ * Creates a single-flight (request coalescing) refresh policy: a reader that misses waits for the load of the same key
+ * that is already in progress. Each key has at most one load at a time. All waiting readers share its latency, and its
+ * failure.
  */
 import type { RefreshPolicy } from './refresh-policy.ts';
 

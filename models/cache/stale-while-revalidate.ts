@@ -1,20 +1,23 @@
 /**
- * Stale while revalidate (RFC 5861, M. Nottingham, 2010): for a while after its expiry a value is still served, and the first who
- * sees that has it loaded behind their back. Nobody waits and one load a key is under way; the price is that a value may be older
- * by that while, and older still when loads fail (which is "stale if error" within the same bound).
+ * Stale-while-revalidate (RFC 5861, M. Nottingham, 2010). An expired value is still served for a grace period, and the
+ * first reader to see it starts a background load. No reader waits, and each key has one load at a time. In exchange,
+ * values can be stale by up to the grace period. If loads fail, the same bound applies, which gives "stale-if-error".
  */
 import { checkOptions, parseDuration, type OptionFields } from '../../sim/index.ts';
 import type { Duration } from '../../sim/index.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
 export interface StaleWhileRevalidateOptions {
-  /** For how long after its expiry a value may be served. */
+  /** How long a value may be served after it expires. */
   readonly for: Duration;
 }
 
 const STALE_WHILE_REVALIDATE_OPTIONS: OptionFields<StaleWhileRevalidateOptions> = { for: 'a duration such as "250ms"' };
 
-/** Throws ConfigError. */
+/**
+ * Creates a refresh policy that serves a value after its TTL while reloading it in the background.
+ * @throws ConfigError if an option is invalid.
+ */
 export function staleWhileRevalidate(options: StaleWhileRevalidateOptions): RefreshPolicy {
   checkOptions(options, STALE_WHILE_REVALIDATE_OPTIONS, 'staleWhileRevalidate');
   return {

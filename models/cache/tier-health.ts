@@ -1,13 +1,13 @@
-/** Which cache servers an application takes to be away, from what its own calls have met. */
+/** Passive health tracking of cache servers, based on the results of an application's own calls. */
 import { CallError } from '../../sim/index.ts';
 import type { Flow, Micros, Op } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { CacheServerRef, CacheTier } from './cache-tier.ts';
 
 export interface ServerHealth {
-  /** Failed calls in a row. */
+  /** The number of consecutive failed calls. */
   failures: number;
-  /** Not asked before this instant of the application's clock. */
+  /** The time on the application's clock until which the server is skipped. */
   awayUntil: Micros;
 }
 
@@ -15,7 +15,7 @@ interface Judging {
   health: Map<string, ServerHealth>;
 }
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class TierHealth {
   private readonly tier: CacheTier;
   private readonly failures: number;
@@ -37,7 +37,7 @@ export class TierHealth {
     return this.tier.holders(key, away, this.reader ?? ctx.self.index);
   }
 
-  /** A call to `server`, from which is learned; undefined when it failed. */
+  /** Performs a call to `server` and updates its health. Returns undefined if the call failed. */
   *ask<S extends Judging, R>(server: CacheServerRef, call: Op<R>, ctx: Inner<S>): Flow<R | undefined> {
     try {
       const reply = yield* call;

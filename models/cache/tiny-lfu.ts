@@ -1,10 +1,10 @@
 /**
- * W-TinyLFU (G. Einziger, R. Friedman, M. Manes, ACM TOS 2017; the cache of Caffeine): new keys come into a small LRU window; who leaves
- * the window must have been asked for more often lately than the key that would have to make room in the main part, or goes
- * instead. The main part is a segmented LRU: a key asked for again there is protected. Nearly LFU's hit ratio where popularity is
- * fixed, and it forgets.
+ * W-TinyLFU eviction (G. Einziger, R. Friedman, M. Manes, ACM TOS 2017), as in Caffeine. New keys enter a small LRU
+ * window. A key that leaves the window is admitted to the main region only if it was recently accessed more often than
+ * the key that it would evict. The main region is a segmented LRU, in which a second access protects a key. The hit
+ * ratio is close to LFU's under fixed popularity, but old popularity fades.
  *
- * Left out: Caffeine's adaptive window size and its random admission against hash flooding.
+ * Not modelled: Caffeine's adaptive window size, and its random admission against hash flooding.
  */
 import { checkOptions, numberWithin, shareOf, type OptionFields } from '../../sim/index.ts';
 import { countOnce, emptySketch, estimateOf, type FrequencySketch } from './frequency-sketch.ts';
@@ -12,9 +12,15 @@ import { append, moveToBack, noKeys, take, takeFront, type KeyOrder } from './ke
 import type { EvictionPolicy } from './policy.ts';
 
 export interface TinyLfuOptions {
-  /** Share of the capacity that is the window, above 0 and below 1; at least one key. Default 0.01. */
+  /**
+   * The fraction of the capacity used for the window, strictly between 0 and 1. The window holds at least one key.
+   * @defaultValue `0.01`
+   */
   readonly windowShare?: number;
-  /** Share of the main part that is protected, 0…1. Default 0.8. */
+  /**
+   * The fraction of the main region that is protected, from 0 to 1.
+   * @defaultValue `0.8`
+   */
   readonly protectedShare?: number;
 }
 
@@ -29,11 +35,14 @@ export interface TinyLfuState {
   protectedMost: number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a W-TinyLFU eviction policy, which admits keys by their recent access frequency.
+ * @throws ConfigError if an option is invalid.
+ */
 export function tinyLfu(options: TinyLfuOptions = {}): EvictionPolicy<TinyLfuState> {
   checkOptions(options, TINY_LFU_OPTIONS, 'tinyLfu');
   const { windowShare = 0.01, protectedShare = 0.8 } = options;
-  numberWithin(windowShare, 'tinyLfu.windowShare', { above: 0, below: 1 }, 'a share');
+  numberWithin(windowShare, 'tinyLfu.windowShare', { above: 0, below: 1 }, 'a fraction');
   shareOf(protectedShare, 'tinyLfu.protectedShare');
   return {
     name: 'w-tinylfu',
@@ -57,7 +66,7 @@ export function tinyLfu(options: TinyLfuOptions = {}): EvictionPolicy<TinyLfuSta
     inserted(state, key) {
       countOnce(state.sketch, key);
       append(state.window, key);
-      // There is room in the main part: a full cache has evicted before.
+      // The main region has room, because a full cache evicts before it inserts.
       if (state.window.places.size > state.windowMost) append(state.probation, takeFront(state.window) as string);
     },
     removed(state, key) {

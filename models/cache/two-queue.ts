@@ -1,18 +1,22 @@
 /**
- * 2Q (T. Johnson, D. Shasha, VLDB 1994, the full version): a key comes in through a short first-in-first-out line and is promoted to the
- * LRU line only when it is asked for again after it has left that line. So a scan passes through the short line and leaves the
- * rest alone, which LRU does not promise.
- *
- * `A1in` is the short line, `Am` the LRU line, `A1out` remembers the names of keys that `A1in` let go.
+ * 2Q eviction (T. Johnson, D. Shasha, VLDB 1994, full version). A new key enters a short FIFO queue, `A1in`. The ghost
+ * queue `A1out` remembers the keys evicted from it. A key is promoted to the LRU queue, `Am`, only if it is accessed
+ * again while in `A1out`. A scan therefore passes through `A1in` without disturbing `Am`, which LRU cannot guarantee.
  */
 import { checkOptions, numberWithin, shareOf, type OptionFields } from '../../sim/index.ts';
 import { append, moveToBack, noKeys, take, takeFront, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';
 
 export interface TwoQueueOptions {
-  /** Share of the capacity that is for keys asked for once, 0…1. Default 0.25, as the paper advises. */
+  /**
+   * The fraction of the capacity for keys that were accessed once (`A1in`), from 0 to 1.
+   * @defaultValue `0.25`, as the paper recommends.
+   */
   readonly inShare?: number;
-  /** Names remembered of keys that went, as a share of the capacity, 0 or more. Default 0.5. */
+  /**
+   * The size of the ghost queue (`A1out`) as a fraction of the capacity, at least 0.
+   * @defaultValue `0.5`
+   */
   readonly outShare?: number;
 }
 
@@ -26,12 +30,15 @@ export interface TwoQueueState {
   outMost: number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a scan-resistant 2Q eviction policy.
+ * @throws ConfigError if an option is invalid.
+ */
 export function twoQueue(options: TwoQueueOptions = {}): EvictionPolicy<TwoQueueState> {
   checkOptions(options, TWO_QUEUE_OPTIONS, 'twoQueue');
   const { inShare = 0.25, outShare = 0.5 } = options;
   shareOf(inShare, 'twoQueue.inShare');
-  numberWithin(outShare, 'twoQueue.outShare', { least: 0 }, 'a share');
+  numberWithin(outShare, 'twoQueue.outShare', { least: 0 }, 'a fraction');
   return {
     name: '2q',
     init: (capacity) => ({

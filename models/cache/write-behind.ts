@@ -1,17 +1,19 @@
 /**
- * A write-behind cache: it acknowledges a write when it has it, and writes it to the store later, in batches; several writes of a
- * key in between become one ("coalescing"). With Poisson writes of rate λ to a key and a flush every T, the store sees
- * 1 − e^(−λT) writes of it a flush instead of λT.
+ * A write-behind (write-back) cache. It acknowledges a write immediately and flushes it to the store later, in batches.
+ * Writes to the same key between flushes are coalesced. With Poisson writes at rate λ and a flush every T, the store
+ * sees 1 − e^(−λT) writes of that key per flush instead of λT.
  *
- * What is not flushed yet ("dirty") is lost in a crash, on average λT/2 writes of such a key, although it was acknowledged; unless
- * `journal` is on: then a write is acknowledged when it is in a log on the cache's own disk, and a crash loses nothing that was
- * acknowledged. As a store does, it then answers a read only when the writes that the answer rests on are durable, and after a
- * failed fsync refuses everything until it has been restarted.
+ * A crash loses the dirty (unflushed) writes, on average λT/2 for such a key, although they were acknowledged. With
+ * `journal`, a write is acknowledged only when it is in a log on the cache's disk, so no acknowledged write is lost.
+ * Like a store, the cache then responds to a read only when the writes that it depends on are durable, and rejects all
+ * requests after a failed fsync until it restarts.
  *
- * It must be the store's only client: reads see what is dirty here only. Flushes are compare-and-sets against what the store was
- * last known to hold, so that a flush that was given up and arrives late cannot undo a later one (values that come back apart);
- * a removal is written as `null`, which this protocol treats as absent. When `mostDirty` keys are dirty, writes of further ones wait for
- * a flush: a store that is away for long stops the writes in the end.
+ * The cache must be the store's only client, because only it sees the dirty values. A flush is a compare-and-set
+ * against the store's last known value, so a timed-out flush that arrives late cannot undo a later one, unless a value
+ * recurs (ABA). A removal is written as `null`, which this protocol treats as absent.
+ *
+ * When `maxDirty` keys are dirty, writes to other keys wait for a flush. A long store outage therefore blocks writes
+ * eventually.
  */
 import {
   CallError,
@@ -36,28 +38,49 @@ import type { EvictionPolicy } from './policy.ts';
 
 export interface WriteBehindOptions<S> {
   readonly store: NodeRef<KvProtocol>;
-  /** Clean keys that it holds, at least 1; dirty ones come on top. */
+  /** The maximum number of clean keys, at least 1. Dirty keys do not count towards it. */
   readonly capacity: number;
   readonly policy: EvictionPolicy<S>;
-  /** Acknowledged writes survive its crash. Default false. */
+  /**
+   * Whether to log writes on the local disk, so that acknowledged writes survive a crash.
+   * @defaultValue `false`
+   */
   readonly journal?: boolean;
-  /** From the beginning of a flush to the next, on its own clock, above 0. Default 1 s. */
+  /**
+   * The time between the starts of two flushes, on the cache's clock. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly every?: Duration;
-  /** Keys that are flushed at the same time, at least 1. Default 100. */
+  /**
+   * The number of keys that are flushed concurrently, at least 1.
+   * @defaultValue `100`
+   */
   readonly batch?: number;
-  /** At least 1. Default 1,000. */
+  /**
+   * The number of dirty keys at which writes to other keys must wait (backpressure), at least 1.
+   * @defaultValue `1_000`
+   */
   readonly mostDirty?: number;
-  /** CPU work of a request. Default none. */
+  /**
+   * The CPU time per request.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** For each call to the store, and for a write that waits for room. Default 1 s. */
+  /**
+   * The timeout for each call to the store, and for a write that waits because of `maxDirty`.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Default `cache`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'cache'`
+   */
   readonly role?: string;
 }
 
 const WRITE_BEHIND_OPTIONS: OptionFields<WriteBehindOptions<never>> = {
-  store: 'the node of a store',
-  capacity: 'a whole number of at least 1',
+  store: 'a store node',
+  capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   journal: true,
   every: true,
@@ -69,19 +92,23 @@ const WRITE_BEHIND_OPTIONS: OptionFields<WriteBehindOptions<never>> = {
 };
 
 export interface WriteBehindState<S> extends DirtyState {
-  /** What the store holds too. */
+  /** The clean values, which the store also holds. */
   table: CacheTable<KvFound, S>;
-  /** Loads that are under way, by key: number of the last one. */
+  /** The number of the latest load in progress for each key. */
   loads: Map<string, number>;
   nextLoad: number;
   flushing: boolean;
-  /** An fsync has failed: nothing is answered until a restart. */
+  /** True after a failed fsync. All requests are rejected until a restart. */
   failed: boolean;
 }
 
 type BehindContext<S> = Context<WriteBehindState<S>>;
 
-/** The actor. Counters: hits, misses, writes, coalesced, flushed, flush-failed, held-up. */
+/**
+ * Creates a write-behind cache that acknowledges writes immediately and flushes them to a store in batches. Counters:
+ * `hits`, `misses`, `writes`, `coalesced`, `flushed`, `flush-failed`, `held-up`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function writeBehind<S>(options: WriteBehindOptions<S>): Actor<WriteBehindState<S>, KvProtocol> {
   checkOptions(options, WRITE_BEHIND_OPTIONS, 'writeBehind');
   const desk = new BehindDesk(options);
@@ -120,16 +147,16 @@ export function writeBehind<S>(options: WriteBehindOptions<S>): Actor<WriteBehin
   });
 }
 
-/** What a write makes of what the key holds (null: nothing). Without `value` nothing changes. */
+/** The effect of a write: the key's new value (null removes it) and the response. Without `value`, nothing changes. */
 interface Written<R> {
   readonly value?: KvValue;
   readonly reply: R;
 }
 
-/** A key that goes on being written while somebody waits for a look at it. */
+/** The retry limit for a key that keeps changing while it is being read. */
 const MOST_ATTEMPTS = 10;
 
-/** What a write-behind cache does. Holds options only. */
+/** Implements the write-behind cache's flows. Holds configuration only, no simulation state. */
 class BehindDesk<S> {
   readonly every: Micros;
   readonly keys: DirtyKeys;
@@ -163,15 +190,15 @@ class BehindDesk<S> {
     ctx.count(found === undefined ? 'misses' : 'hits');
     if (found === undefined) {
       const loaded = yield* this.load(key, ctx);
-      // A write that came meanwhile is newer.
+      // A write that arrived during the load is newer.
       found = ctx.update((state) => this.held(state, key)) ?? loaded;
     }
-    // What is clean is in the store for good.
+    // A clean value is already durable in the store.
     if (ctx.state.dirty.has(key)) yield* this.settled(ctx);
     return found;
   }
 
-  /** `looks`: what it makes depends on what the key holds. */
+  /** Applies a write. `looks` is true if the write depends on the key's current value. */
   *write<R>(key: string, ctx: BehindContext<S>, make: (now: KvValue) => Written<R>, looks = true): Flow<R> {
     yield* this.admit(ctx);
     yield* this.room(key, ctx);
@@ -186,7 +213,7 @@ class BehindDesk<S> {
       }
       yield* this.load(key, ctx);
     }
-    throw reject('contended', `${key} left the cache again and again while it was being written`);
+    throw reject('contended', `${key} was evicted repeatedly while it was being written`);
   }
 
   private change<R>(state: WriteBehindState<S>, key: string, written: Written<R>, ctx: BehindContext<S>): Written<R> {
@@ -205,7 +232,7 @@ class BehindDesk<S> {
     if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
   }
 
-  /** Waits until the key may become dirty. */
+  /** Waits until the dirty limit allows a write to the key. */
   private *room(key: string, ctx: BehindContext<S>): Flow {
     const until = ctx.clock.monotonic + this.deadline;
     while (ctx.state.dirty.size >= this.mostDirty && !ctx.state.dirty.has(key)) {
@@ -221,7 +248,7 @@ class BehindDesk<S> {
     }
   }
 
-  /** What it has of the key, dirty or clean. */
+  /** Returns the cached value of a key, dirty or clean. */
   private held(state: WriteBehindState<S>, key: string): KvFound | undefined {
     const dirty = state.dirty.get(key);
     if (dirty !== undefined) return foundOf(copyOf(dirty.value));
@@ -251,12 +278,12 @@ class BehindDesk<S> {
     );
   }
 
-  /** With a journal, nothing is answered that a crash could take back. */
+  /** With a journal, waits until it is durable, so that a crash cannot undo a response. */
   private *settled(ctx: BehindContext<S>): Flow {
     if (this.durable) yield* syncOrStop(ctx, (state) => void (state.failed = true));
   }
 
-  /** One flush at a time. */
+  /** Starts a flush unless one is already running. */
   flushSoon(state: WriteBehindState<S>, ctx: BehindContext<S>): void {
     if (state.flushing || state.dirty.size === 0) return;
     state.flushing = true;
@@ -281,7 +308,7 @@ class BehindDesk<S> {
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count('flush-failed');
-      // What the store holds is not known any more, unless it said no.
+      // After an indefinite failure, the store's value is unknown.
       if (!error.definite) ctx.update((state) => this.keys.forgetStored(state, key));
       return;
     }
@@ -291,7 +318,10 @@ class BehindDesk<S> {
     });
   }
 
-  /** Makes the store hold `value`. `stored`: what it holds now, in a list; absent when that is not known. */
+  /**
+   * Sets the store's value with compare-and-set. `stored` wraps the store's current value, and is absent if that is
+   * unknown.
+   */
   private *bring(key: string, value: KvValue, stored: readonly [KvValue] | undefined, ctx: BehindContext<S>): Flow {
     const { deadline } = this;
     let known = stored;
@@ -303,10 +333,10 @@ class BehindDesk<S> {
       if (swapped) return;
       known = undefined;
     }
-    throw reject('contended', `somebody else writes ${key}`);
+    throw reject('contended', `another client is writing ${key}`);
   }
 }
 
-/** Absent and null are the same here. */
+/** Treats an absent value as null. */
 const valueOf = (found: KvFound | undefined): KvValue => (found?.found === true ? (found.value ?? null) : null);
 const foundOf = (value: KvValue): KvFound => (value === null ? { found: false } : { found: true, value });

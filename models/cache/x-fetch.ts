@@ -1,25 +1,31 @@
 /**
- * Probabilistic early expiration, XFetch (A. Vattani, F. Chierichetti, K. Lowenstein, "Optimal probabilistic cache stampede
- * prevention", VLDB 2015): each reader loads a value that is still good with a probability that grows towards its expiry, in units
- * of what a load takes:
+ * XFetch, or probabilistic early expiration (A. Vattani, F. Chierichetti, K. Lowenstein, "Optimal probabilistic cache
+ * stampede prevention", VLDB 2015). Each reader reloads a value that is still fresh with a probability that rises
+ * towards its expiry, scaled by the duration of the last load:
  *
- *   now − took · β · ln(rand) ≥ expires
+ *     now − took · β · ln(rand) ≥ expires
  *
- * With requests often enough somebody loads shortly before the expiry, without any coordination: also between caches that know
- * nothing of each other. It makes a herd improbable, not impossible, and early loads can overlap: no "exactly one refresh" is
- * promised. A load that suddenly takes far longer than the last one did comes too late.
+ * With frequent requests, some reader reloads shortly before expiry. This needs no coordination, even between
+ * independent caches. A stampede becomes unlikely but not impossible, and early loads can overlap. A load that suddenly
+ * takes much longer than the previous one finishes too late.
  */
 import { checkOptions, maths, numberWithin, type OptionFields } from '../../sim/index.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
 export interface XFetchOptions {
-  /** Above 1 favours earlier loads, below 1 later ones; above 0. Default 1, which is optimal. */
+  /**
+   * Values above 1 favour earlier reloads, and values below 1 later ones. Must be positive.
+   * @defaultValue `1`, which is optimal.
+   */
   readonly beta?: number;
 }
 
 const XFETCH_OPTIONS: OptionFields<XFetchOptions> = { beta: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a refresh policy that prevents cache stampedes by probabilistic early expiration (XFetch).
+ * @throws ConfigError if an option is invalid.
+ */
 export function xFetch(options: XFetchOptions = {}): RefreshPolicy {
   checkOptions(options, XFETCH_OPTIONS, 'xFetch');
   const { beta = 1 } = options;
@@ -30,7 +36,7 @@ export function xFetch(options: XFetchOptions = {}): RefreshPolicy {
     grace: 0,
     step({ expires, took }, now, random) {
       if (expires <= now) return 'load';
-      // 1 − U instead of U: never the logarithm of 0.
+      // Use 1 − U instead of U to avoid the logarithm of 0.
       return now - took * beta * maths.ln(1 - random.next()) >= expires ? 'load' : 'serve';
     },
   };

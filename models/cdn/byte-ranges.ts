@@ -1,25 +1,29 @@
 /**
- * Parts of a page (RFC 9110, 14), and what two of them come to together (RFC 9111, 3.4).
+ * Range requests (RFC 9110, 14) and the combining of partial content (RFC 9111, 3.4).
  *
- * A text has a byte for each of its characters; anything else is one piece. One range at a time: whoever asks for several gets the whole page, which is allowed.
+ * Each character of a string body counts as one byte, and other bodies are indivisible. Only single ranges are
+ * supported. A request for several ranges gets the whole body, which HTTP allows.
  */
 import { parseHttpDate } from './http-date.ts';
 import type { HttpHeaders, HttpResponse } from './http-message.ts';
 
-/** Both ends are in it. */
+/** A byte range that includes both ends. */
 export interface ByteRange {
   readonly first: number;
   readonly last: number;
 }
 
-/** What there is of a text. */
+/** The stored parts of a body. */
 export interface Pieces {
   readonly length: number;
-  /** In their order, with something missing between any two. */
+  /** The parts in order, with a gap between any two. */
   readonly pieces: readonly { readonly first: number; readonly text: string }[];
 }
 
-/** What `Range` asks for: undefined, the whole, since the field is not there or makes no sense; `none`, bytes that are not there. */
+/**
+ * Parses a `Range` header. Returns `none` if the range is unsatisfiable, or undefined (the whole body) if the header is
+ * absent or malformed.
+ */
 export function rangeIn(value: string | undefined, length: number): ByteRange | 'none' | undefined {
   const [, first, last = '', suffix] = /^\s*bytes\s*=\s*(?:(\d+)-(\d*)|-(\d+))\s*$/i.exec(value ?? '') ?? [];
   if (suffix !== undefined) {
@@ -31,16 +35,17 @@ export function rangeIn(value: string | undefined, length: number): ByteRange | 
   return { first: Number(first), last: last === '' ? length - 1 : Math.min(Number(last), length - 1) };
 }
 
-/** A tag that changes with every byte. */
+/** Returns the ETag if it is a strong validator. */
 export const strongTag = ({ etag }: HttpHeaders): string | undefined =>
   etag?.startsWith('"') === true ? etag : undefined;
 
-/** Whether who asks for a part has the rest of this page, and not of another one (RFC 9110, 13.1.5). */
+/** Evaluates `If-Range`: whether the client's parts belong to the current representation (RFC 9110, 13.1.5). */
 function isOfSamePage(condition: string | undefined, headers: HttpHeaders): boolean {
   if (condition === undefined) return true;
   if (/^\s*(W\/)?"/.test(condition)) return condition.trim() === strongTag(headers);
   const [asked, modified, date] = [condition, headers['last-modified'], headers['date']].map(parseHttpDate);
-  // What has changed within the second before it was sent may have changed again in that second.
+  // A modification date less than a second before `Date` is a weak validator, because the resource may have changed
+  // again in that second.
   return asked !== undefined && asked === modified && date !== undefined && date - modified >= 1_000_000;
 }
 
@@ -58,7 +63,7 @@ const unsatisfiable = (length: number): HttpResponse => ({
   headers: { 'content-range': `bytes */${length}` },
 });
 
-/** The part of a page that `asked` wants, or the page. */
+/** Returns the range of a response that the request headers ask for, or the whole response. */
 export function partOf(response: HttpResponse, asked: HttpHeaders): HttpResponse {
   const { status, headers, body } = response;
   if (status !== 200 || typeof body !== 'string' || !isOfSamePage(asked['if-range'], headers)) return response;
@@ -67,7 +72,7 @@ export function partOf(response: HttpResponse, asked: HttpHeaders): HttpResponse
   return range === 'none' ? unsatisfiable(body.length) : partial(headers, range, body.length, sliceOf(range, body));
 }
 
-/** The same from what there is; undefined: it is not all there. */
+/** Serves the requested range from stored parts. Returns undefined if they do not cover it. */
 export function partFrom(
   { length, pieces }: Pieces,
   headers: HttpHeaders,
@@ -81,7 +86,7 @@ export function partFrom(
   return piece && partial(headers, range, length, sliceOf(range, piece.text, piece.first));
 }
 
-/** What an answer with a part has brought; undefined: it does not say which part. */
+/** Returns the part in a 206 response, or undefined if it has no valid `Content-Range`. */
 export function piecesIn({ status, headers, body }: HttpResponse): Pieces | undefined {
   const [, first, last, length] = /^\s*bytes\s+(\d+)-(\d+)\/(\d+)\s*$/i.exec(headers['content-range'] ?? '') ?? [];
   if (status !== 206 || first === undefined || typeof body !== 'string') return undefined;
@@ -89,7 +94,7 @@ export function piecesIn({ status, headers, body }: HttpResponse): Pieces | unde
   return { length: Number(length), pieces: [{ first: Number(first), text: body }] };
 }
 
-/** Of one page: what either has. */
+/** Merges two sets of parts of the same representation. */
 export function together(a: Pieces, b: Pieces): Pieces {
   const pieces: { first: number; text: string }[] = [];
   for (const { first, text } of [...a.pieces, ...b.pieces].toSorted((x, y) => x.first - y.first)) {
@@ -101,11 +106,11 @@ export function together(a: Pieces, b: Pieces): Pieces {
   return { length: b.length, pieces };
 }
 
-/** The whole text, if nothing is missing. */
+/** Returns the whole body if no part is missing. */
 export const wholeOf = ({ length, pieces: [first] }: Pieces): string | undefined =>
   first?.text.length === length ? first.text : undefined;
 
-/** What is missing, when that is one piece. */
+/** Returns the missing range if there is exactly one gap. */
 export function missingIn({ length, pieces }: Pieces): ByteRange | undefined {
   const gaps: ByteRange[] = [];
   let from = 0;

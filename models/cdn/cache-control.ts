@@ -1,10 +1,10 @@
-/** `Cache-Control` (RFC 9111, 5.2), and `CDN-Cache-Control`, which speaks to the caches of a CDN alone (RFC 9213). */
+/** Parses `Cache-Control` (RFC 9111, 5.2) and `CDN-Cache-Control`, which applies only to CDN caches (RFC 9213). */
 
 export type Directives = ReadonlyMap<string, string | true>;
 
 const DIRECTIVE = /([^\s,;="]+)(?:=(?:"((?:[^"\\]|\\.)*)"|([^\s,;"]*)))?/g;
 
-/** Of a directive that comes twice the first one counts. */
+/** Parses a `Cache-Control` value. If a directive is repeated, the first one wins. */
 export function directivesOf(value = ''): Directives {
   const found = new Map<string, string | true>();
   for (const [, name = '', quoted, bare] of value.matchAll(DIRECTIVE)) {
@@ -14,11 +14,17 @@ export function directivesOf(value = ''): Directives {
   return found;
 }
 
-/** A member of a dictionary of structured fields (RFC 8941, 3.2): a name, and a number, a text or a word; parameters say nothing here. */
+/**
+ * Matches a member of a structured field dictionary (RFC 8941, 3.2): a name with a number, string or token. Parameters
+ * are ignored.
+ */
 const MEMBER =
   /^([a-z*][a-z0-9_.*-]*)(?:=(-?\d+(?:\.\d+)?|"(?:[^"\\]|\\.)*"|\?[01]|[A-Za-z*][^\s,;"]*))?(?:\s*;[^,]*)?$/;
 
-/** undefined: there is none, or it is malformed, which is the same. Of a member that comes twice the last one counts. */
+/**
+ * Parses `CDN-Cache-Control`. Returns undefined if it is absent or malformed. If a member is repeated, the last one
+ * wins.
+ */
 export function targetedDirectives(value: string | undefined): Directives | undefined {
   const found = new Map<string, string | true>();
   for (const member of value?.match(/(?:[^,"]|"(?:[^"\\]|\\.)*")+/g) ?? []) {
@@ -29,10 +35,13 @@ export function targetedDirectives(value: string | undefined): Directives | unde
   return found.size === 0 ? undefined : found;
 }
 
-/** RFC 9111, 1.2.2: a cache that cannot count so far takes 2³¹ seconds. */
+/** The value that replaces larger delta-seconds (RFC 9111, 1.2.2). */
 export const LONGEST = 2 ** 31;
 
-/** Seconds that a directive gives; undefined when it is not there. What is no number is none: stale at once. */
+/**
+ * Returns a directive's value in seconds, or undefined if it is absent. A non-numeric value counts as 0, which means
+ * stale immediately.
+ */
 export function secondsOf(directives: Directives, name: string): number | undefined {
   const value = directives.get(name);
   if (value === undefined) return undefined;

@@ -1,12 +1,14 @@
 /**
- * A cache of a content delivery network, in front of an origin or of another such cache (then that one is the *shield*). It keeps what HTTP allows a shared
- * cache to keep, for as long as it allows it (RFC 9111), asks whether a stale answer has changed, and can be told to forget.
+ * A CDN cache in front of an origin, or in front of another CDN cache that acts as an *origin shield*. It stores what
+ * HTTP allows a shared cache to store (RFC 9111), revalidates stale responses and supports purges.
  *
- * What is served is no older than its freshness, also behind another cache, since `Age` travels with it; stale only where the answer permits it
- * (`stale-while-revalidate`, `stale-if-error`), or after `purges` that it has not heard of: see purge-sync.ts.
+ * No response is served beyond its freshness lifetime, even through several tiers, because `Age` travels with it. Stale
+ * content is served only if the response permits it (`stale-while-revalidate`, `stale-if-error`), or after a missed
+ * purge (see purge-sync.ts).
  *
- * Who misses while somebody fetches the same address waits for that answer, and gets it if it is for everybody and still fresh. An answer that is not is
- * remembered as such for a while, so that the next ones do not queue for nothing (Varnish's hit-for-miss). A crash empties it.
+ * Concurrent misses for a URL are collapsed into one fetch. The waiting requests get its response if it is shareable
+ * and fresh. Otherwise the URL is marked as uncacheable for a while, so that later requests do not queue in vain
+ * (Varnish's hit-for-miss). A crash empties the cache.
  */
 import { checkOptions, compile, defineActor, oneOf, reject, s } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
@@ -45,36 +47,64 @@ import {
 import { UPSTREAM_OPTIONS, Upstreams, type UpstreamOptions, type UpstreamProtocol } from './upstreams.ts';
 
 export interface CdnCacheProtocol extends UpstreamProtocol, PurgedProtocol {
-  /** Purges here and nowhere else. `met`: addresses that were there. */
+  /** Purges this cache only. `met` is the number of cached URLs that matched. */
   purge(purge: Purge): { readonly met: number };
 }
 
 export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOptions, UpstreamOptions {
-  /** Addresses that it holds, at least 1. */
+  /** The maximum number of URLs, at least 1. */
   readonly capacity: number;
   readonly policy: EvictionPolicy<S>;
-  /** Requests for one address wait for the fetch that is under way. Default true. */
+  /**
+   * Whether concurrent misses for a URL wait for one fetch (request collapsing).
+   * @defaultValue `true`
+   */
   readonly collapses?: boolean;
-  /** Asks whether a stale answer has changed, instead of fetching it anew. Default true. */
+  /**
+   * Whether stale responses are revalidated with a conditional request instead of fetched again.
+   * @defaultValue `true`
+   */
   readonly revalidates?: boolean;
   /**
-   * What becomes of a request for a part that it does not have: it fetches the `whole` page, or that part, which it keeps as one of several `pieces`.
-   * With `ignore` the client always gets the whole page. Default `whole`.
+   * How to handle a range request that misses: fetch the `whole` body, or fetch only that range and store it as one of
+   * several `pieces`. With `ignore`, the client always gets the whole body.
+   * @defaultValue `'whole'`
    */
   readonly ranges?: 'whole' | 'pieces' | 'ignore';
-  /** A change that went through it makes what is stored of that address void (RFC 9111, 4.4). Default true. */
+  /**
+   * Whether an unsafe request, such as `POST`, invalidates the stored responses for its URL (RFC 9111, 4.4).
+   * @defaultValue `true`
+   */
   readonly invalidates?: boolean;
-  /** Also invalidates the URLs in the `Location` and `Content-Location` of the response to a change. Default true. */
+  /**
+   * Whether an unsafe request also invalidates the URLs in the response's `Location` and `Content-Location`.
+   * @defaultValue `true`
+   */
   readonly invalidatesLocations?: boolean;
-  /** A 304 updates the stored header fields (RFC 9111, 3.2). With false it only renews their freshness. Default true. */
+  /**
+   * Whether a 304 updates the stored header fields (RFC 9111, 3.2). If false, it only renews their freshness.
+   * @defaultValue `true`
+   */
   readonly updatesHeaders?: boolean;
-  /** `staleIfError` also applies if no upstream responds at all. With false it applies only to server errors. Default true. */
+  /**
+   * Whether `staleIfError` also applies when no upstream responds. If false, it applies only to server errors.
+   * @defaultValue `true`
+   */
   readonly staleIfUnreachable?: boolean;
-  /** Asks what it has missed. Default: it forgets what it is told to, and no more. */
+  /**
+   * Polls a purge log for missed purges, which bounds staleness.
+   * @defaultValue Only the purge messages that arrive are applied.
+   */
   readonly purges?: PurgeSyncOptions;
-  /** CPU work of a request. Default none. */
+  /**
+   * The CPU time per request.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** Default `edge`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'edge'`
+   */
   readonly role?: string;
 }
 
@@ -82,7 +112,7 @@ const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   ...HTTP_RULES_OPTIONS,
   ...REQUEST_RULES_OPTIONS,
   ...UPSTREAM_OPTIONS,
-  capacity: 'a whole number of at least 1',
+  capacity: 'an integer of at least 1',
   policy: 'an eviction policy, such as lru()',
   collapses: true,
   revalidates: true,
@@ -98,24 +128,29 @@ const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
 
 export interface CdnCacheState<S> {
   table: StoredTable<S>;
-  /** Addresses that are being fetched, by the number of the fetch. A purge takes them out: what comes of them is not kept. */
+  /** The URLs being fetched, by fetch number. A purge removes the entry, so that the fetched response is not stored. */
   fetches: Map<number, string>;
   nextFetch: number;
-  /** The fetch that others wait for, by address. */
+  /** For each URL, the fetch that collapsed requests wait for. */
   leading: Map<string, number>;
-  /** Addresses whose answers are not for everybody, and until when that is believed. */
+  /** The hit-for-miss markers: URLs whose responses are not shareable, with the time at which each marker expires. */
   alone: Map<string, Micros>;
   heard: HeardPurges;
 }
 
 type CdnContext<S> = Context<CdnCacheState<S>>;
 
-/** As long as Varnish does. */
+/** The lifetime of a hit-for-miss marker, as in Varnish. */
 const ALONE_FOR = s(120);
 
 /**
- * The actor. Counters: hits, stale, misses, shared, fetches, failures, revalidated, covered (by a stale answer, when the origin failed), purged, evicted.
- * Histogram: age (µs, of what is served from the store). Throws ConfigError.
+ * Creates a CDN edge or origin shield: a shared HTTP cache with TTLs from `Cache-Control`, revalidation, request
+ * collapsing and purges.
+ *
+ * Counters: `hits`, `stale`, `misses`, `shared`, `fetches`, `failures`, `revalidated`, `purged`, `evicted`, and
+ * `covered` for origin failures answered with stale content. Histogram: `age` of the responses served from the cache,
+ * in µs.
+ * @throws ConfigError if an option is invalid.
  */
 export function cdnCache<S>(options: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
   checkOptions(options, OPTIONS, 'cdnCache');
@@ -151,7 +186,10 @@ export function cdnCache<S>(options: CdnCacheOptions<S>): Actor<CdnCacheState<S>
   });
 }
 
-/** What the fetch that others wait for has brought: an answer for everybody, one that is not, or a failure. */
+/**
+ * The result of a fetch for the requests that waited for it: a shareable response, a failure, or neither if the
+ * response is not shareable.
+ */
 interface Fetched {
   readonly answer?: StoredResponse;
   readonly failure?: HttpResponse;
@@ -161,16 +199,16 @@ interface Fetched {
 
 const fetchSignal = (fetch: number): string => `fetch ${fetch}`;
 
-/** Said by a cache whose origin is silent. */
+/** The response when no upstream responds. */
 const NO_ANSWER: HttpResponse = { status: 504, headers: {} };
 
-/** Nobody waits longer for a fetch: its own calls have ended by then. */
+/** An upper bound on the wait for a fetch. The fetch's own calls time out long before. */
 const LONGEST_FETCH = s(3_600);
 
-/** Redirects that are followed for who asks by key. */
+/** The maximum number of redirects to follow for a generic `ask` read. */
 const MOST_REDIRECTS = 3;
 
-/** What a cache does. Holds options only. */
+/** Implements the CDN cache's flows. Holds configuration only, no simulation state. */
 class CdnDesk<S> {
   readonly pages: StoredPages<S>;
   readonly sync: PurgeSync<CdnCacheState<S>> | undefined;
@@ -192,7 +230,7 @@ class CdnDesk<S> {
     this.service = options.service === undefined ? undefined : compile(options.service, 'cdnCache.service');
   }
 
-  /** Asked by key as any other part: `k1` is at `/k1`. */
+  /** Handles a generic `ask` request. The key `k1` maps to the URL `/k1`. */
   *ask(ask: ComponentRequest, ctx: CdnContext<S>): Flow<ComponentResponse> {
     let url = `/${ask.key ?? ''}`;
     if (ask.op !== 'read') return yield* this.changed([url], this.upstreams.ask(ask, ctx), () => [url], ctx);
@@ -200,7 +238,7 @@ class CdnDesk<S> {
       const { status, headers, body } = yield* this.request({ method: 'GET', url }, ctx);
       if (status === 200) return { by: ctx.self.id, value: body };
       if (status === 404) return { by: ctx.self.id, value: null };
-      if (status !== 302 || redirects === MOST_REDIRECTS) throw reject(`http-${status}`, `${url} answered ${status}`);
+      if (status !== 302 || redirects === MOST_REDIRECTS) throw reject(`http-${status}`, `${url} returned ${status}`);
       url = headers['location'] ?? url;
     }
   }
@@ -221,12 +259,15 @@ class CdnDesk<S> {
     if (method !== 'GET' && method !== 'HEAD') return (yield* this.upstreams.get(request, ctx)) ?? NO_ANSWER;
     if (this.requestRules.bypasses(asked))
       return (yield* this.upstreams.get({ ...request, headers: asked }, ctx)) ?? NO_ANSWER;
-    // Only GET has parts.
+    // Ranges apply only to GET.
     if (method === 'HEAD' || this.options.ranges === 'ignore') delete asked['range'];
     return answerTo(request, asked, yield* this.get({ ...request, method: 'GET', headers: asked }, ctx));
   }
 
-  /** Something that takes effect at the origin. When nobody knows whether it has, what is stored of `urls` is void too. */
+  /**
+   * Forwards a write to the origin and invalidates the affected URLs. If the call fails, the outcome is unknown, so it
+   * invalidates `urls`.
+   */
   private *changed<R>(
     urls: readonly string[],
     change: Flow<R>,
@@ -263,7 +304,7 @@ class CdnDesk<S> {
     return (yield* this.join(request, now, ctx)) ?? (yield* this.fetch(request, stored, ctx));
   }
 
-  /** Below 0: stale for so long. */
+  /** Returns the remaining freshness for this request, which is negative if the response is stale. */
   private freshFor(
     stored: StoredResponse,
     { purged, headers = {} }: HttpRequest,
@@ -274,7 +315,10 @@ class CdnDesk<S> {
     return Math.min(acceptable, this.sync?.trustedFor(ctx.state, purged, now) ?? Infinity);
   }
 
-  /** What others have fetched meanwhile; undefined when that is not for this request. */
+  /**
+   * Waits for a fetch of the same URL that is in progress. Returns undefined if there is none, or if its response
+   * cannot serve this request.
+   */
   private *join(request: HttpRequest, since: Micros, ctx: CdnContext<S>): Flow<HttpResponse | undefined> {
     const { url, headers = {} } = request;
     for (;;) {
@@ -286,7 +330,7 @@ class CdnDesk<S> {
       if (failure !== undefined) return isCoverable ? this.covered(request, failure, ctx) : failure;
       const page = answer && isFor(answer, headers) ? pageFrom(answer, headers) : undefined;
       if (answer === undefined || page === undefined) return undefined;
-      // A slow answer may have been fresh when this request came, and not be so any more: that will do.
+      // A slow response is acceptable if it was fresh when this request arrived.
       if (freshFor(answer, since) > 0) return this.served(answer, page, ctx);
     }
   }
@@ -322,7 +366,7 @@ class CdnDesk<S> {
       if (state.leading.get(url) === number) state.leading.delete(url);
       if (isShared) state.alone.delete(url);
       else if (!isFailure) this.rememberAlone(state, url, now);
-      // A failure does not take the place of what may have to cover it.
+      // An error must not replace the stored response, which stale-if-error may need.
       if (whole === undefined || !isKept || (isFailure && !isShared)) return whole;
       if (this.pages.store(state.table, url, whole, ctx.random) !== undefined) ctx.count('evicted');
       return whole;
@@ -336,7 +380,7 @@ class CdnDesk<S> {
         : {};
     ctx.signal(fetchSignal(number), fetched);
     if (isFailure) return isCoverable ? this.covered(request, response, ctx) : response;
-    // The rest of a page came, or nothing new about a piece: the answer is what that and the cache have together.
+    // If the upstream sent only the missing range, or a 304 for stored parts, the response is assembled from the cache.
     const isAnswer =
       response.status === 206
         ? asked['range'] === headers['range']
@@ -352,7 +396,9 @@ class CdnDesk<S> {
     return whole;
   }
 
-  /** What may be kept of an answer. After a 304 there is as much of it as of what was `confirmed`. */
+  /**
+   * Returns the storable form of a response, if any. After a 304, it has the same parts as the `confirmed` response.
+   */
   private stored(
     request: HttpRequest,
     response: HttpResponse,
@@ -381,7 +427,10 @@ class CdnDesk<S> {
     if (alone.size > this.options.capacity) alone.delete(alone.keys().next().value as string);
   }
 
-  /** The origin has failed: what is stored may stand in. It may have been purged since the request came. */
+  /**
+   * Applies stale-if-error after an origin failure. It looks the URL up again, because a purge may have happened since
+   * the request arrived.
+   */
   private covered(request: HttpRequest, failure: HttpResponse, ctx: CdnContext<S>): HttpResponse {
     const { url, headers = {} } = request;
     const now = ctx.clock.monotonic;
@@ -393,7 +442,7 @@ class CdnDesk<S> {
     return this.served(stored, page, ctx);
   }
 
-  /** `Age` is in whole seconds, and rounded up: no cache makes an answer younger than it is. */
+  /** Serves a stored response. `Age` is rounded up to whole seconds, so that no cache understates it. */
   private served({ age, askedAt }: StoredResponse, page: HttpResponse, ctx: CdnContext<S>): HttpResponse {
     const passed = age + ctx.clock.monotonic - askedAt;
     ctx.observe('age', passed);
@@ -401,12 +450,12 @@ class CdnDesk<S> {
     return { ...page, headers: { ...page.headers, age: String(Math.ceil(passed / s(1))) } };
   }
 
-  /** Returns how many addresses it met. */
+  /** Applies purges and returns the number of cached URLs that matched. */
   readonly forget = (state: CdnCacheState<S>, purges: readonly Purge[], ctx: CdnContext<S>): number => {
     let met = 0;
     for (const purge of purges) {
       met += this.pages.purge(state.table, purge, ctx.clock.monotonic);
-      // What is under way may be from before.
+      // A fetch in progress may return content from before the purge.
       for (const [number, url] of state.fetches) {
         if (purge.url !== undefined && purge.url !== url) continue;
         state.fetches.delete(number);

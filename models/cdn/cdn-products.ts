@@ -1,10 +1,4 @@
-/**
- * How caches in use differ from the standard, or from each other where it leaves a choice: `cdnCache({ ...cdnProducts.varnish, upstreams, capacity, policy })`.
- *
- * Derived from the published results of Mark Nottingham's HTTP cache tests (github.com/http-tests/cache-tests, commit b55b8bd,
- * BSD-3-Clause), so a preset describes the version and configuration that were tested there. A list of status codes has those that
- * passed. CloudFront, and the default TTL, grace and keep of Varnish, are from the manuals. docs/models.md states the coverage.
- */
+/** Options that make `cdnCache` behave like a real product. See `cdnProducts`. */
 import { hours, s } from '../../sim/index.ts';
 import type { CdnCacheOptions } from './cdn-cache.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Somebody who loads pages piece by piece, as players do, and downloads that were interrupted. The page may change meanwhile. With `If-Range` each question says of which page
- * the pieces so far are, and if that is no more, the whole new page comes. Without it the pieces are of several pages, and nobody notices.
+ * A client that downloads resources in byte ranges, like a media player or a resumed download. The resource may change
+ * during the download. With `If-Range`, the server then sends the whole new version. Without it, the client silently
+ * combines parts of different versions.
  */
 import {
   CallError,
@@ -29,25 +30,43 @@ import { lowerCased, type HttpHeaders, type HttpProtocol, type HttpResponse } fr
 
 export interface DownloaderOptions {
   readonly from: NodeRef<HttpProtocol>;
-  /** Addresses, one after the other, again and again: at least one. */
+  /** The URLs to download in turn, repeatedly. At least one is required. */
   readonly urls: readonly string[];
-  /** Bytes of a piece, at least 1. Default 64 KiB. */
+  /**
+   * The size of each range in bytes, at least 1.
+   * @defaultValue `65_536`
+   */
   readonly size?: number;
-  /** Says of which page it has the beginning (`If-Range`). Default true. */
+  /**
+   * Whether to send `If-Range`, which detects a change during the download.
+   * @defaultValue `true`
+   */
   readonly checks?: boolean;
-  /** Between two pieces. Default constant 20 ms. */
+  /**
+   * The delay between two range requests.
+   * @defaultValue A constant 20 ms.
+   */
   readonly pause?: Distribution;
-  /** For each piece, above 0. Default 1 s. */
+  /**
+   * The timeout for each range request. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** No download is begun after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time on the client's clock after which no download starts.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
-  /** Default `reader`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'reader'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<DownloaderOptions> = {
-  from: 'the node of a cache or an origin',
-  urls: 'a list of at least one address',
+  from: 'a cache or origin node',
+  urls: 'a list of at least one URL',
   size: true,
   checks: true,
   pause: true,
@@ -57,13 +76,17 @@ const OPTIONS: OptionFields<DownloaderOptions> = {
 };
 
 export interface DownloaderState {
-  /** Downloads begun in this life. */
+  /** The number of downloads started since the last boot. */
   begun: number;
 }
 
 type OwnContext = Context<DownloaderState>;
 
-/** The actor. Records each download as an operation `download`, whose output is the text. Counters: pieces, anew (the page had changed). Throws ConfigError. */
+/**
+ * Creates a client that downloads resources with HTTP range requests. It records each one as a `download` operation
+ * whose output is the body. Counters: `pieces`, and `anew` for downloads restarted because the resource changed.
+ * @throws ConfigError if an option is invalid.
+ */
 export function downloader(options: DownloaderOptions): Actor<DownloaderState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'downloader');
   const loader = new Loader(options);
@@ -74,7 +97,7 @@ export function downloader(options: DownloaderOptions): Actor<DownloaderState, R
   });
 }
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 class Loader {
   private readonly options: DownloaderOptions;
   private readonly size: number;
@@ -109,7 +132,7 @@ class Loader {
     }
   }
 
-  /** undefined: there is none, or not now. */
+  /** Downloads one URL. Returns undefined if it does not exist or is unavailable. */
   private *load(url: string, ctx: OwnContext): Flow<string | undefined> {
     let text = '';
     let tag: string | undefined;
@@ -123,7 +146,7 @@ class Loader {
         return String(response.body);
       }
       if (response.status === 416 && text !== '') {
-        // It has become shorter than what is there of it.
+        // The resource is now shorter than the part already downloaded.
         ctx.count('anew');
         text = '';
         tag = undefined;

@@ -1,13 +1,16 @@
-/** Conditional requests (RFC 9110, 13): a cache asks whether an answer has changed, and says so to who asks it. */
+/** Conditional requests (RFC 9110, 13): revalidation with the upstream, and 304 responses to clients. */
 import { missingIn, partFrom, partOf, rangeIn, strongTag, type Pieces } from './byte-ranges.ts';
 import { parseHttpDate } from './http-date.ts';
 import { listed, lowerCased, type HttpHeaders, type HttpRequest, type HttpResponse } from './http-message.ts';
 
 const CONDITIONS = ['if-none-match', 'if-modified-since', 'if-match', 'if-unmodified-since', 'if-range'];
-/** What a 304 repeats (RFC 9110, 15.4.5), with the age that every answer of a cache has. */
+/** The header fields that a 304 repeats (RFC 9110, 15.4.5), plus `Age`, which every cached response has. */
 const REPEATED = ['age', 'cache-control', 'content-location', 'date', 'etag', 'expires', 'last-modified', 'vary'];
 
-/** The fields to ask upstream with: the caller's conditions are judged here, by what is stored. */
+/**
+ * Builds the headers for revalidating a stored response. The client's own conditions are removed, because this cache
+ * evaluates them.
+ */
 export function askingAgain(headers: HttpHeaders, stored: { readonly headers: HttpHeaders } | undefined): HttpHeaders {
   const asked = Object.entries(headers).filter(([name]) => !CONDITIONS.includes(name));
   const { etag, 'last-modified': modified } = stored?.headers ?? {};
@@ -17,8 +20,8 @@ export function askingAgain(headers: HttpHeaders, stored: { readonly headers: Ht
 }
 
 /**
- * The same for a cache that keeps pieces: it asks for the part that its caller wants, or for what is missing of the whole, if that still belongs to what it has
- * (RFC 9111, 3.4 and 4.3.1).
+ * Builds the upstream headers for a cache that stores partial content. It requests the client's range, or the missing
+ * range if the stored parts are still current (RFC 9111, 3.4 and 4.3.1).
  */
 export function askingForPiece(
   headers: HttpHeaders,
@@ -27,7 +30,7 @@ export function askingForPiece(
   const condition = headers['if-range'];
   const theirs: HttpHeaders = condition === undefined ? {} : { 'if-range': condition };
   const again = { ...askingAgain(headers, stored), ...theirs };
-  // What it has would do, if it is still so.
+  // The stored content covers the request, so it only needs revalidation.
   if (stored?.pieces === undefined || partFrom(stored.pieces, stored.headers, headers) !== undefined) return again;
   const plain = askingAgain(headers, undefined);
   if (rangeIn(headers['range'], stored.pieces.length) !== undefined) return { ...plain, ...theirs };
@@ -37,25 +40,25 @@ export function askingForPiece(
   return { ...whole, range: `bytes=${missing.first}-${missing.last}`, 'if-range': tag };
 }
 
-/** Addresses of which nothing stored is valid after this answer to a request that changes something (RFC 9111, 4.4). */
+/** Returns the URLs that this response to an unsafe request invalidates (RFC 9111, 4.4). */
 export function changedBy(url: string, { status, headers }: HttpResponse): readonly string[] {
   const { location, 'content-location': content } = lowerCased(headers);
   return status < 400 ? [url, location, content].filter((one) => one !== undefined) : [];
 }
 
-/** Fields that are about one connection (RFC 9110, 7.6.1): they are neither kept nor passed on. */
+/** The hop-by-hop header fields, which are neither stored nor forwarded (RFC 9110, 7.6.1). */
 const OF_A_CONNECTION = ['connection', 'keep-alive', 'proxy-connection', 'te', 'transfer-encoding', 'upgrade'];
-/** Fields that are meant for one proxy (RFC 9111, 3.1). */
+/** The header fields that apply to a single proxy (RFC 9111, 3.1). */
 const OF_A_PROXY = ['proxy-authenticate', 'proxy-authentication-info', 'proxy-authorization'];
-/** What a 304 says of them is about itself (RFC 9111, 3.2). */
+/** The header fields that a 304 must not update, because they describe its own body (RFC 9111, 3.2). */
 const OF_THE_BODY = ['content-encoding', 'content-length', 'content-range', 'content-type'];
 
 const without = (headers: HttpHeaders, names: readonly string[]): HttpHeaders =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => !names.includes(name)));
 
 /**
- * An upstream's answer as it is kept and passed on, with names in small letters; after a 304 what is stored, with what is new about it
- * (RFC 9111, 4.3.4).
+ * Prepares an upstream response for storing and forwarding: lower-cases the header names and removes hop-by-hop fields.
+ * For a 304, returns the stored response with updated headers (RFC 9111, 4.3.4).
  */
 export function understood(answer: HttpResponse, stored: HttpResponse | undefined): HttpResponse {
   const lower = lowerCased(answer.headers);
@@ -66,11 +69,11 @@ export function understood(answer: HttpResponse, stored: HttpResponse | undefine
   return { status, headers: { ...without(stored.headers, ['age', 'date']), ...without(headers, OF_THE_BODY) }, body };
 }
 
-/** By weak comparison. */
+/** Strips the weakness prefix, for weak comparison of ETags. */
 const tag = (value: string): string => value.replace(/^W\//, '');
 
 function isUnchanged(asked: HttpHeaders, { headers }: HttpResponse): boolean {
-  // Without a date of its own change it changed at the latest when it was made.
+  // Without `Last-Modified`, `Date` is the latest time at which the resource can have changed.
   const { etag, date, 'last-modified': modified = date } = headers;
   const tags = asked['if-none-match'];
   if (tags !== undefined)
@@ -80,7 +83,9 @@ function isUnchanged(asked: HttpHeaders, { headers }: HttpResponse): boolean {
   return since !== undefined && changed !== undefined && changed <= since;
 }
 
-/** The answer as the caller has asked for it: without a body after `HEAD`, as 304 when the caller has it already, or the part that it wants. */
+/**
+ * Adapts a response to the request: a 304 if the client's copy is current, no body for `HEAD`, or the requested range.
+ */
 export function answerTo({ method }: HttpRequest, asked: HttpHeaders, response: HttpResponse): HttpResponse {
   const { status, headers } = response;
   if ((status === 200 || status === 206) && isUnchanged(asked, response)) {

@@ -1,6 +1,8 @@
 /**
- * Dates of HTTP: `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110, 5.6.7), in whole seconds. A node's wall clock begins at 0, which is the first of January 1970.
- * Days are counted as in Howard Hinnant's "chrono-compatible low-level date algorithms".
+ * HTTP dates such as `Sun, 06 Nov 1994 08:49:37 GMT` (RFC 9110, 5.6.7), in whole seconds. Time 0 on a node's wall clock
+ * is 1 January 1970.
+ *
+ * The day arithmetic follows Howard Hinnant's "chrono-compatible low-level date algorithms".
  */
 import type { Micros } from '../../sim/index.ts';
 
@@ -8,15 +10,15 @@ const WEEKDAYS = ['Thu', 'Fri', 'Sat', 'Sun', 'Mon', 'Tue', 'Wed'];
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 const SECOND = 1_000_000;
 const DAY = 86_400;
-/** Days of 400 years, after which the calendar repeats. */
+/** The number of days in 400 years, after which the calendar repeats. */
 const ERA = 146_097;
-/** Days from the first of March of the year 0 to 1970. */
+/** The number of days from 1 March of the year 0 to 1 January 1970. */
 const TO_1970 = 719_468;
 
 const twoDigits = (n: number): string => String(n).padStart(2, '0');
 const below = (n: number, modulus: number): number => ((n % modulus) + modulus) % modulus;
 
-/** Counted from the first of March, so that a leap day is the last one of its year. */
+/** Returns the days since 1970. Years start on 1 March here, so that a leap day is the last day of its year. */
 function daysOf(year: number, month: number, day: number): number {
   const shifted = month < 2 ? year - 1 : year;
   const era = Math.floor(shifted / 400);
@@ -45,14 +47,14 @@ export function httpDate(wall: Micros): string {
   return `${weekday}, ${twoDigits(day)} ${MONTHS[month] as string} ${String(year).padStart(4, '0')} ${clock} GMT`;
 }
 
-/** The one that is written, and the two that were written before 1999: they are to be read all the same. */
+/** The current date format, and the two obsolete formats that recipients must still accept. */
 const FORMS = [
   /^[A-Z][a-z]{2}, (?<day>\d{2}) (?<month>[A-Z][a-z]{2}) (?<year>\d{4}) (?<time>\d{2}:\d{2}:\d{2}) GMT$/,
   /^[A-Z][a-z]{5,8}, (?<day>\d{2})-(?<month>[A-Z][a-z]{2})-(?<year>\d{2}) (?<time>\d{2}:\d{2}:\d{2}) GMT$/,
   /^[A-Z][a-z]{2} (?<month>[A-Z][a-z]{2}) (?<day>[ \d]\d) (?<time>\d{2}:\d{2}:\d{2}) (?<year>\d{4})$/,
 ];
 
-/** undefined: it is no date. */
+/** Parses an HTTP date. Returns undefined if it is invalid. */
 export function parseHttpDate(text = ''): Micros | undefined {
   let fields: Readonly<Record<string, string>> | undefined;
   for (const form of FORMS) fields ??= form.exec(text.trim())?.groups;
@@ -66,5 +68,5 @@ export function parseHttpDate(text = ''): Micros | undefined {
   return (days * DAY + hours * 3_600 + minutes * 60 + seconds) * SECOND;
 }
 
-/** Two digits are of the hundred years from 1970 on. */
+/** Expands a two-digit year to the range 1970 to 2069. */
 const inFull = (year: string): number => Number(year) + (year.length === 4 ? 0 : Number(year) < 70 ? 2_000 : 1_900);

@@ -1,7 +1,7 @@
 /**
- * What a shared cache may do with an answer: keep it, for how long it is fresh, and when it may be served stale (RFC 9111, 3 and 4.2; RFC 5861).
- *
- * Products differ in what the standard leaves open, and in some of what it does not: each such difference is an option (cdn-products.ts).
+ * The rules of a shared HTTP cache: whether a response may be stored, how long it is fresh, and when it may be served
+ * stale (RFC 9111, 3 and 4.2; RFC 5861). Products differ where the standard leaves a choice, and sometimes where it
+ * does not. Each difference is an option (see cdn-products.ts).
  */
 import {
   checkOptions,
@@ -20,50 +20,116 @@ import { parseHttpDate } from './http-date.ts';
 import { lowerCased, type HttpRequest, type HttpResponse } from './http-message.ts';
 
 export interface HttpRulesOptions {
-  /** Freshness of answers that name none and may be kept all the same. Default: a tenth of the time since `Last-Modified`. */
+  /**
+   * The TTL of cacheable responses that do not specify one.
+   * @defaultValue A tenth of the time since `Last-Modified`.
+   */
   readonly defaultTtl?: Duration;
-  /** Whatever an answer says it is fresh for at least that long, also a private one. Default 0, and wise. */
+  /**
+   * The minimum TTL. It overrides the response's headers, even `private`, so a positive value can leak private
+   * responses.
+   * @defaultValue `0`
+   */
   readonly minTtl?: Duration;
-  /** Errors (status 400 and above) are fresh for at least that long; false: they are not kept. Default 0: for as long as they say. */
+  /**
+   * The minimum TTL of errors (status 400 and above), or false to never store them.
+   * @defaultValue `0`, which follows their headers.
+   */
   readonly errorTtl?: Duration | false;
-  /** How long a stale answer is served while it is fetched anew, where the answer does not say it; false: never. Default 0. */
+  /**
+   * The `stale-while-revalidate` period for responses that do not specify one, or false to disable the feature.
+   * @defaultValue `0`
+   */
   readonly staleWhileRevalidate?: Duration | false;
-  /** How long a stale answer is served while the origin fails, where the answer does not say it; false: never. Default 0. */
+  /**
+   * The `stale-if-error` period for responses that do not specify one, or false to disable the feature.
+   * @defaultValue `0`
+   */
   readonly staleIfError?: Duration | false;
-  /** How long a stale answer is kept, to ask whether it has changed. Default: until it has to make room. */
+  /**
+   * How long a stale response is kept for revalidation.
+   * @defaultValue Until it is evicted.
+   */
   readonly keep?: Duration;
-  /** Counts the time that an answer has spent in other caches, and tells its own (`Age`). Default true; false doubles the age of what is served behind another cache. */
+  /**
+   * Whether to respect and send the `Age` header. If false, content can be twice as old when it passes through two
+   * caches.
+   * @defaultValue `true`
+   */
   readonly age?: boolean;
-  /** Tells apart answers by the fields that `Vary` names; false: does not keep any that has one. Default true. */
+  /**
+   * Whether to store variants by the `Vary` header. If false, responses with `Vary` are not stored.
+   * @defaultValue `true`
+   */
   readonly vary?: boolean;
-  /** Heeds `CDN-Cache-Control` before all others. Default true. */
+  /**
+   * Whether `CDN-Cache-Control` takes precedence over all other caching headers.
+   * @defaultValue `true`
+   */
   readonly targeted?: boolean;
-  /** Directives of `Cache-Control` that it overlooks. Default none. */
+  /**
+   * The `Cache-Control` response directives to ignore.
+   * @defaultValue None.
+   */
   readonly overlooks?: readonly string[];
-  /** Only responses with these status codes are stored. Default: all that HTTP allows. */
+  /**
+   * The status codes of the responses that may be stored.
+   * @defaultValue All that HTTP allows.
+   */
   readonly statuses?: readonly number[];
-  /** Freshness derived from `Last-Modified`, for responses that specify none; false disables it. `defaultTtl` takes precedence. */
+  /**
+   * Heuristic freshness, derived from `Last-Modified` for responses that specify none, or false to disable it.
+   * `defaultTtl` takes precedence.
+   * @defaultValue Enabled.
+   */
   readonly heuristic?: HeuristicOptions | false;
-  /** Counts the time since a response's `Date` as its age, if that is more than `Age` (RFC 9111, 4.2.3). Default false. */
+  /**
+   * Whether the time since a response's `Date` counts as its age, if that is greater than `Age` (RFC 9111, 4.2.3).
+   * @defaultValue `false`
+   */
   readonly apparentAge?: boolean;
-  /** Whether `Expires` is compared with the response's `Date` or with the cache's own clock. Default `date`. */
+  /**
+   * Whether `Expires` is compared with the response's `Date` or with the cache's own clock.
+   * @defaultValue `'date'`
+   */
   readonly expiresFrom?: 'date' | 'clock';
-  /** A response with `Set-Cookie` is stored with that field, stored without it, or not stored. Default `store`. */
+  /**
+   * Whether a response with `Set-Cookie` is stored with that field, stored without it, or not stored.
+   * @defaultValue `'store'`
+   */
   readonly setCookie?: 'store' | 'strip' | 'uncacheable';
-  /** Stores responses with `no-cache` in order to revalidate them. Default true. */
+  /**
+   * Whether responses with `no-cache` are stored for revalidation.
+   * @defaultValue `true`
+   */
   readonly storesNoCache?: boolean;
-  /** Does not store a response with `Pragma: no-cache`. Default false. */
+  /**
+   * Whether `Pragma: no-cache` in a response prevents storing it.
+   * @defaultValue `false`
+   */
   readonly responsePragma?: boolean;
-  /** Stores responses that HTTP forbids it to share: those to requests with `Authorization`, or with `Vary: *`. Default: none. */
+  /**
+   * Stores responses that HTTP forbids sharing: those to requests with `Authorization`, or those with `Vary: *`.
+   * @defaultValue None.
+   */
   readonly storesDespite?: readonly ('authorization' | 'vary-star')[];
 }
 
 export interface HeuristicOptions {
-  /** The lifetime is this fraction of the time since `Last-Modified`. Default 0.1. */
+  /**
+   * The freshness lifetime as a fraction of the time since `Last-Modified`.
+   * @defaultValue `0.1`
+   */
   readonly fraction?: number;
-  /** The shortest lifetime of a response that has `Last-Modified`. Default 0. */
+  /**
+   * The minimum lifetime of a response that has `Last-Modified`.
+   * @defaultValue `0`
+   */
   readonly minTtl?: Duration;
-  /** Restricts the heuristic to these status codes. Default: all that HTTP allows. */
+  /**
+   * The status codes to which the heuristic applies.
+   * @defaultValue All that HTTP allows.
+   */
   readonly statuses?: readonly number[];
 }
 
@@ -90,28 +156,31 @@ export const HTTP_RULES_OPTIONS: OptionFields<HttpRulesOptions> = {
   storesDespite: true,
 };
 
-/** What an answer allows, from when it was asked for. */
+/** The caching periods of a response, measured from the time of its request. */
 export interface Terms {
-  /** Its age when it was asked for. */
+  /** The age of the response at the time of the request. */
   readonly age: Micros;
   readonly lifetime: Micros;
-  /** After that it is served while it is fetched anew, or while the origin fails. */
+  /**
+   * How long after its lifetime the response may be served during revalidation. `staleIfError` is the same for origin
+   * failures.
+   */
   readonly staleWhileRevalidate: Micros;
   readonly staleIfError: Micros;
 }
 
-/** Kept without being told to (RFC 9110, 15.1). */
+/** The status codes that are heuristically cacheable (RFC 9110, 15.1). */
 const HEURISTIC = [200, 203, 204, 300, 301, 308, 404, 405, 410, 414, 501];
 
-/** The others whose meaning for a cache is known: `must-understand` asks for that (RFC 9111, 5.2.2.3). */
+/** The other status codes whose caching rules this cache knows, as `must-understand` requires (RFC 9111, 5.2.2.3). */
 const UNDERSTOOD = [201, 202, 302, 303, 307, 400, 401, 403, 409, 422, 429, 500, 502, 503, 504];
 
-/** Whoever says one of them wants no stale answer, whatever happens. */
+/** The directives that forbid serving a stale response under any circumstances. */
 export const STRICT = ['must-revalidate', 'proxy-revalidate', 's-maxage', 'no-cache'];
 
 const seconds = (value: number): Micros => s(Math.min(value, LONGEST));
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class HttpRules {
   readonly keep: Micros;
   readonly tellsAge: boolean;
@@ -122,7 +191,7 @@ export class HttpRules {
   private readonly usual: Micros | undefined;
   private readonly stale: Readonly<Record<'staleWhileRevalidate' | 'staleIfError', Micros | false>>;
 
-  /** `field` names the options in errors. Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. `field` is the prefix of the field name. */
   constructor(options: HttpRulesOptions, field: string) {
     this.options = options;
     const { overlooks = [] } = options;
@@ -144,7 +213,10 @@ export class HttpRules {
     };
   }
 
-  /** What an answer allows that came `delay` after it had been asked for; undefined: it may not be kept. Header names are in small letters. `receivedAt`: on the cache's wall clock. */
+  /**
+   * Returns the caching periods of a response, or undefined if it may not be stored. Header names must be in lower
+   * case. `receivedAt` is on the cache's wall clock.
+   */
   terms(request: HttpRequest, { status, headers }: HttpResponse, receivedAt: Micros): Terms | undefined {
     const control = this.control(headers);
     const forced = status >= 400 ? Math.max(this.least, this.leastOfErrors) : this.least;
@@ -152,7 +224,7 @@ export class HttpRules {
     const mayKeep = this.mayKeep(status, headers, control, asked);
     if (forced === 0 && !mayKeep) return undefined;
     const isStrict = STRICT.some((name) => control.has(name));
-    // What is kept against its will is kept no longer than it is forced to.
+    // An uncacheable response that a minimum TTL forces into the cache gets only that TTL.
     const own = !mayKeep || control.has('no-cache') ? 0 : this.lifetime(status, headers, control, receivedAt);
     const given = (usual: Micros | false, directive: string): Micros => {
       if (usual === false || isStrict) return 0;
@@ -177,7 +249,7 @@ export class HttpRules {
   private initialAge(headers: HttpResponse['headers'], receivedAt: Micros): Micros {
     const reported = this.tellsAge && headers['age'] !== undefined ? seconds(ageOf(headers['age'])) : 0;
     const date = this.options.apparentAge === true ? parseHttpDate(headers['date']) : undefined;
-    // Dates have whole seconds.
+    // HTTP dates have a resolution of one second.
     return date === undefined ? reported : Math.max(reported, s(Math.floor((receivedAt - date) / s(1))));
   }
 
@@ -192,7 +264,7 @@ export class HttpRules {
     );
   }
 
-  /** The directives that count here. */
+  /** Returns the directives that apply to this cache. */
   private control(headers: HttpResponse['headers']): Directives {
     const { targeted = true, overlooks = [] } = this.options;
     const own = targeted ? targetedDirectives(headers['cdn-cache-control']) : undefined;
@@ -201,7 +273,7 @@ export class HttpRules {
     return overlooks.length === 0 ? all : new Map([...all].filter(([name]) => !overlooks.includes(name)));
   }
 
-  /** RFC 9111, 3. */
+  /** Returns whether the response may be stored (RFC 9111, 3). */
   private mayKeep(
     status: number,
     headers: HttpResponse['headers'],
@@ -226,7 +298,7 @@ export class HttpRules {
     return isTold || HEURISTIC.includes(status);
   }
 
-  /** RFC 9111, 4.2.1 and 4.2.2. */
+  /** Calculates the freshness lifetime (RFC 9111, 4.2.1 and 4.2.2). */
   private lifetime(status: number, headers: HttpResponse['headers'], control: Directives, receivedAt: Micros): Micros {
     const told = secondsOf(control, 's-maxage') ?? secondsOf(control, 'max-age');
     if (told !== undefined) return seconds(told);
@@ -244,7 +316,7 @@ export class HttpRules {
   }
 }
 
-/** Throws ConfigError. */
+/** @throws ConfigError if a storage option is invalid. */
 function checkStorageOptions(options: HttpRulesOptions, field: string): void {
   const { statuses, heuristic = false, expiresFrom = 'date', setCookie = 'store', storesDespite = [] } = options;
   oneOf(expiresFrom, ['date', 'clock'], `${field}.expiresFrom`);
@@ -263,10 +335,12 @@ function checkStatuses(statuses: readonly number[] | undefined, field: string): 
     throw new ConfigError(field, statuses, 'a list of status codes, such as [200, 404]');
 }
 
-/** Stands among the directives of a targeted field, whose names are never so. */
+/**
+ * Marks directives that came from `CDN-Cache-Control`. Real directive names are in lower case, so it cannot collide.
+ */
 const TARGETED = 'CDN-Cache-Control';
 
-/** Of several values the first counts; what is no number is no age. */
+/** Parses `Age`. The first of several values wins, and a non-numeric value counts as 0. */
 function ageOf(value: string): number {
   const [, digits] = /^\s*(\d+)\s*(?:,|$)/.exec(value) ?? [];
   return digits === undefined ? 0 : Number(digits);

@@ -1,6 +1,17 @@
 /**
- * Content delivery networks: caches that keep what HTTP lets them, in tiers, with purges; and an origin.
+ * A content delivery network (CDN): edge caches and origin shields with HTTP freshness, revalidation, `Vary` and byte
+ * ranges, and hard or soft purges by URL, by tag or of everything. `webOrigin` puts an HTTP origin in front of any
+ * component, `downloader` loads a resource in ranges, and `cdnProducts` has presets for nine real caches.
  *
+ * The models follow RFC 9110, 9111, 5861 and 9213, Varnish (grace, hit-for-miss) and CloudFront (origin failover). No
+ * response is served beyond its freshness lifetime, through any number of tiers, unless it permits that. Private
+ * responses are not shared. A lost purge leaves stale content for the rest of its TTL. With `purges`, nothing is served
+ * that was replaced more than `trust` ago. Versioned URLs (`versioned`) need no purges, but cost one origin request per
+ * page view.
+ *
+ * Edges and origins both answer `ask`, so `client({ target: [edge, origin], routing: 'in-order', retry })` falls back
+ * to the origin and returns when the edge recovers. Multiple ranges, content encodings and interim (1xx) responses are
+ * not modelled, and responses to `POST` are not stored.
  * @module orrery/models/cdn
  */
 export { cdnCache, type CdnCacheOptions, type CdnCacheProtocol, type CdnCacheState } from './cdn-cache.ts';

@@ -1,11 +1,13 @@
 /**
- * How a CDN's cache learns what has been purged. Purges are numbered by who issues them, and sent to every cache once, as datagrams that may be lost.
+ * Purge propagation. The issuer numbers each purge and sends it once to every cache, as a datagram that may be lost.
  *
- * A cache that only listens serves what it should have forgotten until its freshness is over. One that also asks what it has missed trusts what it
- * holds until `trust` after it *sent* the last question that was answered. From then on its answers are stale: it asks the origin whether they have changed.
+ * A cache that only listens serves content with a missed purge until its TTL ends. A cache that also polls for missed
+ * purges trusts its content until `trust` after it *sent* the last successful poll. After that, its responses count as
+ * stale and are revalidated.
  *
- * Behind another cache that is not enough: one that has heard of a purge would fetch the old answer again from one that has not. So it says up to where
- * it has heard, and whoever is behind does not answer out of its store.
+ * With several tiers this is not enough, because an edge that received a purge could refetch the old content from a
+ * shield that did not. Each request therefore carries the sender's purge position, and a cache that is behind does not
+ * serve from its store.
  */
 import {
   CallError,
@@ -20,7 +22,7 @@ import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { Changes, FeedPosition, FeedProtocol, Invalidated } from '../cache/invalidation-feed.ts';
 import type { Purge } from './response-store.ts';
 
-/** Who issues purges. */
+/** The protocol of the node that issues purges. */
 export interface PurgeLogProtocol {
   changes(position: FeedPosition): Changes<Purge>;
 }
@@ -28,16 +30,20 @@ export interface PurgeLogProtocol {
 export type PurgedProtocol = FeedProtocol<Purge>;
 
 export interface PurgeSyncOptions {
-  /** Who issues the purges; its `purges` name this cache. */
+  /** The node that issues purges. Its `purges` option must list this cache. */
   readonly log: NodeRef<PurgeLogProtocol>;
-  /** For how long an answer is trusted, above 0. It asks three times as often. Default 1 s. */
+  /**
+   * How long cached content may be served after a successful poll. The cache polls three times in this period. Must be
+   * positive.
+   * @defaultValue `'1s'`
+   */
   readonly trust?: Duration;
 }
 
 const OPTIONS: OptionFields<PurgeSyncOptions> = { log: 'the node that issues purges', trust: true };
 
 export interface HeardPurges extends FeedPosition {
-  /** What is held may be served before this instant of its own clock. */
+  /** The time on this node's clock until which cached content may be served. */
   readonly trustedUntil: Micros;
 }
 
@@ -47,13 +53,13 @@ interface Hearing {
   heard: HeardPurges;
 }
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class PurgeSync<T extends Hearing> {
   private readonly log: NodeRef<PurgeLogProtocol>;
   private readonly trust: Micros;
   private readonly forget: (state: T, purges: readonly Purge[], ctx: Context<T>) => void;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor(options: PurgeSyncOptions, forget: (state: T, purges: readonly Purge[], ctx: Context<T>) => void) {
     checkOptions(options, OPTIONS, 'cdnCache.purges');
     this.log = options.log;
@@ -61,13 +67,16 @@ export class PurgeSync<T extends Hearing> {
     this.forget = forget;
   }
 
-  /** For how long yet what is held is trusted, below 0: it has not been for so long. Not at all by somebody who has heard of more purges. */
+  /**
+   * Returns how much longer cached content is trusted, which is negative once trust has ended. Returns -Infinity if the
+   * requester has seen more purges.
+   */
   readonly trustedFor = ({ heard }: T, known: FeedPosition | undefined, now: Micros): Micros => {
     const isBehind = known !== undefined && (known.epoch !== heard.epoch || known.since > heard.since);
     return isBehind ? -Infinity : heard.trustedUntil - now;
   };
 
-  /** A purge that was sent: it counts as heard when none is missing before it. */
+  /** Records a purge message. The position advances only if no earlier purge is missing. */
   note(state: T, { epoch, since }: Invalidated<Purge>): void {
     const { heard } = state;
     if (epoch === heard.epoch && since === heard.since + 1) state.heard = { ...heard, since };
@@ -89,7 +98,7 @@ export class PurgeSync<T extends Hearing> {
 
   private caughtUp(state: T, { epoch, since, keys }: Changes<Purge>, from: Micros, ctx: Context<T>): void {
     this.forget(state, keys ?? [{}], ctx);
-    // Messages that came meanwhile may be further on.
+    // Purges that arrived during the poll may be ahead of its result.
     const furthest = keys === undefined ? since : Math.max(state.heard.since, since);
     state.heard = { epoch, since: furthest, trustedUntil: from + this.trust };
   }

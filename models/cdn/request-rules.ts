@@ -9,11 +9,15 @@ const DIRECTIVES = ['max-age', 'max-stale', 'min-fresh', 'no-cache', 'no-store',
 
 export interface RequestRulesOptions {
   /**
-   * The `Cache-Control` directives of a request that decide whether a stored response is used; `pragma` stands for
-   * `Pragma: no-cache`. Default: none. The response to a request with `no-store` is never stored.
+   * The `Cache-Control` request directives that the cache respects when it decides whether to use a stored response.
+   * `pragma` stands for `Pragma: no-cache`. The response to a request with `no-store` is never stored.
+   * @defaultValue None.
    */
   readonly requestDirectives?: readonly (typeof DIRECTIVES)[number][];
-  /** Requests with one of these header fields, such as `cookie`, go to the upstream without using the cache. Default: none. */
+  /**
+   * Requests with one of these header fields, such as `cookie`, bypass the cache.
+   * @defaultValue None.
+   */
   readonly bypassHeaders?: readonly string[];
 }
 
@@ -22,12 +26,12 @@ export const REQUEST_RULES_OPTIONS: OptionFields<RequestRulesOptions> = {
   bypassHeaders: true,
 };
 
-/** Holds options only. Header names are in lower case. */
+/** Holds configuration only, no simulation state. Header names must be in lower case. */
 export class RequestRules {
   private readonly respected: readonly string[];
   private readonly bypassHeaders: readonly string[];
 
-  /** `field` names the options in errors. Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. `field` is the prefix of the field name. */
   constructor({ requestDirectives = [], bypassHeaders = [] }: RequestRulesOptions, field: string) {
     if (!Array.isArray(requestDirectives))
       throw new ConfigError(`${field}.requestDirectives`, requestDirectives, 'a list of directives');
