@@ -1,7 +1,6 @@
 /**
- * What an HTTP cache has stored: for each address the answers that differ by what `Vary` names (RFC 9111, 4.1), with tags by which they can be purged.
- *
- * Plain data and functions; the table and who leaves it when it is full are those of every cache here.
+ * The storage of an HTTP cache: for each URL, the response variants selected by `Vary` (RFC 9111, 4.1), with tags for
+ * purging. It consists of plain data and functions, and uses the same table and eviction policies as the other caches.
  */
 import { canonicalJson, copyOf, NEVER, type Micros, type RandomStream } from '../../sim/index.ts';
 import { CacheShape, type CacheTable } from '../cache/cache-table.ts';
@@ -10,11 +9,15 @@ import { partFrom, strongTag, together, wholeOf, type Pieces } from './byte-rang
 import { listed, type HttpHeaders, type HttpResponse } from './http-message.ts';
 import type { Terms } from './http-rules.ts';
 
-/** What is to be forgotten: an address with all that `Vary` tells apart, all that carry a tag, or everything. */
+/** Selects what to purge: all variants of a URL, all responses with a tag, or everything if neither is given. */
 export interface Purge {
   readonly url?: string;
   readonly tag?: string;
-  /** It becomes stale, and is served where stale answers are; else it is gone. Default false. */
+  /**
+   * Whether to mark the responses as stale (soft purge) instead of deleting them, so that they can still be served
+   * where stale content is allowed.
+   * @defaultValue `false`
+   */
   readonly soft?: boolean;
 }
 
@@ -22,24 +25,24 @@ export interface StoredResponse extends Terms {
   readonly status: number;
   readonly headers: HttpHeaders;
   readonly body: unknown;
-  /** Names that `Vary` has, and what the request had there. */
+  /** The header names in `Vary`, with the values that the request had. */
   readonly selectedBy: readonly (readonly [name: string, value: string])[];
-  /** When it was asked for, on the cache's own clock. */
+  /** The time of the request, on the cache's clock. */
   readonly askedAt: Micros;
-  /** What there is of the body, when that is not all. */
+  /** The stored parts of the body, if it is incomplete. */
   readonly pieces?: Pieces;
 }
 
 export type StoredTable<S> = CacheTable<StoredResponse[], S>;
 
-/** Variants of one address: the oldest goes. */
+/** The maximum number of variants per URL. The oldest is evicted first. */
 const MOST_VARIANTS = 50;
-/** Fields by which products tag answers: Varnish's and Fastly's, Cloudflare's. */
+/** The header fields that carry purge tags: Varnish's and Fastly's, then Cloudflare's. */
 const TAG_FIELDS = ['surrogate-key', 'cache-tag'];
 
 const selecting = (headers: HttpHeaders, name: string): string => listed(headers[name]).join(', ');
 
-/** An answer to a request with the fields `asked`, as it is kept. */
+/** Builds the stored form of a response to a request with the headers `asked`. */
 export const storedResponse = (
   asked: HttpHeaders,
   { status, headers, body }: HttpResponse,
@@ -50,17 +53,20 @@ export const storedResponse = (
   return { ...terms, status, headers, body, selectedBy: names.map((name) => [name, selecting(asked, name)]), askedAt };
 };
 
-/** Whether it answers a request with these fields. */
+/** Returns whether the stored variant matches a request with these headers. */
 export const isFor = ({ selectedBy }: StoredResponse, asked: HttpHeaders): boolean =>
   selectedBy.every(([name, value]) => selecting(asked, name) === value);
 
-/** What it answers to these fields, for `answerTo` to finish; undefined: not all that they ask for is there. */
+/**
+ * Builds a response from a stored one, before the client's conditions are applied. Returns undefined if the stored
+ * parts do not cover the request.
+ */
 export const pageFrom = (
   { status, headers, body, pieces }: StoredResponse,
   asked: HttpHeaders,
 ): HttpResponse | undefined => (pieces === undefined ? { status, headers, body } : partFrom(pieces, headers, asked));
 
-/** What has come, with what was there of the same page. */
+/** Merges a new partial response with the stored parts of the same representation. */
 export function completed(fresh: StoredResponse, old: StoredResponse | undefined): StoredResponse {
   const { pieces, ...whole } = fresh;
   const tag = strongTag(fresh.headers);
@@ -72,16 +78,16 @@ export function completed(fresh: StoredResponse, old: StoredResponse | undefined
   return text === undefined ? { ...whole, pieces: all } : { ...whole, body: text };
 }
 
-/** Fresh for so long yet; below 0: stale for so long. */
+/** Returns the remaining freshness, which is negative if the response is stale. */
 export const freshFor = ({ askedAt, age, lifetime }: StoredResponse, now: Micros): Micros =>
   lifetime - age - (now - askedAt);
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class StoredPages<S> {
   private readonly shape: CacheShape<StoredResponse[], S>;
   private readonly keep: Micros;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if the capacity or policy is invalid. */
   constructor(capacity: number, policy: EvictionPolicy<S>, keep: Micros) {
     this.shape = new CacheShape(capacity, policy);
     this.keep = keep;
@@ -89,20 +95,20 @@ export class StoredPages<S> {
 
   readonly empty = (): StoredTable<S> => this.shape.empty();
 
-  /** What is there for a request; `headers` with names in small letters. Counts as use. */
+  /** Looks up the variant for a request and records the access. Header names must be in lower case. */
   find(table: StoredTable<S>, url: string, headers: HttpHeaders, now: Micros): StoredResponse | undefined {
     const variants = this.shape.lookup(table, url, now)?.value ?? [];
     const found = variants.findLast((one) => isFor(one, headers));
     return found !== undefined && now < this.lastUse(found) ? copyOf(found) : undefined;
   }
 
-  /** When nobody can want it any more. */
+  /** Returns the time after which the response can be neither served nor revalidated. */
   private lastUse(one: StoredResponse): Micros {
     const useful = Math.max(one.staleWhileRevalidate, one.staleIfError) + this.keep;
     return Math.min(NEVER, one.askedAt - one.age + one.lifetime + useful);
   }
 
-  /** Returns the address that had to make room. */
+  /** Stores a response and returns the URL that was evicted for it, if any. */
   store(table: StoredTable<S>, url: string, stored: StoredResponse, random: RandomStream): string | undefined {
     const others = (table.entries.get(url)?.value ?? []).filter(
       ({ selectedBy }) => canonicalJson(selectedBy) !== canonicalJson(stored.selectedBy),
@@ -112,7 +118,7 @@ export class StoredPages<S> {
     return this.shape.insert(table, url, { value, filled: stored.askedAt, expires, took: 0 }, random);
   }
 
-  /** Returns how many addresses it met. */
+  /** Applies a purge and returns the number of URLs that matched. */
   purge(table: StoredTable<S>, purge: Purge, now: Micros): number {
     const isMeant = ({ headers }: StoredResponse): boolean =>
       purge.tag === undefined ||
@@ -125,7 +131,7 @@ export class StoredPages<S> {
       met++;
       const left = entry.value.flatMap((one) => {
         if (!isMeant(one)) return [one];
-        // Stale from now on: its grace begins.
+        // A soft purge makes the response stale now, which starts its grace period.
         return purge.soft === true ? [{ ...one, lifetime: Math.min(one.lifetime, one.age + now - one.askedAt) }] : [];
       });
       if (left.length === 0) this.shape.remove(table, url);

@@ -1,20 +1,33 @@
-/** Where a CDN's cache gets what it does not have: from a cache behind it or from the origin, and from a second origin when the first one fails. */
+/** The upstream calls of a CDN cache: to a shield or the origin, with failover to a secondary origin. */
 import { CallError, ConfigError, parsePeriod, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { isSafe, isServerError, type HttpProtocol, type HttpRequest, type HttpResponse } from './http-message.ts';
 
-/** Caches and origins. */
+/** The protocol of caches and origins. */
 export type UpstreamProtocol = HttpProtocol & ComponentProtocol;
 
 export interface UpstreamOptions {
-  /** At least one: each request tries the first one first, and the others only if it changes nothing. */
+  /**
+   * The upstream caches or origins in order of preference, at least one. Only safe (read-only) requests fail over to
+   * the later ones.
+   */
   readonly upstreams: readonly NodeRef<UpstreamProtocol>[];
-  /** Calls to an upstream that does not answer, at least 1. What may have taken effect is not sent again. Default 1 (CloudFront: 3). */
+  /**
+   * The maximum number of attempts per upstream, at least 1. A write that may have taken effect is not retried.
+   * @defaultValue `1` (CloudFront uses 3).
+   */
   readonly attempts?: number;
-  /** For each call, above 0. Default 10 s, as in CloudFront. */
+  /**
+   * The timeout for each upstream call. Must be positive.
+   * @defaultValue `'10s'`, as in CloudFront.
+   */
   readonly deadline?: Duration;
-  /** They are no web servers: they answer `ask`, as every part does, and say nothing of freshness (`defaultTtl` does). Default false. */
+  /**
+   * Whether the upstreams speak the generic `ask` protocol instead of HTTP. Their responses have no caching headers, so
+   * `defaultTtl` applies.
+   * @defaultValue `false`
+   */
   readonly asks?: boolean;
 }
 
@@ -25,14 +38,14 @@ export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
   asks: true,
 };
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class Upstreams {
   private readonly nodes: readonly NodeRef<UpstreamProtocol>[];
   private readonly attempts: number;
   private readonly deadline: Micros;
   private readonly asks: boolean;
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. */
   constructor({ upstreams, attempts = 1, deadline = '10s', asks = false }: UpstreamOptions, field: string) {
     if (upstreams.length === 0 || upstreams.some((node) => typeof node?.id !== 'string'))
       throw new ConfigError(`${field}.upstreams`, upstreams, 'a list of at least one node');
@@ -43,7 +56,7 @@ export class Upstreams {
     this.deadline = parsePeriod(deadline, `${field}.deadline`);
   }
 
-  /** For requests that change nothing. undefined: nobody has answered. */
+  /** Sends a safe request, with failover. Returns undefined if no upstream responded. */
   *get<S>(request: HttpRequest, ctx: Context<S>): Flow<HttpResponse | undefined> {
     let failed: HttpResponse | undefined;
     for (const node of this.nodes) {
@@ -59,7 +72,7 @@ export class Upstreams {
     return failed;
   }
 
-  /** For all others. Fails as the call did. */
+  /** Sends an unsafe request to the first upstream. Throws the call's error if it fails. */
   readonly change = <S>(request: HttpRequest, ctx: Context<S>): Flow<HttpResponse> =>
     this.request(this.nodes[0] as NodeRef<UpstreamProtocol>, request, ctx, ({ definite }) => definite);
 
@@ -96,7 +109,7 @@ export class Upstreams {
   }
 }
 
-/** `/k1` is what is stored as `k1`. */
+/** Converts an HTTP request to an `ask` request. The URL `/k1` maps to the key `k1`. */
 function askOf({ method, url, body, headers = {} }: HttpRequest): ComponentRequest {
   const key = url.slice(1);
   if (isSafe(method)) return { op: 'read', key };

@@ -1,10 +1,12 @@
 /**
- * An origin: the web server behind a CDN. What it shows comes from any part that answers `ask`; `/k1` is what is stored as `k1`.
+ * An origin: the web server behind a CDN. Its content comes from any component that answers `ask`, and the URL `/k1`
+ * maps to the key `k1`.
  *
- * What is written through it is purged from the caches that it knows, whatever has become of the write. One without an answer may take effect later, so it is
- * purged again when the store answers. A restarted origin has everything purged.
+ * A write through the origin purges the URL from the subscribed caches, whatever its outcome. A write that timed out
+ * may take effect later, so the URL is purged again once the store responds. After the origin restarts, caches that
+ * poll it purge everything.
  *
- * `versioned` needs no purges: `/k1` is asked for anew each time and points to an address that has the version in its name, and what is there never changes.
+ * `versioned` needs no purges. `/k1` is then an uncacheable redirect to an immutable URL that contains the version.
  */
 import { CallError, checkOptions, compile, defineActor, parsePeriod, textDigest } from '../../sim/index.ts';
 import type {
@@ -32,26 +34,48 @@ import type { UpstreamProtocol } from './upstreams.ts';
 export type WebOriginProtocol = UpstreamProtocol & PurgeLogProtocol;
 
 export interface WebOriginOptions {
-  /** Where its pages are kept. */
+  /** The component that stores the content. */
   readonly target: NodeRef<ComponentProtocol>;
-  /** What its answers say, such as `{ 'cache-control': 'max-age=60', 'surrogate-key': 'news' }`. Default nothing. */
+  /**
+   * The response headers, such as `{ 'cache-control': 'max-age=60', 'surrogate-key': 'news' }`.
+   * @defaultValue None.
+   */
   readonly headers?: HttpHeaders;
-  /** A field of the request by which pages differ, such as `cookie`: they are stored as `k1@ann`. It is up to `headers` to say so. Default none. */
+  /**
+   * A request header, such as `cookie`, that selects personalised content stored under keys like `k1@ann`. The matching
+   * `Vary` must be set in `headers`.
+   * @defaultValue None.
+   */
   readonly variesBy?: string;
-  /** Each version of a page has an address of its own. Default false. */
+  /**
+   * Whether each version of a resource has its own immutable URL (cache busting).
+   * @defaultValue `false`
+   */
   readonly versioned?: boolean;
-  /** Caches that are told to forget what was written. Default nobody. */
+  /**
+   * The caches to purge after a write.
+   * @defaultValue No purges are sent.
+   */
   readonly purges?: FeedOptions<Purge>;
-  /** CPU work of a request. Default none. */
+  /**
+   * The CPU time per request.
+   * @defaultValue None.
+   */
   readonly service?: Distribution;
-  /** For each call to the target, above 0. Default 1 s. */
+  /**
+   * The timeout for each call to the target. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Default `origin`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'origin'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<WebOriginOptions> = {
-  target: 'the node of a store',
+  target: 'a store node',
   headers: true,
   variesBy: true,
   versioned: true,
@@ -67,7 +91,11 @@ export interface WebOriginState {
 
 type OriginContext = Context<WebOriginState>;
 
-/** The actor. Counters: requests, unchanged (answered with 304), writes. Throws ConfigError. */
+/**
+ * Creates an HTTP origin server that serves content from a store and purges CDN caches after writes. Counters:
+ * `requests`, `writes`, and `unchanged` for 304 responses.
+ * @throws ConfigError if an option is invalid.
+ */
 export function webOrigin(options: WebOriginOptions): Actor<WebOriginState, WebOriginProtocol> {
   checkOptions(options, OPTIONS, 'webOrigin');
   const desk = new OriginDesk(options);
@@ -82,10 +110,10 @@ export function webOrigin(options: WebOriginOptions): Actor<WebOriginState, WebO
   });
 }
 
-/** For a year, and not asked for again when a page is loaded anew (RFC 8246). */
+/** Cacheable for a year, and not revalidated on reload (RFC 8246). */
 const FOR_EVER = 'public, max-age=31536000, immutable';
 
-/** Holds options only. */
+/** Implements the origin's flows. Holds configuration only, no simulation state. */
 class OriginDesk {
   readonly feed: InvalidationFeed<Purge>;
   private readonly target: NodeRef<ComponentProtocol>;
@@ -163,7 +191,10 @@ class OriginDesk {
     }
   }
 
-  /** A write with a name is settled by repeating it. Of anything else a read can only tell that the store is back. */
+  /**
+   * Purges again after a write with an unknown outcome. A write with an idempotency key is settled by retrying it. For
+   * other writes, a read can only show that the store is back.
+   */
   private *purgeAgain(url: string, ask: ComponentRequest, ctx: OriginContext): Flow {
     const again: ComponentRequest =
       ask.op === 'write' && ask.operation !== undefined ? ask : { op: 'read', key: ask.key ?? '' };

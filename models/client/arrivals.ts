@@ -1,50 +1,52 @@
 /**
- * The contract of arrival processes: when the operations of an open loop are intended.
+ * The interface of arrival processes, which schedule the operations of an open loop.
  *
- * A process is plain functions over a plain state that the client keeps for it. Every process: takes what it draws for an arrival
- * from that arrival's own source, so that one operation more or less leaves the others' luck as it was; depends on nothing that
- * the system under load does; and goes by the client's clock, so that a client that restarts comes back to the same outside
- * world, with its rush hours and bursts where they were.
+ * A process consists of plain functions over plain state that the client owns. It samples each arrival from that
+ * arrival's own random source, so adding or removing an operation does not change the others. It never depends on the
+ * system under load. It follows the client's clock, so a restarted client sees the same peaks and bursts.
  */
 import { ConfigError, NEVER, compile, exponential, s, toDistribution } from '../../sim/index.ts';
 import type { Distribution, KeyedDraws, Micros, RandomSource, Sampler } from '../../sim/index.ts';
 import type { RateShape } from './rate-shape.ts';
 
-/** The arrival to place. */
+/** The inputs for scheduling the next arrival. */
 export interface Arriving {
-  /** Where the last one was, or the beginning: µs on the client's clock, not rounded. */
+  /** The time of the previous arrival, or the start, in unrounded µs on the client's clock. */
   readonly after: number;
-  /** The beginning of the workload. */
+  /** The start time of the workload. */
   readonly from: Micros;
-  /** A traffic spike: arrivals come this many times as often. 1 without. */
+  /** The rate multiplier of a traffic spike, or 1 if there is none. */
   readonly factor: number;
-  /** This arrival's own draws. */
+  /** The random source of this arrival. */
   readonly draws: RandomSource;
-  /** Draws of the client that belong to no arrival. */
+  /** The client's random source for values that do not belong to a single arrival. */
   readonly shared: KeyedDraws;
 }
 
 export interface ArrivalProcess<S> {
   readonly name: string;
   init(): S;
-  /** The time from `after` to the next arrival, µs, not rounded; NEVER: there is none. */
+  /** Returns the time from `after` to the next arrival in unrounded µs, or `NEVER` if there are no more. */
   gap(state: S, arriving: Arriving): number;
-  /** Which entry of a recording the arrival just placed is. */
+  /** Returns the index of the trace entry for the arrival that was just scheduled. */
   entry?(state: S): number;
 }
 
-/** A process as a workload holds it. */
+/** An arrival process with its state type erased. */
 export type AnyArrivals = ArrivalProcess<unknown>;
 
 const ONE_SECOND = compile(exponential({ mean: s(1) }));
 
-/** The gap of a Poisson process of so many arrivals a second. */
+/** Samples the inter-arrival time of a Poisson process with `rate` arrivals per second. */
 export const poissonGap = (rate: number, source: RandomSource): number => ONE_SECOND.sampleReal(source) / rate;
 
-/** Poisson arrivals at a constant rate a second, above 0. Throws ConfigError. */
+/**
+ * Creates Poisson arrivals at a constant rate per second.
+ * @throws ConfigError if the rate is not positive or is above 1e9.
+ */
 export function poisson(rate: number): AnyArrivals {
   if (!(rate > 0 && rate <= 1e9))
-    throw new ConfigError('workload.rate', rate, 'a number of operations a second above 0, at most 1e9');
+    throw new ConfigError('workload.rate', rate, 'a rate per second above 0 and at most 1e9');
   return {
     name: 'poisson',
     init: () => undefined,
@@ -52,7 +54,10 @@ export function poisson(rate: number): AnyArrivals {
   };
 }
 
-/** Independent gaps of one law: constant, or anything with a mean above 0. Throws ConfigError. */
+/**
+ * Creates a renewal process, whose inter-arrival times are independent samples of one distribution.
+ * @throws ConfigError if the mean is not positive.
+ */
 export function renewal(gap: Distribution): AnyArrivals {
   const law: Sampler = compile(toDistribution(gap, 'workload.gap'));
   if (!(law.mean > 0)) throw new ConfigError('workload.gap', gap, 'a distribution with a mean above 0');
@@ -60,9 +65,9 @@ export function renewal(gap: Distribution): AnyArrivals {
 }
 
 /**
- * Poisson arrivals at a rate that changes with time, by thinning (P. A. W. Lewis, G. S. Shedler, "Simulation of nonhomogeneous
- * Poisson processes by thinning", 1979): candidates come at a rate that is never exceeded, and one at time t is taken with
- * probability rate(t) / that rate. Exact for any rate.
+ * Creates Poisson arrivals with a time-varying rate, by thinning (P. A. W. Lewis, G. S. Shedler, "Simulation of
+ * nonhomogeneous Poisson processes by thinning", 1979). Candidates are generated at an upper bound of the rate, and one
+ * at time t is accepted with probability rate(t) / bound. The method is exact for any rate function.
  */
 export function thinned(shape: RateShape): AnyArrivals {
   return {
@@ -72,7 +77,8 @@ export function thinned(shape: RateShape): AnyArrivals {
       let at = after;
       while (at < NEVER) {
         const { rate, until } = shape.bound(at);
-        // A bound holds for a while; a candidate beyond that is drawn again from there, since an exponential does not remember.
+        // A bound is valid only until `until`. The exponential is memoryless, so a later candidate can be resampled
+        // from there.
         const candidate = rate > 0 ? at + poissonGap(rate * factor, draws) : Infinity;
         if (candidate >= until) {
           at = until;

@@ -1,38 +1,42 @@
 /**
- * Bursts: Poisson arrivals whose rate goes through phases of random length: on and off, or any round of them. With exponential
- * phases a Markov-modulated Poisson process (W. Fischer, K. Meier-Hellstern, "The Markov-modulated Poisson process cookbook",
- * 1993): the same mean as a Poisson process, but counts that vary more, which fills queues at loads that look harmless.
+ * Bursty traffic: Poisson arrivals whose rate cycles through phases of random length, such as on and off. With
+ * exponential phases, this is a Markov-modulated Poisson process (W. Fischer, K. Meier-Hellstern, "The Markov-modulated
+ * Poisson process cookbook", 1993). Its counts vary more than those of a Poisson process with the same mean, which
+ * fills queues at loads that look safe.
  *
- * Phases belong to the client and not to its arrivals: they are where they are whatever a traffic spike or a crash does.
+ * The phases are independent of the arrivals, so traffic spikes and crashes do not move them.
  */
 import { ConfigError, NEVER, compile } from '../../sim/index.ts';
 import type { Distribution, Sampler } from '../../sim/index.ts';
 import { poissonGap, type AnyArrivals, type ArrivalProcess } from './arrivals.ts';
 
 export interface Phase {
-  /** Operations a second, at least 0. */
+  /** The number of operations per second during the phase, at least 0. */
   readonly rate: number;
-  /** How long it lasts each time: a distribution with a mean above 0; exponential for a Markov-modulated process. */
+  /**
+   * The distribution of the phase's duration, with a positive mean. Use an exponential for a Markov-modulated process.
+   */
   readonly lasts: Distribution;
 }
 
 interface BurstState {
-  /** Number of the phase, counted from the beginning of the client's clock. */
+  /** The number of the current phase, counted from time 0 on the client's clock. */
   phase: number;
-  /** When it ends, µs, not rounded. */
+  /** The end of the current phase, in unrounded µs. */
   until: number;
 }
 
 /**
- * The phases in turn, the first from instant 0 on. `bursts([{ rate: 500, lasts: exponential({ mean: '1s' }) }, { rate: 20,
- * lasts: … }])`. Throws ConfigError.
+ * Creates bursty arrivals that cycle through the phases, starting at time 0: `bursts([{ rate: 500, lasts: exponential({
+ * mean: '1s' }) }, { rate: 20, lasts: … }])`.
+ * @throws ConfigError if a phase is invalid.
  */
 export function bursts(phases: readonly Phase[]): AnyArrivals {
   if (phases.every(({ rate }) => rate === 0))
     throw new ConfigError('bursts', phases, 'at least one phase with a rate above 0');
   const laws = phases.map(({ rate, lasts }, i): { readonly rate: number; readonly law: Sampler } => {
     if (!(rate >= 0 && rate <= 1e9))
-      throw new ConfigError(`bursts[${i}].rate`, rate, 'a number of operations a second from 0 to 1e9');
+      throw new ConfigError(`bursts[${i}].rate`, rate, 'a rate per second from 0 to 1e9');
     const law = compile(lasts, `bursts[${i}].lasts`);
     if (!(law.mean > 0)) throw new ConfigError(`bursts[${i}].lasts`, lasts, 'a distribution with a mean above 0');
     return { rate, law };

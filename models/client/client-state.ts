@@ -1,36 +1,36 @@
-/** What a client remembers; gone with a crash. */
+/** The state of a client, which is lost in a crash. */
 import type { Micros } from '../../sim/index.ts';
 import type { PolicyStates } from '../resilience/chain.ts';
 
 export interface ClientState {
-  /** Number of the next operation. */
+  /** The number of the next operation. */
   next: number;
-  /** Operations that may still begin. */
+  /** The number of operations that may still start. */
   left: number;
-  /** When the next one is intended, µs on the client's clock, not rounded. */
+  /** The scheduled time of the next operation, in unrounded µs on the client's clock. */
   due: number;
-  /** Operations in progress. */
+  /** The number of operations in progress. */
   open: number;
-  /** Sessions in use so far, and those of them that are free: operations of one session never overlap. */
+  /** The number of sessions created so far. `free` lists the idle ones. The operations of one session never overlap. */
   sessions: number;
   free: number[];
-  /** Intended, but no connection was free. */
+  /** The operations that are due but wait for a free connection. */
   backlog: Intended[];
-  /** What the arrival process remembers, if anything. */
+  /** The state of the arrival process, if it has any. */
   arrivals?: unknown;
-  /** Index of the target that last answered. */
+  /** The index of the target that responded last. */
   preferred: number;
-  /** Thousandths of a token. */
+  /** The balance of the retry budget, in thousandths of a token. */
   budget: number;
-  /** What the policies around its calls remember, if it has any. */
+  /** The state of the client's resilience policies, if it has any. */
   policies?: PolicyStates;
 }
 
-/** An operation that is due. */
+/** An operation that has been scheduled. */
 export interface Intended {
   readonly n: number;
-  /** When it is meant to begin. */
+  /** The intended start time. */
   readonly at: Micros;
-  /** Which entry of a recording it repeats. */
+  /** The index of the trace entry that the operation replays. */
   readonly entry?: number;
 }

@@ -1,14 +1,15 @@
 /**
- * A client: sends operations by a workload, retries, gives up, and keeps the history that checks judge.
+ * A client (load generator) that sends operations according to a workload, retries them and records the history for
+ * checks.
  *
- * It promises one invocation and exactly one completion for each operation. *ok*: an answer came. *fail*: every attempt failed
- * definitely, so nothing happened. *info*: at least one attempt may have taken effect (a timeout or a reset says nothing of the
- * server); a later refusal does not take that back. A retry after an indefinite failure can make an operation take effect twice;
- * whether that is allowed is the operation's business, and `retry.retryable` can forbid it.
+ * Each operation has one invocation and exactly one completion. *ok* means that a response arrived. *fail* means that
+ * every attempt failed definitely, so nothing happened. *info* means that at least one attempt may have taken effect,
+ * as after a timeout or a reset, even if a later attempt was rejected. A retry after an indefinite failure can apply an
+ * operation twice. Use `retry.retryable` to prevent that.
  *
- * What it draws is keyed by the number of the operation, so that one operation more or less leaves the others as they were.
- * A restarted client numbers its operations from the microsecond of its boot on: numbers, and with them the values written,
- * never repeat although nothing of the former life is remembered.
+ * Random values are keyed by the operation number, so adding or removing an operation does not change the others. A
+ * restarted client numbers its operations from its boot time in µs. Numbers and written values therefore never repeat,
+ * although the client persists nothing.
  */
 import {
   CallError,
@@ -43,29 +44,32 @@ import { targetedCall } from '../resilience/targeted-call.ts';
 import { retryBudget, type RetryBudgetOptions } from '../resilience/retry-budget.ts';
 import type { Workload } from './workload.ts';
 
-/** What an operation sends, and how the history names it. */
+/** The request that an operation sends, and how the history records it. */
 export type RequestOf<P> = {
   [M in MessageOf<P>]: {
     readonly message: M;
     readonly payload: Payload<P, M>;
-    /** The operation's name in the history. Default: the message. */
+    /**
+     * The name of the operation in the history.
+     * @defaultValue The message name.
+     */
     readonly f?: string;
     readonly key?: string;
     readonly input?: unknown;
-    /** Where to, instead of the client's targets. */
+    /** The node to send this request to, overriding the client's targets. */
     readonly target?: NodeRef<P>;
   };
 }[MessageOf<P>];
 
-/** What an answer means for the history. */
+/** The outcome and output that the history records for a response. */
 export interface Judgement {
   readonly outcome: 'ok' | 'fail';
   readonly output?: unknown;
 }
 
 /**
- * Draws for one operation: the same for the same number, whatever other operations draw. `intended` says when it was meant to
- * begin, and which entry of a recording it is.
+ * Generates the request for operation `n`. `draws` depends only on `n`, not on other operations. `intended` has the
+ * scheduled start time and the trace entry, if any.
  */
 export type OperationSource<P> = (
   ctx: Context<ClientState>,
@@ -75,46 +79,82 @@ export type OperationSource<P> = (
 ) => RequestOf<P>;
 
 export interface ClientOptions<P> {
-  /** Where operations go, at least one; with several, `routing` says to which. */
+  /** The node or nodes to send operations to. With several, `routing` selects one. */
   readonly target: NodeRef<P> | readonly NodeRef<P>[];
   readonly workload: Workload;
-  /** The operation with number `n`; numbers ascend. */
+  /** Generates the request for each operation. Operation numbers increase. */
   readonly operation: OperationSource<P>;
-  /** What an answer means. Default: ok, and the answer is the output. */
+  /**
+   * Maps a response to the outcome and output in the history.
+   * @defaultValue `ok`, with the response as the output.
+   */
   readonly outcome?: (reply: unknown, request: RequestOf<P>) => Judgement;
-  /** Which of several targets: the next one each time, any, or the one that last answered. Default `rotate`. */
+  /**
+   * How to select among several targets. See `Routing`.
+   * @defaultValue `'rotate'`
+   */
   readonly routing?: Routing;
-  /** Where a refusal points to, such as the leader in its detail: the next attempt goes there. */
+  /**
+   * Returns the node that an error redirects to, such as the leader named in its detail. The next attempt goes there.
+   */
   readonly redirect?: (error: CallError) => NodeRef<P> | undefined;
-  /** For each attempt, on the client's own clock, above 0. Default 1 s. */
+  /**
+   * The timeout for each attempt, on the client's clock. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** For the operation with all its attempts and waits, above 0. Default: none. */
+  /**
+   * The timeout for a whole operation, including all attempts and backoff. Must be positive.
+   * @defaultValue No limit.
+   */
   readonly overall?: Duration;
-  /** Default: no retries. */
+  /**
+   * The retry policy, such as `fullJitter()`.
+   * @defaultValue No retries.
+   */
   readonly retry?: RetryPolicy;
   /**
-   * Around each attempt, the first outermost; what they send again goes to the targets after the attempt's own. Retries of the client
-   * itself stand outside. Default none.
+   * The resilience policies that wrap each attempt, outermost first. Their own retries and hedges go to the targets
+   * after the attempt's target. The client's `retry` applies outside all of them.
+   * @defaultValue None.
    */
   readonly policies?: readonly Policy[];
-  /** Sends along the time that an attempt has, as `within`. Default false. */
+  /**
+   * Whether to send each attempt's remaining time as `within` (deadline propagation).
+   * @defaultValue `false`
+   */
   readonly propagates?: boolean;
-  /** Tells the server of a request that a policy gave up. Default false. */
+  /**
+   * Whether to send the server a cancellation when a policy abandons a request.
+   * @defaultValue `false`
+   */
   readonly cancels?: boolean;
-  /** Limits the retries of this client to a share of its requests. Default: no limit. */
+  /**
+   * A retry budget, which limits this client's retries to a fraction of its requests.
+   * @defaultValue No limit.
+   */
   readonly budget?: RetryBudgetOptions;
-  /** False: measure, but keep no history; for millions of operations. Default true. */
+  /**
+   * Whether to record the history. Set it to false for runs with millions of operations, which then keep only metrics.
+   * @defaultValue `true`
+   */
   readonly record?: boolean;
-  /** Operations intended before this instant of the client's clock are not measured in `latency`. Default 0. */
+  /**
+   * The warm-up period. Operations scheduled before this time on the client's clock are excluded from `latency`.
+   * @defaultValue `0`
+   */
   readonly warmUp?: Duration;
-  /** Default `client`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'client'`
+   */
   readonly role?: string;
 }
 
 const CLIENT_OPTIONS: OptionFields<ClientOptions<never>> = {
   target: 'a node, or a list of at least one',
   workload: 'a workload, such as closedLoop(…)',
-  operation: 'a function that says what to send',
+  operation: 'a function that returns the request to send',
   outcome: true,
   routing: true,
   redirect: true,
@@ -130,14 +170,18 @@ const CLIENT_OPTIONS: OptionFields<ClientOptions<never>> = {
   role: true,
 };
 
-/** A client takes no messages. */
+/** The protocol of a node that accepts no messages, such as a client. */
 export type NoMessages = Record<never, never>;
 
 type ClientContext = Context<ClientState>;
 
 /**
- * The actor. Counters: offered, ok, fail, info, attempts, retries, budget-exhausted. Histogram: latency (µs, of successes). Throws
- * ConfigError.
+ * Creates a client (load generator) that sends an open-loop or closed-loop workload with timeouts and retries, and
+ * records the history for checks.
+ *
+ * Counters: `offered`, `ok`, `fail`, `info`, `attempts`, `retries`, `budget-exhausted`. Histogram: `latency` of
+ * successful operations in µs, measured from the intended start.
+ * @throws ConfigError if an option is invalid.
  */
 export function client<P>(options: ClientOptions<P>): Actor<ClientState, NoMessages> {
   checkOptions(options, CLIENT_OPTIONS, 'client');
@@ -172,7 +216,7 @@ export function client<P>(options: ClientOptions<P>): Actor<ClientState, NoMessa
     timers: {
       arrival(state, ctx) {
         const now = ctx.clock.monotonic;
-        // More than one when the client was paused: each keeps its intended time.
+        // Several arrivals can be due after a pause. Each keeps its intended time.
         while (Math.round(state.due) <= now) {
           const at = Math.round(state.due);
           if (state.left <= 0 || at >= workload.until) return;
@@ -202,7 +246,7 @@ interface ClientDraws {
   readonly shared: KeyedDraws;
 }
 
-/** What a client does with each operation. Holds options only; what changes is in the state. */
+/** Runs the client's operations. Holds configuration only, no simulation state. */
 class OperationRunner<P> {
   readonly budget: ReturnType<typeof retryBudget> | undefined;
   readonly chain: PolicyChain | undefined;
@@ -211,9 +255,9 @@ class OperationRunner<P> {
   private readonly deadline: Micros;
   private readonly overall: Micros;
   private readonly warmUp: Micros;
-  /** Made from the seed and the client's name when first used. */
+  /** The random sources of each client, derived from the seed and the client's name on first use. */
   private readonly draws = new WeakMap<ClientContext, ClientDraws>();
-  /** Those of the client that drew last: mostly there is one only. */
+  /** Caches the most recently used entry of `draws`, since there is usually only one client. */
   private last: ClientDraws | undefined = undefined;
 
   constructor(options: ClientOptions<P>) {
@@ -254,7 +298,7 @@ class OperationRunner<P> {
     return draws;
   }
 
-  /** The gap before the next operation of an open loop, shortened while a traffic spike is in force. */
+  /** Samples the time until the next open-loop operation. A traffic spike shortens it. */
   gap(state: ClientState, ctx: ClientContext): number {
     const { arrivals, from } = this.options.workload;
     const { gaps, shared } = this.drawsOf(ctx);
@@ -262,7 +306,7 @@ class OperationRunner<P> {
     return arrivals.gap(state.arrivals, { after: state.due, from, factor, draws: gaps.at(state.next), shared });
   }
 
-  /** The first arrival is due one gap after the beginning. */
+  /** Schedules the first arrival, one inter-arrival time after the start. */
   await(state: ClientState, ctx: ClientContext): void {
     state.due += this.gap(state, ctx);
     this.arm(state, ctx);
@@ -272,12 +316,12 @@ class OperationRunner<P> {
     if (state.due < NEVER) ctx.setTimer('arrival', Math.max(0, Math.round(state.due) - ctx.clock.monotonic));
   }
 
-  /** The thinking before operation `n`, shortened too. */
+  /** Samples the think time before operation `n`. A traffic spike shortens it. */
   private think(ctx: ClientContext, n: number): Micros {
     return Math.round(this.options.workload.think(this.drawsOf(ctx).gaps.at(n)) / ctx.load.rate);
   }
 
-  /** An arrival of an open loop. */
+  /** Starts an open-loop operation, or queues it if the concurrency limit is reached. */
   arrive(state: ClientState, ctx: ClientContext, intended: Intended): void {
     ctx.count('offered');
     if (state.open >= this.options.workload.concurrency) state.backlog.push(intended);
@@ -290,7 +334,7 @@ class OperationRunner<P> {
     ctx.spawn(this.perform(ctx, intended, session, true));
   }
 
-  /** An operation of an open loop is over. */
+  /** Finishes an open-loop operation and starts the next queued one. */
   private leave(ctx: ClientContext, session: number): void {
     ctx.update((state) => {
       state.open--;
@@ -300,7 +344,7 @@ class OperationRunner<P> {
     });
   }
 
-  /** One user of a closed loop. */
+  /** Runs one user of a closed loop. */
   *user(ctx: ClientContext, session: number): Flow {
     const { workload } = this.options;
     const early = workload.from - ctx.clock.monotonic;
@@ -326,7 +370,10 @@ class OperationRunner<P> {
     }
   }
 
-  /** One operation. `isLoose`: nobody waits for it (a flow around this one would cost as much again). */
+  /**
+   * Runs one operation. With `isLoose`, no flow awaits it and it cleans up after itself, because a wrapper flow would
+   * double the cost.
+   */
   private *perform(ctx: ClientContext, intended: Intended, session: number, isLoose: boolean): Flow {
     const { n, at } = intended;
     const request = this.options.operation(ctx, n, this.drawsOf(ctx).operations.at(n), intended);
@@ -369,7 +416,7 @@ class OperationRunner<P> {
     if (isLoose) this.leave(ctx, session);
   }
 
-  /** One attempt, through the policies. */
+  /** Runs one attempt through the resilience policies. */
   private guarded(
     chain: PolicyChain,
     ctx: ClientContext,
@@ -415,7 +462,7 @@ class OperationRunner<P> {
     return ctx.invoked(invocation, session === 0 ? undefined : String(session));
   }
 
-  /** The wait before the next attempt; −1 when there is none. */
+  /** Returns the backoff before the next attempt, or −1 if there is to be no retry. */
   private nextWait(ctx: ClientContext, error: CallError, attempt: number, before: Micros): Micros {
     const { retry } = this.options;
     if (retry === undefined || attempt >= retry.attempts || retry.retryable?.(error) === false) return -1;

@@ -1,6 +1,13 @@
 /**
- * Clients and their workloads: arrivals, open and closed loops, recordings, skewed keys, retry budgets.
+ * Clients and workloads for load generation: open and closed loops; steady, diurnal, bursty, stepped and recorded
+ * arrivals; Zipf-distributed keys; and retry budgets.
  *
+ * The models follow Schroeder et al. 2006 (open and closed loops), Fischer and Meier-Hellstern 1993 (bursts), Breslau
+ * et al. 1999 (Zipf) and Finagle's RetryBudget. Each operation is invoked and completed exactly once in the history.
+ * Latency counts from the intended start, which avoids coordinated omission.
+ *
+ * Finagle's retry budget deposits expire after ten seconds. Here, a cap limits what accumulates in quiet periods
+ * instead.
  * @module orrery/models/client
  */
 export type { AnyArrivals, ArrivalProcess, Arriving } from './arrivals.ts';

@@ -1,6 +1,6 @@
 /**
- * Operations on a key-value store: reads, writes and compare-and-sets on a set of keys, with written values that are unique in the
- * whole run (which lets a checker tell at once which write a read has seen).
+ * Key-value operations: reads, writes and compare-and-sets on a set of keys. Every written value is unique in the run,
+ * so a check can tell immediately which write a read has seen.
  */
 import { ConfigError, checkOptions, shareOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Context, RandomSource } from '../../sim/index.ts';
@@ -10,13 +10,25 @@ import type { ClientOptions, Judgement, RequestOf } from './client.ts';
 import { zipf } from './zipf.ts';
 
 export interface KvOperationsOptions {
-  /** Names of the keys, or how many (`k1`, `k2`, …). Default 1. */
+  /**
+   * The key names, or the number of keys (`k1`, `k2`, …).
+   * @defaultValue `1`
+   */
   readonly keys?: number | readonly string[];
-  /** Popularity: Zipf's exponent, 0…10, the first key the most popular. Default 0: all alike. */
+  /**
+   * The Zipf exponent of key popularity, from 0 to 10. The first key is the most popular.
+   * @defaultValue `0`, which is uniform.
+   */
   readonly skew?: number;
-  /** Share of reads, 0…1. Default 0.5. */
+  /**
+   * The fraction of operations that are reads, from 0 to 1.
+   * @defaultValue `0.5`
+   */
   readonly readShare?: number;
-  /** Share of compare-and-sets, 0…1 together with `readShare`; the rest are writes. Default 0. */
+  /**
+   * The fraction of operations that are compare-and-sets, at most 1 − `readShare`. The rest are writes.
+   * @defaultValue `0`
+   */
   readonly casShare?: number;
 }
 
@@ -27,10 +39,13 @@ const KV_OPERATIONS_OPTIONS: OptionFields<KvOperationsOptions> = {
   casShare: true,
 };
 
-/** The part of a client's options that says what it does: `client({ ...kvOperations({ keys: 5 }), target, workload })`. */
+/** The client options that define its operations: `client({ ...kvOperations({ keys: 5 }), target, workload })`. */
 export type KvOperations = Required<Pick<ClientOptions<KvProtocol>, 'operation' | 'outcome'>>;
 
-/** Throws ConfigError. */
+/**
+ * Creates a mix of reads, writes and compare-and-sets for a client of a key-value store.
+ * @throws ConfigError if an option is invalid.
+ */
 export function kvOperations(options: KvOperationsOptions = {}): KvOperations {
   checkOptions(options, KV_OPERATIONS_OPTIONS, 'kvOperations');
   const { skew = 0, readShare = 0.5, casShare = 0 } = options;
@@ -40,7 +55,7 @@ export function kvOperations(options: KvOperationsOptions = {}): KvOperations {
     throw new ConfigError(
       'kvOperations.casShare',
       casShare,
-      `a share from 0 to ${1 - readShare}, what readShare leaves`,
+      `a fraction from 0 to ${1 - readShare} (1 minus readShare)`,
     );
   }
   const popularity = zipf(keys.length, skew);
@@ -58,21 +73,27 @@ export function kvOperations(options: KvOperationsOptions = {}): KvOperations {
   };
 }
 
-/** Throws ConfigError naming `where`. */
+/**
+ * Expands a key count to key names, or validates a list of names.
+ * @throws ConfigError for the field `where` if the value is invalid.
+ */
 export const namesOfKeys = (keys: number | readonly string[], where: string): readonly string[] => {
   if (typeof keys === 'number') {
-    wholeNumber(keys, where, {}, 'names, or a whole number');
+    wholeNumber(keys, where, {}, 'a list of names, or an integer');
     return Array.from({ length: keys }, (_, i) => `k${i + 1}`);
   }
   if (!Array.isArray(keys) || keys.length === 0 || new Set(keys).size < keys.length)
-    throw new ConfigError(where, keys, 'at least one name, each once');
+    throw new ConfigError(where, keys, 'at least one name, without duplicates');
   return keys;
 };
 
-/** No two operations of a run write the same value: numbers are not used twice by a client. */
+/** Returns a value that is unique in the run, because a client never reuses an operation number. */
 const uniqueValue = (ctx: Context<ClientState>, n: number): string => `${ctx.self.id}-${n}`;
 
-/** A compare-and-set expects what the client wrote a few operations ago, or nothing there: some succeed, most do not. */
+/**
+ * Picks the expected value of a compare-and-set: one that this client may have written a few operations ago, or null.
+ * Some succeed, and most fail.
+ */
 const guess = (ctx: Context<ClientState>, n: number, draws: RandomSource): string | null => {
   const back = 1 + Math.floor(draws.next() * 4);
   return n < back ? null : uniqueValue(ctx, n - back);

@@ -1,6 +1,6 @@
 /**
- * Rates that change with time: what the load of a day, a launch, a load test looks like. A shape is a pure function of an
- * instant of the client's clock; arrivals follow it as a Poisson process (`openLoop({ rate: diurnal({ … }) })`).
+ * Time-varying request rates, such as a daily cycle, a product launch or a load test. A shape is a pure function of the
+ * client's clock, and arrivals follow it as a Poisson process: `openLoop({ rate: diurnal({ … }) })`.
  */
 import {
   ConfigError,
@@ -16,18 +16,18 @@ import {
 
 export interface RateShape {
   readonly name: string;
-  /** Arrivals a second at an instant, at least 0. */
+  /** Returns the arrivals per second at time `t`, at least 0. */
   at(t: number): number;
-  /** A rate that is not exceeded from `t` until an instant beyond it, which may be Infinity. */
+  /** Returns an upper bound of the rate from `t` until a later time, which may be `Infinity`. */
   bound(t: number): { readonly rate: number; readonly until: number };
 }
 
-/** An instant of the client's clock, and a rate in operations a second. */
+/** A time on the client's clock and a rate in operations per second. */
 export type RatePoint = readonly [at: Duration, rate: number];
 
 const rateOf = (rate: number, field: string): number => {
   if (rate >= 0 && rate <= 1e9) return rate;
-  throw new ConfigError(field, rate, 'a number of operations a second from 0 to 1e9');
+  throw new ConfigError(field, rate, 'a rate per second from 0 to 1e9');
 };
 
 interface Points {
@@ -35,30 +35,37 @@ interface Points {
   readonly rate: readonly number[];
 }
 
-/** Points in ascending order of time. */
+/** Parses rate points and checks that their times increase. */
 function pointsOf(points: readonly RatePoint[], field: string): Points {
   if (points.length === 0) throw new ConfigError(field, points, 'at least one point');
   const at = points.map(([time], i) => parseDuration(time, `${field}[${i}]`));
   const late = at.findIndex((time, i) => i > 0 && time <= (at[i - 1] as number));
-  if (late >= 0) throw new ConfigError(`${field}[${late}]`, points[late], 'an instant after the one before it');
+  if (late >= 0) throw new ConfigError(`${field}[${late}]`, points[late], 'a time after the previous point');
   return { at, rate: points.map(([, rate], i) => rateOf(rate, `${field}[${i}]`)) };
 }
 
-/** The index of the last point at or before `t`; −1: there is none. */
+/** Returns the index of the last point at or before `t`, or −1 if there is none. */
 function lastAt({ at }: Points, t: number): number {
   let index = at.length - 1;
   while (index >= 0 && (at[index] as number) > t) index--;
   return index;
 }
 
-/** Steps: from each instant on its rate; nothing before the first. `steps([['0s', 100], ['30s', 400]])`. Throws ConfigError. */
+/**
+ * Creates a stepped rate, such as `steps([['0s', 100], ['30s', 400]])`. Each rate applies from its time on, and the
+ * rate is 0 before the first.
+ * @throws ConfigError if a point is invalid.
+ */
 export function steps(points: readonly RatePoint[]): RateShape {
   const known = pointsOf(points, 'steps');
   const at = (t: number): number => known.rate[lastAt(known, t)] ?? 0;
   return { name: 'steps', at, bound: (t) => ({ rate: at(t), until: known.at[lastAt(known, t) + 1] ?? Infinity }) };
 }
 
-/** A ramp: straight lines between the points, level before the first and after the last. Throws ConfigError. */
+/**
+ * Creates a rate that ramps linearly between the points and is constant before the first and after the last.
+ * @throws ConfigError if a point is invalid.
+ */
 export function ramp(points: readonly RatePoint[]): RateShape {
   const known = pointsOf(points, 'ramp');
   const end = known.at.length - 1;
@@ -81,24 +88,36 @@ export function ramp(points: readonly RatePoint[]): RateShape {
 }
 
 export interface DiurnalOptions {
-  /** Mean over a period. */
+  /** The mean rate over one period, in operations per second. */
   readonly mean: number;
-  /** The peak is mean · (1 + swing), the trough mean · (1 − swing); 0…1. Default 0.5. */
+  /**
+   * The relative amplitude, from 0 to 1. The peak is mean · (1 + swing) and the trough is mean · (1 − swing).
+   * @defaultValue `0.5`
+   */
   readonly swing?: number;
-  /** Above 0. Default 24 h; a minute makes a day that a run can afford. */
+  /**
+   * The length of one cycle. Use about a minute to fit a "day" into a short run. Must be positive.
+   * @defaultValue `'24h'`
+   */
   readonly period?: Duration;
-  /** When the first peak is. Default a quarter of the period. */
+  /**
+   * The time of the first peak.
+   * @defaultValue A quarter of the period.
+   */
   readonly peakAt?: Duration;
 }
 
 const DIURNAL_OPTIONS: OptionFields<DiurnalOptions> = {
-  mean: 'a number of operations a second',
+  mean: 'a rate per second',
   swing: true,
   period: true,
   peakAt: true,
 };
 
-/** Day and night: a sine. Throws ConfigError. */
+/**
+ * Creates a sinusoidal rate that models a daily traffic cycle.
+ * @throws ConfigError if an option is invalid.
+ */
 export function diurnal(options: DiurnalOptions): RateShape {
   checkOptions(options, DIURNAL_OPTIONS, 'diurnal');
   const { swing = 0.5 } = options;
@@ -114,22 +133,31 @@ export function diurnal(options: DiurnalOptions): RateShape {
 }
 
 export interface FlashCrowdOptions {
-  /** Before and long after. */
+  /** The rate before the spike and long after it, in operations per second. */
   readonly base: number;
   readonly peak: number;
-  /** When it begins. */
+  /** The time at which the spike starts. */
   readonly at: Duration;
-  /** From base to peak, in a straight line. Default 1 s. */
+  /**
+   * The duration of the linear rise from base to peak.
+   * @defaultValue `'1s'`
+   */
   readonly rise?: Duration;
-  /** At the peak. Default 0. */
+  /**
+   * How long the rate stays at the peak.
+   * @defaultValue `0`
+   */
   readonly hold?: Duration;
-  /** After that what exceeds the base halves in this time, above 0. Default 10 s. */
+  /**
+   * The half-life with which the rate decays back to the base. Must be positive.
+   * @defaultValue `'10s'`
+   */
   readonly halfLife?: Duration;
 }
 
 const FLASH_CROWD_OPTIONS: OptionFields<FlashCrowdOptions> = {
-  base: 'a number of operations a second',
-  peak: 'a number of operations a second',
+  base: 'a rate per second',
+  peak: 'a rate per second',
   at: 'a duration such as "250ms"',
   rise: true,
   hold: true,
@@ -137,8 +165,9 @@ const FLASH_CROWD_OPTIONS: OptionFields<FlashCrowdOptions> = {
 };
 
 /**
- * A flash crowd: a sudden rise, a plateau, a slow end, the three phases of I. Ari et al., "Managing flash crowds on the
- * Internet", MASCOTS 2003. Throws ConfigError.
+ * Creates a traffic spike (flash crowd) with a sudden rise, a plateau and a slow decay: the three phases of I. Ari et
+ * al., "Managing flash crowds on the Internet", MASCOTS 2003.
+ * @throws ConfigError if an option is invalid.
  */
 export function flashCrowd(options: FlashCrowdOptions): RateShape {
   checkOptions(options, FLASH_CROWD_OPTIONS, 'flashCrowd');
@@ -149,7 +178,7 @@ export function flashCrowd(options: FlashCrowdOptions): RateShape {
   const ends = top + parseDuration(options.hold ?? 0, 'flashCrowd.hold');
   const halfLife = parsePeriod(options.halfLife ?? '10s', 'flashCrowd.halfLife');
   if (peak < base) throw new ConfigError('flashCrowd.peak', peak, `at least the base, ${base}`);
-  // What is left then is less than one arrival in an age of the universe.
+  // After 60 half-lives, the excess rate is negligible.
   const over = ends + 60 * halfLife;
   const rate = (t: number): number => {
     if (t < at) return base;
@@ -163,13 +192,16 @@ export function flashCrowd(options: FlashCrowdOptions): RateShape {
     bound(t) {
       if (t < at) return { rate: base, until: at };
       if (t < ends) return { rate: peak, until: ends };
-      // It only falls from here.
+      // The rate only decreases from here on.
       return { rate: rate(t), until: t < over ? t + halfLife : Infinity };
     },
   };
 }
 
-/** The rates of several shapes together: a flash crowd on a weekday. Throws ConfigError. */
+/**
+ * Adds several rate shapes, such as a traffic spike on top of a daily cycle.
+ * @throws ConfigError if the list is empty.
+ */
 export function sumOf(shapes: readonly RateShape[]): RateShape {
   if (shapes.length === 0) throw new ConfigError('sumOf', shapes, 'at least one shape');
   return {

@@ -1,6 +1,7 @@
 /**
- * Operations for whatever stands behind a client, since every part answers `ask`: reads and writes of keys, or things to do. Values
- * written are unique in the whole run, so that a checker knows who read from whom, and each operation has a name that all its attempts share.
+ * Generic `ask` operations that work with any component: reads and writes of keys, or side effects. Every written value
+ * is unique in the run, so a check can tell which write a read has seen. Each operation has an idempotency key that all
+ * its attempts share.
  */
 import { checkOptions, shareOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
@@ -9,27 +10,47 @@ import type { ClientOptions, RequestOf } from './client.ts';
 import { zipf } from './zipf.ts';
 
 export interface RequestMixOptions {
-  /** Names of the keys, or how many (`k1`, `k2`, …). Default 1. */
+  /**
+   * The key names, or the number of keys (`k1`, `k2`, …).
+   * @defaultValue `1`
+   */
   readonly keys?: number | readonly string[];
-  /** Popularity: Zipf's exponent, 0…10, the first key the most popular. Default 0: all alike. */
+  /**
+   * The Zipf exponent of key popularity, from 0 to 10. The first key is the most popular.
+   * @defaultValue `0`, which is uniform.
+   */
   readonly skew?: number;
-  /** Share of reads, 0…1; the rest are writes. Default 0.5. */
+  /**
+   * The fraction of operations that are reads, from 0 to 1. The rest are writes.
+   * @defaultValue `0.5`
+   */
   readonly reads?: number;
-  /** Things to do instead of reads and writes: charges, messages. Default false. */
+  /**
+   * Whether to send `do` operations, such as charges or messages, instead of reads and writes.
+   * @defaultValue `false`
+   */
   readonly does?: boolean;
-  /** How many people a client stands for, each named in his operations: `shoppers.7-12` is of `shoppers.7`. Default: the client is one. */
+  /**
+   * The number of users that the client represents. The idempotency key names the user: `shoppers.7-12` belongs to
+   * `shoppers.7`.
+   * @defaultValue The client is a single user.
+   */
   readonly people?: number;
 }
 
 const ASKS_OPTIONS: OptionFields<RequestMixOptions> = { keys: true, skew: true, reads: true, does: true, people: true };
 
-/** With more keys, a name is made when its key is sampled. */
+/** Above this count, key names are generated when sampled instead of in advance. */
 const MAX_LISTED_KEYS = 10_000;
 
-/** The part of a client's options that says what it does: `client({ ...asks({ keys: 5 }), target, workload })`. */
+/** The client options that define its operations: `client({ ...requestMix({ keys: 5 }), target, workload })`. */
 export type Asks = Required<Pick<ClientOptions<ComponentProtocol>, 'operation' | 'outcome'>>;
 
-/** The history has `read`, `write` and `do`; the input of the latter is the operation's name. Throws ConfigError. */
+/**
+ * Creates a mix of generic requests for a client of any component. The history records `read`, `write` and `do`
+ * operations, and the input of a write or `do` is its idempotency key.
+ * @throws ConfigError if an option is invalid.
+ */
 export function requestMix(options: RequestMixOptions = {}): Asks {
   checkOptions(options, ASKS_OPTIONS, 'requestMix');
   const { skew = 0, reads = 0.5, does = false, people } = options;
@@ -49,7 +70,8 @@ export function requestMix(options: RequestMixOptions = {}): Asks {
       const payload: ComponentRequest = { op, key, operation, ...(op === 'write' ? { value: operation } : {}) };
       return { message: 'ask', payload, f: op, key, ...(op === 'read' ? {} : { input: operation }) };
     },
-    // What was read comes from a store, however many parts stand before it; where there is none, there is nothing to judge.
+    // A read's value comes from the store at the end of the chain. Without a store it is undefined, and there is
+    // nothing to check.
     outcome: (reply, { f }) => ({
       outcome: 'ok',
       ...(f === 'read' ? { output: (reply as ComponentResponse).value } : {}),

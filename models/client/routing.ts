@@ -1,19 +1,24 @@
-/** Which of several targets a client turns to. */
+/** Client-side selection among several targets. */
 import { CallError, type Context, type Flow, type NodeRef } from '../../sim/index.ts';
 import type { CallScope } from '../resilience/policy.ts';
 import { targetedCall, type TargetedCall } from '../resilience/targeted-call.ts';
 import type { ClientState } from './client-state.ts';
 
 /**
- * `rotate`: the next target for each operation and each attempt. `random`: any. `sticky`: the one that answered last, and the
- * next one after each failed attempt. `in-order`: the first one for each operation, and the next one after each failed attempt.
- * `failover`: like `sticky`, but a timeout also moves later operations to the next target, so that a silent primary is left without retries.
+ * How a client selects among several targets.
+ *
+ * - `rotate`: round robin, advancing with each operation and each attempt.
+ * - `random`: a random target for each attempt.
+ * - `sticky`: the target that responded last, then the next one after each failed attempt.
+ * - `in-order`: the first target for each operation, then the next one after each failed attempt.
+ * - `failover`: like `sticky`, but a timeout or a reset also moves later operations to the next target, so the client
+ *   leaves an unresponsive primary even without retries.
  */
 export type Routing = (typeof ROUTINGS)[number];
 
 export const ROUTINGS = ['rotate', 'random', 'sticky', 'in-order', 'failover'] as const;
 
-/** The target of attempt `attempt` (1, 2, …) of operation `n`. */
+/** Returns the target for an attempt of operation `n`. Attempts are numbered from 1. */
 export function chooseTarget<P>(
   routing: Routing = 'rotate',
   targets: readonly NodeRef<P>[],
@@ -28,7 +33,7 @@ export function chooseTarget<P>(
   return targets[(first + attempt - 1) % targets.length] as NodeRef<P>;
 }
 
-/** Remembers who answered. */
+/** Records the target that responded, for `sticky` routing. */
 export function learnTarget<P>(
   routing: Routing = 'rotate',
   targets: readonly NodeRef<P>[],
@@ -40,7 +45,7 @@ export function learnTarget<P>(
   if (index >= 0 && index !== ctx.state.preferred) ctx.update((state) => (state.preferred = index));
 }
 
-/** Where a caller keeps the index of its preferred target. */
+/** Accessors for the index of a caller's preferred target. */
 export interface Preference<S> {
   get(state: S): number;
   set(state: S, index: number): void;
@@ -68,7 +73,7 @@ export function* preferringCall<S>(
   }
 }
 
-/** The preference of a client. */
+/** Accesses the preferred target in a client's state. */
 export const PREFERRED: Preference<ClientState> = {
   get: ({ preferred }) => preferred,
   set: (state, index) => void (state.preferred = index),

@@ -1,7 +1,7 @@
 /**
- * Replay of a recording: operations are intended when they were in an access log, an earlier run, or a published trace. What
- * real load does (bursts, rush hours, hot keys all at once) no distribution does; what it cannot do is react: the recording is
- * an open loop.
+ * Trace replay: operations are scheduled at the times in an access log, an earlier run or a published trace. A trace
+ * captures bursts, peak hours and hot keys together, which no simple distribution does. It cannot react to the system,
+ * so it is always an open loop.
  */
 import {
   ConfigError,
@@ -15,20 +15,26 @@ import {
 } from '../../sim/index.ts';
 import type { AnyArrivals, ArrivalProcess } from './arrivals.ts';
 
-/** An entry of a recording. */
+/** One request in a trace. */
 export interface Recorded {
-  /** Since the beginning of the recording. */
+  /** The time since the start of the trace. */
   readonly at: Micros;
-  /** What the request was about. */
+  /** The key that the request accessed. */
   readonly key?: string;
 }
 
 export interface ReplayOptions {
-  /** Ascending by time, at least one. */
+  /** The requests in time order, at least one. */
   readonly recording: readonly Recorded[];
-  /** Times as quick, above 0. Default 1. */
+  /**
+   * The playback speed. Must be positive.
+   * @defaultValue `1`
+   */
   readonly speed?: number;
-  /** It begins anew after this long, which is no shorter than the recording. Default: it ends. */
+  /**
+   * The period after which the trace repeats. It must be longer than the trace.
+   * @defaultValue The trace plays once.
+   */
   readonly repeat?: Duration;
 }
 
@@ -39,13 +45,14 @@ const REPLAY_OPTIONS: OptionFields<ReplayOptions> = {
 };
 
 interface ReplayState {
-  /** Of the arrival just placed, counted through all repetitions; −1: none yet. */
+  /** The index of the latest scheduled arrival, counted across repetitions, or −1 before the first. */
   index: number;
 }
 
 /**
- * Arrivals of a recording that begins with the workload. An operation finds its entry's number in what was intended. Throws
- * ConfigError.
+ * Creates arrivals that replay a recorded trace from the start of the workload. Each operation receives its trace index
+ * as `intended.entry`.
+ * @throws ConfigError if an option is invalid.
  */
 export function replayed(options: ReplayOptions): AnyArrivals {
   checkOptions(options, REPLAY_OPTIONS, 'replayed');
@@ -57,7 +64,7 @@ export function replayed(options: ReplayOptions): AnyArrivals {
     throw new ConfigError(
       `replayed.recording[${wrong}].at`,
       recording[wrong]?.at,
-      'an instant not before the one before it',
+      'a time no earlier than the previous entry',
     );
   numberWithin(speed, 'replayed.speed', { above: 0 });
   const last = recording[length - 1] as Recorded;
@@ -67,7 +74,7 @@ export function replayed(options: ReplayOptions): AnyArrivals {
     if (index >= length && repeat === undefined) return NEVER;
     return (Math.floor(index / length) * period + (recording[index % length] as Recorded).at) / speed;
   };
-  /** The first entry at or after a time. */
+  /** Returns the index of the first entry at or after a time. */
   const firstFrom = (time: number): number => {
     const round = repeat === undefined ? 0 : Math.max(0, Math.floor((time * speed) / period));
     const within = recording.findIndex((_, i) => timeOf(round * length + i) >= time);
@@ -92,8 +99,9 @@ export function replayed(options: ReplayOptions): AnyArrivals {
 const SECONDS = /^\+?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
 
 /**
- * Reads a recording: one request a line, the seconds since the beginning, then white space and the key, if there is one. Empty
- * lines and what follows a # are left out. `0.0153 /index`. Throws ConfigError naming the line.
+ * Parses a trace with one request per line: the seconds since the start, then optionally whitespace and a key, as in
+ * `0.0153 /index`. Empty lines and comments that start with `#` are ignored.
+ * @throws ConfigError with the line number if a line is invalid.
  */
 export function parseRecording(text: string): readonly Recorded[] {
   const recording: Recorded[] = [];
@@ -105,7 +113,7 @@ export function parseRecording(text: string): readonly Recorded[] {
       throw new ConfigError(
         `recording: line ${i + 1}`,
         line,
-        'seconds, not before the line before it, and perhaps a key',
+        'a time in seconds, no earlier than the previous line, and an optional key',
       );
     recording.push({ at, ...(key === undefined ? {} : { key }) });
   }

@@ -1,14 +1,14 @@
 /**
- * Workloads: when operations begin.
+ * Workloads, which decide when operations start.
  *
- * An *open loop* sends operations at instants that do not depend on the answers, as the users of a public service do: when the
- * system slows down they keep coming. A *closed loop* has a number of users of whom each waits for the answer, thinks, and goes
- * on: when the system slows down it asks for less (B. Schroeder, A. Wierman, M. Harchol-Balter, "Open versus closed: a
- * cautionary tale", NSDI 2006). Which of the two a test uses decides whether it can see an overload at all.
+ * An *open loop* sends operations regardless of responses, like the users of a public service: they keep arriving when
+ * the system slows down. A *closed loop* has a fixed number of users who each wait for the response, think, and
+ * continue, so the load drops when the system slows down (B. Schroeder, A. Wierman, M. Harchol-Balter, "Open versus
+ * closed: a cautionary tale", NSDI 2006). This choice decides whether a test can observe overload at all.
  *
- * An open loop's latency counts from the *intended* arrival, also when the client was paused or had no connection free by then;
- * to count from the sending would leave out exactly the waits that matter ("coordinated omission", G. Tene). So does that of a
- * closed loop with a `pace`: its users mean to begin at fixed instants, and are late when an answer was.
+ * An open loop measures latency from the *intended* start, even if the client was paused or had no free connection.
+ * Measuring from the actual send would hide exactly the delays that matter ("coordinated omission", G. Tene). A closed
+ * loop with `pace` also measures from the intended start.
  */
 import {
   ConfigError,
@@ -26,24 +26,41 @@ import { poisson, renewal, thinned, type AnyArrivals } from './arrivals.ts';
 import type { RateShape } from './rate-shape.ts';
 
 interface Span {
-  /** Operations in all (for a closed loop: of all its users), counted anew after a restart. Default: no limit. */
+  /**
+   * The total number of operations across all users. The count starts again after a restart.
+   * @defaultValue No limit.
+   */
   readonly operations?: number;
-  /** Nothing begins before this instant of the client's clock. Default 0. */
+  /**
+   * The time on the client's clock at which the workload starts.
+   * @defaultValue `0`
+   */
   readonly from?: Duration;
-  /** Nothing begins at or after this instant of the client's clock, which is after `from`. Default: never. */
+  /**
+   * The time on the client's clock from which no operation starts. It must be after `from`.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
 const SPAN_OPTIONS: OptionFields<Span> = { operations: true, from: true, until: true };
 
 export interface OpenLoopOptions extends Span {
-  /** Poisson arrivals, this many a second, above 0; or as many as a shape says: `diurnal`, `steps`, `ramp`, `flashCrowd`. */
+  /**
+   * The rate of Poisson arrivals per second: a positive number, or a shape such as `diurnal`, `steps`, `ramp` or
+   * `flashCrowd`.
+   */
   readonly rate?: number | RateShape;
-  /** Or: the time between arrivals, any distribution with a mean above 0; a duration is a steady beat. */
+  /**
+   * The time between arrivals, as an alternative to `rate`: a fixed duration, or any distribution with a positive mean.
+   */
   readonly gap?: Distribution;
-  /** Or: another process: `bursts`, `replayed`. */
+  /** An arrival process such as `bursts` or `replayTrace`, as an alternative to `rate`. */
   readonly arrivals?: AnyArrivals;
-  /** Most operations in progress; further ones wait in the client, and their latency grows. Default: no limit. */
+  /**
+   * The maximum number of operations in progress. Further operations queue in the client, which adds to their latency.
+   * @defaultValue No limit.
+   */
   readonly concurrency?: number;
 }
 
@@ -56,25 +73,32 @@ const OPEN_LOOP_OPTIONS: OptionFields<OpenLoopOptions> = {
 };
 
 export interface ClosedLoopOptions extends Span {
-  /** Users, at least 1; each has one operation in progress at most. Default 1. */
+  /**
+   * The number of users, at least 1. Each has at most one operation in progress.
+   * @defaultValue `1`
+   */
   readonly users?: number;
-  /** Between an answer and the user's next operation, and before the first. Default 0. */
+  /**
+   * The think time between a response and the user's next operation, and before the first operation.
+   * @defaultValue `0`
+   */
   readonly think?: Distribution;
   /**
-   * Instead of thinking: each user means to begin an operation every `pace`, above 0, the users evenly apart. One that is late
-   * begins at once, and its latency counts from when it was meant to begin.
+   * A fixed interval between the intended starts of each user's operations, as an alternative to `think`. Users are
+   * evenly staggered. A late operation starts immediately, and its latency counts from the intended start. Must be
+   * positive.
    */
   readonly pace?: Duration;
 }
 
 const CLOSED_LOOP_OPTIONS: OptionFields<ClosedLoopOptions> = { ...SPAN_OPTIONS, users: true, think: true, pace: true };
 
-/** A checked workload. */
+/** A validated workload, created by `openLoop` or `closedLoop`. */
 export interface Workload {
   readonly kind: 'open' | 'closed';
-  /** Of an open loop. */
+  /** The arrival process of an open loop. */
   readonly arrivals: AnyArrivals;
-  /** Draws a time to think: µs, not rounded. */
+  /** Samples a think time, in unrounded µs. */
   readonly think: (source: RandomSource) => number;
   readonly pace: Micros | undefined;
   readonly users: number;
@@ -87,7 +111,7 @@ export interface Workload {
 function spanOf(options: Span): Pick<Workload, 'operations' | 'from' | 'until'> {
   const from = parseDuration(options.from ?? 0, 'workload.from');
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'workload.until');
-  if (until <= from) throw new ConfigError('workload.until', options.until, `an instant after from (${from} µs)`);
+  if (until <= from) throw new ConfigError('workload.until', options.until, `a time after from (${from} µs)`);
   return {
     operations: wholeNumber(options.operations ?? Infinity, 'workload.operations', { most: Infinity }),
     from,
@@ -95,7 +119,11 @@ function spanOf(options: Span): Pick<Workload, 'operations' | 'from' | 'until'> 
   };
 }
 
-/** Arrivals that wait for nobody. Give `rate`, `gap` or `arrivals`. Throws ConfigError. */
+/**
+ * Creates an open-loop workload, in which requests arrive regardless of responses. Specify exactly one of `rate`, `gap`
+ * and `arrivals`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function openLoop(options: OpenLoopOptions): Workload {
   checkOptions(options, OPEN_LOOP_OPTIONS, 'workload');
   const { rate, gap, arrivals, concurrency = Infinity } = options;
@@ -103,7 +131,7 @@ export function openLoop(options: OpenLoopOptions): Workload {
     throw new ConfigError(
       'workload',
       { rate, gap, arrivals: arrivals?.name },
-      'either rate (operations a second) or gap (a distribution) or arrivals (a process)',
+      'exactly one of rate (operations per second), gap (a distribution) and arrivals (a process)',
     );
   if (arrivals !== undefined)
     withFunctions(arrivals, ['init', 'gap'], 'workload.arrivals', 'a process, such as bursts([…])');
@@ -120,16 +148,19 @@ export function openLoop(options: OpenLoopOptions): Workload {
 
 function ratedArrivals(rate: number | RateShape): AnyArrivals {
   if (typeof rate === 'number') return poisson(rate);
-  return thinned(withFunctions(rate, ['at', 'bound'], 'workload.rate', 'a number of operations a second, or a shape'));
+  return thinned(withFunctions(rate, ['at', 'bound'], 'workload.rate', 'a rate per second, or a shape'));
 }
 
-/** Users who wait for the answer. Throws ConfigError. */
+/**
+ * Creates a closed-loop workload, in which each user waits for a response before sending the next request.
+ * @throws ConfigError if an option is invalid.
+ */
 export function closedLoop(options: ClosedLoopOptions = {}): Workload {
   checkOptions(options, CLOSED_LOOP_OPTIONS, 'workload');
   const { users = 1, think, pace } = options;
   wholeNumber(users, 'workload.users');
   if (think !== undefined && pace !== undefined)
-    throw new ConfigError('workload.pace', pace, 'nothing where users think: either think or pace');
+    throw new ConfigError('workload.pace', pace, 'either think or pace, not both');
   const beat = pace === undefined ? undefined : parsePeriod(pace, 'workload.pace');
   return {
     kind: 'closed',
@@ -142,5 +173,5 @@ export function closedLoop(options: ClosedLoopOptions = {}): Workload {
   };
 }
 
-/** Nobody comes by themselves in a closed loop. */
+/** The placeholder arrival process of a closed loop, which never produces an arrival. */
 const NOBODY: AnyArrivals = { name: 'none', init: () => undefined, gap: () => Infinity };

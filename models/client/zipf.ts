@@ -1,25 +1,30 @@
 /**
- * Zipf popularity: the key of rank i (1 is the most popular) is asked for with probability i^−α / Σ j^−α.
- * Web objects have α around 0.6…0.9 (L. Breslau et al., INFOCOM 1999). Drawn by inverting the exact distribution function: a
- * table of n sums and a binary search, with deterministic maths; no approximation at any α. Above ten million keys the table holds
- * only the most popular ones, and the weight of each further key is the integral of x^−α from i − ½ to i + ½ (relative error below 10^−8).
+ * Zipf popularity: the key of rank i (1 is the most popular) is requested with probability i^−α / Σ j^−α. Web objects
+ * have α between about 0.6 and 0.9 (L. Breslau et al., INFOCOM 1999).
+ *
+ * Sampling inverts the exact distribution function by binary search in a table of cumulative sums, with deterministic
+ * maths and no approximation for any α. Above ten million keys, the table holds only the most popular ones. The weight
+ * of each further key is the integral of x^−α from i − ½ to i + ½, with a relative error below 10^−8.
  */
 import { maths, numberWithin, wholeNumber, type RandomSource } from '../../sim/index.ts';
 
 export interface Zipf {
   readonly count: number;
-  /** Probability of the key with index `i`, 0…count−1. */
+  /** Returns the probability of the key with index `i`, from 0 to count − 1. */
   probability(i: number): number;
-  /** An index from 0 to count−1; 0 is the most popular. One draw. */
+  /** Samples an index from 0 (the most popular) to count − 1, using one random number. */
   sample(source: RandomSource): number;
 }
 
 const MAX_COUNT = 1e12;
 const MAX_EXACT = 1e7;
-/** The keys in the table when there are more than `MAX_EXACT`. */
+/** The number of keys in the table when there are more than `MAX_EXACT`. */
 const HEAD = 65_536;
 
-/** `count` keys (1…10^12) with exponent `alpha` (0…10; 0 is uniform). Throws ConfigError. */
+/**
+ * Creates a Zipf distribution over `count` keys (1 to 10^12) with the exponent `alpha` (0 to 10, where 0 is uniform).
+ * @throws ConfigError if an argument is out of range.
+ */
 export function zipf(count: number, alpha: number): Zipf {
   wholeNumber(count, 'zipf.count', { most: MAX_COUNT });
   numberWithin(alpha, 'zipf.alpha', { least: 0, most: 10 }, 'an exponent');
@@ -51,10 +56,10 @@ export function zipf(count: number, alpha: number): Zipf {
   };
 }
 
-/** The integral of x^−α from `from` on, and its inverse. */
+/** Returns the integral of x^−α starting at `from`, and its inverse. */
 function tailOf(from: number, alpha: number): { weightUpTo(rank: number): number; rankAt(weight: number): number } {
   const rise = 1 - alpha;
-  // Near α = 1 the general form cancels to nothing.
+  // Near α = 1, the general formula loses all precision through cancellation.
   if (Math.abs(rise) < 1e-8)
     return { weightUpTo: (rank) => maths.ln(rank / from), rankAt: (weight) => from * maths.exp(weight) };
   const base = maths.pow(from, rise);

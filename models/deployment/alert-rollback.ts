@@ -1,8 +1,9 @@
 /**
- * Calls a release off when a monitor tells of an alert, as Amazon ECS does with the alarms of a deployment: while it goes on, and for as long as it bakes after that.
+ * Automatic rollback when a monitor reports an alert, like Amazon ECS deployment alarms. It applies during the release
+ * and during the bake time after it.
  *
- * An alert that fired before the release began says nothing of it: what is released may be what mends it. Who has heard of such an alert only later, or has forgotten it in a
- * crash, blames the release.
+ * An alert that was firing before the release started is ignored, because the release may be the fix. If the rollout
+ * learns of such an alert only later, or forgets it in a crash, it blames the release.
  */
 import { parseDuration, type Context, type Duration, type Flow, type Micros } from '../../sim/index.ts';
 import { isCalledBy, type AlertTold } from '../monitoring/monitor.ts';
@@ -11,10 +12,15 @@ import type { ReleaseEnd } from './strategy.ts';
 import { FOR_EVER } from './background-analysis.ts';
 
 export interface CalledOffOptions {
-  /** Alerts that take the version back. Default: any of which a monitor tells it. */
+  /**
+   * The names of the alerts that trigger a rollback.
+   * @defaultValue Any alert that a monitor reports to the rollout.
+   */
   readonly alerts?: readonly string[];
   /**
-   * How long after the last server has the version an alert still takes it back. With a strategy, servers to which it comes back so long after that get the old one too. Default 0.
+   * The bake time: how long after the last server is updated an alert still triggers a rollback. With a strategy, the
+   * rollback is also enforced for this long, in case a delayed deployment reaches a server.
+   * @defaultValue `0`
    */
   readonly bake?: Duration;
 }
@@ -23,7 +29,7 @@ const CALLED = 'called off';
 
 const keyOf = ({ name, labels = {} }: AlertTold): string => JSON.stringify([name, labels]);
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class CalledOff {
   private readonly alerts: readonly string[] | undefined;
   readonly bake: Micros;
@@ -46,7 +52,10 @@ export class CalledOff {
     }
   }
 
-  /** `bad` as soon as an alert fires; else what the release comes to, once it has baked. */
+  /**
+   * Runs the release and its bake time. Returns `bad` as soon as an alert fires, and otherwise the result of the
+   * release.
+   */
   *unless(release: Flow<ReleaseEnd>, ctx: RolloutContext): Flow<ReleaseEnd> {
     return yield* ctx.race([this.baked(release, ctx), called(ctx)]);
   }
@@ -62,6 +71,6 @@ export class CalledOff {
 
 function* called(ctx: RolloutContext): Flow<ReleaseEnd> {
   const alert = yield* ctx.wait(CALLED, FOR_EVER);
-  ctx.note(`the alert ${String(alert)} calls the release off`);
+  ctx.note(`the alert ${String(alert)} aborts the release`);
   return 'bad';
 }

@@ -1,17 +1,17 @@
 /**
- * A pool of replicas that grows and shrinks with its load: a proxy that counts the requests in progress and, every now and then, sets the number
- * of replicas so that each has `target` of them (desired-replicas.ts). By Little's law that is a measure of load whatever the requests
- * are: in progress = arrival rate × time.
+ * An autoscaled pool of replicas. A proxy measures the in-flight requests and periodically sets the replica count so
+ * that each replica has `target` of them (desired-replicas.ts). By Little's law, in-flight requests = arrival rate ×
+ * latency, so this measures load for any kind of request.
  *
- * What it promises is capacity, late: a step in the load is seen at the next look, and met when new replicas have started. Until then the
- * old ones are overloaded, unless `target` leaves them headroom for it. It shrinks to the highest number that was desired during
- * `stabilise`, so that it does not flap. Requests go to the replica with the fewest in progress; one that failed to answer is left
- * out for a second while there are others, since a dead one always has the fewest.
+ * Capacity arrives late: a step in load is detected at the next evaluation and handled once the new replicas have
+ * started. Until then the existing replicas are overloaded, unless `target` leaves headroom. To avoid flapping, the
+ * pool scales down only to the highest count desired during `stabilise`.
  *
- * With `adds` it also grows while an alert fires of which a monitor tells it, whatever the requests in progress say: by so many replicas at each look, once those that it has
- * asked for are ready.
+ * Requests go to the replica with the fewest in flight. A dead replica always has the fewest, so one that fails to
+ * respond is skipped for a second if there are others.
  *
- * After a crash it begins with `min` replicas again, all of them started.
+ * With `scaleOnAlert`, the pool also grows while an alert is firing, regardless of load. It adds that many replicas at
+ * each evaluation, once the previous ones are ready. After a crash, the pool restarts with `min` ready replicas.
  */
 import {
   CallError,
@@ -31,27 +31,55 @@ import { isCalledBy, type AlertTold } from '../monitoring/monitor.ts';
 import { desiredReplicas } from './desired-replicas.ts';
 
 export interface AutoscaledPoolOptions<P> {
-  /** All that there can be; the first are used first. */
+  /** All nodes that the pool can use. It starts them in this order. */
   readonly replicas: readonly NodeRef<P>[];
-  /** Requests in progress at each replica, above 0. */
+  /** The target number of in-flight requests per replica. Must be positive. */
   readonly target: number;
-  /** Replicas at least, from 1. Default 1. */
+  /**
+   * The minimum number of replicas, at least 1.
+   * @defaultValue `1`
+   */
   readonly min?: number;
-  /** Between two looks at the load, above 0. Default 15 s. */
+  /**
+   * The interval between scaling evaluations. Must be positive.
+   * @defaultValue `'15s'`
+   */
   readonly every?: Duration;
-  /** From the decision until a new replica takes requests. Default 30 s. */
+  /**
+   * The time from a scaling decision until a new replica accepts requests.
+   * @defaultValue `'30s'`
+   */
   readonly startUp?: Duration;
-  /** Default 5 minutes. */
+  /**
+   * The stabilisation window for scaling down. The pool keeps the highest count desired within it.
+   * @defaultValue `'5m'`
+   */
   readonly stabilise?: Duration;
-  /** Deviation from the target that is left alone. Default 0.1. */
+  /**
+   * The relative deviation from the target that does not trigger scaling.
+   * @defaultValue `0.1`
+   */
   readonly tolerance?: number;
-  /** For each request. Default 1 s. */
+  /**
+   * The timeout for each forwarded request.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Replicas that it adds at each look while an alert fires; then it takes the message `alert` itself. Default: it passes alerts on, as all messages. */
+  /**
+   * The number of replicas to add at each evaluation while an alert is firing. If it is set, the pool handles `alert`
+   * messages itself.
+   * @defaultValue Alerts are forwarded like any other message.
+   */
   readonly adds?: number;
-  /** The alerts that are meant. Default: any that it is told of. */
+  /**
+   * The names of the alerts that trigger `scaleOnAlert`.
+   * @defaultValue Any alert that the pool receives.
+   */
   readonly alerts?: readonly string[];
-  /** Default `pool`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'pool'`
+   */
   readonly role?: string;
 }
 
@@ -71,31 +99,35 @@ const AUTOSCALED_POOL_OPTIONS: OptionFields<AutoscaledPoolOptions<never>> = {
 
 export interface PoolReplica {
   inFlight: number;
-  /** It takes requests from this instant of the pool's clock on; NEVER: it is not wanted. */
+  /** The time on the pool's clock from which the replica accepts requests, or `NEVER` if it is stopped. */
   readyAt: Micros;
-  /** Left out until then. */
+  /** The time until which the replica is skipped after a failure. */
   suspectUntil: Micros;
 }
 
 export interface AutoscaledPoolState {
   replicas: PoolReplica[];
   wanted: number;
-  /** Requests in progress × µs since the last look, and until when that is counted. */
+  /** The integral of in-flight requests over time (requests × µs) from the last evaluation up to `since`. */
   area: number;
   since: Micros;
-  /** What was desired at the looks within `stabilise`. */
+  /** The desired replica counts within the stabilisation window. */
   desired: { at: Micros; replicas: number }[];
-  /** Alerts that fire, and until when that is believed; absent unless it listens to them. */
+  /** The firing alerts and their expiry times. It is absent unless the pool handles alerts. */
   alerts?: { readonly which: string; readonly until: Micros }[];
 }
 
 const SUSPECT_FOR = 1_000_000;
 
-/** The actor. Counters: forwarded, scaled. Gauges: replicas, ready. Throws ConfigError. */
+/**
+ * Creates a proxy for an autoscaling pool of replicas, which scales on in-flight requests like Kubernetes' Horizontal
+ * Pod Autoscaler. Counters: `forwarded`, `scaled`. Gauges: `replicas`, `ready`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function autoscaledPool<P>(options: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
   checkOptions(options, AUTOSCALED_POOL_OPTIONS, 'pool');
   const { replicas, target, min = 1, tolerance = 0.1 } = options;
-  wholeNumber(min, 'pool.min', { most: replicas.length }, 'a whole number of replicas');
+  wholeNumber(min, 'pool.min', { most: replicas.length }, 'an integer number of replicas');
   numberWithin(target, 'pool.target', { above: 0 });
   numberWithin(tolerance, 'pool.tolerance', { least: 0 });
   const every = parsePeriod(options.every ?? '15s', 'pool.every');
@@ -108,12 +140,12 @@ export function autoscaledPool<P>(options: AutoscaledPoolOptions<P>): Actor<Auto
     startUp: parseDuration(options.startUp ?? '30s', 'pool.startUp'),
     stabilise: parseDuration(options.stabilise ?? '5m', 'pool.stabilise'),
     deadline: parsePeriod(options.deadline ?? '1s', 'pool.deadline'),
-    adds: options.adds === undefined ? 0 : wholeNumber(options.adds, 'pool.adds', {}, 'a whole number of replicas'),
+    adds: options.adds === undefined ? 0 : wholeNumber(options.adds, 'pool.adds', {}, 'an integer number of replicas'),
   });
   const listening = {
     on: {
       alert(state: AutoscaledPoolState, told: AlertTold, ctx: PoolContext) {
-        // One rule fires for several instances, each with labels of its own.
+        // One rule can fire for several instances, each with its own labels.
         const which = told.labels === undefined ? told.name : `${told.name}${canonicalJson(told.labels)}`;
         const others = (state.alerts ?? []).filter((one) => one.which !== which);
         const until = told.lasts === undefined ? NEVER : ctx.clock.monotonic + told.lasts;
@@ -155,7 +187,7 @@ interface PoolSettings {
 
 type PoolContext = Context<AutoscaledPoolState>;
 
-/** What a pool does. Holds options only. */
+/** Implements routing and scaling. Holds configuration only, no simulation state. */
 class Pool {
   private readonly settings: PoolSettings;
 
@@ -209,14 +241,14 @@ class Pool {
     return chosen;
   }
 
-  /** Counts the requests in progress until now. */
+  /** Advances the integral of in-flight requests to `now`. */
   private count(state: AutoscaledPoolState, now: Micros): void {
     const inFlight = state.replicas.reduce((sum, replica) => sum + replica.inFlight, 0);
     state.area += inFlight * (now - state.since);
     state.since = now;
   }
 
-  /** Compares load and target, and starts or stops replicas. */
+  /** Compares the load with the target, and starts or stops replicas. */
   look(state: AutoscaledPoolState, ctx: PoolContext): void {
     const { target, tolerance, every, min, replicas, stabilise, startUp } = this.settings;
     const now = ctx.clock.monotonic;
@@ -241,7 +273,7 @@ class Pool {
     this.show(state, ctx);
   }
 
-  /** How many replicas alerts call for. */
+  /** Returns the replica count that the firing alerts require. */
   private called({ alerts = [], replicas, wanted }: AutoscaledPoolState, now: Micros): number {
     if (!alerts.some(({ until }) => until > now)) return 0;
     const areReady = replicas.every(({ readyAt }) => readyAt === NEVER || readyAt <= now);

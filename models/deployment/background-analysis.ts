@@ -1,16 +1,16 @@
-/** Does something while the answers of a version are judged. */
+/** Runs a canary analysis in the background of a release step. */
 import { s, type Flow } from '../../sim/index.ts';
 import type { Answers, CanaryAnalysis, Measurement } from './canary-analysis.ts';
 import type { Fleet } from './fleet.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 
-/** Longer than any release. */
+/** A duration longer than any release. */
 export const FOR_EVER = s(1_000_000_000);
 
-/** What has become of all requests so far: to the new version, and to a baseline if there is one. */
+/** Returns the cumulative request counts of a group of servers, such as the new version or the baseline. */
 export type Count = () => Flow<Answers>;
 
-/** What `work` comes to, unless the analysis ends it before. */
+/** Returns the result of `work`, unless the analysis aborts it first. */
 export function* watching(
   fleet: Fleet,
   analysis: CanaryAnalysis | undefined,
@@ -22,7 +22,7 @@ export function* watching(
   return yield* fleet.ctx.race([work, judging(fleet, analysis, count, baseline)]);
 }
 
-/** Ends when the version is not good enough. */
+/** Takes periodic measurements, and returns only if the version does not pass. */
 function* judging(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline?: Count): Flow<ReleaseEnd> {
   const measurements: Measurement[] = [];
   const since = (now: Answers, then: Answers): Answers => ({
@@ -42,12 +42,12 @@ function* judging(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline
     const verdict = analysis.assess(measurements);
     if (verdict === 'successful') yield* fleet.sleep(FOR_EVER);
     if (verdict === 'running' || verdict === 'successful') continue;
-    fleet.ctx.note(`the analysis ends as ${verdict}: ${latest.failed} of the last ${latest.served} answers are bad`);
+    fleet.ctx.note(`the analysis ends as ${verdict}: ${latest.failed} of the last ${latest.served} requests failed`);
     return verdict === 'inconclusive' ? 'stuck' : 'bad';
   }
 }
 
-/** Adds up what several count. Whoever starts again counts from 0. */
+/** Sums the request counts of several nodes, allowing for counters that reset to 0 on restart. */
 export class AnswerSum {
   private readonly last = new Map<string, Answers>();
   all: Answers = { served: 0, failed: 0 };
@@ -63,7 +63,7 @@ export class AnswerSum {
   }
 }
 
-/** What has become of all requests to the new version, on the `first` so many servers that have it. */
+/** Creates a counter of the requests to version `to`, limited to the `first` servers that run it. */
 export function answersOf({ fleet, to }: Pick<Release, 'fleet' | 'to'>, first = Infinity): Count {
   const sum = new AnswerSum();
   const counted = new Set<string>();

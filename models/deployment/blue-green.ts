@@ -1,6 +1,7 @@
 /**
- * Starts the new version beside the old one, sends all requests there at once, and keeps the old one warm for a while: going back takes one message. Twice as many servers as
- * usual run meanwhile. Everybody gets a bad version until it is noticed.
+ * Blue-green deployment: start the new version beside the old one, switch all traffic at once, and keep the old version
+ * warm so that a rollback takes one message. This needs twice as many servers for a while. A bad version reaches all
+ * users until it is detected.
  */
 import { checkOptions, parseDuration, type Duration, type Flow, type OptionFields } from '../../sim/index.ts';
 import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
@@ -11,15 +12,25 @@ import { stopAll, Traffic, TRAFFIC, type TrafficOptions } from './traffic-shift.
 import { watching } from './background-analysis.ts';
 
 export interface BlueGreenOptions extends PaceOptions, TrafficOptions {
-  /** How answers are judged once all requests go to the new version. Default: nobody looks. */
+  /**
+   * The analysis of the new version's responses after the switch.
+   * @defaultValue No analysis.
+   */
   readonly analysis?: CanaryAnalysisOptions;
-  /** How long those that get no requests any more go on running, the old ones after the switch and the new ones after going back. Default 30 s. */
+  /**
+   * How long the servers without traffic keep running: the old ones after the switch, or the new ones after a rollback.
+   * @defaultValue `'30s'`
+   */
   readonly keepWarm?: Duration;
 }
 
 const OPTIONS: OptionFields<BlueGreenOptions> = { ...PACE, ...TRAFFIC, analysis: true, keepWarm: true };
 
-/** The next release goes the other way round. Throws ConfigError. */
+/**
+ * Creates a blue-green deployment strategy, as in Argo Rollouts, which switches all traffic to a second set of servers
+ * at once. The next release swaps the two sets.
+ * @throws ConfigError if an option is invalid.
+ */
 export function blueGreen(options: BlueGreenOptions): RolloutStrategy {
   checkOptions(options, OPTIONS, 'blueGreen');
   const pace = paceOf(options, 'blueGreen');
@@ -45,7 +56,7 @@ export function blueGreen(options: BlueGreenOptions): RolloutStrategy {
       return end;
     },
     *takeBack(release) {
-      // Nobody is sent to servers on which nothing runs.
+      // Restart the old version before sending traffic back to it.
       if (release.isOut === true) yield* steer({ ...release, from: release.to, to: release.from }, old(release), pace);
       yield* traffic.divide(release, { weights: { [traffic.live]: 1 } });
       yield* release.fleet.sleep(keepWarm);

@@ -1,9 +1,10 @@
 /**
- * Whether a new version may go on, from what becomes of its requests: as Argo Rollouts judges measurements.
+ * Canary analysis, as in Argo Rollouts: decides from the new version's success rate whether a release may continue.
  *
- * Each measurement succeeds, fails, is inconclusive (neither good nor bad enough), or is an error: there was nothing to measure. The first three count, an error does not. More
- * failures than `failureLimit` end the release, and so do more errors in a row than `consecutiveErrorLimit`; with more inconclusive ones than `inconclusiveLimit` somebody
- * has to look.
+ * Each measurement is successful, failed, inconclusive (between the two thresholds) or an error (too little data).
+ * Errors do not count towards `count`. The release is aborted after more than `failureLimit` failures or more than
+ * `consecutiveErrorLimit` consecutive errors. After more than `inconclusiveLimit` inconclusive measurements, it pauses
+ * for an operator.
  */
 import {
   checkOptions,
@@ -17,21 +18,45 @@ import {
 } from '../../sim/index.ts';
 
 export interface CanaryAnalysisOptions {
-  /** Between two measurements; above 0. Default 1 min. */
+  /**
+   * The interval between measurements. Must be positive.
+   * @defaultValue `'1m'`
+   */
   readonly interval?: Duration;
-  /** Measurements after which the version has passed. Default: they go on to the end of the release. */
+  /**
+   * The number of measurements after which the version has passed.
+   * @defaultValue Measurements continue until the release ends.
+   */
   readonly count?: number;
-  /** Share of the answers that has to be good, 0 to 1. Default 0.99. */
+  /**
+   * The minimum success rate of a successful measurement, from 0 to 1.
+   * @defaultValue `0.99`
+   */
   readonly successRate?: number;
-  /** Below this share a measurement fails; between the two it is inconclusive. Default: `successRate`. */
+  /**
+   * The success rate below which a measurement fails. Between this and `successRate`, it is inconclusive.
+   * @defaultValue The value of `successRate`.
+   */
   readonly failureRate?: number;
-  /** With fewer answers than this there is nothing to measure. Default 1. */
+  /**
+   * The minimum number of requests in a measurement. With fewer, it is an error.
+   * @defaultValue `1`
+   */
   readonly requests?: number;
-  /** How many measurements may fail. Default 0. */
+  /**
+   * The number of failed measurements that are tolerated.
+   * @defaultValue `0`
+   */
   readonly failureLimit?: number;
-  /** How many may be inconclusive. Default 0. */
+  /**
+   * The number of inconclusive measurements that are tolerated.
+   * @defaultValue `0`
+   */
   readonly inconclusiveLimit?: number;
-  /** How many in a row may be errors. Default 4. */
+  /**
+   * The number of consecutive errors that are tolerated.
+   * @defaultValue `4`
+   */
   readonly consecutiveErrorLimit?: number;
 }
 
@@ -48,7 +73,7 @@ const OPTIONS: OptionFields<CanaryAnalysisOptions> = {
 
 export type Measurement = 'successful' | 'failed' | 'inconclusive' | 'error';
 
-/** What became of some requests. */
+/** The number of requests served, and how many of them failed. */
 export interface Answers {
   readonly served: number;
   readonly failed: number;
@@ -57,14 +82,18 @@ export interface Answers {
 export interface CanaryAnalysis {
   readonly interval: Micros;
   /**
-   * What a measurement says. `served` counts the failed ones too. With a `baseline`, which has to have as many answers, only the failures count that are more than its share.
+   * Classifies one measurement. `served` includes the failed requests. With a `baseline`, which also needs the minimum
+   * number of requests, only failures above the baseline's rate count.
    */
   measure(answers: Answers, baseline?: Answers): Measurement;
-  /** What all of them say, in their order: `running` until that is certain. */
+  /** Returns the verdict for a sequence of measurements, or `running` if it is not yet decided. */
   assess(measurements: readonly Measurement[]): Measurement | 'running';
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates the rules of an automated canary analysis, as in Argo Rollouts.
+ * @throws ConfigError if an option is invalid.
+ */
 export function canaryAnalysis(options: CanaryAnalysisOptions = {}): CanaryAnalysis {
   checkOptions(options, OPTIONS, 'canaryAnalysis');
   const { count, successRate = 0.99, requests = 1, failureLimit = 0, inconclusiveLimit = 0 } = options;
@@ -80,7 +109,7 @@ export function canaryAnalysis(options: CanaryAnalysisOptions = {}): CanaryAnaly
     interval: parsePeriod(options.interval ?? '1m', 'canaryAnalysis.interval'),
     measure({ served, failed }, baseline) {
       if (served < requests || (baseline !== undefined && baseline.served < requests)) return 'error';
-      // In whole requests: 99 of 100 are not fewer than 99 %.
+      // Compare request counts instead of rates, so that rounding cannot put 99 of 100 below 99%.
       const usual = baseline === undefined ? 0 : (baseline.failed / baseline.served) * served;
       const good = served - Math.max(0, failed - usual);
       if (good >= successRate * served - ROUNDING) return 'successful';

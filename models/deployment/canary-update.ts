@@ -1,28 +1,35 @@
 /**
- * How many instances of the old and of the new version there may be next when the new one is to get a share of the requests, as Argo Rollouts reckons without traffic
- * routing: every instance gets as many requests as every other, so the share is one of instances.
+ * Calculates the next instance counts of the stable and canary versions, as Argo Rollouts does without traffic routing.
+ * Every instance receives the same traffic, so the canary's weight is its fraction of the instances.
  */
 import { checkOptions, type OptionFields, wholeNumber, ConfigError } from '../../sim/index.ts';
 import { surgeOf, unavailableOf, type RollingUpdateOptions, type VersionCount } from './rolling-update.ts';
 
 export type CanaryUpdateOptions = RollingUpdateOptions;
 
-const OPTIONS: OptionFields<CanaryUpdateOptions> = { replicas: 'how many there are', surge: true, unavailable: true };
+const OPTIONS: OptionFields<CanaryUpdateOptions> = {
+  replicas: 'the number of replicas',
+  surge: true,
+  unavailable: true,
+};
 
-/** Instances of each version. */
+/** The number of instances of each version. */
 export interface CanaryCounts {
   readonly stable: number;
   readonly canary: number;
 }
 
 export interface CanaryUpdate {
-  /** The counts that come nearest to `weight` per cent. Of two versions that both have a share each has one at least. */
+  /** Returns the counts closest to `weight` per cent. A version with a non-zero weight gets at least one instance. */
   wanted(weight: number): CanaryCounts;
-  /** How many there may be now, on the way there. */
+  /** Returns the counts for the next step towards `weight`, within the surge and unavailability limits. */
   next(weight: number, stable: VersionCount, canary: VersionCount): CanaryCounts;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates Argo Rollouts' rules for scaling the stable and canary versions to a traffic weight.
+ * @throws ConfigError if an option is invalid.
+ */
 export function canaryUpdate(options: CanaryUpdateOptions): CanaryUpdate {
   checkOptions(options, OPTIONS, 'canaryUpdate');
   const replicas = wholeNumber(options.replicas, 'canaryUpdate.replicas');
@@ -37,7 +44,8 @@ export function canaryUpdate(options: CanaryUpdateOptions): CanaryUpdate {
       const room = Math.max(0, replicas + surge - stable.instances - canary.instances);
       const back = clamp(goal.stable - stable.instances, room);
       const on = clamp(goal.canary - canary.instances, room - back);
-      // Whoever is on the way out may go whether it serves or not; whoever comes in has to serve first.
+      // Instances of the outgoing version count whether they are ready or not. Those of the incoming version count only
+      // when ready.
       const isGrowing = goal.canary >= canary.instances;
       const serving = isGrowing ? stable.instances + canary.ready : stable.ready + canary.instances;
       const spare = Math.max(0, serving - least);
@@ -72,11 +80,15 @@ function removable(incoming: VersionCount, outgoing: VersionCount, excess: numbe
 const clamp = (value: number, most: number): number => Math.max(0, Math.min(value, most));
 
 function percent(weight: number): number {
-  if (!(weight >= 0 && weight <= 100)) throw new ConfigError('canaryUpdate weight', weight, 'per cent, 0 to 100');
+  if (!(weight >= 0 && weight <= 100))
+    throw new ConfigError('canaryUpdate weight', weight, 'a percentage from 0 to 100');
   return weight;
 }
 
-/** One more than `replicas` may be nearer. Of two that are as near the larger canary wins. */
+/**
+ * Returns the split closest to the weight, using one extra instance if that is allowed and closer. A tie goes to the
+ * larger canary.
+ */
 function nearest(weight: number, replicas: number, mayAdd: boolean): CanaryCounts {
   const totals = mayAdd ? [replicas, replicas + 1] : [replicas];
   const isPartial = weight > 0 && weight < 100 && replicas + Number(mayAdd) > 1;
@@ -85,7 +97,7 @@ function nearest(weight: number, replicas: number, mayAdd: boolean): CanaryCount
   for (const total of totals) {
     const rest = isPartial ? 1 : 0;
     for (let canary = total - rest; canary >= rest; canary--) {
-      // Divided last, so that rounding cannot break a tie.
+      // Divide last, so that rounding cannot break a tie.
       const off = Math.abs(100 * canary - weight * total) / total;
       if (off >= distance) continue;
       distance = off;

@@ -1,13 +1,13 @@
 /**
- * A table whose columns change while programs use it: columns are added and dropped, and rows are copied from one to another. A column that is not there is an error for
- * whoever names it, as in any SQL database. What was answered survives crashes.
+ * A table for online schema changes: columns can be added, dropped and backfilled while applications use it. As in SQL,
+ * using a missing column is an error. Acknowledged changes survive crashes.
  */
 import { checkOptions, ConfigError, defineActor, reject, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, OptionFields } from '../../sim/index.ts';
 import { Journal } from '../storage/journal.ts';
 
 export interface ColumnTableOptions {
-  /** Names of the first columns, at least one. */
+  /** The names of the initial columns, at least one. */
   readonly columns: readonly string[];
 }
 
@@ -16,13 +16,13 @@ const OPTIONS: OptionFields<ColumnTableOptions> = { columns: 'a list of columns'
 type Row = Record<string, string | number | undefined>;
 
 export interface ColumnTableProtocol {
-  /** Refused as `no-such-column`. The value is null where there is none. */
+  /** Reads one cell, which is null if it is empty. Rejected with `no-such-column` if the column does not exist. */
   select(request: { readonly key: string; readonly column: string }): { readonly value: string | number | null };
-  /** Writes all columns at the same instant, or none. Refused as `no-such-column`. */
+  /** Writes all the given columns atomically. Rejected with `no-such-column` if one does not exist. */
   upsert(request: { readonly key: string; readonly values: Readonly<Record<string, string | number>> }): void;
   addColumn(request: { readonly column: string }): void;
   dropColumn(request: { readonly column: string }): void;
-  /** Copies a column to another one in rows where they differ, so many rows at a time; says how many rows are left. */
+  /** Backfills a column from another in up to `rows` rows where they differ. Returns the number of rows left. */
   copyColumn(request: { readonly from: string; readonly to: string; readonly rows: number }): { readonly left: number };
 }
 
@@ -36,18 +36,22 @@ type Change =
   | { readonly kind: 'write'; readonly rows: readonly (readonly [string, Row])[] }
   | { readonly kind: 'add' | 'drop'; readonly column: string };
 
-/** The actor. Throws ConfigError. */
+/**
+ * Creates a durable table whose columns can be added, backfilled and dropped online, for testing schema migrations.
+ * @throws ConfigError if an option is invalid.
+ */
 export function columnTable(options: ColumnTableOptions): Actor<ColumnTableState, ColumnTableProtocol> {
   checkOptions(options, OPTIONS, 'columnTable');
   const { columns } = options;
   if (columns.length === 0 || new Set(columns).size < columns.length)
-    throw new ConfigError('columnTable.columns', columns, 'at least one column, each once');
+    throw new ConfigError('columnTable.columns', columns, 'at least one column, without duplicates');
   const empty = (): ColumnTableState => ({ columns: [...columns], rows: new Map(), broken: false });
   const journal = new Journal<ColumnTableState, Change>('changes', empty, apply);
   const known = (state: ColumnTableState, column: string): void => {
     if (!state.columns.includes(column)) throw reject('no-such-column', `there is no column ${column}`);
   };
-  // Not only where nothing is: a version that does not know the new column may have written to the old one since.
+  // Include rows where the new column is already set, because an older version may have written only the old column
+  // since.
   const differing = ({ rows }: ColumnTableState, from: string, to: string) =>
     [...rows].filter(([, row]) => row[from] !== undefined && row[to] !== row[from]);
   return defineActor<ColumnTableState, ColumnTableProtocol>({

@@ -1,5 +1,6 @@
 /**
- * A value that survives crashes, whichever writes they lose: each new one is appended, since a record that is written over and torn takes the former one with it.
+ * A value that survives crashes. Each new value is appended to a log, because a torn overwrite would also destroy the
+ * previous value.
  */
 import { CallError, type Context, type Flow } from '../../sim/index.ts';
 import { LogFile } from '../storage/log-file.ts';
@@ -7,7 +8,7 @@ import { PAUSE } from './fleet.ts';
 
 type OnDisk = Pick<Context, 'disk'>;
 
-/** For an actor's `recover`: the last value that was kept; undefined when there is none. */
+/** Returns the last durable value, or undefined if there is none. Call it from an actor's `recover`. */
 export function lastKept<T>({ disk }: OnDisk, file: string): T | undefined {
   const log = new LogFile<T>(file);
   const values = log.recovered(disk);
@@ -15,13 +16,19 @@ export function lastKept<T>({ disk }: OnDisk, file: string): T | undefined {
   return values.at(-1);
 }
 
-/** Returns when the value is on disk. Throws CallError when the disk does not take it. */
+/**
+ * Writes a value and waits until it is durable.
+ * @throws CallError if the disk fails.
+ */
 export function* keep({ disk }: OnDisk, file: string, value: unknown): Flow {
   new LogFile(file).append(disk, value);
   yield* disk.fsync();
 }
 
-/** Tries until the value is on disk, or not wanted any more: what a failed sync was for may be lost, so it is written again. */
+/**
+ * Retries until the value is durable or no longer wanted. A failed sync may lose the data, so each attempt writes it
+ * again.
+ */
 export function* keepTrying(
   ctx: OnDisk & Pick<Context, 'sleep'>,
   file: string,

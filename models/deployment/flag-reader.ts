@@ -1,13 +1,19 @@
-/** A server's own copy of feature flags: as old as its last answer from the store. */
+/** A server's local cache of feature flags, which is as stale as its last poll of the flag store. */
 import { CallError, checkOptions, parseDuration, parsePeriod } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { FlagProtocol } from './flag-store.ts';
 
 export interface FlagOptions {
   readonly from: NodeRef<FlagProtocol>;
-  /** Between two questions; above 0. Default 30 s. */
+  /**
+   * The polling interval. Must be positive.
+   * @defaultValue `'30s'`
+   */
   readonly every?: Duration;
-  /** Flags that were heard longer ago than this are off. Default: they stay as they were last heard. */
+  /**
+   * The maximum age of the cached flags, after which they all count as off.
+   * @defaultValue Flags keep their last known value.
+   */
   readonly trust?: Duration;
 }
 
@@ -25,7 +31,7 @@ export class FlagReader {
   private readonly every: Micros;
   private readonly trust: Micros;
 
-  /** `where` names the options in errors. Throws ConfigError. */
+  /** @throws ConfigError if an option is invalid. `where` is the prefix of the field name. */
   constructor(options: FlagOptions, where: string) {
     checkOptions(options, OPTIONS, where);
     const { from, every = '30s', trust } = options;
@@ -39,7 +45,7 @@ export class FlagReader {
     return flags !== undefined && clock.monotonic - flags.at <= this.trust && flags.on.includes(flag);
   }
 
-  /** Asks for ever. */
+  /** Polls the flag store indefinitely. */
   *follow(ctx: FlagContext): Flow {
     for (;;) {
       const at = ctx.clock.monotonic;

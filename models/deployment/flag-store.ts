@@ -1,4 +1,6 @@
-/** Feature flags: somebody switches them, and servers ask for them every so often. Until a server has asked again it does what was switched before. */
+/**
+ * A feature flag store with scheduled changes. Servers poll it, so each keeps using the old value until its next poll.
+ */
 import { checkOptions, ConfigError, defineActor, oneOf, parseDuration } from '../../sim/index.ts';
 import type { Actor, Duration, OptionFields } from '../../sim/index.ts';
 
@@ -9,25 +11,31 @@ export interface FlagSwitch {
 }
 
 export interface FlagStoreOptions {
-  /** By name, as they are at first. */
+  /** The initial value of each flag, by name. */
   readonly flags: Readonly<Record<string, boolean>>;
-  /** What is switched later. Default: nothing. */
+  /**
+   * The scheduled flag changes.
+   * @defaultValue None.
+   */
   readonly switches?: readonly FlagSwitch[];
 }
 
-const OPTIONS: OptionFields<FlagStoreOptions> = { flags: 'what there is, by name', switches: true };
+const OPTIONS: OptionFields<FlagStoreOptions> = { flags: 'the initial flags, by name', switches: true };
 const SWITCH: OptionFields<FlagSwitch> = {
-  at: 'when it is switched',
+  at: 'the time of the change',
   flag: 'a flag of the store',
   isOn: 'true or false',
 };
 
 export interface FlagProtocol {
-  /** As they are now. */
+  /** Returns the current value of every flag. */
   flags(request: Record<never, never>): Readonly<Record<string, boolean>>;
 }
 
-/** The actor. Throws ConfigError. */
+/**
+ * Creates a feature flag store that servers poll and that changes flags on a schedule.
+ * @throws ConfigError if an option is invalid.
+ */
 export function flagStore(options: FlagStoreOptions): Actor<Record<never, never>, FlagProtocol> {
   checkOptions(options, OPTIONS, 'flagStore');
   const names = Object.keys(options.flags);
@@ -38,7 +46,7 @@ export function flagStore(options: FlagStoreOptions): Actor<Record<never, never>
     checkIsOn(one.isOn, `${where}.isOn`);
     return { ...one, flag: oneOf(one.flag, names, `${where}.flag`), at: parseDuration(one.at, `${where}.at`) };
   });
-  // The last one in time counts, wherever it stands.
+  // The latest change wins, regardless of its position in the list.
   switches.sort((a, b) => a.at - b.at);
   return defineActor<Record<never, never>, FlagProtocol>({
     role: 'flags',

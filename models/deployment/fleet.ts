@@ -1,18 +1,18 @@
-/** The servers of a release, as the one who gives them versions sees them: what strategies are written in. */
+/** The release controller's view of its servers. Rollout strategies are written against this API. */
 import { CallError, ConfigError, ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { DeployProtocol, VersionReport } from './versioned-server.ts';
 
 export type VersionedRef = NodeRef<DeployProtocol>;
 
-/** Between two looks, and how long a look may take. */
+/** The polling interval, which is also the timeout of each poll. */
 export const PAUSE = ms(100);
 
-/** A server and what it was last heard to do. One that does not answer is not ready. */
+/** A server and its last reported status. A server that does not respond counts as not ready. */
 export interface ServerSight extends VersionReport {
   readonly server: VersionedRef;
 }
 
-/** What is asked of a controller: its context, whatever its state. */
+/** The context operations that a controller needs, independent of its state type. */
 export type FleetContext = Pick<Context, 'call' | 'sleep' | 'all' | 'race' | 'clock' | 'note'>;
 
 export class Fleet {
@@ -21,19 +21,19 @@ export class Fleet {
   private readonly seen: (all: readonly ServerSight[]) => void;
   private readonly known = new Map<string, VersionReport>();
 
-  /** `seen` hears of every look, also at other servers. */
+  /** `seen` is called after every poll, including polls of the fleets derived with `of`. */
   constructor(servers: readonly VersionedRef[], ctx: FleetContext, seen: Fleet['seen'] = () => undefined) {
     this.servers = servers;
     this.ctx = ctx;
     this.seen = seen;
   }
 
-  /** Other servers, seen by the same controller. */
+  /** Returns a fleet of other servers for the same controller. */
   of(servers: readonly VersionedRef[]): Fleet {
     return new Fleet(servers, this.ctx, this.seen);
   }
 
-  /** How many have never answered: nobody knows what runs there. */
+  /** The number of servers that have never responded, so that their version is unknown. */
   get silent(): number {
     return this.servers.length - this.known.size;
   }
@@ -42,7 +42,7 @@ export class Fleet {
     return this.ctx.clock.monotonic;
   }
 
-  /** Asks all at the same time. A server that has never answered is missing. */
+  /** Polls all servers concurrently. Servers that have never responded are omitted. */
   *look(): Flow<readonly ServerSight[]> {
     yield* this.ctx.all(this.servers.map((server) => this.ask(server)));
     const all = this.servers.flatMap((server) => {
@@ -67,7 +67,10 @@ export class Fleet {
     yield* this.ctx.sleep(span);
   }
 
-  /** Gives each a version, or none. A server that does not answer is asked again when it is looked at next. */
+  /**
+   * Deploys a version to the servers, or stops them if it is undefined. Unresponsive servers are retried after the next
+   * poll.
+   */
   *give(servers: readonly VersionedRef[], version: string | undefined): Flow {
     yield* this.ctx.all(servers.map((server) => this.order(server, version)));
   }
@@ -83,7 +86,10 @@ export class Fleet {
   }
 }
 
-/** Throws ConfigError when a server has refused a version that it does not have: it would be given it again for ever. */
+/**
+ * @throws ConfigError if a server rejected the version as unknown, because the deployment would otherwise be retried
+ * forever.
+ */
 export function checkKnown(refusal: string | undefined, version: string | undefined, { id }: VersionedRef): void {
-  if (refusal === 'no-such-version') throw new ConfigError('the version released', version, `one that ${id} has`);
+  if (refusal === 'no-such-version') throw new ConfigError('the version released', version, `a version that ${id} has`);
 }

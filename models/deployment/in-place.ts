@@ -1,4 +1,4 @@
-/** The usual way of a rollout: some servers at a time get the new version in place of the old one, after a canary if there is one. */
+/** The default rollout: updates servers in place, a batch at a time, after an optional canary. */
 import {
   CallError,
   checkOptions,
@@ -20,7 +20,7 @@ import type { DeployProtocol, VersionReport } from './versioned-server.ts';
 
 const CANARY: OptionFields<CanaryOptions> = { servers: true, requests: true, failures: true };
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class InPlace {
   private readonly servers: readonly NodeRef<DeployProtocol>[];
   private readonly from: string;
@@ -32,7 +32,7 @@ export class InPlace {
   private readonly calledOff: CalledOff;
 
   constructor({ servers, from, to, at, atOnce = 1, canary, patience = s(10) }: RolloutOptions, calledOff: CalledOff) {
-    if (servers.length === 0) throw new ConfigError('rollout.servers', servers, 'at least one');
+    if (servers.length === 0) throw new ConfigError('rollout.servers', servers, 'at least one server');
     this.servers = servers;
     this.calledOff = calledOff;
     this.from = from;
@@ -76,7 +76,7 @@ export class InPlace {
     ctx.update((state) => void (state.stage = stage));
   }
 
-  /** Whether all of them serve the new version in time. */
+  /** Deploys the new version to a range of servers, and returns whether all became ready in time. */
   private *give(from: number, to: number, ctx: RolloutContext): Flow<boolean> {
     const some = this.servers.slice(from, to);
     ctx.update((state) => void (state.given = to));
@@ -86,7 +86,7 @@ export class InPlace {
 
   private *passes(first: number, { requests, failures }: Required<CanaryOptions>, ctx: RolloutContext): Flow<boolean> {
     const canaries = this.servers.slice(0, first);
-    // A canary that crashes forgets what it has failed.
+    // A canary that crashes loses its counters, so they are accumulated here.
     const sum = new AnswerSum();
     const isJudged = yield* this.until(canaries, ctx, (report, server) => {
       sum.count(server.id, report);
@@ -100,12 +100,12 @@ export class InPlace {
     this.enter('taken back', ctx);
   }
 
-  /** Until it is done: a server that is away gets it when it is back. */
+  /** Retries a deployment until it succeeds, so a server that is down gets it after recovering. */
   private *deploy(server: NodeRef<DeployProtocol>, version: string, ctx: RolloutContext): Flow {
     checkKnown(yield* retryUntilResponse(ctx, server, 'deploy', { version }, PAUSE), version, server);
   }
 
-  /** Asks until each report is as it is to be; false when that takes too long. */
+  /** Polls each server until its report satisfies the condition. Returns false on timeout. */
   private *until(
     servers: readonly NodeRef<DeployProtocol>[],
     ctx: RolloutContext,

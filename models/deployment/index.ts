@@ -1,6 +1,15 @@
 /**
- * What runs where, how many of it, and in which version: service graphs, autoscaled pools, rollouts.
+ * Deployment: service graphs, autoscaling, and releases of new versions. `rollout` updates `versionedServer` nodes in
+ * place or with a strategy: recreate, rolling update, stepped canary, traffic canary, blue-green, or region by region.
+ * It rolls back after a failed canary analysis or an alert. The topic also has traffic splitting, feature flags and
+ * online schema changes.
  *
+ * The models follow Kubernetes (the Horizontal Pod Autoscaler and the deployment controller), Argo Rollouts and
+ * Flagger. An autoscaled pool meets a step in load only after new replicas have started. Each strategy documents how
+ * far a bad version can spread. A bad version can also be injected as a fault in any scenario.
+ *
+ * Service graphs cannot have cycles, and a pool restarts with `min` replicas after a crash. A draining server counts
+ * towards the surge. A rollout without a strategy starts again after a crash.
  * @module orrery/models/deployment
  */
 export {

@@ -1,4 +1,4 @@
-/** The options of every strategy that puts out a version and waits for it. */
+/** The options shared by all strategies that deploy a version and wait for it to become ready. */
 import {
   ConfigError,
   parseDuration,
@@ -11,27 +11,39 @@ import { steer, type Course, type Pace } from './reconcile.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 
 export interface PaceOptions {
-  /** How long a new server has to have been ready until it counts. Default 0. */
+  /**
+   * How long a new server must stay ready before it counts as available.
+   * @defaultValue `0`
+   */
   readonly minReady?: Duration;
-  /** How long nothing may get on before it is given up; above 0. Default 10 min. */
+  /**
+   * The time without progress after which the release is considered stuck. Must be longer than `minReady`.
+   * @defaultValue `'10m'`
+   */
   readonly progressDeadline?: Duration;
-  /** Whether all get the old version back then. Default false: the release stays where it is. */
+  /**
+   * Whether to roll back when the progress deadline is exceeded. If false, the release stays where it is.
+   * @defaultValue `false`
+   */
   readonly takesBack?: boolean;
 }
 
 export const PACE: OptionFields<PaceOptions> = { minReady: true, progressDeadline: true, takesBack: true };
 
 export interface ReadPace extends Pace {
-  /** What a release that gets no further is. */
+  /** The result of a release that exceeds its progress deadline. */
   readonly late: Exclude<ReleaseEnd, 'done'>;
 }
 
-/** `where` names the strategy in errors. Throws ConfigError. */
+/**
+ * Validates the progress options. `where` names the strategy in errors.
+ * @throws ConfigError if an option is invalid.
+ */
 export function paceOf({ minReady, progressDeadline, takesBack = false }: PaceOptions, where: string): ReadPace {
   if (typeof takesBack !== 'boolean') throw new ConfigError(`${where}.takesBack`, takesBack, 'true or false');
   const least = parseDuration(minReady ?? 0, `${where}.minReady`);
   const deadline = parsePeriod(progressDeadline ?? '10m', `${where}.progressDeadline`);
-  // Nothing gets on while a new server only has to stay ready, so no release would ever be over, nor taken back.
+  // Waiting for `minReady` does not count as progress, so no release or rollback could ever finish.
   if (deadline <= least) throw new ConfigError(`${where}.progressDeadline`, progressDeadline, 'longer than minReady');
   return {
     minReady: least,
@@ -40,7 +52,7 @@ export function paceOf({ minReady, progressDeadline, takesBack = false }: PaceOp
   };
 }
 
-/** What a strategy does that only replaces versions, there and back again. */
+/** Builds the release and rollback flows of a strategy that only replaces one version with the other. */
 export const replacing = (courseOf: (release: Release) => Course, pace: ReadPace) => ({
   *release(release: Release): Flow<ReleaseEnd> {
     return (yield* steer(release, courseOf(release), pace)) ? 'done' : pace.late;

@@ -1,31 +1,37 @@
-/** Brings the servers to the versions that a rule says, and sees whether it gets on. */
+/** The reconciliation loop, which starts and stops servers according to a plan and tracks progress. */
 import type { Flow, Micros } from '../../sim/index.ts';
 import type { ServerSight, VersionedRef } from './fleet.ts';
 import type { VersionCount } from './rolling-update.ts';
 import type { Release } from './strategy.ts';
 
-/** How many there are to be of each version. */
+/** The desired number of instances of each version. */
 export interface Counts {
   readonly old: number;
   readonly fresh: number;
 }
 
 export interface Course {
-  /** How many there may be now, on the way. */
+  /** Returns the counts for the next step. */
   next(old: VersionCount, fresh: VersionCount): Counts;
   isThere(old: VersionCount, fresh: VersionCount): boolean;
-  /** Whether nothing starts until the last one has drained. Kubernetes' rolling updates do not count those that drain. */
+  /**
+   * Whether to start no server until all stopping servers have drained. Kubernetes' rolling updates do not count
+   * draining pods.
+   */
   readonly waitsForDrains?: boolean;
 }
 
 export interface Pace {
-  /** How long a new one has to have been ready until it counts. */
+  /** How long a new server must stay ready before it counts as available. */
   readonly minReady: Micros;
-  /** How long nothing may get on. */
+  /** The maximum time without progress. */
   readonly progressDeadline: Micros;
 }
 
-/** Whether it arrives before the deadline passes without progress. `from` is what old ones are started with, `to` the new version. */
+/**
+ * Drives the servers towards the plan's goal. Returns false if the progress deadline passes first. `from` is the old
+ * version and `to` the new one.
+ */
 export function* steer(
   { fleet, from, to, last = [] }: Pick<Release, 'fleet' | 'from' | 'to' | 'last'>,
   course: Course,
@@ -43,7 +49,7 @@ export function* steer(
     const ready = freshOnes.filter(({ isReady }) => isReady).map(({ server }) => server.id);
     readySince = new Map(ready.map((id) => [id, readySince.get(id) ?? now]));
     const available = ready.filter((id) => now - (readySince.get(id) as Micros) >= minReady).length;
-    // Nobody knows what runs on a server that has never answered: it may come back with the old version.
+    // A server that has never responded counts as old, because it may come back with the old version.
     const old = { instances: oldOnes.length + fleet.silent, ready: oldOnes.filter(({ isReady }) => isReady).length };
     const fresh = { instances: freshOnes.length, ready: available };
     if (course.isThere(old, fresh)) return true;
@@ -68,7 +74,7 @@ export function* steer(
 
 const serversOf = (some: readonly ServerSight[]) => some.map(({ server }) => server);
 
-/** Those that do not serve go first, and those in `last` after all others. */
+/** Selects the servers to stop: those that are not ready first, and those in `last` after all others. */
 function surplus(some: readonly ServerSight[], most: number, last: readonly VersionedRef[]): VersionedRef[] {
   const rank = ({ server, isReady }: ServerSight): number =>
     last.some(({ id }) => id === server.id) ? 2 : Number(isReady);

@@ -1,11 +1,17 @@
-/** Stops every server, and starts the new version when none is left: never two versions at once, and nobody serves meanwhile. */
+/**
+ * The recreate strategy: stop every server, then start the new version. Two versions never run at once, but there is
+ * downtime in between.
+ */
 import { checkOptions } from '../../sim/index.ts';
 import { PACE, paceOf, replacing, type PaceOptions } from './progress-options.ts';
 import type { RolloutStrategy } from './strategy.ts';
 
 export type RecreateOptions = PaceOptions;
 
-/** Throws ConfigError. */
+/**
+ * Creates Kubernetes' recreate deployment strategy, which stops all old servers before it starts new ones.
+ * @throws ConfigError if an option is invalid.
+ */
 export function recreate(options: RecreateOptions = {}): RolloutStrategy {
   checkOptions(options, PACE, 'recreate');
   return {

@@ -1,6 +1,6 @@
 /**
- * Releases a version in one region after the other, and lets it *bake* in between: what shows only after a while (a leak, a nightly job) then reaches one region and not all. A
- * bad version is taken back in all regions at once.
+ * Releases a version one region at a time, with a *bake* time after each. A problem that takes time to appear, such as
+ * a leak or a nightly job, then affects only one region. A rollback applies to all regions at once.
  */
 import {
   checkOptions,
@@ -17,13 +17,22 @@ import { checkStrategy, type Release, type ReleaseEnd, type RolloutStrategy } fr
 import { answersOf, watching } from './background-analysis.ts';
 
 export interface RegionByRegionOptions {
-  /** The rollout's servers by region, in the order in which the regions get the version. */
+  /** The rollout's servers grouped by region, in release order. */
   readonly regions: readonly (readonly VersionedRef[])[];
-  /** How a region gets it. Default `rolling()`. */
+  /**
+   * The strategy to use within each region.
+   * @defaultValue `rolling()`
+   */
   readonly each?: RolloutStrategy;
-  /** How long a region runs the version before the next one gets it, and the last one before the release is over. Default 1 h. */
+  /**
+   * How long each region runs the version before the next region starts or the release ends.
+   * @defaultValue `'1h'`
+   */
   readonly bake?: Duration;
-  /** How answers are judged, of all regions that have the version. Default: nobody looks. */
+  /**
+   * The analysis of responses across all regions that run the new version.
+   * @defaultValue No analysis.
+   */
   readonly analysis?: CanaryAnalysisOptions;
 }
 
@@ -34,7 +43,10 @@ const OPTIONS: OptionFields<RegionByRegionOptions> = {
   analysis: true,
 };
 
-/** Throws ConfigError. */
+/**
+ * Creates a deployment strategy that releases to one region at a time, with a bake time after each.
+ * @throws ConfigError if an option is invalid.
+ */
 export function regionByRegion(options: RegionByRegionOptions): RolloutStrategy {
   checkOptions(options, OPTIONS, 'regionByRegion');
   const { regions, each = rolling() } = options;
@@ -56,7 +68,11 @@ export function regionByRegion(options: RegionByRegionOptions): RolloutStrategy 
     fits(servers, replicas) {
       const placed = new Set(regions.flat().map(({ id }) => id)).size;
       if (placed !== servers || replicas !== servers || placed !== regions.flat().length)
-        throw new ConfigError('regionByRegion.regions', placed, `the ${servers} servers of the rollout, each once`);
+        throw new ConfigError(
+          'regionByRegion.regions',
+          placed,
+          `the ${servers} servers of the rollout, without duplicates`,
+        );
       for (const region of regions) each.fits(region.length, region.length);
     },
     release: (release) => watching(release.fleet, analysis, answersOf(release), oneAfterTheOther(release)),

@@ -1,34 +1,48 @@
 /**
- * How many instances of the old and of the new version a rolling update may have next, as Kubernetes' deployment controller reckons: never more than `replicas` and
- * `surge` in all, never fewer than `replicas` less `unavailable` that serve.
+ * Calculates the next instance counts of a rolling update, as Kubernetes' deployment controller does. There are never
+ * more than `replicas` + `surge` instances, and never fewer than `replicas` − `unavailable` ready ones.
  */
 import { checkOptions, ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
 export interface RollingUpdateOptions {
   readonly replicas: number;
-  /** More than that for a while: a number, or a share as text (`25%`), rounded up. Default `25%`. */
+  /**
+   * The maximum number of extra instances (`maxSurge`): a number, or a percentage such as `'25%'`, which is rounded up.
+   * @defaultValue `'25%'`
+   */
   readonly surge?: number | string;
-  /** Fewer than that for a while; a share is rounded down. Default `25%`. With both 0 it is 1. */
+  /**
+   * The maximum number of unavailable instances (`maxUnavailable`): a number, or a percentage, which is rounded down.
+   * If this and `surge` are both 0, it is 1.
+   * @defaultValue `'25%'`
+   */
   readonly unavailable?: number | string;
 }
 
-const OPTIONS: OptionFields<RollingUpdateOptions> = { replicas: 'how many there are', surge: true, unavailable: true };
+const OPTIONS: OptionFields<RollingUpdateOptions> = {
+  replicas: 'the number of replicas',
+  surge: true,
+  unavailable: true,
+};
 
-/** What there is of a version. */
+/** The instance counts of one version. */
 export interface VersionCount {
   readonly instances: number;
-  /** Of them, those that serve. */
+  /** The number of instances that are ready. */
   readonly ready: number;
 }
 
 export interface RollingUpdate {
-  /** How many there may be of the new version now. */
+  /** Returns the number of new instances allowed in the next step. */
   next(old: VersionCount, fresh: VersionCount): number;
-  /** How many are to be left of the old one. */
+  /** Returns the number of old instances to keep in the next step. */
   left(old: VersionCount, fresh: VersionCount): number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates the Kubernetes deployment controller's rules for scaling the old and new versions in a rolling update.
+ * @throws ConfigError if an option is invalid.
+ */
 export function rollingUpdate(options: RollingUpdateOptions): RollingUpdate {
   checkOptions(options, OPTIONS, 'rollingUpdate');
   const replicas = wholeNumber(options.replicas, 'rollingUpdate.replicas');
@@ -42,7 +56,7 @@ export function rollingUpdate(options: RollingUpdateOptions): RollingUpdate {
       return fresh.instances + Math.max(0, Math.min(room, replicas - fresh.instances));
     },
     left(old, fresh) {
-      // New ones that are not ready yet are not to be made up for by old ones that go.
+      // New instances that are not ready yet cannot replace old ones.
       const most = old.instances + fresh.instances - least - (fresh.instances - fresh.ready);
       if (most <= 0) return old.instances;
       const broken = Math.min(most, old.instances - old.ready);
@@ -52,17 +66,17 @@ export function rollingUpdate(options: RollingUpdateOptions): RollingUpdate {
   };
 }
 
-/** How many there may be on top of `replicas`. */
+/** Resolves the `surge` option to a number of instances. */
 export const surgeOf = (value: number | string | undefined, replicas: number, field: string): number =>
   partOf(value ?? '25%', replicas, field, Math.ceil);
 
-/** How many of `replicas` may be missing. */
+/** Resolves the `unavailable` option to a number of instances. */
 export const unavailableOf = (value: number | string | undefined, replicas: number, field: string): number =>
   partOf(value ?? '25%', replicas, field, Math.floor);
 
 function partOf(value: number | string, of: number, field: string, round: (value: number) => number): number {
   if (typeof value === 'number') return wholeNumber(value, field, { least: 0 });
   const percent = /^(\d+(?:\.\d+)?)\s*%$/.exec(value.trim())?.[1];
-  if (percent === undefined) throw new ConfigError(field, value, 'a whole number, or a share such as 25%');
+  if (percent === undefined) throw new ConfigError(field, value, 'an integer, or a percentage such as 25%');
   return round((Number(percent) * of) / 100);
 }

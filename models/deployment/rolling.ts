@@ -1,6 +1,9 @@
 /**
- * Replaces servers some at a time, as Kubernetes' deployments do: new ones start on spare servers, old ones stop when enough serve. It asks for readiness only, so a
- * version that gets ready and answers badly reaches every server.
+ * A rolling update, as in Kubernetes deployments: new instances start on spare servers, and old ones stop once enough
+ * are ready. It checks only readiness, so a version that becomes ready but returns errors reaches every server.
+ *
+ * The update waits for the spare server that it has chosen, even during a rollback. If that server stays unreachable,
+ * the bad version remains in place.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { rollingUpdate } from './rolling-update.ts';
@@ -12,7 +15,11 @@ export interface RollingOptions extends PaceOptions, SurgeOptions {}
 
 const ROLLING: OptionFields<RollingOptions> = { ...PACE, ...SURGE };
 
-/** Throws ConfigError. */
+/**
+ * Creates a rolling update strategy, as in Kubernetes, which never has more servers unavailable than `unavailable`
+ * allows.
+ * @throws ConfigError if an option is invalid.
+ */
 export function rolling(options: RollingOptions = {}): RolloutStrategy {
   checkOptions(options, ROLLING, 'rolling');
   const pace = paceOf(options, 'rolling');

@@ -1,10 +1,12 @@
 /**
- * Gives servers another version, some at a time, and waits until they are ready before it goes on.
+ * A release controller that deploys a new version in batches and waits for each batch to become ready.
  *
- * With `canary` it first looks at what the new version does on a few: when more of their requests fail than may, or they do not get ready in time, all get back the
- * version that they had. Without, every server has the new version before anybody asks how it does. `strategy` names another way: rolling with spare servers, all at once, …
+ * With `canary`, it first deploys to a few servers. It rolls back if too many of their requests fail or they are not
+ * ready in time. A bad version then goes no further than the canary, except by sampling error (binomial). Without
+ * `canary`, the version reaches every server unchecked. `strategy` selects another method, such as a rolling update or
+ * blue-green.
  *
- * Whichever way it goes, all servers get back the old version when a monitor tells it of an alert (called-off.ts).
+ * With any method, an alert from a monitor triggers a rollback (see alert-rollback.ts).
  */
 import { checkOptions, ConfigError, defineActor, parseDuration, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -17,11 +19,20 @@ import { checkStrategy, type Release, type RolloutStrategy } from './strategy.ts
 import type { DeployProtocol } from './versioned-server.ts';
 
 export interface CanaryOptions {
-  /** How many servers go first. Default 1. */
+  /**
+   * The number of canary servers.
+   * @defaultValue `1`
+   */
   readonly servers?: number;
-  /** Requests that they have to have served before anybody judges. Default 100. */
+  /**
+   * The number of requests that the canaries must serve before they are evaluated.
+   * @defaultValue `100`
+   */
   readonly requests?: number;
-  /** Share of them that may fail. Default 0.01. */
+  /**
+   * The maximum fraction of those requests that may fail.
+   * @defaultValue `0.01`
+   */
   readonly failures?: number;
 }
 
@@ -29,25 +40,41 @@ export interface RolloutOptions extends CalledOffOptions {
   readonly servers: readonly NodeRef<DeployProtocol>[];
   readonly from: string;
   readonly to: string;
-  /** When it begins. */
+  /** The time at which the release starts. */
   readonly at: Duration;
-  /** Servers that get it at the same time. Default 1. */
+  /**
+   * The number of servers that are updated at a time.
+   * @defaultValue `1`
+   */
   readonly atOnce?: number;
-  /** Default: nobody looks. */
+  /**
+   * Deploys to a few canary servers first, and rolls back if they fail.
+   * @defaultValue No canary.
+   */
   readonly canary?: CanaryOptions;
-  /** How long a step may take before it is taken back, or given up without a canary; above 0. Default 10 s. */
+  /**
+   * The maximum time to wait for a step. After that, a release with a canary is rolled back, and one without continues.
+   * Must be positive.
+   * @defaultValue `'10s'`
+   */
   readonly patience?: Duration;
-  /** How it goes about it, such as `rolling()`; in place of `atOnce`, `canary` and `patience`. Default: some at a time, each in its place. */
+  /**
+   * The deployment strategy, such as `rolling()`. It cannot be combined with `batchSize`, `canary` or `maxWait`.
+   * @defaultValue Servers are updated in place, in batches.
+   */
   readonly strategy?: RolloutStrategy;
-  /** With a strategy: how many are to serve. The other servers are spare. Default: all. */
+  /**
+   * With a strategy, the number of servers that should serve traffic. The others are spare.
+   * @defaultValue All servers.
+   */
   readonly replicas?: number;
 }
 
 const OPTIONS: OptionFields<RolloutOptions> = {
   servers: 'a list of versioned servers',
-  from: 'the version that they have',
-  to: 'the version that they get',
-  at: 'when it begins',
+  from: 'the current version',
+  to: 'the version to release',
+  at: 'the start time',
   atOnce: true,
   canary: true,
   patience: true,
@@ -59,20 +86,23 @@ const OPTIONS: OptionFields<RolloutOptions> = {
 
 export interface RolloutState {
   stage: 'waiting' | 'canary' | 'rolling' | 'baking' | 'taking back' | 'done' | 'stuck' | 'taken back';
-  /** How many servers have been given the new version. */
+  /** The number of servers that have received the new version. */
   given: number;
-  /** Alerts that have fired since before it began. */
+  /** The alerts that have been firing since before the release started. */
   earlier?: string[];
 }
 
 export type RolloutContext = Context<RolloutState>;
 
 const FILE = 'stage';
-/** Between two looks at what has been taken back. */
+/** The interval at which a finished rollback is enforced again. */
 const AGAIN = s(1);
 
 /**
- * The actor. Its phase says how far it is. With a strategy it remembers over a crash how it has ended, and that it takes the version back. Throws ConfigError.
+ * Creates a release controller that deploys a new version to servers, with an optional canary or deployment strategy
+ * and automatic rollback. Its phase is the stage of the release. With a strategy, the outcome and a rollback in
+ * progress survive a crash.
+ * @throws ConfigError if an option is invalid.
  */
 export function rollout(options: RolloutOptions): Actor<RolloutState, AlertProtocol> {
   checkOptions(options, OPTIONS, 'rollout');
@@ -91,7 +121,7 @@ export function rollout(options: RolloutOptions): Actor<RolloutState, AlertProto
   });
 }
 
-/** Holds options only. */
+/** Runs a release with a strategy. Holds configuration only, no simulation state. */
 class ByStrategy {
   private readonly options: RolloutOptions;
   private readonly strategy: RolloutStrategy;
@@ -106,7 +136,7 @@ class ByStrategy {
         throw new ConfigError(
           `rollout.${field}`,
           options[field],
-          'nothing with a strategy, which has options of its own',
+          'no value when a strategy is given, because the strategy has its own options',
         );
     checkStrategy(strategy, 'rollout.strategy');
     this.replicas = wholeNumber(options.replicas ?? servers.length, 'rollout.replicas', { most: servers.length });
@@ -144,7 +174,7 @@ class ByStrategy {
       this.enter('taken back', ctx);
     }
     if (ctx.state.stage !== 'taken back') return;
-    // An order for it that was held up may reach a server only after that.
+    // A delayed deployment request may still reach a server after the rollback.
     const until = ctx.clock.monotonic + this.calledOff.bake;
     while (ctx.clock.monotonic < until) {
       yield* ctx.sleep(AGAIN);
@@ -152,7 +182,7 @@ class ByStrategy {
     }
   }
 
-  /** Nobody waits for the disk: a bad version is not left where it is because the note of it cannot be written. */
+  /** Enters a stage and persists it in the background, so that a disk failure cannot block a rollback. */
   private enter(stage: RolloutState['stage'], ctx: RolloutContext): void {
     ctx.update((state) => void (state.stage = stage));
     ctx.note(`${this.options.to}: ${stage}`);

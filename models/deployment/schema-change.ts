@@ -1,9 +1,11 @@
 /**
- * Changes a table in steps while versions of a program come and go: columns are added, filled and dropped, and between that the servers get other versions. A step begins when
- * the one before is done on every server; after a release that is taken back, or a copy that the table refuses, none does.
+ * An online schema migration: a sequence of steps that add, backfill and drop columns, interleaved with releases. Each
+ * step starts when the previous one is complete on every server. The migration stops after a rollback or a rejected
+ * backfill.
  *
- * Whether that is safe is a matter of the steps. *Expand, migrate, contract*: add the new column; release a version that writes both; copy what is old; release one that reads the new
- * column, then one that writes nothing else; drop the old column.
+ * Safety depends on the steps. The *expand and contract* pattern is: add the new column, release a version that writes
+ * both, backfill, release one that reads the new column, release one that writes only the new column, and drop the old
+ * column.
  */
 import { CallError, checkOptions, ConfigError, defineActor, parseDuration } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -23,36 +25,43 @@ export type SchemaStep =
 export interface SchemaChangeOptions {
   readonly table: NodeRef<ColumnTableProtocol>;
   readonly servers: readonly VersionedRef[];
-  /** The version that they have. */
+  /** The version that the servers run initially. */
   readonly from: string;
-  /** When it begins. */
+  /** The time at which the migration starts. */
   readonly at: Duration;
   readonly steps: readonly SchemaStep[];
-  /** How versions are released. Default `rolling()`. */
+  /**
+   * The deployment strategy for `release` steps.
+   * @defaultValue `rolling()`
+   */
   readonly strategy?: RolloutStrategy;
 }
 
 const OPTIONS: OptionFields<SchemaChangeOptions> = {
   table: 'a column table',
   servers: 'a list of versioned servers',
-  from: 'the version that they have',
-  at: 'when it begins',
+  from: 'the current version',
+  at: 'the start time',
   steps: 'a list of steps, such as { add: "column" }',
   strategy: true,
 };
 
 const COPY: OptionFields<Extract<SchemaStep, { copy: unknown }>['copy']> = { from: 'a column', to: 'a column' };
 const KINDS = ['add', 'copy', 'release', 'drop'] as const;
-/** Rows that are copied at a time, so that others have their turn. */
+/** The number of rows per backfill batch, so that other requests can run in between. */
 const BATCH = 100;
 const FILE = 'done';
 
 export interface SchemaChangeState {
-  /** How many steps are done. */
+  /** The number of completed steps. */
   done: number;
 }
 
-/** The actor. Its phase is the present step. After a crash it goes on with the step that it was at. Throws ConfigError. */
+/**
+ * Creates a controller for an online schema migration that interleaves column changes with releases. Its phase is the
+ * current step, which it resumes after a crash.
+ * @throws ConfigError if an option is invalid.
+ */
 export function schemaChange(options: SchemaChangeOptions): Actor<SchemaChangeState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'schemaChange');
   const { steps, servers, strategy = rolling() } = options;
@@ -77,7 +86,7 @@ export function schemaChange(options: SchemaChangeOptions): Actor<SchemaChangeSt
         if (end !== 'done') return;
       } else if (!(yield* changeTable(options.table, step, ctx))) return;
       ctx.update((state) => void state.done++);
-      // Steps that are forgotten would be done again, with versions that are too old by then.
+      // Persist the progress, or a crash would repeat steps and redeploy outdated versions.
       yield* keepTrying(ctx, FILE, i + 1);
     }
   };
@@ -90,7 +99,7 @@ export function schemaChange(options: SchemaChangeOptions): Actor<SchemaChangeSt
   });
 }
 
-/** False when the table refuses it for good. */
+/** Applies a step to the table. Returns false if the table rejects it permanently. */
 function* changeTable(
   table: NodeRef<ColumnTableProtocol>,
   step: Exclude<SchemaStep, { release: string }>,

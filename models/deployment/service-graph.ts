@@ -1,21 +1,23 @@
 /**
- * Service graphs: a world of servers from a small description of who calls whom.
+ * Service graphs: builds a system of microservices from a short description of their calls.
  *
- *     serviceGraph(world, {
- *       gateway: { threads: 50, calls: ['catalogue', { to: 'reviews', optional: true, deadline: '200ms' }], parallel: true },
- *       catalogue: { replicas: 3, service: '4ms', calls: ['database'] },
- *       reviews: { threads: 20, service: '10ms' },
- *       database: { servers: 8, service: exponential({ mean: '2ms' }) },
- *     });
+ * ```ts
+ * serviceGraph(world, {
+ *   gateway: { threads: 50, calls: ['catalogue', { to: 'reviews', optional: true, timeout: '200ms' }], parallel: true },
+ *   catalogue: { replicas: 3, serviceTime: '4ms', calls: ['database'] },
+ *   reviews: { threads: 20, serviceTime: '10ms' },
+ *   database: { servers: 8, serviceTime: exponential({ mean: '2ms' }) },
+ * });
+ * ```
  *
- * Each service is one or more nodes with a server (server.ts): workers, threads, queue, discipline, admission. A call is synchronous
- * (the caller waits, and holds its thread if it has threads) or asynchronous (an event; what becomes of it does not touch the
- * request), to one replica in turn, or to each of them (scatter and gather: the slowest counts). The graph has no cycles: a request
- * that comes back to where it was could wait for itself.
+ * Each service is one or more `server` nodes, with workers, threads, a queue discipline and admission control. A
+ * synchronous call makes the caller wait, holding its thread if it has threads. An asynchronous call does not affect
+ * the request. A call goes to one replica in turn, or to all of them (scatter-gather, where the slowest counts). Cycles
+ * are not allowed, because a request could wait for itself.
  *
- * What follows without any simulation: a service that needs k others, each available with probability a, is available with a^k; one
- * that can do with any of k is with 1 − (1 − a)^k. What does not follow is overload, which spreads upstream through threads that
- * wait (cascading failure), and that is what graphs are run for.
+ * Simple availability needs no simulation: with k dependencies that each have availability a, it is a^k if all are
+ * needed, and 1 − (1 − a)^k if any one is enough. Graphs are simulated to study overload, which spreads upstream
+ * through blocked threads (cascading failure).
  */
 import { ConfigError, checkOptions, nearest, oneOf, wholeNumber, type OptionFields, byName } from '../../sim/index.ts';
 import type { NodeRef, WorldBuilder } from '../../sim/index.ts';
@@ -23,20 +25,31 @@ import { PROPAGATIONS, SERVER_OPTIONS, type DownstreamCall, type ServerOptions }
 import { serverNode } from '../server/server.ts';
 import type { ServiceProtocol } from '../base/service-protocol.ts';
 
-/** A call of one service to another. */
+/** A call from one service to another. */
 export interface ServiceCall extends Omit<DownstreamCall, 'target' | 'message' | 'payload'> {
-  /** Name of the service called. */
+  /** The name of the service to call. */
   readonly to: string;
-  /** One replica, in turn, or each of them. Default `one`. */
+  /**
+   * Whether to call `one` replica in turn, or `each` replica (scatter-gather).
+   * @defaultValue `'one'`
+   */
   readonly replicas?: 'one' | 'each';
-  /** How many times each request makes the call, at least 1. Default 1. */
+  /**
+   * The number of times that each request makes this call, at least 1.
+   * @defaultValue `1`
+   */
   readonly times?: number;
 }
 
 export interface Service extends Omit<ServerOptions, 'calls'> {
-  /** Nodes, at least 1. One has the service's name; several have it with a number. Default 1. */
+  /**
+   * The number of nodes, at least 1. A single node has the service's name, and several are numbered.
+   * @defaultValue `1`
+   */
   readonly replicas?: number;
-  /** Services called by each request, by name or with more to say; in that order unless `parallel`. */
+  /**
+   * The services that each request calls, as names or call options. They are called in order unless `parallel` is set.
+   */
   readonly calls?: readonly (string | ServiceCall)[];
 }
 
@@ -59,13 +72,17 @@ const SERVICE_CALL: OptionFields<ServiceCall> = {
   routing: true,
 };
 
-/** Services by name. */
+/** Maps service names to their definitions. */
 export type ServiceGraph = Readonly<Record<string, Service>>;
 
-/** The nodes of each service. */
+/** Maps service names to their nodes. */
 export type ServiceNodes<G extends ServiceGraph> = { readonly [name in keyof G]: readonly NodeRef<ServiceProtocol>[] };
 
-/** Places the nodes of all services; a service's role is its name unless it says otherwise. Throws ConfigError naming the service. */
+/**
+ * Creates the nodes of a microservice call graph, for studying overload and cascading failure. A service's role
+ * defaults to its name.
+ * @throws ConfigError with the service's name if the graph is invalid.
+ */
 export function serviceGraph<const G extends ServiceGraph>(
   world: Pick<WorldBuilder, 'refs' | 'ref' | 'node'>,
   graph: G,
@@ -93,7 +110,7 @@ function downstream(
   return Array.from({ length: times }, () => calls).flat();
 }
 
-/** Throws ConfigError: unknown services, numbers that make no sense, a cycle. */
+/** @throws ConfigError if the graph has an unknown service, an invalid count or a cycle. */
 function checkGraph(graph: ServiceGraph): void {
   const names = Object.keys(graph);
   const callees = new Map<string, readonly string[]>();
@@ -102,7 +119,7 @@ function checkGraph(graph: ServiceGraph): void {
     const { replicas = 1, calls = [] } = service;
     wholeNumber(replicas, `services.${name}.replicas`);
     if (!Array.isArray(calls))
-      throw new ConfigError(`services.${name}.calls`, calls, 'a list of names of services, or of calls');
+      throw new ConfigError(`services.${name}.calls`, calls, 'a list of service names or calls');
     for (const [i, call] of (calls as NonNullable<Service['calls']>).entries()) {
       const where = `services.${name}.calls[${i}]`;
       if (typeof call === 'object' && call !== null) checkOptions(call, SERVICE_CALL, where);
@@ -115,8 +132,7 @@ function checkGraph(graph: ServiceGraph): void {
       wholeNumber(times, `${where}.times`);
       if (which !== undefined) oneOf(which, ['one', 'each'], `${where}.replicas`);
       if (propagates !== undefined) oneOf(propagates, PROPAGATIONS, `${where}.propagates`);
-      if (typeof to !== 'string')
-        throw new ConfigError(where, call, 'the name of a service, or a call with it as `to`');
+      if (typeof to !== 'string') throw new ConfigError(where, call, 'a service name, or a call with a `to` field');
       if (names.includes(to)) continue;
       const near = nearest(to, names);
       const hint = near === undefined ? '' : ` (did you mean ${near}?)`;

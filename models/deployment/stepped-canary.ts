@@ -1,6 +1,7 @@
 /**
- * Gives the new version a share of the servers, step by step, while its answers are judged: as Argo Rollouts does where nobody routes requests by weight. Every server gets
- * as many requests as every other, so one server in ten has a tenth of them.
+ * A canary release that gives the new version a growing fraction of the servers while an analysis checks its responses,
+ * as Argo Rollouts does without traffic routing. Every server receives the same traffic, so one server in ten gets a
+ * tenth of the requests.
  */
 import {
   checkOptions,
@@ -21,17 +22,21 @@ import { stopAll } from './traffic-shift.ts';
 import { checkSurge, SURGE, surgeWithin, type SurgeOptions } from './surge.ts';
 import { answersOf, watching } from './background-analysis.ts';
 
-/** Go to a share of the servers, in per cent; or stay there for a while. */
+/** A canary step: move to a percentage of the servers, or pause. */
 export type CanaryStep = { readonly weight: number } | { readonly pause: Duration };
 
 export interface SteppedCanaryOptions extends PaceOptions, SurgeOptions {
-  /** After the last one all get the version. */
+  /** The canary steps. After the last one, all servers get the new version. */
   readonly steps: readonly CanaryStep[];
-  /** How answers are judged, from the first step on. Default: nobody looks. */
+  /**
+   * The analysis of the new version's responses, from the first step on.
+   * @defaultValue No analysis.
+   */
   readonly analysis?: CanaryAnalysisOptions;
   /**
-   * Old servers that are started anew before the first step, so that the new version is compared with some of its own age: those that have run for long are faster. Default 0:
-   * answers are judged by themselves.
+   * The number of old servers that are restarted before the first step to serve as a baseline. Cold servers are slower,
+   * so this compares the first step's canaries with servers of the same age.
+   * @defaultValue `0`, which evaluates the canaries alone.
    */
   readonly baseline?: number;
 }
@@ -48,7 +53,11 @@ const STEP: OptionFields<CanaryStep> = { weight: true, pause: true };
 
 type ReadStep = { readonly weight: number } | { readonly pause: Micros };
 
-/** Throws ConfigError. */
+/**
+ * Creates a canary deployment strategy, as in Argo Rollouts, that moves servers to the new version in steps. A bad
+ * version receives only its servers' share of the requests.
+ * @throws ConfigError if an option is invalid.
+ */
 export function steppedCanary(options: SteppedCanaryOptions): RolloutStrategy {
   checkOptions(options, OPTIONS, 'steppedCanary');
   const pace = paceOf(options, 'steppedCanary');
@@ -81,7 +90,7 @@ export function steppedCanary(options: SteppedCanaryOptions): RolloutStrategy {
       yield* stopAll(compared, pace);
       yield* steer(compared, started(baseline), pace);
       const usual = answersOf({ ...compared, to: from });
-      // Servers of later steps are younger than the baseline, and would be blamed for it.
+      // Only the first step's servers are compared. Later ones are colder than the baseline and would look worse.
       const [weight = 100] = steps.flatMap((step) => ('weight' in step && step.weight > 0 ? step.weight : []));
       const ofItsAge = Math.max(1, updateOf(fleet.servers.length, release.replicas).wanted(weight).canary);
       return yield* watching(fleet, analysis, answersOf(release, ofItsAge), climb({ ...release, last: some }), usual);
@@ -92,7 +101,7 @@ export function steppedCanary(options: SteppedCanaryOptions): RolloutStrategy {
   };
 }
 
-/** So many old servers, whether they serve yet or not. */
+/** A plan that starts `count` old servers without waiting for them to become ready. */
 const started = (count: number): Course => ({
   next: () => ({ old: count, fresh: 0 }),
   isThere: (old) => old.instances === count,
@@ -115,6 +124,6 @@ function stepOf(step: CanaryStep, where: string): ReadStep {
   if ('weight' in step === 'pause' in step) throw new ConfigError(where, step, 'either a weight or a pause');
   if ('pause' in step) return { pause: parsePeriod(step.pause, `${where}.pause`) };
   if (!(step.weight >= 0 && step.weight <= 100))
-    throw new ConfigError(`${where}.weight`, step.weight, 'per cent, 0 to 100');
+    throw new ConfigError(`${where}.weight`, step.weight, 'a percentage from 0 to 100');
   return step;
 }

@@ -1,32 +1,41 @@
-/** What ways to release have in common. */
+/** The interface of deployment strategies. */
 import { withFunctions, type Flow } from '../../sim/index.ts';
 import type { Fleet, VersionedRef } from './fleet.ts';
 
-/** What is to be done, and who does it. */
+/** The versions of a release and the servers that it controls. */
 export interface Release {
   readonly from: string;
   readonly to: string;
-  /** How many are to serve. The other servers are spare. */
+  /** The number of servers that should serve traffic. The others are spare. */
   readonly replicas: number;
   readonly fleet: Fleet;
-  /** Servers that stop last. Default: those that serve. */
+  /**
+   * The servers to stop last.
+   * @defaultValue The ready servers.
+   */
   readonly last?: readonly VersionedRef[];
-  /** When it is taken back: whether the old version may have stopped everywhere. Default false. */
+  /**
+   * In a rollback, whether the old version may have stopped on all servers.
+   * @defaultValue `false`
+   */
   readonly isOut?: boolean;
 }
 
-/** `bad`: it is to be taken back. `stuck`: it has got no further for too long, and somebody has to look. */
+/**
+ * The result of a release. `bad` requires a rollback. `stuck` means that it made no progress for too long and needs an
+ * operator.
+ */
 export type ReleaseEnd = 'done' | 'stuck' | 'bad';
 
 export interface RolloutStrategy {
   readonly name: string;
-  /** Throws ConfigError when there are too few servers for it. */
+  /** @throws ConfigError if there are too few servers for the strategy. */
   fits(servers: number, replicas: number): void;
   release(release: Release): Flow<ReleaseEnd>;
-  /** After `bad`. It goes on from wherever the release has got to. */
+  /** Rolls back after a `bad` result, from whatever state the release has reached. */
   takeBack(release: Release): Flow;
 }
 
-/** Throws ConfigError naming `field`. */
+/** @throws ConfigError for `field` if the value is not a strategy. */
 export const checkStrategy = (strategy: RolloutStrategy, field: string): RolloutStrategy =>
   withFunctions(strategy, ['fits', 'release', 'takeBack'], field, 'a strategy, such as rolling()');

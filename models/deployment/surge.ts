@@ -1,17 +1,25 @@
-/** How many servers there may be more and fewer for a while, given how many are spare. */
+/** The surge and unavailability limits of a release, given the number of spare servers. */
 import { ConfigError, type OptionFields } from '../../sim/index.ts';
 import { surgeOf, type RollingUpdateOptions } from './rolling-update.ts';
 
 export interface SurgeOptions {
-  /** How many may run on top of the replicas: a number, or a share such as `25%`, rounded up. They need spare servers. Default `25%`, or what is spare. */
+  /**
+   * The maximum number of extra servers: a number, or a percentage such as `'25%'`, which is rounded up. They need
+   * spare servers.
+   * @defaultValue `'25%'`, limited to the spare servers.
+   */
   readonly surge?: number | string;
-  /** How many may be missing; a share is rounded down. Default `25%`. With both 0 it is 1. */
+  /**
+   * The maximum number of unavailable servers: a number, or a percentage, which is rounded down. If this and `surge`
+   * are both 0, it is 1.
+   * @defaultValue `'25%'`
+   */
   readonly unavailable?: number | string;
 }
 
 export const SURGE: OptionFields<SurgeOptions> = { surge: true, unavailable: true };
 
-/** For so many servers. `where` names the strategy in errors. */
+/** Limits the surge to the spare servers. `where` names the strategy in errors. */
 export function surgeWithin(
   { surge, unavailable }: SurgeOptions,
   servers: number,
@@ -25,9 +33,9 @@ export function surgeWithin(
   };
 }
 
-/** Throws ConfigError when there are too few servers for what was asked for. */
+/** @throws ConfigError if there are too few spare servers for the requested surge. */
 export function checkSurge({ surge, unavailable }: SurgeOptions, servers: number, replicas: number, where: string) {
   const needed = surge === undefined ? Number(unavailable === 0) : surgeOf(surge, replicas, `${where}.surge`);
   if (servers - replicas < needed)
-    throw new ConfigError('rollout.servers', servers, `${replicas + needed}: ${replicas} replicas and the surge`);
+    throw new ConfigError('rollout.servers', servers, `${replicas + needed}: ${replicas} replicas plus the surge`);
 }

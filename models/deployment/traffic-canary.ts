@@ -1,8 +1,10 @@
 /**
- * Sends the new version a growing share of the requests, and looks at its answers before each step: as Flagger does with a service mesh. A check that fails stops the
- * growth; `threshold` of them take the version back. After `maxWeight` the rollout's own servers get the version, and the canaries stop.
+ * A canary release that shifts a growing percentage of traffic to the new version and checks its responses before each
+ * step, as Flagger does with a service mesh. A failed check holds the weight, and `threshold` failed checks trigger a
+ * rollback. After `maxWeight`, the version is promoted to the rollout's own servers and the canaries stop.
  *
- * With `mirror` the first check is made of copies, whose answers nobody gets. With `iterations` testers alone get the version, and it is checked so many times (A/B).
+ * With `mirror`, the first check uses shadow traffic, whose responses are discarded. With `iterations`, only testers
+ * get the new version, for that many checks (A/B testing).
  */
 import {
   checkOptions,
@@ -22,19 +24,37 @@ import type { TrafficRoute } from './traffic-split.ts';
 import { Traffic, TRAFFIC, type TrafficOptions } from './traffic-shift.ts';
 
 export interface TrafficCanaryOptions extends PaceOptions, TrafficOptions {
-  /** Between two checks; above 0. Default 1 min. */
+  /**
+   * The interval between checks. Must be positive.
+   * @defaultValue `'1m'`
+   */
   readonly interval?: Duration;
-  /** Per cent of the requests that each step adds, above 0. Default 10. */
+  /**
+   * The percentage of traffic that each step adds. Must be positive.
+   * @defaultValue `10`
+   */
   readonly stepWeight?: number;
-  /** The version has passed when it was good with this share, per cent. The last step may go beyond it. Default 50. */
+  /**
+   * The percentage of traffic at which the version must pass to be promoted. The last step may exceed it.
+   * @defaultValue `50`
+   */
   readonly maxWeight?: number;
-  /** After so many failed checks it is taken back. Default 1. */
+  /**
+   * The number of failed checks that triggers a rollback.
+   * @defaultValue `1`
+   */
   readonly threshold?: number;
-  /** Checks with testers only, in place of weights. Default: everybody may get the new version. */
+  /**
+   * The number of checks with tester traffic only, which replace the weighted steps.
+   * @defaultValue Traffic is shifted by weight.
+   */
   readonly iterations?: number;
-  /** Whether requests are copied to the new version before any is sent there. Default false. */
+  /**
+   * Whether to mirror requests to the new version before it receives live traffic.
+   * @defaultValue `false`
+   */
   readonly mirror?: boolean;
-  /** Which answers are good enough, and how many there have to be. Too few fail a check. */
+  /** The minimum success rate and request count of each check. A check with too few requests fails. */
   readonly check?: Pick<CanaryAnalysisOptions, 'successRate' | 'requests'>;
 }
 
@@ -50,21 +70,28 @@ const OPTIONS: OptionFields<TrafficCanaryOptions> = {
   check: true,
 };
 
-/** The shares that the new version gets one after the other, in per cent: `stepWeight` 20 and `maxWeight` 50 make 20, 40, 60. Throws ConfigError. */
+/**
+ * Returns the traffic percentage of each canary step. For example, `stepWeight` 20 and `maxWeight` 50 give 20, 40, 60.
+ * @throws ConfigError if a weight is out of range.
+ */
 export function stepWeights(stepWeight: number, maxWeight: number): readonly number[] {
   for (const [field, weight] of Object.entries({ stepWeight, maxWeight }))
     if (!(weight > 0 && weight <= 100))
-      throw new ConfigError(`trafficCanary.${field}`, weight, 'per cent, above 0 to 100');
+      throw new ConfigError(`trafficCanary.${field}`, weight, 'a percentage above 0 and at most 100');
   return Array.from({ length: Math.ceil(maxWeight / stepWeight) }, (_, i) => Math.min(100, (i + 1) * stepWeight));
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a canary deployment strategy, as in Flagger, that shifts traffic to a second set of servers in steps. It
+ * rolls a bad version back after `interval` · `threshold`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function trafficCanary(options: TrafficCanaryOptions): RolloutStrategy {
   checkOptions(options, OPTIONS, 'trafficCanary');
   return new TrafficCanary(options);
 }
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 class TrafficCanary implements RolloutStrategy {
   readonly name = 'trafficCanary';
   private readonly pace: ReadPace;
@@ -114,7 +141,7 @@ class TrafficCanary implements RolloutStrategy {
     return 'done';
   }
 
-  /** Goes on to the next route after each check that is good. */
+  /** Applies each route in turn, advancing after a successful check. Returns false at the failure threshold. */
   private *passes(routes: readonly TrafficRoute[], release: Release): Flow<boolean> {
     const count = this.traffic.answers(release);
     let failures = 0;
@@ -127,7 +154,7 @@ class TrafficCanary implements RolloutStrategy {
         const answers = { served: served - before.served, failed: failed - before.failed };
         if (this.check.measure(answers) === 'successful') break;
         failures++;
-        release.fleet.ctx.note(`check fails: ${answers.failed} of ${answers.served} answers are bad`);
+        release.fleet.ctx.note(`check fails: ${answers.failed} of ${answers.served} requests failed`);
         if (failures >= this.threshold) return false;
       }
     }
@@ -136,7 +163,7 @@ class TrafficCanary implements RolloutStrategy {
 
   *takeBack(release: Release): Flow {
     yield* this.traffic.divide(release, { weights: { [this.traffic.live]: 1 } });
-    // A canary that is down for long does not keep the bad version on the others.
+    // Do both concurrently, so that an unreachable canary cannot delay the rollback of the other servers.
     yield* release.fleet.ctx.all([this.traffic.stop(release, this.pace), this.promotion.takeBack(release)]);
   }
 }

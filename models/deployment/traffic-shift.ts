@@ -1,4 +1,4 @@
-/** What strategies do with a traffic split: a second set of servers gets the new version, and then requests. */
+/** Helpers for strategies that deploy to a second set of servers and shift traffic there through a traffic split. */
 import { CallError, ConfigError, type Flow, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { Answers } from './canary-analysis.ts';
@@ -9,13 +9,19 @@ import { steer, type Course, type Pace } from './reconcile.ts';
 import { AnswerSum } from './background-analysis.ts';
 
 export interface TrafficOptions {
-  /** What divides the requests. */
+  /** The `trafficSplit` node that routes the requests. */
   readonly split: NodeRef<TrafficSplitProtocol>;
-  /** The servers that get the new version first. They are spare, and none of the rollout's. */
+  /** The spare servers that get the new version first. They must not be among the rollout's own servers. */
   readonly servers: readonly VersionedRef[];
-  /** The split's name for the rollout's own servers. Default `live`. */
+  /**
+   * The split's name for the rollout's own servers.
+   * @defaultValue `'live'`
+   */
   readonly live?: string;
-  /** Its name for these servers. Default `next`. */
+  /**
+   * The split's name for the spare servers.
+   * @defaultValue `'next'`
+   */
   readonly next?: string;
 }
 
@@ -26,7 +32,7 @@ export const TRAFFIC: OptionFields<TrafficOptions> = {
   next: true,
 };
 
-/** Stops whatever runs on all servers. */
+/** Stops all servers, whichever version they run. */
 export function* stopAll(release: Pick<Release, 'fleet' | 'from' | 'to'>, pace: Pace): Flow {
   const course: Course = {
     next: () => ({ old: 0, fresh: 0 }),
@@ -49,7 +55,7 @@ export class Traffic {
     this.next = next;
   }
 
-  /** Starts the new version on the second set of servers; false when it is not ready in time. */
+  /** Starts the new version on the spare servers. Returns false if they are not ready in time. */
   start({ fleet, from, to }: Release, pace: Pace): Flow<boolean> {
     const all = this.servers.length;
     const course: Course = {
@@ -59,7 +65,7 @@ export class Traffic {
     return steer({ fleet: fleet.of(this.servers), from, to }, course, pace);
   }
 
-  /** Stops whatever runs on the second set. */
+  /** Stops the spare servers. */
   stop({ fleet, from, to }: Release, pace: Pace): Flow {
     return stopAll({ fleet: fleet.of(this.servers), from, to }, pace);
   }
@@ -69,7 +75,7 @@ export class Traffic {
     if (refusal !== undefined) throw new ConfigError('rollout.strategy', route, `sides of ${this.split.id}`);
   }
 
-  /** What has become of all requests to the second set. Nothing new while the split does not answer. */
+  /** Creates a counter of the requests to the spare servers. It does not advance while the split is unreachable. */
   answers({ fleet }: Release): () => Flow<Answers> {
     const { split, next } = this;
     const sum = new AnswerSum();

@@ -1,9 +1,13 @@
 /**
- * Divides requests between versions by weight, and counts what becomes of them: what a service mesh or an ingress does for a release. It takes any message, so it stands
- * before balancers, servers and stores alike.
+ * A weighted traffic split between versions that counts the outcomes per side, like a service mesh or an ingress during
+ * a release. It forwards any message, so it can be in front of load balancers, servers or stores.
  *
- * Weights alone send each request wherever the draw falls, so a user sees both versions in turn. With `sessionOf` a session stays where it is while weights stay, and changes
- * sides once while they grow. *Testers* have a side of their own (A/B). A *mirrored* request goes to its side as ever, and a copy of it to another one, for whose answer nobody waits.
+ * With weights alone, each request is routed at random, so a user sees both versions in turn. With `sessionOf`, a hash
+ * pins each session to one side while the weights are unchanged, and moves it at most once as they grow. This needs no
+ * state that a crash could lose.
+ *
+ * *Testers* can have their own side (A/B testing). A *mirrored* request is routed normally, and a copy goes to another
+ * side, whose response is discarded. The copy's side effects are real unless that version writes elsewhere.
  */
 import {
   byName,
@@ -25,24 +29,42 @@ import { keep, lastKept } from './durable-value.ts';
 
 type AboutRequest<R> = (message: string, payload: unknown) => R;
 
-/** `weights`, `testers` and `mirror` say how requests are divided until somebody says otherwise. Default: all go to the first side. */
+/**
+ * The options of `trafficSplit`. `weights`, `testers` and `mirror` set the initial route. By default, all requests go
+ * to the first side.
+ */
 export interface TrafficSplitOptions extends Partial<TrafficRoute> {
-  /** Where requests can go, by name. */
+  /** The destinations of requests, by name. */
   readonly sides: Readonly<Record<string, NodeRef>>;
-  /** Whose request it is; '' for nobody's. Default: requests belong to nobody. */
+  /**
+   * Returns the session id of a request, or `''` if it has none.
+   * @defaultValue Requests have no sessions.
+   */
   readonly sessionOf?: AboutRequest<string>;
-  /** Whether a request is one of a tester's: a header, a cookie. Default: none is. */
+  /**
+   * Returns whether a request comes from a tester, for example by a header or a cookie.
+   * @defaultValue There are no testers.
+   */
   readonly isTester?: AboutRequest<boolean>;
-  /** What a copy says; undefined: there is none. Default: the same, whatever it does. */
+  /**
+   * Returns the payload of the mirrored copy, or undefined to send no copy.
+   * @defaultValue The original payload, including any side effects.
+   */
   readonly copy?: AboutRequest<unknown>;
-  /** How long a request may take; above 0. Default 1 s. */
+  /**
+   * The timeout for each forwarded request. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** An answer that takes longer counts as a failure; above 0. Default: any answer in time is good. */
+  /**
+   * The latency above which a response counts as a failure in the statistics. Must be positive.
+   * @defaultValue No limit other than the timeout.
+   */
   readonly late?: Duration;
 }
 
 const OPTIONS: OptionFields<TrafficSplitOptions> = {
-  sides: 'where requests can go, by name',
+  sides: 'the destination nodes, by name',
   weights: true,
   testers: true,
   mirror: true,
@@ -54,20 +76,26 @@ const OPTIONS: OptionFields<TrafficSplitOptions> = {
 };
 
 export interface TrafficRoute {
-  /** By side, relative to each other; a side that is not named gets nothing. */
+  /** The relative weight of each side. A side that is not listed gets no traffic. */
   readonly weights: Readonly<Record<string, number>>;
-  /** The side of testers. Default: they are like everybody. */
+  /**
+   * The side that receives the testers' requests.
+   * @defaultValue Testers are routed by weight.
+   */
   readonly testers?: string;
-  /** The side that gets copies. Default: none. */
+  /**
+   * The side that receives mirrored (shadow) traffic.
+   * @defaultValue No mirroring.
+   */
   readonly mirror?: string;
 }
 
-const ROUTE: OptionFields<TrafficRoute> = { weights: 'weights of sides', testers: true, mirror: true };
+const ROUTE: OptionFields<TrafficRoute> = { weights: 'the weight of each side', testers: true, mirror: true };
 
 export interface TrafficSplitProtocol {
-  /** Divides requests another way from now on, also after a crash. */
+  /** Changes the route. The change survives crashes. */
   divide(route: TrafficRoute): void;
-  /** What has become of the requests that each side got, copies included. */
+  /** Returns the request counts of each side, including mirrored requests. */
   traffic(request: Record<never, never>): Readonly<Record<string, Answers>>;
 }
 
@@ -81,7 +109,11 @@ type SplitContext = Context<TrafficSplitState>;
 const FILE = 'route';
 const ABOUT = 'a function of a message and its payload';
 
-/** The actor. Counters: forwarded, mirrored. Throws ConfigError. */
+/**
+ * Creates a proxy that splits traffic between versions by weight, with optional sticky sessions, A/B testers and
+ * mirroring. Counters: `forwarded`, `mirrored`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function trafficSplit<P = ComponentProtocol>(
   options: TrafficSplitOptions,
 ): Actor<TrafficSplitState, TrafficSplitProtocol & P> {
@@ -113,7 +145,7 @@ export function trafficSplit<P = ComponentProtocol>(
   return defineActor(actor) as Actor<TrafficSplitState, TrafficSplitProtocol & P>;
 }
 
-/** Holds options only. */
+/** Implements the routing. Holds configuration only, no simulation state. */
 class SplitDesk {
   readonly first: TrafficRoute;
   private readonly sides: readonly string[];
@@ -138,14 +170,14 @@ class SplitDesk {
     this.check(this.first, 'trafficSplit');
   }
 
-  /** Throws ConfigError. */
+  /** @throws ConfigError if the route is invalid. */
   check(route: TrafficRoute, where: string): void {
     checkOptions(route, ROUTE, where);
     const weights = Object.entries(route.weights);
     for (const [side, weight] of weights) {
       oneOf(side, this.sides, `${where}.weights`);
       if (!(weight >= 0 && weight < Infinity))
-        throw new ConfigError(`${where}.weights.${side}`, weight, 'a number from 0 on');
+        throw new ConfigError(`${where}.weights.${side}`, weight, 'a number of at least 0');
     }
     if (weights.every(([, weight]) => weight === 0))
       throw new ConfigError(`${where}.weights`, route.weights, 'a weight above 0');

@@ -1,9 +1,10 @@
 /**
- * A server that can be given another version: it is away while that starts, and what the version does wrong is its own. A bad one fails a share of the requests, takes
- * longer, or never gets ready.
+ * A server that can be redeployed with another version. It is unavailable while a version starts. A bad version can
+ * fail a fraction of its requests, be slower, or never become ready.
  *
- * With `drain` a server that is to stop first says that it is not ready and goes on serving, so that whoever sends requests has time to notice. What it still works on when it
- * stops is done within `grace`, or cut off.
+ * A server that stops immediately keeps receiving requests until its callers notice. With `drain`, it first fails its
+ * health checks while it continues to serve. Requests that are still running when it stops must finish within `grace`,
+ * or they are aborted.
  */
 import {
   CallError,
@@ -31,21 +32,36 @@ import { FlagReader, type FlagOptions, type HeardFlags } from './flag-reader.ts'
 import { keep, lastKept } from './durable-value.ts';
 
 export interface ServerVersion {
-  /** Share of the requests that fail. Default 0. */
+  /**
+   * The fraction of requests that fail, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly errorRate?: number;
-  /** Default constant 1 ms. */
+  /**
+   * The CPU time per request.
+   * @defaultValue A constant 1 ms.
+   */
   readonly service?: Distribution;
-  /** False: it starts, and never says that it is ready. Default true. */
+  /**
+   * Whether the version ever becomes ready after it starts.
+   * @defaultValue `true`
+   */
   readonly getsReady?: boolean;
-  /** The column that reads are answered from; needs a `table`. Default: reads say nothing. */
+  /**
+   * The column that reads use. Requires `table`.
+   * @defaultValue Reads return no value.
+   */
   readonly reads?: string;
-  /** The columns that writes go to, all at once; needs a `table`. Default: writes change nothing. */
+  /**
+   * The columns that writes update, atomically. Requires `table`.
+   * @defaultValue Writes have no effect.
+   */
   readonly writes?: readonly string[];
-  /** What it does otherwise where a flag is on; needs `flags`. */
+  /** The behaviour while a feature flag is on. Requires `flags`. */
   readonly flagged?: FlaggedBehaviour;
 }
 
-/** The share of failures and the work while a flag is on. */
+/** The error rate and service time of a version while a feature flag is on. */
 export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'service'> {
   readonly flag: string;
 }
@@ -61,42 +77,72 @@ const VERSION: OptionFields<ServerVersion> = {
 const FLAGGED: OptionFields<FlaggedBehaviour> = { flag: 'the name of a flag', errorRate: true, service: true };
 
 export interface WarmUpOptions {
-  /** How long it takes from the start of a version, above 0. */
+  /** The duration of the warm-up, from the start of a version. Must be positive. */
   readonly for: Duration;
-  /** Work takes this many times as long at first, at least 1, and less and less from then on. */
+  /** The initial slowdown factor, at least 1. It decreases linearly to 1 during the warm-up. */
   readonly factor: number;
 }
 
-const WARM_UP: OptionFields<WarmUpOptions> = { for: 'how long it takes', factor: 'how slow it is at first' };
+const WARM_UP: OptionFields<WarmUpOptions> = {
+  for: 'the duration of the warm-up',
+  factor: 'the initial slowdown factor',
+};
 
 export interface VersionedServerOptions {
-  /** By name. */
+  /** The versions that the server can run, by name. */
   readonly versions: Readonly<Record<string, ServerVersion>>;
-  /** The first one. */
+  /** The name of the initial version. */
   readonly version: string;
-  /** How long a version takes to start. Default 1 s. */
+  /**
+   * The time that a version needs to start.
+   * @defaultValue `'1s'`
+   */
   readonly startUp?: Duration;
-  /** True: nothing runs on it until a version is started there. Default false. */
+  /**
+   * Whether the server is a spare, which runs nothing until a version is deployed to it.
+   * @defaultValue `false`
+   */
   readonly spare?: boolean;
-  /** How long a version that is to stop goes on serving while it says that it is not ready. Default 0. */
+  /**
+   * How long a stopping version keeps serving while it fails its health checks (connection draining).
+   * @defaultValue `0`
+   */
   readonly drain?: Duration;
-  /** How long a version that has stopped may still work on what it has; the rest is cut off, and nobody knows what became of it. Default: as long as it takes. */
+  /**
+   * How long a stopped version may finish its running requests. Any that remain are aborted with an indefinite error.
+   * @defaultValue No limit.
+   */
   readonly grace?: Duration;
-  /** How slow it is at first, with empty caches and code that is not compiled yet. Default: it is as fast as ever. */
+  /**
+   * The slowdown after a start, caused by cold caches and JIT compilation.
+   * @defaultValue No slowdown.
+   */
   readonly warmUp?: WarmUpOptions;
-  /** An answer that takes longer counts as a failure in reports; above 0. Default: any answer that is no error is good. */
+  /**
+   * The latency above which a response counts as a failure in the server's reports. Must be positive.
+   * @defaultValue Only errors count as failures.
+   */
   readonly late?: Duration;
-  /** Where its data are: versions say which columns they use. Default: it has none. */
+  /**
+   * The table that holds the server's data. Each version specifies the columns that it uses.
+   * @defaultValue No table.
+   */
   readonly table?: NodeRef<ColumnTableProtocol>;
-  /** Calls further down, as a `server` makes them, when its own work is done; in place of a `table`. Default none. */
+  /**
+   * The downstream calls to make after the server's own work, as in `server`. It cannot be combined with `table`.
+   * @defaultValue None.
+   */
   readonly calls?: readonly DownstreamCall[];
-  /** Where its feature flags come from. Default: all are off. */
+  /**
+   * The source of the server's feature flags.
+   * @defaultValue All flags are off.
+   */
   readonly flags?: FlagOptions;
 }
 
 const OPTIONS: OptionFields<VersionedServerOptions> = {
-  versions: 'what there can be, by name',
-  version: 'the first one',
+  versions: 'the available versions, by name',
+  version: 'the name of the initial version',
   startUp: true,
   spare: true,
   drain: true,
@@ -109,37 +155,37 @@ const OPTIONS: OptionFields<VersionedServerOptions> = {
 };
 
 export interface DeployProtocol {
-  /** Starts another version in place of the present one. */
+  /** Replaces the current version with another. */
   deploy(request: { readonly version: string }): void;
-  /** Stops the present version, and starts none. */
+  /** Stops the current version without starting another. */
   stop(request: Record<never, never>): void;
-  /** What the present version has done since it is ready. */
+  /** Returns the status of the current version and its request counts since it became ready. */
   report(request: Record<never, never>): VersionReport;
-  /** Refused as `not-ready`. */
+  /** A readiness check. Rejected with `not-ready` while the server is starting, draining or stopped. */
   health(request: Record<never, never>): { readonly ok: true };
 }
 
 export interface VersionReport {
-  /** '': none. */
+  /** The current version, or `''` if none is running. */
   readonly version: string;
   readonly isReady: boolean;
   readonly served: number;
   readonly failed: number;
-  /** It is to stop, and still serves. */
+  /** Set while the version is draining: it is about to stop but still serves requests. */
   readonly isLeaving?: true;
 }
 
 export interface VersionedServerState extends Guarded {
-  /** '': none. */
+  /** The current version, or `''` if none is running. */
   version: string;
   isReady: boolean;
   served: number;
   failed: number;
-  /** What comes after the present version, which is about to stop; '': none. */
+  /** The version to start after draining, or `''` to stop. */
   next?: string;
-  /** When the version was started that warms up. */
+  /** The start time of the current version, if there is a warm-up. */
   startedAt?: Micros;
-  /** Flags that are on as far as it has heard, and when that was. */
+  /** The flags that were on at the last poll, and the time of that poll. */
   flags?: HeardFlags;
 }
 
@@ -148,10 +194,14 @@ type ServerContext = Context<VersionedServerState>;
 const FILE = 'version';
 const NONE = '';
 const STOPPED = 'stopped';
-/** Longer than any request is worked on. */
+/** A duration longer than any request. */
 const LONG = s(1_000_000);
 
-/** The actor. Counters: served, errors, and with `grace` cut-off. Throws ConfigError. */
+/**
+ * Creates a server that a rollout can deploy versions to, with start-up time, draining, warm-up and feature flags.
+ * Counters: `served`, `errors`, and `cut-off` for requests aborted after `grace`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function versionedServer(
   options: VersionedServerOptions,
 ): Actor<VersionedServerState, ComponentProtocol & DeployProtocol> {
@@ -212,7 +262,7 @@ export function versionedServer(
   });
 }
 
-/** Holds options only. */
+/** Implements the server's flows. Holds configuration only, no simulation state. */
 class VersionDesk {
   readonly versions: ReturnType<typeof versionsOf>;
   readonly first: string;
@@ -232,7 +282,7 @@ class VersionDesk {
     this.table = table;
     this.downstream = new Downstream(calls, false, 0, 'versionedServer.calls');
     if (table !== undefined && calls.length > 0)
-      throw new ConfigError('versionedServer.calls', calls, 'none beside a table');
+      throw new ConfigError('versionedServer.calls', calls, 'either calls or a table, not both');
     this.late = late === undefined ? Infinity : parsePeriod(late, 'versionedServer.late');
     this.warmUp = warmUp && warmUpOf(warmUp);
     this.flags = options.flags && new FlagReader(options.flags, 'versionedServer.flags');
@@ -247,7 +297,7 @@ class VersionDesk {
     return this.versions.get(version) as RunningVersion;
   }
 
-  /** Stops what runs. */
+  /** Stops the current version and starts `version`, if any. */
   begin(state: VersionedServerState, version: string, ctx: ServerContext): void {
     Object.assign(state, { version, isReady: false, served: 0, failed: 0 });
     ctx.runs(version);
@@ -261,7 +311,10 @@ class VersionDesk {
     if (this.warmUp !== undefined) state.startedAt = ctx.clock.monotonic;
   }
 
-  /** Once it has drained, if it serves. Releases count servers by what these say they run, so that must be what they run after a crash. */
+  /**
+   * Switches to a version, after draining if the server is ready. The version is persisted first, because rollouts rely
+   * on a reported version surviving a crash.
+   */
   *goOver(version: string, ctx: ServerContext): Flow {
     yield* keep(ctx, FILE, version);
     const { next, version: present, isReady } = ctx.state;
@@ -272,7 +325,7 @@ class VersionDesk {
     } else ctx.update((state) => this.begin(state, version, ctx));
   }
 
-  /** How many times as long work takes while it warms up. */
+  /** Returns the current slowdown factor of the warm-up. */
   private slowness({ state: { startedAt }, clock }: Pick<ServerContext, 'state' | 'clock'>): number {
     if (this.warmUp === undefined || startedAt === undefined) return 1;
     const left = Math.max(0, 1 - (clock.monotonic - startedAt) / this.warmUp.for);
@@ -297,7 +350,7 @@ class VersionDesk {
     return { by: ctx.self.id, ...(done as Done) };
   }
 
-  /** What there is to say, or how it has failed. */
+  /** Does the work of a request and returns its result or error. */
   private *does(ask: ComponentRequest, running: RunningVersion, ctx: ServerContext): Flow<Done | CallError> {
     const isFlagged = running.flagged !== undefined && this.flags?.isOn(running.flagged.flag, ctx) === true;
     const { errorRate, service } = isFlagged ? (running.flagged as Behaviour) : running;
@@ -349,7 +402,7 @@ function versionsOf(options: VersionedServerOptions) {
         ['flags', flagged],
       ] as const)
         if (needed !== undefined && options[field] === undefined)
-          throw new ConfigError(`versionedServer.${field}`, undefined, `what ${name} needs`);
+          throw new ConfigError(`versionedServer.${field}`, undefined, `a value, because version ${name} needs it`);
       if (flagged !== undefined) checkOptions(flagged, FLAGGED, `${where}.flagged`);
       return [
         name,
@@ -366,7 +419,7 @@ function versionsOf(options: VersionedServerOptions) {
   );
 }
 
-/** Fails what a version works on when it has stopped, and its grace is over. */
+/** Aborts a running request once its version has stopped and the grace period has ended. */
 function* cutOff(version: string, grace: Micros, ctx: ServerContext): Flow<never> {
   yield* ctx.wait(STOPPED, LONG);
   yield* ctx.sleep(grace);
@@ -374,7 +427,7 @@ function* cutOff(version: string, grace: Micros, ctx: ServerContext): Flow<never
   throw reject('cut-off', `${version} has stopped`, undefined, false);
 }
 
-/** What was read, nothing, or how it failed. */
+/** Reads or writes the version's columns, and returns the result or error. */
 function* useColumns(
   table: NodeRef<ColumnTableProtocol>,
   { op, key = '', value = '' }: ComponentRequest,

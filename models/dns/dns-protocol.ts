@@ -1,25 +1,25 @@
-/** What names, resolvers and health checkers say to each other. */
+/** The messages between name servers, resolvers and health checkers. */
 import type { Micros, NodeRef } from '../../sim/index.ts';
 
 export interface NameQuestion {
   readonly name: string;
-  /** The region of who asks. */
+  /** The region of the client. */
   readonly from: string;
 }
 
 export interface NameAnswer {
-  /** The first one is to be tried first. None: there is no such address for who asks. */
+  /** The addresses in order of preference. The list is empty if there is none for the client's region. */
   readonly addresses: readonly NodeRef[];
-  /** How long the answer may be kept. */
+  /** The TTL: how long the answer may be cached. */
   readonly ttl: Micros;
 }
 
 export interface ResolverProtocol {
-  /** Refused as `no-such-name`. */
+  /** Resolves a name. Rejected with `no-such-name` if it is not in the zone. */
   resolve(question: NameQuestion): NameAnswer;
 }
 
-/** What a checker has found of an address: sent after each check, since a message can be lost. */
+/** A health checker's verdict on an address. It is sent after every check, because messages can be lost. */
 export interface HealthReport {
   readonly checker: string;
   readonly target: string;
@@ -28,11 +28,11 @@ export interface HealthReport {
 
 export interface NameServerProtocol extends ResolverProtocol {
   report(report: HealthReport): void;
-  /** Nobody is sent there any more, or again: for a region that is to be worked on. */
+  /** Takes an address out of service, or puts it back, for example during maintenance of a region. */
   drain(order: { readonly target: string; readonly drained: boolean }): Record<never, never>;
 }
 
-/** What can be checked: servers, balancers, stores. */
+/** The protocol of nodes that support health checks, such as servers, load balancers and stores. */
 export interface CheckedProtocol {
   health(payload: Record<never, never>): { readonly ok: true };
 }

@@ -1,7 +1,8 @@
 /**
- * Looks every so often whether addresses answer, and tells the name servers. It changes its mind after `threshold` answers in a row that say otherwise; with a higher
- * `up`, an address that comes and goes stays out (hysteresis).
- * Checkers are not coordinated: each begins at a moment of its own.
+ * A health checker that probes addresses periodically and reports to name servers. An address changes state after
+ * `threshold` consecutive contrary results. A higher `up` keeps a flapping address out of service (hysteresis).
+ *
+ * Checkers are not coordinated, and each starts at a random offset.
  */
 import { CallError, checkOptions, defineActor, parsePeriod, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -10,15 +11,30 @@ import type { CheckedProtocol, NameServerProtocol } from './dns-protocol.ts';
 export interface HealthCheckerOptions {
   readonly targets: readonly NodeRef<CheckedProtocol>[];
   readonly tells: readonly NodeRef<NameServerProtocol>[];
-  /** From one check to the next, above 0. Default 30 s; quick ones take 10 s. */
+  /**
+   * The interval between checks. Route 53's fast interval is 10 s. Must be positive.
+   * @defaultValue `'30s'`
+   */
   readonly interval?: Duration;
-  /** How long an address may take to answer, above 0. Default 6 s: 4 to connect, and 2. */
+  /**
+   * The timeout for each check. Must be positive.
+   * @defaultValue `'6s'` (4 s to connect and 2 s to respond).
+   */
   readonly timeout?: Duration;
-  /** Default 3. */
+  /**
+   * The number of consecutive failed checks that marks an address as unhealthy.
+   * @defaultValue `3`
+   */
   readonly threshold?: number;
-  /** Answers in a row after which an address counts as healthy again. Default `threshold`. */
+  /**
+   * The number of consecutive successful checks that marks an address as healthy again.
+   * @defaultValue The value of `threshold`.
+   */
   readonly up?: number;
-  /** Default `checker`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'checker'`
+   */
   readonly role?: string;
 }
 
@@ -33,11 +49,15 @@ const OPTIONS: OptionFields<HealthCheckerOptions> = {
 };
 
 export interface HealthCheckerState {
-  /** By address: what it says of it, and how many checks in a row have said otherwise. */
+  /** For each address, the current verdict and the number of consecutive checks that contradict it. */
   readonly found: { isHealthy: boolean; against: number }[];
 }
 
-/** The actor. Counters: checks, failures. Throws ConfigError. */
+/**
+ * Creates a node that runs a periodic health check of each address and reports the results to name servers, as in Route
+ * 53. Counters: `checks`, `failures`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function healthChecker(options: HealthCheckerOptions): Actor<HealthCheckerState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'healthChecker');
   const { targets, tells, role = 'checker' } = options;

@@ -1,6 +1,13 @@
 /**
- * Names and global load balancing: zones with routing policies, health checkers, resolvers that cache, and clients that keep their connections.
+ * DNS and global load balancing: name servers with six routing policies, health checks, draining and gradual failback;
+ * caching resolvers; and `namedAddress`, which lets a client reach any service by name over a persistent connection.
  *
+ * The models follow Amazon Route 53 (policies, defaults, failing open), RFC 1035 and RFC 8767. Traffic leaves a failed
+ * region within the detection time plus the TTL, provided that resolvers respect the TTL and existing connections fail.
+ * An address stays in service as long as one checker in five can reach it.
+ *
+ * Delegation and aliases are not modelled. An answer says nothing about how current a region's data is, so failback
+ * waits for a fixed time, not for replication.
  * @module orrery/models/dns
  */
 export type {

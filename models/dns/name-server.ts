@@ -1,12 +1,13 @@
 /**
- * An authoritative name server that looks after where its names lead: it answers with addresses that are healthy, by a routing policy.
+ * An authoritative name server that answers with healthy addresses, selected by a routing policy, as in Route 53.
  *
- * Health is what checkers in several regions report. An address is healthy while more than `healthyShare` of them say so, so that a checker that is cut off
- * itself takes nobody out. When none is healthy all count as healthy: an answer that may fail is better than none, and checks that fail everywhere are more
- * likely wrong than right. (Route 53.)
+ * Health comes from checkers in several regions. An address is healthy while more than `healthyShare` of them say so,
+ * so a partitioned checker cannot take it out of service. If no address is healthy, all are used (fail open): an answer
+ * that may fail is better than none, and checks that fail everywhere are probably wrong.
  *
- * An address that was unhealthy comes back after `failBack.quiet`, and gets its share little by little: traffic that moves at once finds cold caches, and one
- * that comes and goes would take everybody along each time. What is in resolvers and open connections moves later than the answers.
+ * A recovered address returns after `failBack.quiet` and regains its traffic gradually. This protects cold caches and
+ * limits the damage of a flapping address. Traffic follows with a delay, because of resolver caches and open
+ * connections.
  */
 import {
   byName,
@@ -29,23 +30,38 @@ import { checkRecord, type AddressRecord, type RoutingPolicy } from './routing-p
 export interface NamedRecords {
   readonly records: readonly AddressRecord[];
   readonly routing: RoutingPolicy;
-  /** How long resolvers may keep an answer. Default 1 minute when any record is checked, 5 minutes otherwise. */
+  /**
+   * The TTL of answers for this name.
+   * @defaultValue 1 minute if any record has health checks, and 5 minutes otherwise.
+   */
   readonly ttl?: Duration;
 }
 
 export interface FailBackOptions {
-  /** How long an address has to be healthy again before it is answered. Default 0. */
+  /**
+   * How long a recovered address must stay healthy before it is used again.
+   * @defaultValue `0`
+   */
   readonly quiet?: Duration;
-  /** From then on its share grows to what it was. Default 0: at once. */
+  /**
+   * The period over which it then ramps up to its full share of traffic.
+   * @defaultValue `0`
+   */
   readonly over?: Duration;
 }
 
 export interface NameServerOptions {
   readonly zone: Readonly<Record<string, NamedRecords>>;
-  /** Of the checkers that have reported, 0…1: an address is healthy while more than that find it so. Default 0.18. */
+  /**
+   * An address is healthy while more than this fraction of the reporting checkers say so, from 0 to 1.
+   * @defaultValue `0.18`
+   */
   readonly healthyShare?: number;
   readonly failBack?: FailBackOptions;
-  /** Default `name-server`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'name-server'`
+   */
   readonly role?: string;
 }
 
@@ -63,20 +79,24 @@ const RECORDS: OptionFields<NamedRecords> = {
 const FAIL_BACK: OptionFields<FailBackOptions> = { quiet: true, over: true };
 
 interface Opinions {
-  /** By checker. */
+  /** The latest verdict of each checker. */
   readonly opinions: Record<string, boolean>;
   isHealthy: boolean;
-  /** When it became healthy again; undefined: it has always been. */
+  /** The time at which the address last recovered. It is undefined if it is unhealthy or has never failed. */
   healthySince: Micros | undefined;
 }
 
 export interface NameServerState {
-  /** By address, of those that somebody has reported on. */
+  /** The health of each address that has been reported on. */
   health: Record<string, Opinions>;
   drained: Record<string, boolean>;
 }
 
-/** The actor. Counters: answers, open (nobody was healthy), changes (of an address' health). Throws ConfigError. */
+/**
+ * Creates an authoritative DNS server with routing policies, a TTL for each name, and failover based on health checks.
+ * Counters: `answers`, `open` for answers given with no healthy address, and `changes` of an address's health.
+ * @throws ConfigError if an option is invalid.
+ */
 export function nameServer(options: NameServerOptions): Actor<NameServerState, NameServerProtocol> {
   checkOptions(options, OPTIONS, 'nameServer');
   const desk = new NameDesk(options);
@@ -98,7 +118,7 @@ interface Name extends NamedRecords {
   readonly lives: Micros;
 }
 
-/** Holds options only. */
+/** Implements the name server's messages. Holds configuration only, no simulation state. */
 class NameDesk {
   private readonly zone: ReadonlyMap<string, Name>;
   private readonly healthyShare: number;
@@ -122,7 +142,7 @@ class NameDesk {
     const wanted = records.filter(({ target }) => state.drained[target.id] !== true);
     const healthy = wanted.filter((record) => this.isHealthy(state, record, now));
     const ready = healthy.filter((record) => this.takesPart(state, record, now, ctx));
-    // A policy may have nothing for this asker among the healthy records of others: then it fails open for him alone.
+    // The policy may find no healthy record for this client's region. It then fails open for that client only.
     for (const candidates of [ready, healthy, wanted, records]) {
       const chosen = candidates.length === 0 ? [] : routing.choose(candidates, from, ctx.random);
       if (chosen.length === 0) continue;
@@ -138,7 +158,10 @@ class NameDesk {
     return known.isHealthy && (known.healthySince === undefined || now >= known.healthySince + this.quiet);
   }
 
-  /** Whether one that has come back has its share already: by chance, as often as it has grown. */
+  /**
+   * Decides at random whether a recovered address takes part in this answer, with a probability that grows during
+   * failback.
+   */
   private takesPart(
     { health }: NameServerState,
     { target }: AddressRecord,

@@ -1,9 +1,10 @@
 /**
- * What stands in a client's machine between it and a service that it knows by name: it asks a resolver where the name leads, and passes on whatever it is sent.
+ * The client-side stub for a service that is known by name. It resolves the name and forwards every message to the
+ * resulting address.
  *
- * It keeps its connection. What has been connected goes on to the old address for as long as that answers, or for `connectedFor`, whatever the name leads to by
- * then. After a failure it asks anew, and tries an address of the answer that has not just failed, if there is one. A request that may have taken effect is not
- * sent again.
+ * The connection is reused for as long as the address responds, or for at most `connectedFor`, even if DNS has changed.
+ * After a failure, the stub resolves the name again and prefers an address other than the one that failed. It never
+ * retries a request that may have taken effect.
  */
 import { CallError, checkOptions, defineActor, parsePeriod, reject, s } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -12,19 +13,29 @@ import type { ResolverProtocol } from './dns-protocol.ts';
 export interface NamedAddressOptions {
   readonly name: string;
   readonly resolver: NodeRef<ResolverProtocol>;
-  /** Where it is. */
+  /** The region of the client. */
   readonly region: string;
-  /** The longest life of a connection, above 0. Default: as long as the other end answers. */
+  /**
+   * The maximum lifetime of a connection. Must be positive.
+   * @defaultValue As long as the other end responds.
+   */
   readonly connectedFor?: Duration;
-  /** For each request, above 0. Default 1 s. What comes of one that a caller has given up before that is not noticed. */
+  /**
+   * The timeout for each request. The stub does not notice the failure of a request that its caller abandons earlier.
+   * Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Default `name`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'name'`
+   */
   readonly role?: string;
 }
 
 const OPTIONS: OptionFields<NamedAddressOptions> = {
   name: 'the name of a service',
-  resolver: 'the node of a resolver',
+  resolver: 'a resolver node',
   region: 'the name of a region',
   connectedFor: true,
   deadline: true,
@@ -33,11 +44,15 @@ const OPTIONS: OptionFields<NamedAddressOptions> = {
 
 export interface NamedAddressState {
   connection: { readonly to: NodeRef; readonly until: Micros } | undefined;
-  /** Who has failed last. */
+  /** The address that failed most recently. */
   failed: string | undefined;
 }
 
-/** The actor. Counters: connections, failures. Throws ConfigError. */
+/**
+ * Creates a client-side proxy that resolves a DNS name and forwards requests over a persistent connection. Counters:
+ * `connections`, `failures`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function namedAddress<P>(options: NamedAddressOptions): Actor<NamedAddressState, P> {
   checkOptions(options, OPTIONS, 'namedAddress');
   const { name, region, role = 'name' } = options;
@@ -50,7 +65,7 @@ export function namedAddress<P>(options: NamedAddressOptions): Actor<NamedAddres
     const { addresses } = yield* ctx.call(options.resolver, 'resolve', { name, from: region }, { deadline });
     const { failed } = ctx.state;
     const to = addresses.find(({ id }) => id !== failed) ?? addresses[0];
-    if (to === undefined) throw reject('unreachable', `${name} leads nowhere for ${region}`);
+    if (to === undefined) throw reject('unreachable', `${name} has no address for ${region}`);
     ctx.count('connections');
     ctx.update((state) => {
       state.connection = { to: { id: to.id, index: to.index }, until: ctx.clock.monotonic + life };

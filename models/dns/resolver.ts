@@ -1,8 +1,8 @@
 /**
- * A resolver: asks name servers on behalf of many clients, and keeps the answers for as long as they say. Some keep them longer (`holds`), and those who ask them
- * are sent to a dead address long after everybody else has left it.
+ * A caching resolver that queries name servers on behalf of many clients and caches answers for their TTL. Some
+ * resolvers cache longer (`minTtl`), so their clients keep using a dead address long after others have left it.
  *
- * With Poisson questions, a of them in a time to live T, the share that is answered with what was right s ago is a/(1 + a) · (1 − s/T).
+ * With Poisson queries, a of them per TTL T, the fraction answered with data from s ago is a/(1 + a) · (1 − s/T).
  */
 import {
   CallError,
@@ -18,15 +18,27 @@ import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } fr
 import type { NameAnswer, NameQuestion, ResolverProtocol } from './dns-protocol.ts';
 
 export interface ResolverOptions {
-  /** Asked one after the other until one answers. */
+  /** The name servers, which are tried in order until one responds. */
   readonly servers: readonly NodeRef<ResolverProtocol>[];
-  /** Answers are kept at least that long, whatever they say. Default 0. */
+  /**
+   * The minimum time for which answers are cached, regardless of their TTL.
+   * @defaultValue `0`
+   */
   readonly holds?: Duration;
-  /** While no server answers, what is over is answered for so long yet (RFC 8767). Default 0; many have a day. */
+  /**
+   * How long expired answers are served while no name server responds (RFC 8767). Many resolvers use a day.
+   * @defaultValue `0`
+   */
   readonly staleFor?: Duration;
-  /** For each question to a server, above 0. Default 1 s. */
+  /**
+   * The timeout for each query to a name server. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Default `resolver`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'resolver'`
+   */
   readonly role?: string;
 }
 
@@ -39,11 +51,15 @@ const OPTIONS: OptionFields<ResolverOptions> = {
 };
 
 export interface ResolverState {
-  /** By name and region of who asked. */
+  /** The cached answers, by name and client region. */
   answers: Map<string, NameAnswer & { readonly expires: Micros }>;
 }
 
-/** The actor. Counters: hits, misses, stale. Throws ConfigError. */
+/**
+ * Creates a DNS resolver that caches answers for their TTL and can serve stale ones. Counters: `hits`, `misses`,
+ * `stale`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function resolver(options: ResolverOptions): Actor<ResolverState, ResolverProtocol> {
   checkOptions(options, OPTIONS, 'resolver');
   const { servers, role = 'resolver' } = options;

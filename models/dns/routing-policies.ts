@@ -1,32 +1,43 @@
 /**
- * Which of a name's records are answered. A policy chooses among those that count as healthy, as if the others did not exist: that is the rule of Route 53,
- * "choose, and if that one is unhealthy choose again".
+ * DNS routing policies, which select the records for an answer. A policy chooses among the healthy records as if the
+ * others did not exist. This matches Route 53, which chooses again if the chosen record is unhealthy.
  */
 import { checkOptions, ConfigError, numberWithin, wholeNumber } from '../../sim/index.ts';
 import type { NodeRef, OptionFields, RandomStream } from '../../sim/index.ts';
 
 export interface AddressRecord {
   readonly target: NodeRef;
-  /** Where it is, for policies that look at that. */
+  /** The region of the target, for latency, proximity and geolocation routing. */
   readonly region?: string;
-  /** 0…255, for weighted routing: its share of the answers. Default 1. Records of weight 0 are answered when there is no other. */
+  /**
+   * The relative weight for weighted routing, from 0 to 255. Records with weight 0 are used only if there are no
+   * others.
+   * @defaultValue `1`
+   */
   readonly weight?: number;
-  /** −99…99, for proximity routing: above 0 it counts as nearer, and gets more. Default 0. */
+  /**
+   * The bias for proximity routing, from −99 to 99. A positive bias makes the region count as closer, so it gets more
+   * traffic.
+   * @defaultValue `0`
+   */
   readonly bias?: number;
-  /** Health checks count for it. Default true; false: it is always healthy. */
+  /**
+   * Whether health checks apply to the record. If false, it always counts as healthy.
+   * @defaultValue `true`
+   */
   readonly checked?: boolean;
 }
 
 export interface RoutingPolicy {
   readonly name: string;
-  /** What is answered to somebody in `from`, the first one first; `records` has at least one. */
+  /** Returns the records for a client in the region `from`, in order of preference. `records` is not empty. */
   choose(records: readonly AddressRecord[], from: string, random: RandomStream): readonly AddressRecord[];
 }
 
-/** By region of who asks, then by region of the record. */
+/** A table of latencies or distances, indexed by the client's region and then by the record's region. */
 export type Between = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
-/** The record with the smallest figure; the first of several. */
+/** Returns the first record with the smallest value. */
 function least(records: readonly AddressRecord[], figure: (record: AddressRecord) => number): AddressRecord[] {
   let [best] = records as readonly [AddressRecord];
   for (const record of records) if (figure(record) < figure(best)) best = record;
@@ -36,7 +47,7 @@ function least(records: readonly AddressRecord[], figure: (record: AddressRecord
 const between = (figures: Between, from: string, { region = '' }: AddressRecord): number =>
   figures[from]?.[region] ?? Infinity;
 
-/** Each record as often as its weight says, of the weights of all. */
+/** Creates a weighted routing policy, which picks a record with probability proportional to its weight. */
 export const weightedRouting = (): RoutingPolicy => ({
   name: 'weighted',
   choose(records, _from, random) {
@@ -48,13 +59,16 @@ export const weightedRouting = (): RoutingPolicy => ({
   },
 });
 
-/** The region to which messages take the shortest time, by a table. */
+/** Creates a latency-based routing policy, which picks the region with the lowest latency in a table. */
 export const latencyRouting = (latencies: Between): RoutingPolicy => ({
   name: 'latency',
   choose: (records, from) => least(records, (record) => between(latencies, from, record)),
 });
 
-/** The nearest region. A bias of b makes a distance (1 − b/100) times as long; below 0 it makes it 1/(1 + b/100) times as long. */
+/**
+ * Creates a geoproximity routing policy, which picks the nearest region. A positive bias b multiplies the distance by 1
+ * − b/100, and a negative one by 1/(1 + b/100).
+ */
 export const proximityRouting = (distances: Between): RoutingPolicy => ({
   name: 'proximity',
   choose: (records, from) =>
@@ -64,13 +78,16 @@ export const proximityRouting = (distances: Between): RoutingPolicy => ({
     }),
 });
 
-/** The first one in the list, as long as it is healthy: a primary and its secondaries. */
+/** Creates an active-passive failover routing policy, which picks the first healthy record in the list. */
 export const failoverRouting = (): RoutingPolicy => ({
   name: 'failover',
   choose: ([first]) => [first as AddressRecord],
 });
 
-/** Records of the region of who asks, and of nobody's region when there is none: data that may not leave a region are asked for there alone. */
+/**
+ * Creates a geolocation routing policy, which picks the record in the client's region, or else a record without a
+ * region. Requests never go to another region, which supports data residency.
+ */
 export const geolocationRouting = (): RoutingPolicy => ({
   name: 'geolocation',
   choose(records, from) {
@@ -80,13 +97,20 @@ export const geolocationRouting = (): RoutingPolicy => ({
 });
 
 export interface MultivalueOptions {
-  /** Addresses in one answer, at least 1. Default 8. */
+  /**
+   * The maximum number of addresses in an answer, at least 1.
+   * @defaultValue `8`
+   */
   readonly most?: number;
 }
 
 const MULTIVALUE_OPTIONS: OptionFields<MultivalueOptions> = { most: true };
 
-/** Several at once, in any order: clients turn to the next one by themselves. Throws ConfigError. */
+/**
+ * Creates a multivalue routing policy, which returns several addresses in random order so that clients can fail over
+ * themselves.
+ * @throws ConfigError if an option is invalid.
+ */
 export function multivalueRouting(options: MultivalueOptions = {}): RoutingPolicy {
   checkOptions(options, MULTIVALUE_OPTIONS, 'multivalueRouting');
   const most = wholeNumber(options.most ?? 8, 'multivalueRouting.most');
@@ -96,7 +120,7 @@ export function multivalueRouting(options: MultivalueOptions = {}): RoutingPolic
   };
 }
 
-/** Throws ConfigError naming `field`. */
+/** @throws ConfigError for `field` if the record is invalid. */
 export function checkRecord({ target, weight = 1, bias = 0 }: AddressRecord, field: string): void {
   if (typeof target?.id !== 'string') throw new ConfigError(`${field}.target`, target, 'a node');
   numberWithin(weight, `${field}.weight`, { least: 0, most: 255 }, 'a weight');

@@ -1,17 +1,20 @@
 /**
- * Counting by atomic increment: each fixed window has a counter of its own in the store, which is incremented first and
- * compared then (INCR, EXPIRE: Lyft's and Envoy's ratelimit service). One round trip and no race: no two requests get the
- * same number.
+ * Counting by atomic increment, as in Lyft's and Envoy's ratelimit service. Each fixed window has a counter in the
+ * store, which is incremented first and then compared with the limit (INCR, EXPIRE). This takes one round trip and has
+ * no race, because no two requests see the same count.
  *
- * It promises what a fixed window does, `limit` in each window and twice that across an edge, as long as the gateways'
- * monotonic clocks agree on where windows begin. What is refused is counted too, so that a dear request can shut out cheap
- * ones until the window ends.
+ * The guarantee is that of a fixed window: `limit` per window, and twice that across a boundary, provided that the
+ * gateways' monotonic clocks agree on the boundaries. Rejected requests are counted too, so one expensive request can
+ * block cheap ones until the window ends.
  */
 import { NEVER, checkOptions } from '../../sim/index.ts';
 import type { Counting } from './counting.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
-/** Throws ConfigError. */
+/**
+ * Creates a counting method for `centralLimiter` that atomically increments a fixed-window counter in the store.
+ * @throws ConfigError if an option is invalid.
+ */
 export function atomicIncrement(options: WindowOptions): Counting {
   checkOptions(options, WINDOW_OPTIONS, 'atomicIncrement');
   const { limit, window } = readWindow(options, 'atomicIncrement');
@@ -19,7 +22,7 @@ export function atomicIncrement(options: WindowOptions): Counting {
     name: 'atomic-increment',
     *decide({ key, cost }, store, deadline, ctx) {
       const number = Math.floor(ctx.clock.monotonic / window);
-      // Kept for two windows: the store's clock may lag behind the gateway's.
+      // Keep the counter for two windows, because the store's clock may lag behind the gateway's.
       const payload = { key: `${number}/${key}`, by: cost, lasts: 2 * window };
       const { total } = yield* ctx.call(store, 'add', payload, { deadline });
       const left = Math.max(0, (number + 1) * window - ctx.clock.monotonic);

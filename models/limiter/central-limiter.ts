@@ -1,11 +1,11 @@
 /**
- * A rate limiter as a gateway among several that count in one store: what all of them let through together is limited, at the
- * price of a round trip to the store for each request. How the store is asked decides whether the limit holds: scripted.ts
- * and atomic-increment.ts (sound), read-then-write.ts (races).
+ * A distributed rate limiter: several gateways count in one shared store, which limits their combined traffic at the
+ * cost of a store round trip per request. The limit holds with `scripted` and `atomicIncrement` counting.
+ * `readThenWrite` has a race condition.
  *
- * When the store does not answer in time the gateway has to choose. *Open*: the service stays available and unprotected, and
- * nobody is limited. *Closed*: the limit holds and the service is as good as down for as long. A late answer of the store
- * counts a request that was never passed on, which errs on the safe side.
+ * If the store does not respond in time, the gateway can *fail open*, which keeps the service available but
+ * unprotected, or *fail closed*, which keeps the limit but makes the service unavailable. A late store operation may
+ * count a request that was never forwarded, which errs on the safe side.
  */
 import {
   CallError,
@@ -26,26 +26,37 @@ import type { LimitStoreProtocol } from './limit-store.ts';
 export interface CentralLimiterOptions<P> extends GateOptions<P> {
   readonly store: NodeRef<LimitStoreProtocol>;
   readonly counting: Counting;
-  /** When the store does not answer: let pass, or refuse with `limiter-unavailable`. Default `closed`. */
+  /**
+   * What to do if the store does not respond: admit the request (`open`), or reject it with `limiter-unavailable`
+   * (`closed`).
+   * @defaultValue `'closed'`
+   */
   readonly onStoreFailure?: 'open' | 'closed';
-  /** For each call to the store, above 0. Default 50 ms. */
+  /**
+   * The timeout for each call to the store. Must be positive.
+   * @defaultValue `'50ms'`
+   */
   readonly storeDeadline?: Duration;
 }
 
 const CENTRAL_LIMITER_OPTIONS: OptionFields<CentralLimiterOptions<never>> = {
   ...GATE_OPTIONS,
-  store: 'the node of a limit store',
-  counting: 'one such as scripted()',
+  store: 'a limit store node',
+  counting: 'a counting method, such as scripted()',
   onStoreFailure: true,
   storeDeadline: true,
 };
 
-/** The actor. Counters: admitted, limited, enqueued, failed-open, failed-closed. Throws ConfigError. */
+/**
+ * Creates a distributed rate limiter gateway that counts every request in a shared store. Counters: `admitted`,
+ * `limited`, `enqueued`, `failed-open`, `failed-closed`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function centralLimiter<P>(options: CentralLimiterOptions<P>): Actor<GateState, P> {
   checkOptions(options, CENTRAL_LIMITER_OPTIONS, 'centralLimiter');
   const { store, counting, onStoreFailure = 'closed' } = options;
   oneOf(onStoreFailure, ['open', 'closed'], 'centralLimiter.onStoreFailure');
-  withFunctions(counting, ['decide'], 'centralLimiter.counting', 'one such as scripted()');
+  withFunctions(counting, ['decide'], 'centralLimiter.counting', 'a counting method, such as scripted()');
   const deadline = parsePeriod(options.storeDeadline ?? '50ms', 'centralLimiter.storeDeadline');
 
   function* decide({ key, cost }: Arrival, ctx: Context<GateState>): Flow<Decision> {
@@ -55,7 +66,7 @@ export function centralLimiter<P>(options: CentralLimiterOptions<P>): Actor<Gate
       if (!(error instanceof CallError)) throw error;
       ctx.count(`failed-${onStoreFailure}`);
       if (onStoreFailure === 'open') return UNKNOWN;
-      throw reject('limiter-unavailable', `${ctx.self.id} cannot ask ${store.id}: ${error.code}`);
+      throw reject('limiter-unavailable', `${ctx.self.id} cannot reach ${store.id}: ${error.code}`);
     }
   }
 
@@ -68,5 +79,5 @@ export function centralLimiter<P>(options: CentralLimiterOptions<P>): Actor<Gate
   return defineActor(actor) as unknown as Actor<GateState, P>;
 }
 
-/** Passed unasked: there is no limit to tell of. */
+/** The decision when failing open. No limit is known, so none is reported. */
 const UNKNOWN: Decision = { admitted: true, limit: NEVER, remaining: NEVER, retryAfter: 0, delay: 0, resetAfter: 0 };

@@ -1,9 +1,9 @@
-/** The contract of gateways that count in a store: how one decision is made there. */
+/** The interface of counting methods, by which a gateway makes a rate limiting decision in a shared store. */
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { Decision, GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
 
-/** What is to be decided. */
+/** The key and cost of a request to count. */
 export interface Counted {
   readonly key: string;
   readonly cost: number;
@@ -11,7 +11,10 @@ export interface Counted {
 
 export interface Counting {
   readonly name: string;
-  /** Asks the store; each of its calls has `deadline`. Fails with CallError when the store does not answer. */
+  /**
+   * Decides by calling the store, with `deadline` as the timeout of each call.
+   * @throws CallError if the store does not respond.
+   */
   decide(
     counted: Counted,
     store: NodeRef<LimitStoreProtocol>,

@@ -1,11 +1,10 @@
 /**
- * Fixed window counter: time is cut into windows of equal length, each with a count that starts at 0; a request is refused
- * when the count of the present window would pass the limit. One number a key, and what Redis's INCR with EXPIRE gives for
- * nothing (Lyft's and Envoy's ratelimit service counts so).
+ * The fixed window counter algorithm. Time is divided into equal windows, each with a count that starts at 0. A request
+ * is rejected if it would take the count over the limit. It needs one number per key and maps directly to Redis INCR
+ * with EXPIRE, as in Lyft's and Envoy's ratelimit service.
  *
- * It promises at most `limit` in each of *its* windows. Windows begin at multiples of their length, whatever the traffic
- * does, and that is its weakness: a burst across an edge takes the limit of both sides, so that a window which begins
- * anywhere may see `2 · limit`, all of them within an instant.
+ * It guarantees at most `limit` in each *aligned* window. Windows start at multiples of their length, so a burst across
+ * a boundary can use the limit of both. An arbitrary window can therefore see `2 · limit`, all within an instant.
  */
 import { NEVER, checkOptions } from '../../sim/index.ts';
 import type { Micros } from '../../sim/index.ts';
@@ -13,12 +12,15 @@ import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
 export interface FixedWindowState {
-  /** Number of the window that `count` belongs to. */
+  /** The number of the window that `count` belongs to. */
   window: number;
   count: number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a fixed window counter policy for a rate limiter.
+ * @throws ConfigError if an option is invalid.
+ */
 export function fixedWindow(options: WindowOptions): LimiterPolicy<FixedWindowState> {
   checkOptions(options, WINDOW_OPTIONS, 'fixedWindow');
   const { limit, window } = readWindow(options, 'fixedWindow');

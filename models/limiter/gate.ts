@@ -1,8 +1,9 @@
 /**
- * What every limiter does with a request, wherever its counts are kept: asks, lets pass, holds back, lets wait in line, refuses.
+ * The request handling shared by all rate limiters, wherever their counts are kept: decide, then forward, delay, queue
+ * or reject.
  *
- * Refusals are definite: nothing has happened. A request in line goes before every later one of its key, so that waiting is fair;
- * whoever would wait for too long is refused at once or when the time is over.
+ * Rejections are definite, so the request has had no effect. Queued requests are served in FIFO order per key. A
+ * request that would wait too long is rejected immediately or when its wait expires.
  */
 import {
   CallError,
@@ -21,29 +22,55 @@ import { preferringCall } from '../client/routing.ts';
 import type { Admission } from './policy.ts';
 
 export interface GateOptions<P> {
-  /** What it protects: a service, or several nodes of it, each asked in turn. */
+  /** The service to protect: one node, or several that are selected by `routing`. */
   readonly target: NodeRef<P> | readonly NodeRef<P>[];
-  /** `failover`: the targets are a primary and its replicas, and it stays with one until that one is unreachable. Default `rotate`. */
+  /**
+   * How to select among several targets. `rotate` is round robin. `failover` stays with one target, such as a primary,
+   * until it is unreachable.
+   * @defaultValue `'rotate'`
+   */
   readonly routing?: 'rotate' | 'failover';
-  /** Whose count a request goes to: user, address, route. Default: one count for all. */
+  /**
+   * Returns the key that a request is counted under, such as a user, an IP address or a route.
+   * @defaultValue One global count.
+   */
   readonly keyOf?: (message: string, payload: unknown) => string;
-  /** What a request takes of the limit: a whole number of at least 1. Default 1. */
+  /**
+   * Returns the cost of a request, as an integer of at least 1.
+   * @defaultValue 1 for every request.
+   */
   readonly costOf?: (message: string, payload: unknown) => number;
-  /** Messages that are passed on uncounted. Default: `health`. */
+  /**
+   * The messages that are forwarded without being counted.
+   * @defaultValue `['health']`
+   */
   readonly exempt?: readonly string[];
-  /** For the call to the service. Default 30 s: the caller's own deadline decides. */
+  /**
+   * The timeout for the call to the service.
+   * @defaultValue `'30s'`, so that the caller's timeout normally applies first.
+   */
   readonly deadline?: Duration;
   /**
-   * What is over the limit is counted and passes all the same: always (`true`), or for this long, a grace that comes back when
-   * nothing has been over the limit for as long again. Default `false`: the limit is hard.
-   * With `true` nobody ever waits, so that there can be no line.
+   * Makes the limit soft: requests over the limit are counted but still forwarded. `true` always allows them, and
+   * cannot be combined with `enqueue`. A duration allows them for that grace period, which resets after the same time
+   * without excess.
+   * @defaultValue `false`
    */
   readonly soft?: boolean | Duration;
-  /** What is over the limit waits in line instead of being refused. Default: no line. */
+  /**
+   * Queues requests that are over the limit instead of rejecting them.
+   * @defaultValue No queue.
+   */
   readonly enqueue?: EnqueueOptions;
-  /** Adds `rateLimit: { limit, remaining, resetAfter }` to replies that are objects. Default false: replies pass as they are. */
+  /**
+   * Whether to add `rateLimit: { limit, remaining, resetAfter }` to responses that are objects.
+   * @defaultValue `false`
+   */
   readonly headers?: boolean;
-  /** Default `limiter`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'limiter'`
+   */
   readonly role?: string;
 }
 
@@ -61,17 +88,20 @@ export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
 };
 
 export interface EnqueueOptions {
-  /** Most requests in line, for each key: a whole number of at least 1. */
+  /** The maximum number of queued requests per key, as an integer of at least 1. */
   readonly places: number;
-  /** Longest wait. Default 1 s. */
+  /**
+   * The maximum time that a request waits in the queue.
+   * @defaultValue `'1s'`
+   */
   readonly longest?: Duration;
 }
 
-const ENQUEUE_OPTIONS: OptionFields<EnqueueOptions> = { places: 'a whole number of at least 1', longest: true };
+const ENQUEUE_OPTIONS: OptionFields<EnqueueOptions> = { places: 'an integer of at least 1', longest: true };
 
 /**
- * On replies (with `headers`), as X-RateLimit-Limit, -Remaining and -Reset; the last is a duration, so that clocks need not
- * agree.
+ * The equivalents of X-RateLimit-Limit, -Remaining and -Reset, which `headers` adds to responses. The reset time is a
+ * duration, so clocks need not agree.
  */
 export interface RateLimitHeaders {
   readonly limit: number;
@@ -79,18 +109,18 @@ export interface RateLimitHeaders {
   readonly resetAfter: Micros;
 }
 
-/** Detail of a `rate-limited` refusal, with Retry-After. */
+/** The detail of a `rate-limited` rejection, including Retry-After. */
 export interface RateLimited extends RateLimitHeaders {
   readonly retryAfter: Micros;
 }
 
-/** An admission and the limit that it was judged by. */
+/** A policy's decision together with the limit that applied. */
 export interface Decision extends Admission {
-  /** NEVER: none. */
+  /** The limit that applied, or `NEVER` if there is none. */
   readonly limit: number;
 }
 
-/** A request at the gate. */
+/** A request that has arrived at the rate limiter. */
 export interface Arrival {
   readonly message: string;
   readonly payload: unknown;
@@ -98,14 +128,14 @@ export interface Arrival {
   readonly cost: number;
 }
 
-/** Requests of one key that wait, and how the first of them was last refused. */
+/** The queued requests of one key, and the latest rejection of the first of them. */
 interface Line {
   tickets: number[];
   refusal: Decision;
 }
 
 interface Excess {
-  /** When it began. */
+  /** The time at which the key first exceeded the limit. */
   since: Micros;
   last: Micros;
 }
@@ -113,9 +143,9 @@ interface Excess {
 export interface GateState {
   lines: Map<string, Line>;
   nextTicket: number;
-  /** Of soft limits with a grace, by key. */
+  /** The grace periods of a soft limit, by key. */
   excesses: Map<string, Excess>;
-  /** With several targets: requests passed on so far. */
+  /** The number of requests forwarded so far, for round robin over several targets. */
   passed?: number;
   /** With `failover`: the index of the target in use. */
   preferred?: number;
@@ -123,13 +153,13 @@ export interface GateState {
 
 export const openGate = (): GateState => ({ lines: new Map(), nextTicket: 1, excesses: new Map() });
 
-/** Graces kept at most; beyond it those that are over are forgotten. */
+/** The number of grace periods at which expired ones are removed. */
 const MOST_EXCESSES = 10_000;
 
-/** Decides about a request, at once or after asking somebody. */
+/** Decides whether to admit a request, either immediately or after calling a store. */
 export type Decide<S> = (arrival: Arrival, ctx: Context<S>) => Decision | Flow<Decision>;
 
-/** Holds options only. Counters: admitted, limited, enqueued. */
+/** Holds configuration only, no simulation state. Counters: `admitted`, `limited`, `enqueued`. */
 export class Gate<S extends GateState> {
   private readonly options: GateOptions<unknown>;
   private readonly decide: Decide<S>;
@@ -150,7 +180,7 @@ export class Gate<S extends GateState> {
     }
     if (enqueue !== undefined) checkOptions(enqueue, ENQUEUE_OPTIONS, 'limiter.enqueue');
     if (soft === true && enqueue !== undefined)
-      throw new ConfigError('limiter.enqueue', enqueue, 'nothing with soft: true, where nobody has to wait');
+      throw new ConfigError('limiter.enqueue', enqueue, 'no queue with soft: true, which never makes a request wait');
     oneOf(options.routing ?? 'rotate', ['rotate', 'failover'], 'limiter.routing');
     this.options = options;
     this.decide = decide;
@@ -172,8 +202,7 @@ export class Gate<S extends GateState> {
     if (this.exempt.has(message)) return yield* ctx.forward(target, message, payload, { deadline });
     const key = this.options.keyOf?.(message, payload) ?? '';
     const cost = this.options.costOf?.(message, payload) ?? 1;
-    if (!Number.isInteger(cost) || cost < 1)
-      throw new ConfigError('limiter.costOf', cost, 'a whole number of at least 1');
+    if (!Number.isInteger(cost) || cost < 1) throw new ConfigError('limiter.costOf', cost, 'an integer of at least 1');
     const decision = yield* this.pass({ message, payload, key, cost }, ctx);
     if (decision.delay > 0) yield* ctx.sleep(decision.delay);
     const reply = yield* this.options.routing === 'failover'
@@ -196,7 +225,7 @@ export class Gate<S extends GateState> {
     return this.targets[(passed - 1) % this.targets.length] as NodeRef;
   }
 
-  /** How the request was let through. Throws the refusal. */
+  /** Returns the decision that let the request through, or throws the rejection. */
   private *pass(arrival: Arrival, ctx: Context<S>): Flow<Decision> {
     const behind = this.places > 0 ? ctx.state.lines.get(arrival.key) : undefined;
     let decision = behind === undefined ? yield* this.ask(arrival, ctx) : { ...behind.refusal };
@@ -239,7 +268,7 @@ export class Gate<S extends GateState> {
     });
   }
 
-  /** In line until it is admitted, or will not be in time. */
+  /** Queues the request until it is admitted or can no longer be admitted in time. */
   private *wait(arrival: Arrival, refusal: Decision, ctx: Context<S>): Flow<Decision> {
     const { key } = arrival;
     const until = ctx.clock.monotonic + this.longest;
@@ -269,7 +298,7 @@ export class Gate<S extends GateState> {
 
 const turn = (ticket: number): string => `turn ${ticket}`;
 
-/** A ticket; 0: no place. */
+/** Adds a request to its key's queue. Returns its ticket, or 0 if the queue is full. */
 function enter(state: GateState, key: string, refusal: Decision, places: number): number {
   const line = state.lines.get(key) ?? { tickets: [], refusal: { ...refusal } };
   if (line.tickets.length >= places) return 0;
@@ -283,7 +312,7 @@ function refused(state: GateState, key: string, decision: Decision): void {
   if (line !== undefined) line.refusal = { ...decision };
 }
 
-/** Who is first now, when it was not already. */
+/** Removes a ticket from the queue. Returns the new first ticket if that changed. */
 function leave(state: GateState, key: string, ticket: number): number | undefined {
   const line = state.lines.get(key);
   const place = line?.tickets.indexOf(ticket) ?? -1;

@@ -1,6 +1,14 @@
 /**
- * Rate limiters: algorithms, rules, and counts that gateways share.
+ * Rate limiters with five algorithms (token bucket, leaky bucket, fixed window, sliding window log and sliding window
+ * counter), rules in YAML that can be updated at run time, gateways that share counts through a store, and
+ * `respectRetryAfter` for clients.
  *
+ * The models follow Turner 1986 (buckets), Cloudflare 2017 (sliding window counter) and Envoy's ratelimit service
+ * (rules). Each algorithm has its own bound: `limit` in any window for the log, twice that across a boundary for the
+ * fixed window, and `burst + rate · t` for the token bucket. When n gateways synchronise their counts periodically, a
+ * burst can pass n times the limit. A gateway whose store is down fails open or closed.
+ *
+ * Rules do not support units longer than a day, `replaces` or metrics options.
  * @module orrery/models/limiter
  */
 export { atomicIncrement } from './atomic-increment.ts';

@@ -1,55 +1,64 @@
 /**
- * Leaking bucket, as a queue: requests wait in a queue of limited length and leave it one by one at a steady rate; one that finds
- * the queue full is refused (J. Turner, 1986; NGINX's limit_req with `burst`, Shopify's REST API).
+ * The leaky bucket algorithm, as a queue (J. Turner, 1986; NGINX's `limit_req` with `burst`; Shopify's REST API).
+ * Requests wait in a bounded queue and leave it at a steady rate. A request that finds the queue full is rejected.
  *
- * It promises an even flow behind it: requests leave at least per / rate apart (rounded to whole microseconds), so at most
- * ⌈rate · (t + 1) / per⌉ in any stretch of t µs. The token bucket lets a burst through at once; this one spreads it, and every
- * request but the first pays with its time for it. When old requests fill the queue, recent ones are refused.
+ * It guarantees a smooth output: requests leave at least per / rate apart, rounded to whole µs, so at most ⌈rate · (t +
+ * 1) / per⌉ leave in any t µs. A token bucket passes a burst at once, whereas this spreads it out and delays every
+ * request but the first. When old requests fill the queue, new ones are rejected.
  *
- * Who waits is decided on arrival, since the queue is first come first served: `delay` says how long. The level is what has not
- * leaked yet, in the same whole parts as a token bucket's, so nothing is rounded but the instant of leaving, upwards.
+ * The queue is FIFO, so each request's `delay` is known on arrival. The level uses the same integer units as the token
+ * bucket, so only the departure time is rounded (upwards).
  */
 import { ConfigError, NEVER, checkOptions, parsePeriod, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 
 export interface LeakingBucketOptions {
-  /** Requests of cost 1 that leave in each `per`: a whole number of at least 1. */
+  /** The number of requests of cost 1 that leave in each `per`, as an integer of at least 1. */
   readonly rate: number;
-  /** Default 1 s. */
+  /**
+   * The period that `rate` refers to.
+   * @defaultValue `'1s'`
+   */
   readonly per?: Duration;
-  /** Places in the queue, not counting the request that leaves at once: a whole number of at least 0. Default `rate`. */
+  /**
+   * The queue size, excluding the request that leaves immediately, as an integer of at least 0.
+   * @defaultValue The value of `rate`.
+   */
   readonly queue?: number;
 }
 
 const LEAKING_BUCKET_OPTIONS: OptionFields<LeakingBucketOptions> = {
-  rate: 'a whole number of at least 1',
+  rate: 'an integer of at least 1',
   per: true,
   queue: true,
 };
 
 export interface LeakingBucketState {
-  /** Parts of a request that have not leaked. */
+  /** The amount in the bucket. One request is as many units as `per` has microseconds. */
   level: number;
-  /** When `level` was right. */
+  /** The time at which `level` was last updated. */
   at: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a leaky bucket policy for a rate limiter, which smooths bursts by delaying requests.
+ * @throws ConfigError if an option is invalid.
+ */
 export function leakingBucket(options: LeakingBucketOptions): LimiterPolicy<LeakingBucketState> {
   checkOptions(options, LEAKING_BUCKET_OPTIONS, 'leakingBucket');
   const { rate, queue = rate } = options;
   const request = parsePeriod(options.per ?? '1s', 'leakingBucket.per');
-  wholeNumber(rate, 'leakingBucket.rate', {}, 'a whole number of requests');
+  wholeNumber(rate, 'leakingBucket.rate', {}, 'an integer number of requests');
   const full = (queue + 1) * request;
   if (!Number.isInteger(queue) || queue < 0 || full > NEVER) {
     const most = Math.floor(NEVER / request) - 1;
-    throw new ConfigError('leakingBucket.queue', queue, `a whole number of places from 0 to ${most}`);
+    throw new ConfigError('leakingBucket.queue', queue, `an integer from 0 to ${most}`);
   }
   const untilEmpty = Math.ceil(full / rate);
   const levelAt = ({ level, at }: LeakingBucketState, now: Micros): number => {
     const passed = now - at;
-    // Compared before multiplying: after a long time the product would not be exact any more.
+    // Compare before multiplying, because the product could lose precision after a long idle time.
     return passed >= untilEmpty ? 0 : Math.max(0, level - passed * rate);
   };
   return {

@@ -1,10 +1,9 @@
 /**
- * A store of counts that several gateways share, as Redis is used for it. It answers one request at a time, so each message
- * is atomic by itself; what a gateway does with two of them is not.
+ * A Redis-style store of rate limit counts that several gateways share. It handles one request at a time, so each
+ * message is atomic, but a sequence of two is not.
  *
- * Its counts are in memory: a crash loses them. With `afterCrash: 'wait'` it refuses to answer until nothing counts any more
- * of what it had admitted, so that the limit holds across its crashes; what gateways do meanwhile is theirs to choose (fail
- * open or closed).
+ * The counts are in memory and are lost in a crash. With `afterCrash: 'wait'`, the store rejects requests until all
+ * lost counts would have expired, so the limit holds across crashes. Meanwhile, each gateway fails open or closed.
  */
 import {
   checkOptions,
@@ -21,29 +20,42 @@ import type { Decision } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
 
 export interface LimitStoreProtocol {
-  /** Counts and decides in one step, as a script in the store does (EVAL). */
+  /** Counts and decides atomically, like a Redis script (EVAL). */
   admit(payload: { readonly key: string; readonly cost: number }): Decision;
-  /** What is kept for the key, and the store's time (GET, TIME). */
+  /** Returns the key's count and the store's time (GET, TIME). */
   read(payload: { readonly key: string }): { readonly count: unknown; readonly now: Micros };
-  /** Replaces it (SET). */
+  /** Replaces the key's count (SET). */
   write(payload: { readonly key: string; readonly count: unknown }): Record<never, never>;
-  /** Adds to a plain counter that is dropped `lasts` µs after its first addition, and returns it (INCRBY, EXPIRE). */
+  /**
+   * Increments a counter and returns the total. The counter expires `lasts` µs after its first increment (INCRBY,
+   * EXPIRE).
+   */
   add(payload: { readonly key: string; readonly by: number; readonly lasts: Micros }): { readonly total: number };
 }
 
 export interface LimitStoreOptions<S> {
-  /** Of `admit`; its memory is also how long a store that has crashed waits. */
+  /** The policy that `admit` applies. Its `memory` is also how long the store waits after a crash. */
   readonly policy: LimiterPolicy<S>;
-  /** What to do about counts that a crash has lost. Default `fresh`. */
+  /**
+   * How to handle the counts lost in a crash: start from zero (`fresh`), or reject requests until they would have
+   * expired (`wait`).
+   * @defaultValue `'fresh'`
+   */
   readonly afterCrash?: 'fresh' | 'wait';
-  /** Counts kept at most; beyond it those that are as good as new are forgotten. Default 10,000. */
+  /**
+   * The number of stored counts at which idle ones are removed.
+   * @defaultValue `10_000`
+   */
   readonly keys?: number;
-  /** Default `limit-store`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'limit-store'`
+   */
   readonly role?: string;
 }
 
 const LIMIT_STORE_OPTIONS: OptionFields<LimitStoreOptions<never>> = {
-  policy: 'one such as tokenBucket({ rate: 10 })',
+  policy: 'a policy, such as tokenBucket({ rate: 10 })',
   afterCrash: true,
   keys: true,
   role: true,
@@ -56,11 +68,14 @@ export interface LimitStoreState<S> {
   blindUntil: Micros;
 }
 
-/** The actor. Throws ConfigError. */
+/**
+ * Creates a Redis-style in-memory store for the counts of a distributed rate limiter.
+ * @throws ConfigError if an option is invalid.
+ */
 export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreState<S>, LimitStoreProtocol> {
   checkOptions(options, LIMIT_STORE_OPTIONS, 'limitStore');
   const { policy, afterCrash = 'fresh', keys = 10_000 } = options;
-  withFunctions(policy, ['init', 'admit'], 'limitStore.policy', 'one such as tokenBucket({ rate: 10 })');
+  withFunctions(policy, ['init', 'admit'], 'limitStore.policy', 'a policy, such as tokenBucket({ rate: 10 })');
   wholeNumber(keys, 'limitStore.keys');
   oneOf(afterCrash, ['fresh', 'wait'], 'limitStore.afterCrash');
   const boot = (blindUntil: Micros): LimitStoreState<S> => ({
@@ -70,7 +85,10 @@ export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreSt
     blindUntil,
   });
 
-  /** The store's time. Throws while it does not know its counts. */
+  /**
+   * Returns the store's time and removes idle counts if necessary. Rejects the request while the store waits after a
+   * crash.
+   */
   const ready = (state: LimitStoreState<S>, ctx: Context<LimitStoreState<S>>): Micros => {
     const now = ctx.clock.monotonic;
     if (now < state.blindUntil) throw reject('counts-lost', `${ctx.self.id} has lost its counts`);

@@ -1,13 +1,14 @@
 /**
- * A rate limiter as a proxy in front of a service of any protocol, with counts of its own: each request is admitted and
- * passed on, or refused with `rate-limited` and the time after which it would pass. One limit for all requests (per key with
- * `keyOf`, else global), or rules that say which limits a request falls under; it then passes when all of them admit it, and
- * counts for none of them when one refuses.
+ * A rate limiter with local counts, as a proxy for any protocol. Each request is either forwarded, or rejected with
+ * `rate-limited` and a retry-after time. There is one limit (global, or per key with `keyOf`), or a set of rules. With
+ * rules, a request passes only if all matching limits admit it, and a rejected request counts against none.
  *
- * Time is the node's monotonic clock, so a step of the wall clock neither opens nor closes the gate; a clock that runs fast
- * opens it too soon. A crash forgets every count: with `afterCrash: 'fresh'` a full limit passes again at once; with `'wait'`
- * everything is refused until nothing counts any more of what was admitted before, and the policy's promise holds across
- * crashes. Gateways that each run their own limiter admit the sum; central-limiter.ts and synced-limiter.ts are for those.
+ * The limiter uses the node's monotonic clock, so wall-clock jumps have no effect, but a fast clock admits too much. A
+ * crash loses all counts. With `afterCrash: 'fresh'`, a full limit is then available immediately. With `'wait'`, all
+ * requests are rejected until the lost counts would have expired, so the policy's guarantee holds across crashes.
+ *
+ * Gateways with separate limiters admit the sum of their limits. For a shared limit, see central-limiter.ts and
+ * synced-limiter.ts.
  */
 import {
   ConfigError,
@@ -31,38 +32,51 @@ import type { Descriptor, LimitRules, RuleLimit } from './rules.ts';
 import { parseLimitRules } from './rules.ts';
 
 interface CommonOptions<P> extends GateOptions<P> {
-  /** What to do about counts that a crash has lost. Default `fresh`. */
+  /**
+   * How to handle the counts lost in a crash: start from zero (`fresh`), or reject requests until they would have
+   * expired (`wait`).
+   * @defaultValue `'fresh'`
+   */
   readonly afterCrash?: 'fresh' | 'wait';
-  /** Counts kept at most; beyond it those that are as good as new are forgotten. Default 10,000. */
+  /**
+   * The number of stored counts at which idle ones are removed.
+   * @defaultValue `10_000`
+   */
   readonly keys?: number;
 }
 
 const COMMON_OPTIONS: OptionFields<CommonOptions<never>> = { ...GATE_OPTIONS, afterCrash: true, keys: true };
 
-/** One limit for all requests, or for each key. */
+/** The options of a rate limiter with one limit, either global or per key. */
 export interface LimiterOptions<P, S> extends CommonOptions<P> {
   readonly policy: LimiterPolicy<S>;
 }
 
 const LIMITER_OPTIONS: OptionFields<LimiterOptions<never, never>> = {
   ...COMMON_OPTIONS,
-  policy: 'one such as tokenBucket({ rate: 10 })',
+  policy: 'a policy, such as tokenBucket({ rate: 10 })',
 };
 
-/** Limits by rule. `keyOf` says only who waits in line behind whom. */
+/** The options of a rule-based rate limiter. Here, `keyOf` only selects the queue that a request waits in. */
 export interface RuleLimiterOptions<P> extends CommonOptions<P> {
   readonly rules: LimitRules;
-  /** What a request says of itself. Each descriptor may fall under one rule. */
+  /** Returns the descriptors of a request, such as its user or path. Each descriptor matches at most one rule. */
   readonly descriptorsOf: (message: string, payload: unknown) => readonly Descriptor[];
-  /** How a rule's requests are counted, where it lets any through. Default: a fixed window of the rule's unit. */
+  /**
+   * Creates the policy for a rule with a non-zero limit.
+   * @defaultValue A fixed window of the rule's unit.
+   */
   readonly policyOf?: (limit: RuleLimit) => LimiterPolicy<unknown>;
-  /** Where it looks for other rules. Default: they never change. */
+  /**
+   * The store to poll for updated rules.
+   * @defaultValue The rules never change.
+   */
   readonly updates?: RuleUpdateOptions;
 }
 
 const RULE_LIMITER_OPTIONS: OptionFields<RuleLimiterOptions<never>> = {
   ...COMMON_OPTIONS,
-  rules: 'what parseLimitRules reads from a text',
+  rules: 'the result of parseLimitRules(…)',
   descriptorsOf: 'a function of a message and its payload',
   policyOf: true,
   updates: true,
@@ -70,55 +84,64 @@ const RULE_LIMITER_OPTIONS: OptionFields<RuleLimiterOptions<never>> = {
 
 export interface LimiterState<S> extends GateState {
   counts: Map<string, Counted<S>>;
-  /** Requests of all keys that have been admitted since it booted. */
+  /** The number of requests admitted since boot, across all keys. */
   admitted: number;
-  /** Idle counts are looked for when there are this many. */
+  /** The number of counts at which idle ones are next removed. */
   sweepAt: number;
-  /** Until then everything is refused, since counts have been lost. */
+  /** The time until which all requests are rejected because a crash lost the counts. */
   blindUntil: Micros;
-  /** The rules that hold, when they are no more those of the options. */
+  /** The text of the current rules, if they have replaced those in the options. */
   rules?: string;
 }
 
 interface Counted<S> {
-  /** Place of its policy among the limiter's. */
+  /** The index of the count's policy. */
   policy: number;
   count: S;
 }
 
-/** A limit that a request falls under. */
+/** A limit that applies to a request. */
 interface Claim {
-  /** Whose count. */
+  /** The key of the count. */
   readonly count: string;
-  /** Place of its policy among the limiter's. */
+  /** The index of the limit's policy. */
   readonly policy: number;
   readonly shadow: boolean;
 }
 
-/** What a request falls under, and how that is counted. */
+/** The policies of a limiter, and the function that finds the limits for a request. */
 interface Ruling<S> {
   readonly policies: readonly LimiterPolicy<S>[];
   readonly claimsOf: (arrival: Arrival) => readonly Claim[];
 }
 
-/** The actor. Counters: admitted, limited, enqueued. Throws ConfigError. */
+/**
+ * Creates a rate limiter that is a proxy in front of any service and keeps its counts in memory. Counters: `admitted`,
+ * `limited`, `enqueued`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function limiter<P, S>(options: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {
   checkOptions(options, LIMITER_OPTIONS, 'limiter');
   const policy = withFunctions(
     options.policy,
     ['init', 'admit'],
     'limiter.policy',
-    'one such as tokenBucket({ rate: 10 })',
+    'a policy, such as tokenBucket({ rate: 10 })',
   );
   const claimsOf = ({ key }: Arrival): readonly Claim[] => [{ count: key, policy: 0, shadow: false }];
   return new LocalCounts(options, { policies: [policy], claimsOf }).actor();
 }
 
-/** The actor. Counters: admitted, limited, enqueued, shadowed, changes and unreadable (of rules). Throws ConfigError. */
+/**
+ * Creates a rate limiter that applies Envoy-style rules, so that several limits (per user, per IP address) can apply to
+ * one request. Counters: `admitted`, `limited`, `enqueued`, `shadowed`, and `changes` and `unreadable` for rule
+ * updates.
+ * @throws ConfigError if an option is invalid.
+ */
 export function ruleLimiter<P>(options: RuleLimiterOptions<P>): Actor<LimiterState<unknown>, P> {
   checkOptions(options, RULE_LIMITER_OPTIONS, 'limiter');
   const { rules, descriptorsOf, policyOf = countInWindows, updates } = options;
-  withFunctions(rules, ['match'], 'limiter.rules', 'what parseLimitRules reads from a text');
+  withFunctions(rules, ['match'], 'limiter.rules', 'the result of parseLimitRules(…)');
   const rulingBy = (some: LimitRules): Ruling<unknown> => rulingOf(some, descriptorsOf, policyOf);
   const changing = updates && new RuleUpdates(updates, (text) => rulingBy(parseLimitRules(text)));
   return new LocalCounts(options, rulingBy(rules), changing).actor();
@@ -146,7 +169,10 @@ function rulingOf(
   return { policies, claimsOf };
 }
 
-/** Throws ConfigError naming the rule. */
+/**
+ * Creates the policy for a rule.
+ * @throws ConfigError with the rule's name if `policyOf` rejects it.
+ */
 function policyFor(limit: RuleLimit, policyOf: (limit: RuleLimit) => LimiterPolicy<unknown>): LimiterPolicy<unknown> {
   if (limit.requests === 0) return refuseAll;
   try {
@@ -154,7 +180,7 @@ function policyFor(limit: RuleLimit, policyOf: (limit: RuleLimit) => LimiterPoli
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     const { name, requests, per } = limit;
-    const expected = `what policyOf can count (${error.message})`;
+    const expected = `a limit that policyOf supports (${error.message})`;
     throw new ConfigError(`limiter.rules ${name}`, { requests, per: durationText(per) }, expected);
   }
 }
@@ -162,7 +188,7 @@ function policyFor(limit: RuleLimit, policyOf: (limit: RuleLimit) => LimiterPoli
 const countInWindows = ({ requests, per }: RuleLimit): LimiterPolicy<unknown> =>
   fixedWindow({ limit: requests, window: per }) as LimiterPolicy<unknown>;
 
-/** A limiter whose counts are in its own state. Holds options only. */
+/** A rate limiter that keeps the counts in its own node's state. Holds configuration only. */
 class LocalCounts<P, S> {
   private readonly options: CommonOptions<P>;
   private readonly first: Ruling<S>;
@@ -235,7 +261,10 @@ function ask<S>(ruling: Ruling<S>, claim: Claim, count: S, now: Micros, cost: nu
   return { admitted, remaining, retryAfter, delay, resetAfter, limit: policy.limit };
 }
 
-/** All or none: asked of copies first, and taken only when nobody refuses. Shadows count what passes and have no say. */
+/**
+ * Applies several limits atomically: tests copies of the counts first, and commits only if all admit. Limits in shadow
+ * mode count but never reject.
+ */
 function jointly<S>(
   state: LimiterState<S>,
   ruling: Ruling<S>,
@@ -264,7 +293,10 @@ function jointly<S>(
   return { ...tightest, delay };
 }
 
-/** Forgets idle counts; looks again when the rest has doubled, so that the work per request stays constant. */
+/**
+ * Removes idle counts. The next sweep happens when the remainder has doubled, so the amortised cost per request is
+ * constant.
+ */
 function sweep<S>(state: LimiterState<S>, ruling: Ruling<S>, keys: number, now: Micros): void {
   for (const [key, counted] of [...state.counts]) {
     if (policyOf(ruling, counted).idle(counted.count, now)) state.counts.delete(key);
@@ -272,7 +304,7 @@ function sweep<S>(state: LimiterState<S>, ruling: Ruling<S>, keys: number, now: 
   state.sweepAt = Math.max(keys, state.counts.size * 2);
 }
 
-/** For what falls under no limit. */
+/** The decision for a request that matches no limit. */
 const UNLIMITED: Decision = {
   admitted: true,
   limit: NEVER,

@@ -1,33 +1,36 @@
 /**
- * The contract of rate limiting policies: may this request pass now?
+ * The interface of rate limiting policies, which decide whether a request may pass now.
  *
- * A policy is plain functions over a plain state. Every policy: never lets through more than it promises (each file says how much
- * in which window); answers `retryAfter` such that a request of the same cost, alone, passes then and not a microsecond earlier;
- * leaves the state as it was when it refuses; copes with a `now` that stands still.
+ * A policy consists of plain functions over plain state. It never exceeds the bound that its file documents. Its
+ * `retryAfter` is exact: without other traffic, a request of the same cost passes at that time and not a microsecond
+ * earlier. A rejection leaves the state unchanged. Consecutive calls may have the same `now`.
  */
 import type { Micros } from '../../sim/index.ts';
 
 export interface Admission {
   readonly admitted: boolean;
-  /** Requests of cost 1 that would still be admitted at this instant. */
+  /** The number of requests of cost 1 that would still be admitted now. */
   readonly remaining: number;
-  /** 0 when admitted; otherwise how long until it would be; NEVER when it never will. */
+  /** The time until the request would be admitted: 0 if it was admitted, or `NEVER` if it never can be. */
   readonly retryAfter: Micros;
-  /** How long an admitted request is held back before it may go on. 0, except in a leaking bucket. */
+  /** How long an admitted request must wait before it is forwarded. It is 0 except for the leaky bucket. */
   readonly delay: Micros;
-  /** How long until the count is as good as new if nobody asks any more. */
+  /** The time until the count returns to its initial state if no more requests arrive. */
   readonly resetAfter: Micros;
 }
 
 export interface LimiterPolicy<S> {
   readonly name: string;
-  /** Requests of cost 1 that are admitted at once at most, for the `limit` header. */
+  /** The largest burst of requests of cost 1 that is admitted, as reported in the `limit` header. */
   readonly limit: number;
-  /** What has been admitted counts for at most this long: whoever has lost its counts owes nobody anything after it. */
+  /**
+   * The longest time for which an admitted request affects decisions. A limiter that lost its counts is safe again
+   * after this time.
+   */
   readonly memory: Micros;
   init(now: Micros): S;
-  /** Asks for `cost` (a whole number of at least 1) at `now` (never less than at an earlier call). */
+  /** Decides on a request. `cost` is an integer of at least 1, and `now` never decreases between calls. */
   admit(state: S, now: Micros, cost: number): Admission;
-  /** True when the state is as good as new, so that it may be forgotten. */
+  /** Returns whether the state is equivalent to the initial state, so that it can be discarded. */
   idle(state: S, now: Micros): boolean;
 }

@@ -1,7 +1,7 @@
 /**
- * Counting by get, then set: the gateway reads the count, decides, and writes the count back. What other gateways (or other
- * requests of this one) write between the two is overwritten, and with it the memory of what they have admitted: the limit is
- * passed by as many as race. Two round trips for what is admitted, one for what is not.
+ * Creates a counting method with a race condition: the gateway reads the count, decides, and writes it back. Concurrent
+ * updates between the two steps are lost, whether they come from other gateways or from this one, so the limit is
+ * exceeded by the number of racing requests. An admitted request takes two round trips, and a rejected one takes one.
  */
 import { copyOf } from '../../sim/index.ts';
 import type { Counting } from './counting.ts';

@@ -1,4 +1,4 @@
-/** The limit of 0 requests: nothing ever passes, however the others are counted. */
+/** The policy for a limit of 0, which rejects every request, whichever algorithm the other rules use. */
 import { NEVER } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 

@@ -1,35 +1,37 @@
 /**
- * Rate bounds, judged from outside: no more requests are let through than promised, in any stretch of time.
+ * A black-box check that a rate limiter never admits more than its bound in any time interval.
  *
- * When exactly a request was let through nobody outside knows, only that it was between its invocation and its completion. So
- * a stretch is held against the bound with the requests that lie *wholly* in it: what they contradict, no choice of instants
- * explains, and a limiter that keeps its promise is never accused, however late its answers come. Only requests that were
- * answered count.
+ * The history shows only that a request was admitted at some time between its invocation and its completion. An
+ * interval therefore counts only the successful requests that lie *entirely* within it. This gives no false positives,
+ * however late the responses arrive.
  *
- * Instants are true time. A limiter whose clock runs fast has shorter windows, and is found out.
+ * Intervals are measured in true time, so the check catches a limiter whose fast clock shortens its windows.
  */
 import { NEVER, checkOptions, durationText, instantText, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Check, Duration, Micros, Operation, RunView, Verdict } from '../../sim/index.ts';
 
-/** A promise about every stretch of time. */
+/** An upper bound on the requests in any time interval. */
 export interface RequestBound {
-  /** In words, for the promise: `at most 100 in any 1s`. */
+  /** A description for the check's output, such as `at most 100 in any 1s`. */
   readonly text: string;
-  /** Most requests of one key in a stretch of `length` µs, both ends included. Never falls with the length. */
+  /**
+   * Returns the maximum number of requests per key in a closed interval of `length` µs. It must not decrease with the
+   * length.
+   */
   readonly most: (length: Micros) => number;
-  /** Longer stretches are not looked at. */
+  /** The length of the longest interval to check. */
   readonly longest: Micros;
 }
 
-/** At most `limit` in any window of this length: a sliding window log's promise. */
+/** Returns the bound "at most `limit` in any window", which a sliding window log guarantees. */
 export function inAnyWindow(limit: number, window: Duration): RequestBound {
   const length = parsePeriod(window, 'inAnyWindow.window');
   return { text: `at most ${limit} in any ${durationText(length)}`, most: () => limit, longest: length - 1 };
 }
 
 /**
- * At most burst + rate · t / per in any time t: a token bucket's promise, and a sliding window counter's with burst = rate =
- * limit.
+ * Returns the bound "at most burst + rate · t / per in any time t", which a token bucket guarantees. A sliding window
+ * counter guarantees it with burst = rate = limit.
  */
 export function burstAndRate(burst: number, rate: number, per: Duration): RequestBound {
   const length = parsePeriod(per, 'burstAndRate.per');
@@ -41,9 +43,15 @@ export function burstAndRate(burst: number, rate: number, per: Duration): Reques
 }
 
 export interface RequestBoundOptions {
-  /** Which operations count. Default: all. Only those that came back ok count in any case. */
+  /**
+   * Selects the operations to count. Only successful ones are ever counted.
+   * @defaultValue All operations.
+   */
   readonly counts?: (op: Operation) => boolean;
-  /** Default `requests stay within the limit`. */
+  /**
+   * The name of the check.
+   * @defaultValue `'requests stay within the limit'`
+   */
   readonly name?: string;
 }
 
@@ -57,7 +65,7 @@ interface Breach {
   readonly operations: readonly Operation[];
 }
 
-/** Violated by a stretch of time in which more requests of one key were let through than the bound allows. */
+/** Creates a check that a rate limiter admits no more requests per key than a bound allows, in any time interval. */
 export function requestsWithin(bound: RequestBound, options: RequestBoundOptions = {}): Check {
   checkOptions(options, REQUEST_BOUND_OPTIONS, 'requestsWithin');
   const { name = 'requests stay within the limit', counts = () => true } = options;
@@ -65,11 +73,10 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
     const base = { check: name, kind: 'history' } as const;
     const passed = view.operations.filter((op) => op.outcome === 'ok' && counts(op));
     const breach = worstBreach(passed, bound);
-    if (breach === undefined)
-      return { ...base, status: 'held', message: `${passed.length} let through, ${bound.text}` };
+    if (breach === undefined) return { ...base, status: 'held', message: `${passed.length} admitted, ${bound.text}` };
     const { key, from, to, operations } = breach;
     const sentence =
-      `${operations.length} requests${key === '' ? '' : ` for ${key}`} were let through between ${instantText(from)} and ` +
+      `${operations.length} requests${key === '' ? '' : ` for ${key}`} were admitted between ${instantText(from)} and ` +
       `${instantText(to)}; ${bound.most(to - from)} are allowed in ${durationText(to - from)} (${bound.text})`;
     const ids = operations.map(({ id }) => id).toSorted((a, b) => a - b);
     const facts = { key, from, to, letThrough: ids.length, allowed: bound.most(to - from) };
@@ -79,12 +86,12 @@ export function requestsWithin(bound: RequestBound, options: RequestBoundOptions
   return {
     name,
     kind: 'history',
-    promise: `requests let through, for each key: ${bound.text}`,
+    promise: `requests admitted per key: ${bound.text}`,
     begin: (view) => ({ finish: () => verdict(view) }),
   };
 }
 
-/** The breach with the most requests too many, of equals the one that is complete first. */
+/** Returns the violation with the largest excess, or the earliest of equal ones. */
 function worstBreach(operations: readonly Operation[], bound: RequestBound): Breach | undefined {
   const byKey = new Map<string, Operation[]>();
   for (const op of operations.toSorted((a, b) => a.completed - b.completed)) {
@@ -102,9 +109,13 @@ const worse = (a: Breach | undefined, b: Breach | undefined): Breach | undefined
   return a.tooMany > b.tooMany || (a.tooMany === b.tooMany && a.to < b.to) ? a : b;
 };
 
-/** `list` is sorted by completion. A stretch that is fullest begins with an invocation and ends with a completion. */
+/**
+ * Finds the worst violation for one key. `list` is sorted by completion. The fullest interval always runs from an
+ * invocation to a completion.
+ */
 function breachOf(key: string, list: readonly Operation[], { most, longest }: RequestBound): Breach | undefined {
-  // Those complete by now, by invocation: what lies wholly in a stretch that ends now is the end of this list.
+  // The completed operations, sorted by invocation. Those entirely within an interval that ends now form a suffix of
+  // this list.
   const begun: Operation[] = [];
   let worst: Breach | undefined;
   for (const op of list) {

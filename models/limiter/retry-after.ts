@@ -1,16 +1,21 @@
 /**
- * Clients that heed Retry-After: who is refused comes back when there is room again, and not before. The waits of the policy come on top of that, since all who were
- * refused are told the same instant, and would fill the next window together.
+ * Retry-After support for clients: a rate-limited client does not retry before there is capacity again. The retry
+ * policy's backoff is added on top, because all rejected clients receive the same time and would otherwise fill the
+ * next window together.
  */
 import { NEVER, withFunctions, type CallError, type Micros, type RetryPolicy } from '../../sim/index.ts';
 import type { RateLimited } from './gate.ts';
 
-/** 0 for any other failure. */
+/** Returns the Retry-After of a `rate-limited` error, or 0 for any other error. */
 function toldBy({ code, detail }: CallError): Micros {
   return code === 'rate-limited' ? ((detail as Partial<RateLimited> | undefined)?.retryAfter ?? 0) : 0;
 }
 
-/** `respectRetryAfter(fullJitter({ attempts: 8 }))`. What will never pass is not tried again. Throws ConfigError. */
+/**
+ * Wraps a retry policy so that it respects a rate limiter's Retry-After:
+ * `respectRetryAfter(fullJitter({ attempts: 8 }))`. A request that can never be admitted is not retried.
+ * @throws ConfigError if the argument is not a retry policy.
+ */
 export function respectRetryAfter(policy: RetryPolicy): RetryPolicy {
   withFunctions(policy, ['delay'], 'respectRetryAfter', 'a retry policy, such as fullJitter({ attempts: 8 })');
   return {

@@ -1,35 +1,45 @@
 /**
- * Rules that change while gateways run. Each gateway looks every so often what is stored, at moments of its own: for so long after a change some count by the old rules and others by
- * the new ones. A text that cannot be read changes nothing. Counts begin anew with new rules, and a gateway that restarts has those of its options until it has looked.
+ * Rate limit rules that change at run time. Each gateway polls the store at its own offset, so gateways disagree for up
+ * to one interval after a change. Invalid rules are ignored, and new rules reset the counts. A restarted gateway uses
+ * the rules in its options until its first poll.
  */
 import { CallError, checkOptions, ConfigError, parsePeriod, s } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 
 export interface RuleUpdateOptions {
-  /** A store with the text of the rules, as `parseLimitRules` reads it. */
+  /** The store that holds the rules, as text for `parseLimitRules`. */
   readonly from: NodeRef<ComponentProtocol>;
-  /** Its key there. Default `limits`. */
+  /**
+   * The key of the rules in the store.
+   * @defaultValue `'limits'`
+   */
   readonly key?: string;
-  /** Between two looks, above 0. Default 10 s. */
+  /**
+   * The polling interval. Must be positive.
+   * @defaultValue `'10s'`
+   */
   readonly every?: Duration;
 }
 
-const OPTIONS: OptionFields<RuleUpdateOptions> = { from: 'the node of a store', key: true, every: true };
+const OPTIONS: OptionFields<RuleUpdateOptions> = { from: 'a store node', key: true, every: true };
 
 interface HasRules {
   rules?: string;
   counts: Map<string, unknown>;
 }
 
-/** Holds options, and what each text came to. */
+/** Holds the configuration and a cache of parsed rules. */
 export class RuleUpdates<R> {
   private readonly options: RuleUpdateOptions;
   private readonly read: (text: string) => R;
   private readonly every: Micros;
   private readonly known = new Map<string, R>();
 
-  /** `read` throws ConfigError. Throws ConfigError. */
+  /**
+   * `read` parses rules and may throw ConfigError.
+   * @throws ConfigError if an option is invalid.
+   */
   constructor(options: RuleUpdateOptions, read: (text: string) => R) {
     checkOptions(options, OPTIONS, 'limiter.updates');
     this.options = options;
@@ -37,10 +47,10 @@ export class RuleUpdates<R> {
     this.every = parsePeriod(options.every ?? s(10), 'limiter.updates.every');
   }
 
-  /** undefined: those that it began with. */
+  /** Returns the parsed rules for a text, or undefined if the initial rules still apply. */
   inForce(text: string | undefined): R | undefined {
     if (text === undefined) return undefined;
-    // Gateways of one world may share this, and differ in what they know: each request asks for its own gateway's.
+    // Gateways can share this object while they run different rules, so each request looks up its own gateway's text.
     const known = this.known.get(text);
     if (known !== undefined) return known;
     const rules = this.read(text);
@@ -71,7 +81,7 @@ export class RuleUpdates<R> {
       return;
     }
     ctx.count('changes');
-    ctx.note('counts by new rules');
+    ctx.note('applies new rules');
     ctx.update((state) => {
       state.rules = text;
       state.counts.clear();

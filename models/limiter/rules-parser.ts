@@ -1,4 +1,4 @@
-/** Reads rules from YAML: what is wrong is said with its path, its value and what was expected there. */
+/** Parses rate limit rules from YAML. An error gives the path, the value and what was expected. */
 import * as v from 'valibot';
 import { ConfigError } from '../../sim/index.ts';
 import { dataOfYaml } from '../base/yaml-data.ts';
@@ -6,14 +6,14 @@ import { dataOfYaml } from '../base/yaml-data.ts';
 const UNITS = ['second', 'minute', 'hour', 'day'] as const;
 export type RuleUnit = (typeof UNITS)[number];
 
-/** The limit of a descriptor as it is written. */
+/** A descriptor's limit as it appears in YAML. */
 export interface RateLimitText {
   readonly unit?: RuleUnit | undefined;
   readonly requests_per_unit?: number | undefined;
   readonly unlimited?: boolean | undefined;
 }
 
-/** A descriptor as it is written. */
+/** A descriptor as it appears in YAML. */
 export interface DescriptorText {
   readonly key: string;
   readonly value?: string | undefined;
@@ -22,13 +22,13 @@ export interface DescriptorText {
   readonly descriptors?: readonly DescriptorText[] | undefined;
 }
 
-/** A document of rules as it is written. */
+/** A rules file as it appears in YAML. */
 export interface RulesText {
   readonly domain: string;
   readonly descriptors: readonly DescriptorText[];
 }
 
-/** A schema for each field of `T`: a field that only one of them has does not compile. */
+/** A schema for each field of `T`, so that a mismatch between the type and the schema does not compile. */
 type FieldsOf<T> = { readonly [K in keyof Required<T>]: v.GenericSchema<unknown, T[K]> };
 
 const name = v.pipe(v.string(), v.minLength(1));
@@ -53,11 +53,11 @@ const document = v.strictObject({ domain: name, descriptors } satisfies FieldsOf
 const EXPECTED: Readonly<Record<string, string>> = {
   domain: 'the name of the domain',
   descriptors: 'a list of at least one descriptor: key, then value, rate_limit, shadow_mode, descriptors as needed',
-  key: 'the name of what the rule goes by, such as user or path',
-  value: 'text that the value must equal, where "*" stands for any text (numbers in quotes); left out: any value',
+  key: 'the name of the attribute that the rule matches, such as user or path',
+  value: 'a string to match, in which "*" matches any text (quote numbers); omit it to match any value',
   rate_limit: 'unit and requests_per_unit, or unlimited: true',
   unit: `one of ${UNITS.join(', ')}`,
-  requests_per_unit: 'a whole number of requests of at least 0',
+  requests_per_unit: 'an integer of at least 0',
   unlimited: 'true or false',
   shadow_mode: 'true or false',
 };
@@ -67,11 +67,11 @@ const pathText = (where: string, path: Path): string =>
   path.reduce<string>((text, key) => text + (typeof key === 'number' ? `[${key}]` : `.${key}`), where);
 
 function refuse(where: string, issues: readonly v.BaseIssue<unknown>[]): never {
-  // A misspelt field explains why another is missing.
+  // Report an unknown field first, because a misspelling explains why another field is missing.
   const unknown = issues.find(({ type, expected }) => type === 'strict_object' && expected === 'never');
   const { path: items = [], input } = (unknown ?? issues[0]) as v.BaseIssue<unknown>;
   const last = items.at(-1);
-  // To a schema of objects a list is an object without the fields.
+  // An object schema treats a list as an object with missing fields.
   const wrong = last !== undefined && typeof last.key === 'string' && Array.isArray(last.input);
   const path = (wrong ? items.slice(0, -1) : items).map(({ key }) => key as string | number);
   const value = wrong ? last.input : last === undefined ? input : last.value;
@@ -88,7 +88,7 @@ const fieldsAt = (path: Path): readonly string[] => {
   return path.at(-2) === 'rate_limit' ? Object.keys(rateLimit.entries) : DESCRIPTOR_FIELDS;
 };
 
-/** What a schema of one field cannot see. */
+/** Validates the constraints that involve several fields or descriptors. */
 function checkList(list: readonly DescriptorText[], where: string): void {
   const seen = new Map<string, number>();
   for (const [i, { key, value, rate_limit: limit, shadow_mode: shadow, descriptors: below }] of list.entries()) {
@@ -98,7 +98,7 @@ function checkList(list: readonly DescriptorText[], where: string): void {
       throw new ConfigError(
         at,
         value === undefined ? { key } : { key, value },
-        `another key and value than ${where}[${same}]`,
+        `a key and value that differ from ${where}[${same}]`,
       );
     }
     seen.set(JSON.stringify([key, value]), i);
@@ -112,13 +112,16 @@ function checkList(list: readonly DescriptorText[], where: string): void {
       throw new ConfigError(
         `${at}.shadow_mode`,
         shadow,
-        'a rate_limit for it to count, with unit and requests_per_unit',
+        'a rate_limit with unit and requests_per_unit, which shadow mode needs',
       );
     if (below !== undefined) checkList(below, `${at}.descriptors`);
   }
 }
 
-/** Throws ConfigError; `where` names the text in errors. */
+/**
+ * Parses and validates a rules file. `where` names the source in errors.
+ * @throws ConfigError if it is invalid.
+ */
 export function readRulesText(text: string, where: string): RulesText {
   if (typeof text !== 'string') throw new ConfigError(where, text, 'rules as YAML text');
   const result = v.safeParse(document, dataOfYaml(text, where));

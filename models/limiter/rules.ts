@@ -1,37 +1,41 @@
 /**
- * Rules: which limit a request falls under, written as Lyft's and Envoy's ratelimit service reads them.
+ * Rate limit rules in the format of Lyft's and Envoy's ratelimit service.
  *
- *     domain: shop
+ * ```yaml
+ * domain: shop
+ * descriptors:
+ *   - key: user # each user separately
+ *     rate_limit: { unit: second, requests_per_unit: 10 }
+ *   - key: path
+ *     value: /login
+ *     rate_limit: { unit: minute, requests_per_unit: 30 }
  *     descriptors:
- *       - key: user                 # each user by itself
- *         rate_limit: { unit: second, requests_per_unit: 10 }
- *       - key: path
- *         value: /login
- *         rate_limit: { unit: minute, requests_per_unit: 30 }
- *         descriptors:
- *           - key: address          # each address that logs in
- *             rate_limit: { unit: minute, requests_per_unit: 5 }
+ *       - key: address # each address that logs in
+ *         rate_limit: { unit: minute, requests_per_unit: 5 }
+ * ```
  *
- * A request carries descriptors: lists of entries, from the general to the particular. Each descriptor is walked down the
- * rules, at every level taking the rule for just this value, else the first whose pattern it fits, in which `*` stands for any
- * text (`value: /api/*`), else the one without a value; the rule of its *last* entry is its limit, if there is one. Counts belong to the entries' values, so
- * that a rule without a value counts each value alone. `unlimited: true`, or a rule for a value with no limit, exempts that
- * value; `requests_per_unit: 0` refuses all; `shadow_mode: true` counts and never refuses. A `*` counts wherever it stands; releases of the
- * service up to 2024 know it at the end of a value only.
+ * A request has descriptors, each a list of entries from general to specific. A descriptor is matched level by level.
+ * An exact value wins, then the first matching pattern, then the rule without a value. In a pattern such as
+ * `value: /api/*`, `*` matches any text at any position. Releases of the service up to 2024 support it only at the end.
+ * The rule for the *last* entry gives the limit, if it has one.
  *
- * Not here: units longer than a day (months are not all of one length), `replaces`, and metrics options.
+ * Counts are kept per combination of values, so a rule without a value counts each value separately. `unlimited: true`,
+ * or a value with no limit, exempts that value. `requests_per_unit: 0` rejects everything. `shadow_mode: true` counts
+ * but never rejects.
+ *
+ * Not supported: units longer than a day (months vary in length), `replaces`, and metrics options.
  */
 import { canonicalJson, hours, minutes, s } from '../../sim/index.ts';
 import type { Micros } from '../../sim/index.ts';
 import { readRulesText, type DescriptorText, type RuleUnit } from './rules-parser.ts';
 
 export interface RuleLimit {
-  /** Domain, keys and values down to the rule, for people: `shop.path=/login.address`. */
+  /** A readable path of the domain, keys and values, such as `shop.path=/login.address`. */
   readonly name: string;
-  /** 0: none is let through. */
+  /** The number of requests allowed in each `per`. 0 rejects all requests. */
   readonly requests: number;
   readonly per: Micros;
-  /** Counts, and refuses nobody. */
+  /** Whether the limit is in shadow mode, in which it counts requests but never rejects them. */
   readonly shadow: boolean;
 }
 
@@ -40,20 +44,20 @@ export interface DescriptorEntry {
   readonly value: string;
 }
 
-/** What a request says of itself: entries from the general to the particular. */
+/** The attributes of a request that rules match, as entries from general to specific. */
 export type Descriptor = readonly DescriptorEntry[];
 
 export interface MatchedLimit {
   readonly limit: RuleLimit;
-  /** Whose count it goes to. */
+  /** The key of the count that the request is charged to. */
   readonly count: string;
 }
 
 export interface LimitRules {
   readonly domain: string;
-  /** Every limit, in the order of the text. */
+  /** All limits, in the order of the file. */
   readonly limits: readonly RuleLimit[];
-  /** The limit that a descriptor falls under; undefined: none. */
+  /** Returns the limit that applies to a descriptor, or undefined if there is none. */
   match(descriptor: Descriptor): MatchedLimit | undefined;
 }
 
@@ -62,7 +66,7 @@ interface Rule {
   readonly below: Level;
 }
 
-/** The rules for one key at one place: by value, by a pattern of values, and for any value. */
+/** The rules for one key at one level: for exact values, for patterns, and for any value. */
 interface Choice {
   readonly exact: Map<string, Rule>;
   readonly patterns: { readonly parts: readonly string[]; readonly rule: Rule }[];
@@ -73,7 +77,10 @@ type Level = ReadonlyMap<string, Choice>;
 
 const UNIT: Readonly<Record<RuleUnit, Micros>> = { second: s(1), minute: minutes(1), hour: hours(1), day: hours(24) };
 
-/** Reads rules from YAML. Throws ConfigError naming the path from `where` (default `rules`), the value and what was expected. */
+/**
+ * Parses rate limit rules from YAML in the format of Envoy's ratelimit service. `where` names the source in errors.
+ * @throws ConfigError with the path, the value and what was expected.
+ */
 export function parseLimitRules(text: string, where = 'rules'): LimitRules {
   const { domain, descriptors } = readRulesText(text, where);
   const limits: RuleLimit[] = [];
@@ -100,7 +107,7 @@ function choose(choice: Choice | undefined, value: string): Rule | undefined {
   return choice.exact.get(value) ?? choice.patterns.find(({ parts }) => fits(value, parts))?.rule ?? choice.any;
 }
 
-/** Whether a value is made of these parts, at least two, with any text between them. */
+/** Returns whether a value matches a wildcard pattern, given as its two or more literal parts. */
 function fits(value: string, parts: readonly string[]): boolean {
   const [first = '', last = ''] = [parts[0], parts.at(-1)];
   const end = value.length - last.length;

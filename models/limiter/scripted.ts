@@ -1,6 +1,7 @@
 /**
- * Counting by a script: the store counts and decides in one step (Redis runs Lua scripts one at a time). One round trip, any
- * policy, and all gateways together keep what the policy promises. The store's clock is the only one that matters.
+ * Creates a counting method in which the store counts and decides atomically, like a Lua script in Redis. It takes one
+ * round trip and works with any policy. The policy's guarantee holds across all gateways, and only the store's clock
+ * matters.
  */
 import type { Counting } from './counting.ts';
 

@@ -1,46 +1,58 @@
 /**
- * Sliding window counter: two fixed windows stand for one that slides. What the past window had is taken as evenly spread, so
- * that the share of it which still lies within the last `window` counts: previous · (window − elapsed) / window + current
- * (Cloudflare, "How we built rate limiting capable of scaling to millions of domains", 2017: 0.003 % of 400 million requests
- * were wrongly allowed or limited). Two numbers a key.
+ * The sliding window counter algorithm, which approximates a sliding window with two fixed ones and needs two numbers
+ * per key. It assumes that the previous window's requests were evenly spread: estimate = previous · (window − elapsed)
+ * / window + current. Cloudflare found that this wrongly allowed or limited 0.003% of 400 million requests ("How we
+ * built rate limiting capable of scaling to millions of domains", 2017).
  *
- * Since traffic is not even it promises less than a log: in any stretch of t ≤ `window` at most limit · (1 + t / window),
- * which for a whole window is 2 · limit − 1, and in any time what a token bucket of that burst and rate promises. A burst
- * across an edge therefore gets the limit once, not twice.
+ * Real traffic is uneven, so the guarantee is weaker than a log's. Any interval t ≤ `window` has at most limit · (1 + t
+ * / window) requests, which is 2 · limit − 1 for a whole window. Longer intervals obey a token bucket with that burst
+ * and rate. A burst across a boundary gets the limit once, not twice.
  *
- * The sum is compared exactly, in whole microseconds times requests. `rounding: 'down'` drops its fraction first, as some do
- * (A. Xu, "System Design Interview", 2020: 3 + 5 · 0.7 = 6.5 lets a seventh pass); that adds 1 to each of the bounds.
+ * The comparison is exact, in µs × requests. `rounding: 'down'` truncates the estimate first, which adds 1 to each
+ * bound (A. Xu, "System Design Interview", 2020: 3 + 5 · 0.7 = 6.5 admits a seventh request).
  */
 import { NEVER, checkOptions, oneOf, type OptionFields } from '../../sim/index.ts';
 import type { Micros } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
-/** `limit` times `window` is at most 2^52 µs. */
+/** The options of `slidingWindowCounter`. `limit` times `window` must not exceed 2^52 µs. */
 export interface SlidingWindowCounterOptions extends WindowOptions {
-  /** What becomes of the fraction of the estimate. Default `none`: it counts. */
+  /**
+   * Whether the estimate is used exactly (`none`) or rounded down (`down`).
+   * @defaultValue `'none'`
+   */
   readonly rounding?: 'none' | 'down';
 }
 
 const SLIDING_WINDOW_COUNTER_OPTIONS: OptionFields<SlidingWindowCounterOptions> = { ...WINDOW_OPTIONS, rounding: true };
 
 export interface SlidingWindowCounterState {
-  /** Number of the window that `current` belongs to. */
+  /** The number of the window that `current` belongs to. */
   window: number;
   previous: number;
   current: number;
 }
 
-/** Requests in the last `window` as estimated `elapsed` after the beginning of the current one: 3 + 5 · 0.7 = 6.5. */
+/**
+ * Estimates the requests in the last `window`, at `elapsed` into the current fixed window. For example, 3 + 5 · 0.7 =
+ * 6.5.
+ */
 export const slidingWindowEstimate = (previous: number, current: number, elapsed: Micros, window: Micros): number =>
   (previous * (window - elapsed) + current * window) / window;
 
-/** Throws ConfigError. */
+/**
+ * Creates a sliding window counter policy for a rate limiter.
+ * @throws ConfigError if an option is invalid.
+ */
 export function slidingWindowCounter(options: SlidingWindowCounterOptions): LimiterPolicy<SlidingWindowCounterState> {
   checkOptions(options, SLIDING_WINDOW_COUNTER_OPTIONS, 'slidingWindowCounter');
   const { limit, window } = readWindow(options, 'slidingWindowCounter', (length) => Math.floor(NEVER / length));
   const down = oneOf(options.rounding ?? 'none', ['none', 'down'], 'slidingWindowCounter.rounding') === 'down';
-  /** What previous · (window − elapsed) may be at most with `spare` requests to go to the limit. */
+  /**
+   * Returns the maximum of previous · (window − elapsed) that is allowed when the current count is `spare` below the
+   * limit.
+   */
   const room = (spare: number): number => (down ? (spare + 1) * window - 1 : spare * window);
 
   const at = (state: SlidingWindowCounterState, now: Micros): SlidingWindowCounterState => {
@@ -56,7 +68,7 @@ export function slidingWindowCounter(options: SlidingWindowCounterOptions): Limi
   const resetAfter = ({ previous, current }: SlidingWindowCounterState, elapsed: Micros): Micros =>
     current > 0 ? 2 * window - elapsed : previous > 0 ? window - elapsed : 0;
 
-  /** The estimate only falls while nobody asks: within this window, and then within the next, where `current` is what fades. */
+  /** Without new requests the estimate only falls: `previous` fades in this window, and `current` in the next. */
   const retryAfter = (seen: SlidingWindowCounterState, elapsed: Micros, cost: number): Micros => {
     if (cost > limit) return NEVER;
     const { previous, current } = seen;

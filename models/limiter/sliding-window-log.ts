@@ -1,10 +1,10 @@
 /**
- * Sliding window log: the instant of every admitted request is kept until it is a window old, and a request is refused when as
- * many as the limit are younger than that.
+ * The sliding window log algorithm. It keeps the timestamp of each admitted request for one window, and rejects a
+ * request if the log is at the limit.
  *
- * It promises at most `limit` in *any* window of that length, the only one of its group that does. The price is memory: as many
- * instants as the limit, for each key. (As with a sorted set in Redis, ZREMRANGEBYSCORE, ZCARD, ZADD; unlike the version that
- * adds first and counts then, a refused request is not kept: it would shut out whoever goes on asking for ever.)
+ * It is the only window algorithm that guarantees at most `limit` in *any* window. The cost is memory: up to `limit`
+ * timestamps per key. It corresponds to a Redis sorted set with ZREMRANGEBYSCORE, ZCARD and ZADD. Unlike the variant
+ * that adds before it counts, it does not log rejected requests, which would lock out a client that keeps retrying.
  */
 import { NEVER, checkOptions } from '../../sim/index.ts';
 import type { Micros } from '../../sim/index.ts';
@@ -12,15 +12,18 @@ import type { LimiterPolicy } from './policy.ts';
 import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options.ts';
 
 export interface SlidingWindowLogState {
-  /** When what counts was admitted, the oldest first; a request of cost 3 is there three times. */
+  /** The timestamps of admitted requests, oldest first. A request of cost 3 has three entries. */
   log: Micros[];
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a sliding window log policy for a rate limiter, which enforces the limit exactly in every window.
+ * @throws ConfigError if an option is invalid.
+ */
 export function slidingWindowLog(options: WindowOptions): LimiterPolicy<SlidingWindowLogState> {
   checkOptions(options, WINDOW_OPTIONS, 'slidingWindowLog');
   const { limit, window } = readWindow(options, 'slidingWindowLog');
-  /** The first entry that still counts: one that is a whole window old does not. */
+  /** Returns the index of the first entry that is less than one window old. */
   const firstAt = (log: readonly Micros[], now: Micros): number => {
     let low = 0;
     let high = log.length;
@@ -43,7 +46,7 @@ export function slidingWindowLog(options: WindowOptions): LimiterPolicy<SlidingW
       const first = firstAt(log, now);
       const live = log.length - first;
       if (live + cost > limit) {
-        // It passes when so many of the oldest have gone that there is room for all of it.
+        // The request fits once enough of the oldest entries have expired.
         const last = log[first + live + cost - limit - 1];
         const retryAfter = last === undefined ? NEVER : last + window - now;
         return { admitted: false, remaining: limit - live, retryAfter, delay: 0, resetAfter: resetAfter(log, now) };

@@ -1,12 +1,13 @@
 /**
- * A rate limiter as a gateway among several, with counts of its own that it exchanges through a store every so often: it adds
- * what it has let through since the last time to the window's total and learns the total. No request waits for the store.
+ * A distributed rate limiter with local counts that it synchronises through a store periodically. At each sync, a
+ * gateway adds its newly admitted requests to the window's total and reads the total back. No request waits for the
+ * store.
  *
- * Between two exchanges a gateway knows nothing of the others. Of n gateways that exchange at the same time, each may let
- * through what was left of the limit then, so a window may see limit + (n − 1) · (limit − known total): n times the limit
- * when all of it comes at once, and ever less as the exchanges become more frequent than the requests. While the store cannot
- * be reached each goes on with what it last knew. Windows are fixed ones (fixed-window.ts says what that costs) of the
- * gateways' monotonic clocks.
+ * Between syncs, a gateway does not see the others' traffic. With n gateways that sync at the same time, a window can
+ * admit limit + (n − 1) · (limit − known total). That is n times the limit for a single burst, and it shrinks as syncs
+ * become more frequent than requests. While the store is unreachable, each gateway uses its last known total.
+ *
+ * It uses fixed windows on each gateway's monotonic clock. See fixed-window.ts for their weakness.
  */
 import { CallError, NEVER, checkOptions, defineActor, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -16,38 +17,48 @@ import { WINDOW_OPTIONS, readWindow, type WindowOptions } from './window-options
 
 export interface SyncedLimiterOptions<P> extends GateOptions<P>, WindowOptions {
   readonly store: NodeRef<LimitStoreProtocol>;
-  /** Between two exchanges, above 0. Default 100 ms. */
+  /**
+   * The interval between syncs with the store. Must be positive.
+   * @defaultValue `'100ms'`
+   */
   readonly every?: Duration;
-  /** For each call to the store. Default: `every`. */
+  /**
+   * The timeout for each call to the store.
+   * @defaultValue The value of `every`.
+   */
   readonly storeDeadline?: Duration;
 }
 
 const SYNCED_LIMITER_OPTIONS: OptionFields<SyncedLimiterOptions<never>> = {
   ...GATE_OPTIONS,
   ...WINDOW_OPTIONS,
-  store: 'the node of a limit store',
+  store: 'a limit store node',
   every: true,
   storeDeadline: true,
 };
 
 interface Share {
-  /** Let through by all gateways in this window, as the store last said. */
+  /** The total admitted by all gateways in this window, as last reported by the store. */
   known: number;
-  /** Let through here, and on its way to the store. */
+  /** The amount admitted locally that is being sent to the store. */
   sent: number;
-  /** Let through here since. */
+  /** The amount admitted locally since the last sync started. */
   mine: number;
-  /** An exchange is under way. */
+  /** Whether a sync is in progress. */
   busy: boolean;
 }
 
 export interface SyncedLimiterState extends GateState {
-  /** Number of the window that the shares belong to. */
+  /** The number of the window that `shares` belongs to. */
   window: number;
   shares: Map<string, Share>;
 }
 
-/** The actor. Counters: admitted, limited, enqueued, exchanges, exchanges-failed. Throws ConfigError. */
+/**
+ * Creates a distributed rate limiter gateway that decides locally and synchronises its counts with a shared store in
+ * the background. Counters: `admitted`, `limited`, `enqueued`, `exchanges`, `exchanges-failed`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function syncedLimiter<P>(options: SyncedLimiterOptions<P>): Actor<SyncedLimiterState, P> {
   checkOptions(options, SYNCED_LIMITER_OPTIONS, 'syncedLimiter');
   const shares = new Shares(options);
@@ -69,7 +80,7 @@ export function syncedLimiter<P>(options: SyncedLimiterOptions<P>): Actor<Synced
   return defineActor(actor) as unknown as Actor<SyncedLimiterState, P>;
 }
 
-/** What a gateway does with its shares. Holds options only. */
+/** Implements local counting and synchronisation. Holds configuration only, no simulation state. */
 class Shares {
   readonly every: Micros;
   private readonly store: NodeRef<LimitStoreProtocol>;
@@ -114,7 +125,7 @@ class Shares {
     for (const [key, { busy }] of state.shares) if (!busy) ctx.spawn(this.exchange(key, number, ctx));
   }
 
-  /** The number of the present window; what belonged to another is forgotten. */
+  /** Returns the number of the current window, and discards the counts of any earlier one. */
   private turnTo(state: SyncedLimiterState, now: Micros): number {
     const number = Math.floor(now / this.window);
     if (number !== state.window) state.shares.clear();
@@ -122,7 +133,7 @@ class Shares {
     return number;
   }
 
-  /** For one key. After a failure it is not known whether the store has counted: it is told again, and may count twice. */
+  /** Synchronises one key. After a failure the amount is sent again, so the store may count it twice. */
   private *exchange(key: string, number: number, ctx: Context<SyncedLimiterState>): Flow {
     const by = ctx.update(({ shares }) => {
       const share = shares.get(key) as Share;
@@ -133,7 +144,7 @@ class Shares {
     });
     let known: number | undefined;
     try {
-      // Kept for two windows: the store's clock may lag behind the gateway's.
+      // Keep the counter for two windows, because the store's clock may lag behind the gateway's.
       const payload = { key: `${number}/${key}`, by, lasts: 2 * this.window };
       known = (yield* ctx.call(this.store, 'add', payload, { deadline: this.deadline })).total;
       ctx.count('exchanges');

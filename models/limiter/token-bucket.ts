@@ -1,58 +1,64 @@
 /**
- * Token bucket: tokens drip in at a steady rate up to `burst`, a request takes as many as it costs, and is refused when there
- * are too few. It promises at most `burst + rate · t` admitted in any window of length t, and lets a burst through at once,
- * which is what most callers want of it (J. Turner, "New directions in communications", 1986; Amazon's and Stripe's API
- * limits).
+ * The token bucket algorithm (J. Turner, "New directions in communications", 1986; Amazon's and Stripe's API limits).
+ * Tokens refill at a steady rate up to `burst`. A request takes as many as it costs, and is rejected if there are too
+ * few. It admits at most `burst + rate · t` in any interval t, and lets a burst through at once.
  *
- * Nothing drips while nobody looks: the level is worked out from the time since the last request. It is counted in whole
- * parts of a token, of which there are as many as microseconds in `per`; each microsecond then brings exactly `rate` of them,
- * no fraction is ever rounded, and no drift builds up over millions of requests. With the default of one second they are
- * microtokens.
+ * The refill is calculated lazily from the time since the last request. The level is an integer, with one token equal
+ * to as many units as `per` has microseconds. Each microsecond then adds exactly `rate` units, so there is no rounding
+ * and no drift over millions of requests. With the default period of one second, the units are microtokens.
  */
 import { ConfigError, NEVER, checkOptions, parsePeriod, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 
 export interface TokenBucketOptions {
-  /** Tokens that come in each `per`: a whole number of at least 1. For less than one a second lengthen `per`. */
+  /**
+   * The number of tokens added in each `per`, as an integer of at least 1. For less than one per second, increase
+   * `per`.
+   */
   readonly rate: number;
-  /** Default 1 s. */
+  /**
+   * The period that `rate` refers to.
+   * @defaultValue `'1s'`
+   */
   readonly per?: Duration;
-  /** Tokens that the bucket holds: a whole number of at least 1; it is full at first. Default `rate`. */
+  /**
+   * The capacity of the bucket, as an integer of at least 1. The bucket starts full.
+   * @defaultValue The value of `rate`.
+   */
   readonly burst?: number;
 }
 
 const TOKEN_BUCKET_OPTIONS: OptionFields<TokenBucketOptions> = {
-  rate: 'a whole number of at least 1',
+  rate: 'an integer of at least 1',
   per: true,
   burst: true,
 };
 
 export interface TokenBucketState {
-  /** Parts of a token. */
+  /** The amount in the bucket. One token is as many units as `per` has microseconds. */
   level: number;
-  /** When `level` was right. */
+  /** The time at which `level` was last updated. */
   at: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a token bucket policy for a rate limiter, which allows a steady rate plus bursts.
+ * @throws ConfigError if an option is invalid.
+ */
 export function tokenBucket(options: TokenBucketOptions): LimiterPolicy<TokenBucketState> {
   checkOptions(options, TOKEN_BUCKET_OPTIONS, 'tokenBucket');
   const { rate, burst = rate } = options;
   const token = parsePeriod(options.per ?? '1s', 'tokenBucket.per');
-  wholeNumber(rate, 'tokenBucket.rate', {}, 'a whole number of tokens');
+  wholeNumber(rate, 'tokenBucket.rate', {}, 'an integer number of tokens');
   const full = burst * token;
   if (!Number.isInteger(burst) || burst < 1 || full > NEVER) {
-    throw new ConfigError(
-      'tokenBucket.burst',
-      burst,
-      `a whole number of tokens from 1 to ${Math.floor(NEVER / token)}`,
-    );
+    throw new ConfigError('tokenBucket.burst', burst, `an integer from 1 to ${Math.floor(NEVER / token)}`);
   }
   const untilFull = Math.ceil(full / rate);
   const levelAt = ({ level, at }: TokenBucketState, now: Micros): number => {
     const passed = now - at;
-    // Compared before multiplying: after a long time the product would not be exact any more.
+    // Compare before multiplying, because the product could lose precision after a long idle time.
     return passed >= untilFull ? full : Math.min(full, level + passed * rate);
   };
   return {

@@ -1,39 +1,45 @@
 /**
- * Alerts, as Prometheus has them: a condition that is looked at every so often, has to hold for a while before anybody is woken, and is believed for a while after it has
- * ended.
+ * Alerts with Prometheus semantics: a condition is evaluated periodically, must hold for some time before the alert
+ * fires, and can keep it firing for some time after it ends.
  */
 import { checkOptions, numberWithin, parseDuration, parsePeriod, shareOf } from '../../sim/index.ts';
 import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
 
 export interface AlertTiming {
-  /** How long the condition has to hold. Default 0. */
+  /**
+   * How long the condition must hold before the alert fires.
+   * @defaultValue `0`
+   */
   readonly for?: Duration;
-  /** How long it goes on firing after that. Default 0. */
+  /**
+   * How long the alert keeps firing after the condition has ended.
+   * @defaultValue `0`
+   */
   readonly keepFiringFor?: Duration;
 }
 
-/** Share of requests that failed in the last stretch of this length; undefined: there were none. */
+/** Returns the error rate in the last `window`, or undefined if there were no requests. */
 export type FailedShare = (window: Micros) => number | undefined;
 
 export interface AlertRule {
   readonly name: string;
-  /** How far back it looks. */
+  /** The longest window that the condition uses. */
   readonly window: Micros;
   readonly isTrue: (failed: FailedShare) => boolean;
   readonly for: Micros;
   readonly keepFiringFor: Micros;
 }
 
-/** Plain data. */
+/** The state of one alert, as plain data. */
 export interface AlertState {
-  /** When the condition began to hold. */
+  /** The time at which the condition became true. */
   since?: Micros;
   firing: boolean;
-  /** When it had ended, of one that still fires. */
+  /** The time at which the condition ended, if the alert is still firing. */
   ended?: Micros;
 }
 
-/** What an evaluation at `at` makes of an alert. */
+/** Returns the state of an alert after an evaluation at time `at`. */
 export function evaluated(
   { since, firing, ended }: AlertState,
   isTrue: boolean,
@@ -52,20 +58,23 @@ export function evaluated(
 
 export interface FailingAlertOptions extends AlertTiming {
   readonly name: string;
-  /** Fires above this share of failures. */
+  /** The error rate above which the alert fires, from 0 to 1. */
   readonly share: number;
   readonly over: Duration;
 }
 
 const FAILING_ALERT_OPTIONS: OptionFields<FailingAlertOptions> = {
-  name: 'what it is called',
-  share: 'a share from 0 to 1',
+  name: 'the name of the alert',
+  share: 'a fraction from 0 to 1',
   over: 'a duration',
   for: true,
   keepFiringFor: true,
 };
 
-/** More than a share of the requests fails. */
+/**
+ * Creates an alert that fires when the error rate over a window exceeds a threshold.
+ * @throws ConfigError if an option is invalid.
+ */
 export function failingAlert(options: FailingAlertOptions): AlertRule {
   checkOptions(options, FAILING_ALERT_OPTIONS, 'failingAlert');
   const share = shareOf(options.share, 'failingAlert.share');
@@ -80,18 +89,21 @@ export function failingAlert(options: FailingAlertOptions): AlertRule {
 
 export interface BurnRateAlertOptions extends AlertTiming {
   readonly name: string;
-  /** Share of requests that are to succeed: 0.999. */
+  /** The SLO: the fraction of requests that should succeed, such as 0.999. */
   readonly objective: number;
-  /** How many times as fast as it may the budget is spent: 14.4 spends 2 % of a month's in an hour. */
+  /** The burn rate above which the alert fires. For example, 14.4 spends 2% of a monthly error budget in an hour. */
   readonly threshold: number;
   readonly long: Duration;
-  /** Has to be spent so fast as well, so that it clears soon. Default: a twelfth of the long one. */
+  /**
+   * The short window, in which the burn rate must also be exceeded, so that the alert clears quickly.
+   * @defaultValue A twelfth of `long`.
+   */
   readonly short?: Duration;
 }
 
 const BURN_RATE_ALERT_OPTIONS: OptionFields<BurnRateAlertOptions> = {
-  name: 'what it is called',
-  objective: 'a share such as 0.999',
+  name: 'the name of the alert',
+  objective: 'a fraction such as 0.999',
   threshold: 'a number above 0',
   long: 'a duration',
   short: true,
@@ -99,11 +111,15 @@ const BURN_RATE_ALERT_OPTIONS: OptionFields<BurnRateAlertOptions> = {
   keepFiringFor: true,
 };
 
-/** The error budget is spent too fast, over a long and a short stretch (Google's SRE workbook, chapter 5). */
+/**
+ * Creates an SLO burn-rate alert, which fires when the error budget is being spent too fast over both a long and a
+ * short window (Google's SRE Workbook, chapter 5).
+ * @throws ConfigError if an option is invalid.
+ */
 export function burnRateAlert(options: BurnRateAlertOptions): AlertRule {
   checkOptions(options, BURN_RATE_ALERT_OPTIONS, 'burnRateAlert');
   const { name, threshold } = options;
-  const objective = numberWithin(options.objective, 'burnRateAlert.objective', { least: 0, below: 1 }, 'a share');
+  const objective = numberWithin(options.objective, 'burnRateAlert.objective', { least: 0, below: 1 }, 'a fraction');
   numberWithin(threshold, 'burnRateAlert.threshold', { above: 0 });
   const long = parsePeriod(options.long, 'burnRateAlert.long');
   const short = options.short === undefined ? Math.ceil(long / 12) : parsePeriod(options.short, 'burnRateAlert.short');

@@ -1,5 +1,6 @@
 /**
- * Names what a process tells of itself as Prometheus' conventions have it: counters end in `_total`, histograms of times are in seconds.
+ * Converts a process's metrics to Prometheus' naming conventions: counters end in `_total`, and time histograms are in
+ * seconds.
  */
 import type { Measured } from '../../sim/index.ts';
 import { labelsOf, NAME, type Labels } from './promql/labels.ts';
@@ -7,7 +8,10 @@ import type { Sample } from './promql/sample.ts';
 
 const plain = (name: string): string => name.replaceAll(/[^\w:]/g, '_').replace(/^(?=\d)/, '_');
 
-/** The samples of one scrape. Labels that the target would have in common with the monitor's own are renamed, so that nobody passes for another one. */
+/**
+ * Returns the samples of one scrape. A label that collides with a target label gets the prefix `exported_`, so that no
+ * target can impersonate another.
+ */
 export function exposed({ counters, gauges, histograms }: Measured, target: Labels): readonly Sample[] {
   const taken = target.map(([name]) => name);
   const sample = (name: string, labels: Labels, value: number, le?: string): Sample => {

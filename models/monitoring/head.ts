@@ -1,4 +1,4 @@
-/** The samples that a monitor has in its memory. Plain data. */
+/** The in-memory samples of a monitor (Prometheus' head block), as plain data. */
 import type { Micros } from '../../sim/index.ts';
 import { keyOf, labelIn, NAME, type Labels } from './promql/labels.ts';
 import type { Samples } from './promql/sample.ts';
@@ -6,19 +6,19 @@ import type { Samples } from './promql/sample.ts';
 export interface StoredSeries {
   readonly labels: Labels;
   at: Micros[];
-  /** null: the series was gone. */
+  /** The sample values. Null is a staleness marker. */
   values: (number | null)[];
 }
 
-/** By metric, then by all labels. */
+/** The stored series, by metric name and then by label set. */
 export type Head = Map<string, Map<string, StoredSeries>>;
 
-/** Where a series is. */
+/** The keys of a series in the head. */
 export type SeriesPlace = readonly [metric: string, key: string];
 
 export const placeOf = (labels: Labels): SeriesPlace => [labelIn(labels, NAME), keyOf(labels)];
 
-/** False: there is a sample of this instant already, and it stays. */
+/** Appends a sample. Returns false and ignores it if the series already has one at or after that time. */
 export function keepSample(head: Head, labels: Labels, at: Micros, value: number): boolean {
   const [metric, key] = placeOf(labels);
   let ofMetric = head.get(metric);
@@ -33,7 +33,7 @@ export function keepSample(head: Head, labels: Labels, at: Micros, value: number
   return true;
 }
 
-/** Says that a series is gone, so that its last sample does not count as the present one. */
+/** Appends a staleness marker, so that the series' last sample no longer counts as current. */
 export function markGone(head: Head, [metric, key]: SeriesPlace, at: Micros): void {
   const series = head.get(metric)?.get(key);
   if (series === undefined || series.values.at(-1) === null || (series.at.at(-1) ?? -1) >= at) return;
@@ -44,7 +44,7 @@ export function markGone(head: Head, [metric, key]: SeriesPlace, at: Micros): vo
 export const hasOld = (head: Head, oldest: Micros): boolean =>
   [...head.values()].some((ofMetric) => [...ofMetric.values()].some(({ at }) => (at[0] ?? Infinity) <= oldest));
 
-/** Drops samples that are older than `oldest`, and series that have no others. */
+/** Removes the samples up to `oldest`, and any series that becomes empty. */
 export function dropOld(head: Head, oldest: Micros): void {
   for (const [metric, ofMetric] of head) {
     for (const [key, series] of ofMetric) {

@@ -1,4 +1,4 @@
-/** What alerts were worth: they are held against what clients got, which no monitor knows. */
+/** Measures the quality of alerts by comparing them with what clients experienced, which no monitor can see. */
 import { awaitedFrom, maths, s, type EndOfRun, type Micros, type Operation } from '../../sim/index.ts';
 
 export interface Stretch {
@@ -6,7 +6,7 @@ export interface Stretch {
   readonly to: Micros;
 }
 
-/** Of the requests of a second, what may fail before it is an incident. */
+/** The default error rate in one second above which there is an incident. */
 export const TOLERATED = 0.05;
 const WINDOW = s(1);
 
@@ -16,23 +16,28 @@ interface Tally {
 }
 
 interface Incident extends Stretch, Tally {
-  /** The requests between the incident before it and this one. */
+  /** The requests between the previous incident and this one. */
   readonly calm: Tally;
 }
 
 const NONE: Tally = { asked: 0, failed: 0 };
 const added = (a: Tally, b: Tally): Tally => ({ asked: a.asked + b.asked, failed: a.failed + b.failed });
 
-/** The logarithm of the likelihood ratio from which on two shares of failures differ: chance reaches it about once in 50,000 times. */
+/**
+ * The log-likelihood ratio at which two error rates count as different. Chance reaches it about once in 50,000 times.
+ */
 const EVIDENCE = 9;
 
-/** Of these outcomes, where requests fail as often as they did here. */
+/** Returns the log-likelihood of the outcomes at their own observed error rate. */
 function logLikelihood({ asked, failed }: Tally): number {
   const term = (count: number): number => (count === 0 ? 0 : count * maths.ln(count / asked));
   return term(failed) + term(asked - failed);
 }
 
-/** Where one request in ten fails, or few are made, many a second has no failure. That ends no incident, unless it is more than chance. */
+/**
+ * Returns whether two incidents are really one. With few errors or few requests, many seconds have no failure, so a
+ * lull ends an incident only if chance cannot explain it.
+ */
 function goesOn(earlier: Incident, later: Incident, tolerated: number): boolean {
   const both = added(earlier, later);
   const whole = added(both, later.calm);
@@ -40,7 +45,7 @@ function goesOn(earlier: Incident, later: Incident, tolerated: number): boolean 
   return whole.failed > tolerated * whole.asked && evidence < EVIDENCE;
 }
 
-/** The requests of each second that has any, in order. Those that nobody has heard of yet at the end say nothing. */
+/** Groups requests by second, in time order. Requests that are still pending at the end are ignored. */
 function secondsOf(operations: readonly Operation[]): readonly (Tally & Stretch)[] {
   const seconds = new Map<number, { asked: number; failed: number; from: Micros; to: Micros }>();
   for (const operation of operations) {
@@ -58,7 +63,9 @@ function secondsOf(operations: readonly Operation[]): readonly (Tally & Stretch)
   return [...seconds].sort(([a], [b]) => a - b).map(([, second]) => second);
 }
 
-/** Times in which more than the tolerated share fails, from the first request that failed to the last one. */
+/**
+ * Returns the periods in which the error rate exceeds the threshold, each from its first failed request to its last.
+ */
 function incidentsOf(operations: readonly Operation[], tolerated: number): readonly Stretch[] {
   const incidents: Incident[] = [];
   let calm = NONE;
@@ -78,14 +85,14 @@ function incidentsOf(operations: readonly Operation[], tolerated: number): reado
   return incidents;
 }
 
-/** What an alert is marked with while it fires, and while it does not. */
+/** The mark values for an alert that is firing and for one that is not. */
 export const FIRING = 'firing';
 export const QUIET = 'quiet';
 export const markOf = (alert: string): string => `alert ${alert}`;
 
 /**
- * How long incidents went on before an alert fired and alerts after they had ended, on the mean; how many nobody was told of, and how many alerts fired while all was well.
- * A time is undefined when there was nothing to measure.
+ * Calculates the mean time to detect an incident, the mean time for alerts to clear after it, the number of missed
+ * incidents and the number of false alarms. A mean is undefined if no incident was detected.
  */
 export function alarmFigures(
   alerts: Iterable<string>,

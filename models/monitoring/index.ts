@@ -1,6 +1,19 @@
 /**
- * Monitoring inside the simulated system: probes, scraped metrics, rules, alerts, error budgets.
+ * Monitoring inside the simulated system. `scrapingMonitor` scrapes metrics from any nodes and evaluates Prometheus
+ * rules. `monitor` probes a service as a user would, with SLO burn-rate and error-rate alerts. `logCollector` gathers
+ * logs. A monitor can notify other nodes, so that an alert scales out an `autoscaledPool`, triggers a
+ * `failoverOperator` or rolls back a `rollout`.
  *
+ * The models follow Prometheus 3 (PromQL, rules, alerts) and chapter 5 of Google's SRE Workbook (burn rates). Rates,
+ * staleness, `for` and `keep_firing_for` behave as in Prometheus. A monitor sees only what is reachable from its place
+ * in the network.
+ *
+ * Each monitor reports metrics that compare its alerts with what clients experienced: seconds to detect, seconds to
+ * clear, missed incidents and false alarms. An incident is a period with an error rate above 5% (`incidentThreshold`),
+ * and a lull that chance explains does not end it. An alert outside any incident is a false alarm.
+ *
+ * Not modelled: PromQL subqueries, `offset`, `@`, `group_left` and most functions; samples on disk; and Alertmanager's
+ * grouping.
  * @module orrery/models/monitoring
  */
 export {

@@ -1,4 +1,4 @@
-/** Labels of rules, with what an alert's own labels and its value put into them: `{{ $labels.instance }}`. */
+/** Templates in rule labels, which can insert a sample's labels and value: `{{ $labels.instance }}`. */
 import { ConfigError } from '../../sim/index.ts';
 import { labelIn } from './promql/labels.ts';
 import type { Sample } from './promql/sample.ts';
@@ -10,12 +10,15 @@ export interface LabelTemplate {
 
 const SLOT = /\{\{\s*(?:\$labels\.([a-zA-Z_]\w*)|(\$value))\s*\}\}/g;
 
-/** Throws ConfigError for a template that is more than that. */
+/**
+ * Validates a label and its template.
+ * @throws ConfigError if the template uses anything but `$labels` and `$value`.
+ */
 export function labelTemplate(name: string, text: unknown, where: string): LabelTemplate {
-  if (!/^[a-zA-Z_]\w*$/.test(name) || name === '__name__') throw new ConfigError(where, name, 'the name of a label');
-  if (typeof text !== 'string') throw new ConfigError(where, text, 'text (numbers in quotes)');
+  if (!/^[a-zA-Z_]\w*$/.test(name) || name === '__name__') throw new ConfigError(where, name, 'a valid label name');
+  if (typeof text !== 'string') throw new ConfigError(where, text, 'a string (quote numbers)');
   if (text.replaceAll(SLOT, '').includes('{{'))
-    throw new ConfigError(where, text, 'no templates but {{ $labels.NAME }} and {{ $value }}');
+    throw new ConfigError(where, text, 'only the templates {{ $labels.NAME }} and {{ $value }}');
   return { name, text };
 }
 

@@ -1,8 +1,10 @@
 /**
- * Fetches every so often what processes have written down, and keeps it for questions: what happened to this request, and who has changed what?
+ * A log collector that periodically pulls the logs of other nodes. Nodes log every request that has an idempotency key,
+ * at each service on its path, and their own decisions. The collector can then show what happened to a request, and
+ * which node released a version, failed over or saw a flag change.
  *
- * It knows what it has fetched. What a process wrote between the last time and a crash is lost, so a request may seem to have never come to a server that has served it. Lines are
- * in the order of the clocks of those who wrote them, which may be wrong.
+ * Lines written between the last pull and a crash are lost, so a request may be missing from a server that handled it.
+ * Lines are ordered by their writers' clocks, which may be skewed.
  */
 import {
   CallError,
@@ -25,32 +27,38 @@ import {
 } from '../../sim/index.ts';
 
 export interface LogCollectorOptions {
-  /** Whose lines it fetches: any nodes. */
+  /** The nodes to collect logs from. Any node can be used. */
   readonly from: readonly NodeRef[];
-  /** Between two times, above 0. Default 1 s. */
+  /**
+   * The interval between pulls. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly every?: Duration;
-  /** How many lines it keeps; older ones go. Default 100,000. */
+  /**
+   * The maximum number of lines to keep. The oldest are dropped first.
+   * @defaultValue `100_000`
+   */
   readonly keeps?: number;
 }
 
 const OPTIONS: OptionFields<LogCollectorOptions> = { from: 'a list of nodes', every: true, keeps: true };
 
 export interface CollectedLine extends LogLine {
-  /** Who has written it. */
+  /** The node that wrote the line. */
   readonly node: string;
 }
 
 export interface LogCollectorState {
-  /** In the order in which they were fetched. */
+  /** The collected lines, in the order in which they were pulled. */
   lines: CollectedLine[];
-  /** How far each log has been read, by node. */
+  /** The read position in each node's log. */
   read: Map<string, LogPlace>;
 }
 
 export interface LogProtocol {
-  /** What is known of an operation, and of the calls that were made for it, by the time at which it was written. */
+  /** Returns the log lines of an operation and its downstream calls, sorted by timestamp. */
   request(question: { readonly operation: string }): readonly CollectedLine[];
-  /** What processes have decided: releases, failovers. */
+  /** Returns the audit trail: decisions such as releases and failovers. */
   trail(question: Record<never, never>): readonly CollectedLine[];
 }
 
@@ -58,15 +66,22 @@ type LogContext = Context<LogCollectorState>;
 
 const byTime = (a: CollectedLine, b: CollectedLine): number => a.at - b.at;
 
-/** What the lines say of an operation. Calls that were made for it have names that begin with its own: `ann-7/1`. */
+/**
+ * Returns the collected lines of an operation, sorted by timestamp. They include its downstream calls, whose ids start
+ * with its own, such as `ann-7/1`.
+ */
 export const linesOf = (state: Pick<LogCollectorState, 'lines'>, operation: string): readonly CollectedLine[] =>
   state.lines.filter((line) => line.operation === operation || line.operation.startsWith(`${operation}/`)).sort(byTime);
 
-/** What they say of no request, but of what was decided. */
+/** Returns the collected lines that record decisions instead of requests, sorted by timestamp. */
 export const trailOf = (state: Pick<LogCollectorState, 'lines'>): readonly CollectedLine[] =>
   state.lines.filter(({ operation }) => operation === '').sort(byTime);
 
-/** The actor. Counters: lines, failed fetches. A crash forgets all lines. Throws ConfigError. */
+/**
+ * Creates a centralised log collector that pulls logs from other nodes. A crash loses all collected lines. Counters:
+ * `lines`, `failed fetches`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function logCollector(options: LogCollectorOptions): Actor<LogCollectorState, LogProtocol> {
   checkOptions(options, OPTIONS, 'logCollector');
   const { from } = options;

@@ -1,8 +1,8 @@
 /**
- * Asks a service every so often as a user would, and raises alerts when too much of it fails.
+ * A black-box monitor that probes a service as a user would and raises alerts when too many probes fail.
  *
- * It sees what can be seen from where it stands: behind a partition it may find everything well while nobody else is answered, or nothing while all are. Its phase says
- * which alerts fire, so that a run shows when somebody was woken, and for how long.
+ * It sees only its own view of the network. During a partition it may report success while all users fail, or the
+ * reverse. Its phase lists the firing alerts, so a run shows when each one fired and for how long.
  */
 import {
   CallError,
@@ -28,34 +28,49 @@ import { failedShare, withProbe, type ProbeMark } from './probe-record.ts';
 export interface AlertTold {
   readonly name: string;
   readonly isFiring: boolean;
-  /** Of an alert that a rule has raised. */
+  /** The labels of an alert that a Prometheus rule raised. */
   readonly labels?: Readonly<Record<string, string>>;
-  /** Of one that fires: it is over when nobody has said so again for this long, since who did may have forgotten it. Default: it is over when somebody says so. */
+  /**
+   * The time after which a firing alert expires unless it is repeated, since the monitor may have crashed.
+   * @defaultValue It fires until a notification resolves it.
+   */
   readonly lasts?: Micros;
 }
 
-/** Who is told of alerts and does something about them: a rollout that is taken back, a pool that grows. */
+/** The protocol of nodes that act on alerts, such as a rollout that rolls back or a pool that scales out. */
 export interface AlertProtocol {
   alert(told: AlertTold): void;
 }
 
 export interface MonitorOptions {
-  /** Asked in turn. */
+  /** The nodes to probe, in turn. */
   readonly targets: readonly NodeRef<ComponentProtocol>[];
-  /** `burnRateAlert(…)`, `failingAlert(…)`. */
+  /** The alert rules, such as `burnRateAlert(…)` or `failingAlert(…)`. */
   readonly alerts: readonly AlertRule[];
-  /** Between two questions, above 0. Default 1 s. */
+  /**
+   * The interval between probes. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly every?: Duration;
-  /** No answer within this time is a failure, above 0. Default 500 ms. */
+  /**
+   * The timeout after which a probe counts as failed. Must be positive.
+   * @defaultValue `'500ms'`
+   */
   readonly deadline?: Duration;
-  /** Told when an alert begins to fire, and when it ends. Default: nobody. */
+  /**
+   * The nodes to notify when an alert fires or resolves.
+   * @defaultValue None.
+   */
   readonly tells?: readonly NodeRef<AlertProtocol>[];
-  /** Share of a second's requests that may fail before its figures take it for an incident. Default 0.05. */
+  /**
+   * The clients' error rate in one second above which the monitor's quality metrics count an incident.
+   * @defaultValue `0.05`
+   */
   readonly tolerates?: number;
 }
 
 const OPTIONS: OptionFields<MonitorOptions> = {
-  targets: 'a list of nodes that answer ask',
+  targets: 'a list of nodes that accept ask requests',
   alerts: 'a list of alerts, such as burnRateAlert(…)',
   every: true,
   deadline: true,
@@ -65,25 +80,29 @@ const OPTIONS: OptionFields<MonitorOptions> = {
 
 export interface MonitorState {
   marks: readonly ProbeMark[];
-  /** By name. */
+  /** The state of each alert, by name. */
   alerts: Map<string, AlertState>;
   asked: number;
-  /** Who was woken when, on its monotonic clock. */
+  /** The history of alerts firing and resolving, on the monitor's monotonic clock. */
   told: { readonly at: Micros; readonly name: string; readonly isFiring: boolean }[];
 }
 
-/** Whether it is time to act: one of the alerts fires that somebody listens to, who listens to all unless it says otherwise. */
+/** Returns whether a notification is for a firing alert in the list. Without a list, any alert matches. */
 export const isCalledBy = ({ name, isFiring }: AlertTold, alerts: readonly string[] | undefined): boolean =>
   isFiring && (alerts?.includes(name) ?? true);
 
-/** The phase of one that has nothing to say. */
+/** The phase of a monitor with no firing alerts. */
 export const ALL_WELL = 'all well';
 
-/** The actor. Counters: probes, failures, alerts. Figures: what its alerts were worth. Throws ConfigError. */
+/**
+ * Creates a black-box monitor that probes a service and raises SLO burn-rate or error-rate alerts. Counters: `probes`
+ * (successful), `failures`, `alerts`. It also reports the time to detect and clear, missed incidents and false alarms.
+ * @throws ConfigError if an option is invalid.
+ */
 export function monitor(options: MonitorOptions): Actor<MonitorState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'monitor');
   const { targets, alerts, tells = [] } = options;
-  if (targets.length === 0) throw new ConfigError('monitor.targets', targets, 'at least one');
+  if (targets.length === 0) throw new ConfigError('monitor.targets', targets, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'monitor.every');
   const deadline = parsePeriod(options.deadline ?? '500ms', 'monitor.deadline');
   const tolerated = shareOf(options.tolerates ?? TOLERATED, 'monitor.tolerates');
@@ -113,7 +132,7 @@ export function monitor(options: MonitorOptions): Actor<MonitorState, Record<nev
     }
   }
 
-  /** Whether it has begun to fire, or ended. */
+  /** Evaluates a rule and returns whether its alert fired or resolved. */
   function turns(state: MonitorState, rule: AlertRule, at: Micros): boolean {
     const before = state.alerts.get(rule.name) ?? { firing: false };
     const after = evaluated(

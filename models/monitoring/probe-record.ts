@@ -1,14 +1,14 @@
-/** What came of requests lately: how many, and how many failed, so that any stretch up to the longest is told in O(log n). */
+/** Cumulative counts of recent probes and failures, which give the error rate of any window in O(log n). */
 import type { Micros } from '../../sim/index.ts';
 
-/** Both counted from the beginning. Plain data. */
+/** The cumulative number of probes and failures at a point in time, as plain data. */
 export interface ProbeMark {
   readonly at: Micros;
   readonly asked: number;
   readonly failed: number;
 }
 
-/** Adds an answer, and forgets what lies further back than `longest`. */
+/** Returns the record with one more probe result, and without the entries older than `longest`. */
 export function withProbe(
   marks: readonly ProbeMark[],
   at: Micros,
@@ -17,12 +17,12 @@ export function withProbe(
 ): readonly ProbeMark[] {
   const last = marks.at(-1) ?? { asked: 0, failed: 0 };
   const next = { at, asked: last.asked + 1, failed: last.failed + Number(isFailed) };
-  // The last one before the stretch says what had been counted by then.
+  // Keep the last entry before the window, which is the baseline for the differences.
   const oldest = placeAfter(marks, at - longest) - 1;
   return [...marks.slice(Math.max(0, oldest)), next];
 }
 
-/** Of those in the last stretch of this length; undefined: there were none. */
+/** Returns the error rate of the probes in the last `window`, or undefined if there were none. */
 export function failedShare(marks: readonly ProbeMark[], now: Micros, window: Micros): number | undefined {
   const last = marks.at(-1);
   if (last === undefined) return undefined;
@@ -31,7 +31,7 @@ export function failedShare(marks: readonly ProbeMark[], now: Micros, window: Mi
   return asked === 0 ? undefined : (last.failed - before.failed) / asked;
 }
 
-/** The place of the first mark later than `instant`. */
+/** Returns the index of the first entry after `instant`. */
 function placeAfter(marks: readonly ProbeMark[], instant: Micros): number {
   let low = 0;
   let high = marks.length;

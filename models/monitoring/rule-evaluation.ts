@@ -1,4 +1,4 @@
-/** What an evaluation makes of rules: new series, and alerts that begin and end. */
+/** Rule evaluation, which records new series and fires and resolves alerts. */
 import type { Micros } from '../../sim/index.ts';
 import { evaluated, type AlertState } from './alert.ts';
 import { keepSample, markGone, placeOf, samplesIn, type Head, type SeriesPlace } from './head.ts';
@@ -10,25 +10,25 @@ import type { AlertingRule, RecordingRule } from './rules.ts';
 
 export interface ActiveAlert extends AlertState {
   readonly labels: Labels;
-  /** When somebody was last told of it. */
+  /** The time of the last notification. */
   sent?: Micros;
 }
 
-/** Plain data. */
+/** The state of one rule, as plain data. */
 export interface RuleState {
-  /** By their labels: one rule can fire for several instances. */
+  /** The active alerts by label set, since one rule can fire for several instances. */
   alerts: Map<string, ActiveAlert>;
-  /** Series that the last evaluation has written. */
+  /** The series that the last evaluation wrote. */
   written: readonly SeriesPlace[];
 }
 
 export interface RuleResult {
   readonly samples: readonly Sample[];
-  /** Why there are none: the expression cannot be evaluated on what is there. */
+  /** The error message if the evaluation failed. */
   readonly problem?: string;
 }
 
-/** Reads only. What a rule gives twice under the same labels is a mistake in it. */
+/** Evaluates a rule without changing any state. Two results with the same labels are an error. */
 export function resultOf(rule: RecordingRule | AlertingRule, head: Head, at: Micros, lookback: Micros): RuleResult {
   try {
     const seen = new Set<string>();
@@ -48,7 +48,7 @@ export function resultOf(rule: RecordingRule | AlertingRule, head: Head, at: Mic
   }
 }
 
-/** Writes samples, and says of series that the rule wrote last time and does not now that they are gone. */
+/** Writes a rule's samples, and marks the series that it no longer produces as stale. */
 export function written(state: RuleState, head: Head, samples: readonly Sample[], at: Micros): void {
   const places = samples.map(({ labels }) => placeOf(labels));
   const keys = new Set(places.map(([, key]) => key));
@@ -57,11 +57,11 @@ export function written(state: RuleState, head: Head, samples: readonly Sample[]
   state.written = places;
 }
 
-/** What others are to be told. */
+/** An alert notification to send. */
 export interface AlertNews {
   readonly labels: Labels;
   readonly isFiring: boolean;
-  /** It has just begun or ended; otherwise they are told again. */
+  /** True if the alert has just fired or resolved, and false for a repeated notification. */
   readonly isNew: boolean;
 }
 
@@ -72,7 +72,7 @@ interface Evaluated {
   readonly tellsAgain: Micros;
 }
 
-/** Alerts after an evaluation, and the series `ALERTS` that shows them. */
+/** Updates a rule's alerts and the `ALERTS` series after an evaluation. Returns the notifications to send. */
 export function alerted(
   rule: AlertingRule,
   state: RuleState,

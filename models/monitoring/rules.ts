@@ -1,7 +1,7 @@
 /**
- * Recording and alerting rules, in the form of Prometheus' rule files.
+ * Recording and alerting rules in the format of Prometheus rule files.
  *
- * @example
+ * ```yaml
  * groups:
  *   - name: shop
  *     rules:
@@ -10,6 +10,7 @@
  *       - alert: ShopFails
  *         expr: job:errors:ratio{job="shop"} > 0.05
  *         for: 2s
+ * ```
  */
 import { checkOptions, ConfigError, type Micros, type OptionFields } from '../../sim/index.ts';
 import { dataOfYaml } from '../base/yaml-data.ts';
@@ -35,12 +36,12 @@ export interface AlertingRule extends CommonRule {
 
 export interface RuleGroup {
   readonly name: string;
-  /** Undefined: as often as the monitor says. */
+  /** The evaluation interval, or undefined to use the monitor's. */
   readonly every: Micros | undefined;
   readonly rules: readonly (RecordingRule | AlertingRule)[];
 }
 
-/** Fields as they are written. */
+/** A rule group as it appears in YAML. */
 interface GroupText {
   readonly name: string;
   readonly interval?: string;
@@ -68,14 +69,17 @@ const GROUP: OptionFields<GroupText> = {
 const RULE: OptionFields<RuleText> = {
   record: true,
   alert: true,
-  expr: 'an expression of PromQL',
+  expr: 'a PromQL expression',
   for: true,
   keep_firing_for: true,
   labels: true,
   annotations: true,
 };
 
-/** Throws ConfigError with the place; `where` names the text. */
+/**
+ * Parses a rule file. `where` names the source in errors.
+ * @throws ConfigError with the position if it is invalid.
+ */
 export function parseAlertRules(text: string, where = 'rules'): readonly RuleGroup[] {
   const file = dataOfYaml(text, where) as { readonly groups: readonly unknown[] };
   checkOptions(file ?? undefined, FILE, where);
@@ -84,7 +88,7 @@ export function parseAlertRules(text: string, where = 'rules'): readonly RuleGro
     const at = `${where}.groups[${i}]`;
     checkOptions(given ?? undefined, GROUP, at);
     const { name, interval, labels, rules } = given as GroupText;
-    if (typeof name !== 'string' || names.has(name)) throw new ConfigError(`${at}.name`, name, 'a name of its own');
+    if (typeof name !== 'string' || names.has(name)) throw new ConfigError(`${at}.name`, name, 'a unique name');
     names.add(name);
     const every = interval === undefined ? undefined : durationOf(interval, `${at}.interval`);
     if (every === 0) throw new ConfigError(`${at}.interval`, interval, `${DURATION}, above 0`);
@@ -98,7 +102,7 @@ function ruleOf(given: unknown, common: readonly LabelTemplate[], at: string): R
   const rule = given as RuleText;
   const { record, alert, expr } = rule;
   if ((record === undefined) === (alert === undefined)) throw new ConfigError(at, given, 'either `record` or `alert`');
-  // A number is an expression too, and YAML has read it already.
+  // A number is a valid expression, but YAML has already parsed it.
   const expression = parseExpression(String(expr), `${at}.expr`);
   if (kindOf(expression) === 'range')
     throw new ConfigError(`${at}.expr`, expr, 'an instant vector or a number, not a range vector');
@@ -117,7 +121,8 @@ function ruleOf(given: unknown, common: readonly LabelTemplate[], at: string): R
   if (typeof record !== 'string' || !/^[a-zA-Z_:][\w:]*$/.test(record))
     throw new ConfigError(`${at}.record`, record, 'the name of a metric, such as job:errors:ratio');
   for (const field of ['for', 'keep_firing_for', 'annotations'] as const) {
-    if (rule[field] !== undefined) throw new ConfigError(`${at}.${field}`, rule[field], 'none: only alerts have it');
+    if (rule[field] !== undefined)
+      throw new ConfigError(`${at}.${field}`, rule[field], 'no value, because only alerting rules have this field');
   }
   return { record, expression, labels };
 }
@@ -131,6 +136,6 @@ function durationOf(value: unknown, field: string): Micros {
 function labelsIn(given: unknown, where: string): readonly LabelTemplate[] {
   if (given === undefined) return [];
   if (typeof given !== 'object' || given === null || Array.isArray(given))
-    throw new ConfigError(where, given, 'names with their texts');
+    throw new ConfigError(where, given, 'a map of label names to strings');
   return Object.entries(given).map(([name, value]) => labelTemplate(name, value, `${where}.${name}`));
 }

@@ -1,11 +1,14 @@
 /**
- * Asks processes every so often what they measure, keeps that for a while, and raises alerts by rules, as Prometheus does.
+ * A Prometheus-style monitor that scrapes metrics periodically, keeps the samples in memory and evaluates rules.
  *
- * It sees of each process only what was there when it looked: what has come and gone between two looks is unseen, and what was counted between the last look and a crash is
- * lost. Who does not answer in time is `up == 0`, whether it is down or merely cut off from here. What is no longer told counts as gone at once, and an expression about it is
- * then neither true nor false but empty: an alert on errors stays silent when whoever made them has died. `absent` and `up` are for that.
+ * It sees only what is present at each scrape. A spike between two scrapes is invisible, and increments between the
+ * last scrape and a crash are lost. A target that does not respond in time has `up == 0`, whether it is down or
+ * partitioned. A series that disappears is stale immediately, and expressions on it are empty. An error-rate alert
+ * therefore stays silent when the process that counts the errors dies. Use `absent` and `up` for that case.
  *
- * A crash forgets all samples and alerts. Unlike Prometheus, it does not restore `for` from `ALERTS_FOR_STATE`: the wait starts again.
+ * A crash loses all samples and alerts, so range queries then see only new samples. Prometheus restores `for` from
+ * `ALERTS_FOR_STATE`, within its outage tolerance and grace period, but this model restarts the wait. An alert can
+ * therefore fire later than in Prometheus, and never fires if the monitor restarts more often than `for`.
  */
 import {
   CallError,
@@ -36,34 +39,77 @@ import { alerted, resultOf, written, type RuleState } from './rule-evaluation.ts
 import { parseAlertRules, type AlertingRule, type RecordingRule, type RuleGroup } from './rules.ts';
 
 export interface ScrapingMonitorOptions {
-  /** Whom it asks, by the name of the job that they do: any nodes. Their series have the labels `job` and `instance`. */
+  /**
+   * The nodes to scrape, by job name. Any node can be scraped. Its series get the labels `job` and `instance`.
+   *
+   * `ctx.count('served')` becomes `served_total`, `ctx.gauge('in progress', 3)` becomes `in_progress`, and
+   * `ctx.observe('latency', µs)` becomes the histogram `latency_seconds`. `cpu_seconds_total`, `cpu_servers` and
+   * `cpu_queue` are built in. Counters restart at 0 with each process. A name can have labels, as in
+   * `ctx.count('orders{country="de"}')`, and reports show the sum over them.
+   */
   readonly jobs: Readonly<Record<string, readonly NodeRef[]>>;
-  /** Recording and alerting rules as YAML, in the form of Prometheus' rule files. */
+  /**
+   * The recording and alerting rules, as the YAML text of a Prometheus rule file.
+   *
+   * Expressions support selectors, `rate`, `increase`, `histogram_quantile` and `absent`; `sum`, `avg`, `min`, `max`
+   * and `count`, with `by` or `without` and as `_over_time` functions; and arithmetic, comparisons, `and`, `or` and
+   * `unless`, with `on` or `ignoring`. Other PromQL features are rejected by name.
+   */
   readonly rules: string;
-  /** Between two looks at a process, above 0. Default 1 s (Prometheus: 1 minute). */
+  /**
+   * The scrape interval. Must be positive.
+   * @defaultValue `'1s'` (Prometheus uses 1 minute).
+   */
   readonly every?: Duration;
-  /** Who has not answered after this time counts as down; not longer than `every`. Default: as long. */
+  /**
+   * The scrape timeout, after which a target counts as down. It must not exceed `every`.
+   * @defaultValue The value of `every`.
+   */
   readonly timeout?: Duration;
-  /** Between two evaluations of a group of rules that does not say it itself. Default: as `every`. */
+  /**
+   * The evaluation interval of rule groups that do not specify one.
+   * @defaultValue The value of `every`.
+   */
   readonly evaluatesEvery?: Duration;
-  /** How old a sample may be to count as the present one. Default 5 minutes. */
+  /**
+   * The maximum age of a sample that counts as current.
+   * @defaultValue `'5m'`
+   */
   readonly lookback?: Duration;
-  /** Told when an alert begins to fire, and when it ends. Default: nobody. */
+  /**
+   * The nodes to notify when an alert fires or resolves.
+   * @defaultValue None.
+   */
   readonly tells?: readonly NodeRef<AlertProtocol>[];
-  /** They are told again while it fires, since a message may be lost. Default 1 minute. */
+  /**
+   * The interval at which notifications of a firing alert are repeated, since messages can be lost.
+   * @defaultValue `'1m'`
+   */
   readonly tellsAgain?: Duration;
-  /** Labels that no series is kept with: a process may tell more by them than anybody needs. Default none. */
+  /**
+   * Series that have any of these labels are dropped at scrape time, which limits cardinality.
+   * @defaultValue None.
+   */
   readonly drops?: readonly string[];
-  /** Samples that one look may bring; with more it counts as failed, and nothing of it is kept. Default: no limit. */
+  /**
+   * The maximum number of samples per scrape. A larger scrape fails, and none of its samples is kept.
+   * @defaultValue No limit.
+   */
   readonly sampleLimit?: number;
-  /** Series that fit into its memory: with one more the process is killed. Default: no limit. */
+  /**
+   * The number of series that fit in memory. Each label value adds series, and one too many kills the process.
+   * @defaultValue No limit.
+   */
   readonly memory?: number;
-  /** Share of a second's requests that may fail before its figures take it for an incident. Default 0.05. */
+  /**
+   * The clients' error rate in one second above which the monitor's quality metrics count an incident.
+   * @defaultValue `0.05`
+   */
   readonly tolerates?: number;
 }
 
 const OPTIONS: OptionFields<ScrapingMonitorOptions> = {
-  jobs: 'lists of nodes by the name of their job',
+  jobs: 'lists of nodes, by job name',
   rules: 'rules as YAML text',
   every: true,
   timeout: true,
@@ -79,17 +125,23 @@ const OPTIONS: OptionFields<ScrapingMonitorOptions> = {
 
 export interface ScrapingMonitorState {
   head: Head;
-  /** What each target has told last, by its number. */
+  /** The series in each target's last scrape, by target index. */
   seen: Map<number, readonly SeriesPlace[]>;
-  /** By the place of the rule in the file. */
+  /** The state of each rule, by its position in the file. */
   rules: Map<string, RuleState>;
-  /** Who was woken when, on its monotonic clock. */
+  /** The history of alerts firing and resolving, on the monitor's monotonic clock. */
   told: { readonly at: Micros; readonly name: string; readonly isFiring: boolean }[];
 }
 
 type MonitorContext = Context<ScrapingMonitorState>;
 
-/** The actor. Counters: scrapes, failed scrapes, alerts, failed rules. Gauge: series. Figures: what its alerts were worth. Throws ConfigError. */
+/**
+ * Creates a Prometheus-style monitor that scrapes metrics from nodes and evaluates PromQL recording and alerting rules.
+ *
+ * Counters: `scrapes`, `failed scrapes`, `alerts`, `failed rules`. Gauge: `series`. It also reports the time to detect
+ * and clear, missed incidents and false alarms.
+ * @throws ConfigError if an option or a rule is invalid.
+ */
 export function scrapingMonitor(options: ScrapingMonitorOptions): Actor<ScrapingMonitorState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'scrapingMonitor');
   const work = new ScrapingMonitor(options);
@@ -103,7 +155,7 @@ export function scrapingMonitor(options: ScrapingMonitorOptions): Actor<Scraping
   });
 }
 
-/** The names of alerts that fire, each once. */
+/** Returns the distinct names of the firing alerts. */
 function firingIn({ rules }: ScrapingMonitorState): readonly string[] {
   const firing = [...rules.values()].flatMap(({ alerts }) => [...alerts.values()].filter((alert) => alert.firing));
   return [...new Set(firing.map(({ labels }) => labelIn(labels, 'alertname')))];
@@ -114,10 +166,10 @@ interface Target {
   readonly labels: Labels;
 }
 
-/** Times that somebody may miss an alert that is told again, until it counts as over: as many as Prometheus has it. */
+/** The number of resend intervals after which a receiver considers an alert resolved, as in Prometheus. */
 const REPEATS = 4;
 
-/** Holds options only. */
+/** Implements scraping and rule evaluation. Holds configuration only, no simulation state. */
 class ScrapingMonitor {
   private readonly targets: readonly Target[];
   private readonly groups: readonly RuleGroup[];
@@ -125,11 +177,11 @@ class ScrapingMonitor {
   private readonly timeout: Micros;
   private readonly evaluatesEvery: Micros;
   private readonly lookback: Micros;
-  /** How long samples are needed. */
+  /** The retention time of samples. */
   private readonly keeps: Micros;
   private readonly tells: readonly NodeRef<AlertProtocol>[];
   private readonly tellsAgain: Micros;
-  /** How long others are to believe an alert that is not told again. */
+  /** How long a receiver treats an alert as firing without a repeated notification. */
   private readonly lasts: Micros;
   private readonly drops: readonly string[];
   private readonly sampleLimit: number;
@@ -146,7 +198,7 @@ class ScrapingMonitor {
     this.every = parsePeriod(options.every ?? s(1), `${where}.every`);
     this.timeout = parsePeriod(options.timeout ?? this.every, `${where}.timeout`);
     if (this.timeout > this.every)
-      throw new ConfigError(`${where}.timeout`, options.timeout, 'no more than the time between two looks, `every`');
+      throw new ConfigError(`${where}.timeout`, options.timeout, 'no more than the scrape interval, `every`');
     this.evaluatesEvery = parsePeriod(options.evaluatesEvery ?? this.every, `${where}.evaluatesEvery`);
     this.lookback = parsePeriod(options.lookback ?? '5m', `${where}.lookback`);
     const rules = this.groups.flatMap((group) => group.rules);
@@ -166,7 +218,7 @@ class ScrapingMonitor {
 
   start(ctx: MonitorContext): void {
     for (const alert of this.alerts) ctx.mark(markOf(alert), QUIET);
-    // Spread, as Prometheus does, so that not all answers come at once.
+    // Stagger the scrapes, as Prometheus does, so that the responses do not all arrive at once.
     for (const [i, target] of this.targets.entries())
       ctx.spawn(this.scrapes(i, target, Math.floor((this.every * i) / this.targets.length), ctx));
     for (const group of this.groups) ctx.spawn(this.evaluations(group, ctx));
@@ -191,7 +243,7 @@ class ScrapingMonitor {
     }
   }
 
-  /** All samples have the time at which the look began. */
+  /** Stores the result of a scrape. All samples get the time at which the scrape started. */
   private keep(
     number: number,
     { labels }: Target,
@@ -227,9 +279,9 @@ class ScrapingMonitor {
     for (;;) {
       yield* ctx.sleep(every);
       const at = ctx.clock.monotonic;
-      // Each sees what those before it have written.
+      // Each rule sees the results of the earlier rules in its group.
       for (const [i, rule] of group.rules.entries()) this.evaluate(`${group.name}/${i}`, rule, at, ctx);
-      // Not each time, since it takes a look at every series.
+      // Prune only occasionally, because it visits every series.
       if (hasOld(ctx.state.head, at - 1.25 * this.keeps)) ctx.update(({ head }) => dropOld(head, at - this.keeps));
     }
   }

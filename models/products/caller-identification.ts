@@ -1,11 +1,14 @@
 /**
- * Caller identification: who is calling, and how many have marked the number as spam, while the phone still rings.
+ * A multi-region caller ID service, which shows who is calling and how many users have reported the number as spam.
  *
- *     phones → front → look-up ┬→ cache
- *                              └→ directory ⇄ the directories of the other regions
+ * ```text
+ * phones → front → look-up ┬→ cache
+ *                          └→ directory ⇄ the directories of the other regions
+ * ```
  *
- * Everybody looks up, few mark, and every region takes marks by itself. So two regions can mark one number at the same time, as they do when it calls half the
- * country: a set of those who have marked it takes both; a list that is written whole keeps the last one's. What a phone shows may be as old as the cache allows.
+ * Lookups are frequent, reports are rare, and every region accepts reports independently. When a number calls half the
+ * country, several regions report it concurrently. A merged set keeps all the reports, whereas last-write-wins keeps
+ * only one region's. A phone's result can be as stale as the cache TTL.
  */
 import { checkOptions, oneOf, wholeNumber } from '../../sim/index.ts';
 import type { Duration, NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
@@ -24,32 +27,48 @@ import type { ComponentProtocol } from '../base/component-request.ts';
 import { serverNode } from '../server/server.ts';
 
 export interface CallerIdentificationOptions {
-  /** Each has a look-up server, a cache and a directory. At least 1. Default 3. */
+  /**
+   * The number of regions, at least 1. Each has a lookup server, a cache and a directory replica.
+   * @defaultValue `3`
+   */
   readonly regions?: number;
-  /** What becomes of marks that two regions take at the same time. Default `merged`. */
+  /**
+   * How concurrent spam reports from different regions are resolved.
+   * @defaultValue `'merged'`
+   */
   readonly marks?: 'merged' | 'last-write-wins';
-  /** How old may be what a phone shows, above 0. Default 1 s. */
+  /**
+   * The cache TTL, which bounds how stale a phone's result can be. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly shownFor?: Duration;
 }
 
 const OPTIONS: OptionFields<CallerIdentificationOptions> = { regions: true, marks: true, shownFor: true };
 
 export interface CallerIdentification {
-  /** What phones ask: a read of a number gives who has marked it, a write marks it. */
+  /** The entry point for phones. Reading a number returns the users who reported it, and writing reports it. */
   readonly front: NodeRef<ComponentProtocol>;
   readonly caches: readonly NodeRef[];
   readonly directories: readonly NodeRef[];
-  /** Every mark that a directory knows, by number; ascending. */
+  /** Returns all spam reports that a directory replica holds, sorted by number. */
   readonly marksIn: (directory: MultiPrimaryState) => readonly Mark[];
 }
 
-/** The number, and who has marked it. */
+/** A phone number and the user who reported it. */
 type Mark = readonly [number: string, by: string | number];
 
-/** A crowd waits before the directory, not in it, and no longer than a phone does: else it would be busy with them long after they have gone. */
+/**
+ * Limits on concurrency and queue time. Without them, a traffic spike would keep the directory busy with requests that
+ * the phones have long abandoned.
+ */
 const BOUNDED = { threads: 50, maxQueueTime: '500ms' };
 
-/** Places its nodes. Throws ConfigError. */
+/**
+ * Creates a caller ID service with a load balancer and, in each region, a server, a cache and a multi-primary replica.
+ * Each spam report counts once in every region. See the `hot-number*` scenarios.
+ * @throws ConfigError if an option is invalid.
+ */
 export function callerIdentification(
   world: Pick<WorldBuilder, 'refs' | 'node'>,
   options: CallerIdentificationOptions = {},
@@ -72,7 +91,7 @@ export function callerIdentification(
     return { cache, lookUp };
   });
 
-  // A mark has a name, so it may be made in a second region when the first one is silent.
+  // A report has an idempotency key, so it can be retried in another region after a timeout.
   const balancer = loadBalancer({
     backends: parts.map(({ lookUp }) => lookUp),
     policy: leastConnections(),

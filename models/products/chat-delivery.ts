@@ -1,4 +1,4 @@
-/** How a message reaches people: into inboxes, by push to those who are away, and back as marks. */
+/** Message delivery: fan-out to inboxes, push notifications for offline users, and delivery and read receipts. */
 import { ms, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { ProjectionProtocol } from '../event-sourcing/projection.ts';
 import type { Reaction, ReactorContext } from '../event-sourcing/reaction.ts';
@@ -11,13 +11,19 @@ const PATIENCE = ms(300);
 
 export interface Delivery {
   readonly inboxes: NodeRef<ComponentProtocol>;
-  /** Whether devices listen to the chat itself. */
+  /** Returns whether devices subscribe to the chat itself (fan-out on read). */
   readonly isFollowed: (chat: string) => boolean;
-  /** Asked who is in the chat at present. Default: those get a message who were in it when it was said. */
+  /**
+   * The view to query for the current members.
+   * @defaultValue The recipients are the members at the time of sending.
+   */
   readonly members?: NodeRef<ProjectionProtocol>;
 }
 
-/** One copy for each member, or one for all. Copies have names, by which inboxes know a repeat. */
+/**
+ * Creates the handler that copies a message to each member's inbox, or once to the chat's channel. Inboxes deduplicate
+ * the copies by idempotency key.
+ */
 export const delivers = ({ inboxes, isFollowed, members }: Delivery): Reaction =>
   function* ({ stream: chat, version: place, data }, ctx) {
     const to = members === undefined ? (data as Said).to : yield* membersNow(members, chat, ctx);
@@ -35,7 +41,7 @@ function* membersNow(history: NodeRef<ProjectionProtocol>, key: string, ctx: Rea
 export interface Notices {
   readonly push: NodeRef<CourierProtocol>;
   readonly history: NodeRef<ProjectionProtocol>;
-  /** How long a message may take to a device. */
+  /** How long to wait for delivery before sending a push notification. */
   readonly after: Micros;
 }
 
@@ -51,13 +57,13 @@ export const notifies = ({ push, history, after }: Notices): Reaction =>
     return [];
   };
 
-/** Where a message that a device has heard stands. Chats may have slashes in their names. */
+/** Parses the id of a delivered message into its chat and its position there. Chat names may contain slashes. */
 export function placeOf(copy: string): { readonly chat: string; readonly place: number } {
   const [, chat = '', place] = /^(.*)\/(\d+)\//.exec(copy) ?? [];
   return { chat, place: Number(place) };
 }
 
-/** Says how far a user has come, whichever of his devices it is. */
+/** Creates a function that builds a user's delivery or read receipt for a message, from any of the user's devices. */
 export const receiptOf =
   (mark: Mark, who: string) =>
   (copy: string): ComponentRequest => {

@@ -1,28 +1,28 @@
 /**
- * What happens in a chat, in the one order in which its store has taken it: who has come and gone, and what was said. Whoever is in the chat when something is said is
- * named with it, so that it reaches the same people however late it is delivered.
+ * The events of a chat (joins, leaves and messages) in the total order of its event store. A message records the
+ * members at the time of sending, so it reaches the same users however late it is delivered.
  */
 import { reject } from '../../sim/index.ts';
 import type { CommandServerOptions, DecidedEvent } from '../event-sourcing/command-server.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 
 export type ChatCommand =
-  /** With a first message, if it is to have one, from nobody. */
+  /** Creates the chat, optionally with a system message. */
   | { readonly does: 'open'; readonly members: readonly string[]; readonly says?: string }
   | { readonly does: 'join' | 'leave'; readonly who: string }
-  /** Its sender has made up the text, which names the message for ever. */
+  /** Sends a message. The sender makes the text unique, so it also serves as the message id. */
   | { readonly does: 'say'; readonly who: string; readonly text: string };
 
 export interface Said {
   readonly by: string;
   readonly text: string;
-  /** Everybody who is in the chat then. */
+  /** The members of the chat at the time of sending. */
   readonly to: readonly string[];
 }
 
 type Deciding<V, C> = Pick<CommandServerOptions<V, C>, 'initial' | 'apply' | 'decide' | 'commandOf'>;
 
-/** A stream for each chat, which comes to its members. */
+/** The event-sourced command handler for chats. Each chat is a stream whose state is its set of members. */
 export const CHATS: Deciding<Set<string>, ChatCommand> = {
   initial: () => new Set(),
   apply(members, { type, data }) {
@@ -30,7 +30,7 @@ export const CHATS: Deciding<Set<string>, ChatCommand> = {
     if (type === 'left') members.delete(data as string);
   },
   decide: decideChat,
-  // The key is the chat, the value who says something, and the name of the operation what.
+  // The key is the chat, the value is the sender, and the idempotency key is the text.
   commandOf: ({ value, operation = '' }: ComponentRequest) => ({ does: 'say', who: String(value), text: operation }),
 };
 
@@ -53,12 +53,15 @@ function decideChat(members: ReadonlySet<string>, command: ChatCommand): readonl
 
 const said = (data: Said): DecidedEvent => ({ type: 'said', data });
 
-/** What somebody has done with all messages of a chat up to one of them. */
+/** The kind of a receipt, which covers all messages of a chat up to a position. */
 export type Mark = 'delivered' | 'read';
 
 export const markOf = (chat: string, mark: Mark, who: string): string => `${chat}/${mark}/${who}`;
 
-/** A stream for each mark. A device that lags behind changes nothing, unless marks go back. */
+/**
+ * Creates the command handler for receipts, with one stream per user, chat and kind. A lagging device has no effect
+ * unless `goBack` is set.
+ */
 export const marking = (goBack: boolean): Deciding<{ upTo: number }, number> => ({
   initial: () => ({ upTo: -1 }),
   apply: (mark, { data }) => void (mark.upTo = data as number),

@@ -1,20 +1,23 @@
-/** What people see when they look at a chat: its messages, and the ticks beside them. */
+/** The read model of a chat: its messages and their delivery status. */
 import type { ProjectionOptions } from '../event-sourcing/projection.ts';
 import { CHATS, markOf, type Mark, type Said } from './chat-events.ts';
 
 export interface ShownMessage extends Said {
-  /** Its place in the chat. */
+  /** The position of the message in the chat's stream. */
   readonly place: number;
   readonly at: number;
 }
 
 export interface ChatHistory {
   chats: Map<string, { members: Set<string>; messages: ShownMessage[] }>;
-  /** By the names that `markOf` gives: the place up to which somebody has come. */
+  /** The position of each receipt, by the key that `receiptKey` returns. */
   marks: Map<string, number>;
 }
 
-/** Looked at by the name of a chat, or of a mark. `time` sorts messages by the clock that was read when they came. */
+/**
+ * Creates the projection of chats, which is queried by chat name or receipt key. `time` sorts messages by their
+ * wall-clock timestamp instead of their position.
+ */
 export const historyOf = (
   sorts: 'place' | 'time',
 ): Pick<ProjectionOptions<ChatHistory>, 'initial' | 'apply' | 'look'> => ({
@@ -41,7 +44,9 @@ export const historyOf = (
   },
 });
 
-/** `sent` when it is stored; more when that is true of everybody who was to get it. */
+/**
+ * Returns a message's status: `sent` once it is stored, and `delivered` or `read` once that is true for all recipients.
+ */
 export function tickOf(history: ChatHistory, chat: string, message: ShownMessage): 'sent' | Mark {
   const { by, to, place } = message;
   const everybody = (mark: Mark): boolean =>

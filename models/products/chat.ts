@@ -1,20 +1,26 @@
 /**
- * A chat for two or for many, built from parts that exist.
+ * A one-to-one and group chat, built from existing models.
  *
- *     uploads ─► pictures                 ┌─► history: what was said, with its ticks
- *        └─────► chats ─► store of events ┼─► delivery ─► inboxes ─► gateways ─► devices
- *                               ▲         └─► notices ──► push                      │
- *                               └────────────────────── marks ◄─────────────────────┘
+ * ```text
+ * uploads ─► pictures                 ┌─► history: messages with their status
+ *    └─────► chats ─► event store ────┼─► delivery ─► inboxes ─► gateways ─► devices
+ *                         ▲           └─► notices ──► push                      │
+ *                         └──────────────────────── marks ◄─────────────────────┘
+ * ```
  *
- * - Its sender names a message, so that one which is sent again is the same. The store gives it its place: there is one order for all, and no clock matters.
- * - A message names its picture, which is stored before it.
- * - `delivery` puts a copy into the inbox of everybody who was in the chat then; all devices of a user listen to his inbox (fan-out on write). Of a chat that is `followed`
- *   there is one copy for all, and devices listen to the chat itself (fan-out on read): that is for large groups.
- * - A device goes on where it was, on any gateway. Whoever has not got a message after a while is told by push.
- * - A mark says up to which message a user has got a chat (delivered) or seen it (read); it moves on with whichever device is first.
- * - A message's ticks say what is true of everybody in the chat: sent, delivered to all, read by all.
+ * - The sender gives each message an idempotency key. The store assigns its position, so all members see one order that
+ *   does not depend on clocks.
+ * - A picture is stored before the message that refers to it.
+ * - `delivery` copies a message to the inbox of each member at the time of sending, and all of a user's devices
+ *   subscribe to that inbox (fan-out on write). For a large group in `followed`, devices subscribe to the chat itself
+ *   (fan-out on read).
+ * - A device resumes from its last position on any gateway. A user who has not received a message in time gets a push
+ *   notification.
+ * - A receipt (mark) records the position up to which a user has received or read a chat. The first of the user's
+ *   devices advances it.
+ * - A message's status (ticks) is sent, delivered to all, or read by all.
  *
- * Left out: presence and typing; devices do not begin to follow a chat while they run.
+ * Not modelled: presence, typing indicators, and subscribing to a chat while a device is running.
  */
 import { checkOptions, exponential, ms, oneOf, parsePeriod, s, wholeNumber } from '../../sim/index.ts';
 import type { Distribution, Duration, NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
@@ -34,26 +40,47 @@ import { historyOf } from './chat-history.ts';
 import { courier, type CourierProtocol } from '../applications/courier.ts';
 
 export interface ChatOptions {
-  /** How many devices each user has; 0 for somebody who is away. */
+  /** The number of devices of each user. Use 0 for a user who is offline. */
   readonly users: Readonly<Record<string, number>>;
-  /** Chats that devices listen to themselves, and whose devices do. Default: every message goes to inboxes. */
+  /**
+   * The chats that use fan-out on read, each with the users whose devices subscribe to it.
+   * @defaultValue All chats use fan-out on write.
+   */
   readonly followed?: Readonly<Record<string, readonly string[]>>;
-  /** From when a device has a message until somebody reads it. Default exponential with mean 500 ms. */
+  /**
+   * The time from delivery to a device until the user reads the message.
+   * @defaultValue Exponential with a mean of 500 ms.
+   */
   readonly reading?: Distribution;
-  /** Whoever has not got a message after that is told by push; above 0. Default 1 s. */
+  /**
+   * The time after which an undelivered message triggers a push notification. Must be positive.
+   * @defaultValue `'1s'`
+   */
   readonly pushAfter?: Duration;
-  /** What a message is that comes again, since its sender had no answer. Default `known`. */
+  /**
+   * Whether a retried message is deduplicated (`known`) or stored again (`new`).
+   * @defaultValue `'known'`
+   */
   readonly repeats?: 'known' | 'new';
-  /** Who gets a message: whoever is in the chat when it is said, or when it is delivered. Default `when-said`. */
+  /**
+   * Whether the recipients are the members when the message is sent or when it is delivered.
+   * @defaultValue `'when-said'`
+   */
   readonly members?: 'when-said' | 'when-delivered';
-  /** What a device that lags behind does to the marks of its user. Default `nothing`. */
+  /**
+   * Whether a receipt from a lagging device is ignored (`nothing`) or moves the user's position back (`go-back`).
+   * @defaultValue `'nothing'`
+   */
   readonly lateMarks?: 'nothing' | 'go-back';
-  /** How messages are sorted when somebody looks at a chat. Default `place`. */
+  /**
+   * Whether the history sorts messages by stream position (`place`) or by timestamp (`time`).
+   * @defaultValue `'place'`
+   */
   readonly sorts?: 'place' | 'time';
 }
 
 const OPTIONS: OptionFields<ChatOptions> = {
-  users: 'how many devices each user has, by name',
+  users: 'the number of devices of each user, by name',
   followed: true,
   reading: true,
   pushAfter: true,
@@ -64,53 +91,60 @@ const OPTIONS: OptionFields<ChatOptions> = {
 };
 
 export interface Chat {
-  /** Take commands: `open`, `join`, `leave`, `say`. */
+  /** The servers that accept the commands `open`, `join`, `leave` and `say`. */
   readonly chats: readonly NodeRef<CommandProtocol<ChatCommand>>[];
-  /** Takes messages with pictures: asked to `do`, with the chat as key, the sender as value, and the text as the name of the operation. */
+  /**
+   * Accepts messages with pictures, as `do` requests with the chat as the key, the sender as the value and the text as
+   * the idempotency key.
+   */
   readonly uploads: NodeRef<ComponentProtocol>;
   readonly store: NodeRef;
   readonly pictures: NodeRef;
   readonly history: NodeRef<ProjectionProtocol>;
   readonly push: NodeRef<CourierProtocol>;
-  /** By user. */
+  /** The devices of each user. */
   readonly devices: ReadonlyMap<string, readonly NodeRef<DeviceProtocol>[]>;
 }
 
-/** Copies that inboxes and gateways can tell again. */
+/** The number of messages that inboxes and gateways retain for redelivery. */
 const REMEMBERS = 100_000;
-/** A connection is given up soon, and tried again soon, so that runs can be short. */
+/** Short heartbeat and reconnection timeouts, so that runs can be short. */
 const PINGS = { pingInterval: ms(500), pingTimeout: ms(500) };
 const CONNECTS = { connectTimeout: s(1), silence: s(2), reconnect: { first: ms(200), most: s(1) } };
 
-/** Places all nodes. Throws ConfigError. */
+/**
+ * Creates a chat service from event streams, inboxes, gateways, devices and push notifications. Every member receives
+ * each message once and in the same order, and a read message stays read. See the `garbled-chat*` scenarios.
+ * @throws ConfigError if an option is invalid.
+ */
 export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, options: ChatOptions): Chat {
   checkChat(options);
   const { users, followed = {}, repeats = 'known', members = 'when-said', sorts = 'place' } = options;
 
-  // What is said, in one order.
+  // Store all messages in one total order.
   const store = world.node('store', { actor: eventStore({ numbered: 'at-commit' }) });
   const chats = world.refs<CommandProtocol<ChatCommand>>('chats', 2);
   const takesMessages = commandServer({ ...CHATS, store, repeats, role: 'chats' });
   for (const ref of chats) world.node(ref, { actor: takesMessages });
   const history = world.node('history', { actor: projection({ ...historyOf(sorts), store }) });
 
-  // A picture first, then the message that names it.
+  // Store the picture before the message that refers to it.
   const pictures = world.node('pictures', { actor: kvStore({ role: 'pictures' }) });
   const calls = [{ target: pictures, payload: pictureOf }, { target: chats }];
   const uploads = world.node('uploads', serverNode({ calls, role: 'uploads' }));
 
-  // A copy for each member.
+  // Fan messages out to the members' inboxes.
   const inboxes = world.node('inboxes', { actor: messageFeed({ remembers: REMEMBERS, role: 'inboxes' }) });
   const isFollowed = (name: string): boolean => Object.hasOwn(followed, name);
   const said = delivers({ inboxes, isFollowed, ...(members === 'when-said' ? {} : { members: history }) });
   world.node('delivery', { actor: reactor({ store, inOrder: true, reactions: { said }, role: 'delivery' }) });
 
-  // For those who are away.
+  // Send push notifications to offline users.
   const push = world.node('push', { actor: courier({ role: 'push' }) });
   const tells = notifies({ push, history, after: parsePeriod(options.pushAfter ?? s(1), 'chat.pushAfter') });
   world.node('notices', { actor: reactor({ store, atOnce: 1_000, reactions: { said: tells }, role: 'notices' }) });
 
-  // Devices listen at gateways, and say how far they have come.
+  // Devices subscribe through gateways and send receipts.
   const marks = world.node('marks', {
     actor: commandServer({ ...marking(options.lateMarks === 'go-back'), store, role: 'marks' }),
   });
@@ -135,7 +169,7 @@ interface Owned extends Pick<DeviceOptions, 'gateways' | 'channel' | 'receipts'>
   readonly count: number;
 }
 
-/** Each goes its own way: none can stand in for another, so it has a role of its own. */
+/** Creates a user's devices. Each has its own role, because no device can replace another. */
 function devicesOf(
   world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>,
   { user, count, ...options }: Owned,
@@ -154,7 +188,7 @@ function devicesOf(
   return devices;
 }
 
-/** Under the name of its message. */
+/** Builds the write of a picture, keyed by the id of its message. */
 const pictureOf = ({ operation = '' }: ComponentRequest): Partial<ComponentRequest> => ({
   op: 'write',
   key: operation,

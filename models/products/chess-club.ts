@@ -1,9 +1,11 @@
 /**
- * Games of chess over a network.
+ * Online chess games.
  *
- *     white → server ← black
+ * ```text
+ * white → server ← black
+ * ```
  *
- * Players have nothing but their moves; whose turn it is and how much time is left stands on the server.
+ * The players only send moves. The server is the authority on whose turn it is and how much time remains.
  */
 import { checkOptions, wholeNumber } from '../../sim/index.ts';
 import type { NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
@@ -11,7 +13,10 @@ import { chessPlayer, type ChessPlayerOptions } from './chess-player.ts';
 import { chessServer, type ChessServerOptions } from './chess-server.ts';
 
 export interface ChessClubOptions extends ChessServerOptions, Pick<ChessPlayerOptions, 'thinks'> {
-  /** At least 1. Default 1. */
+  /**
+   * The number of concurrent games, at least 1.
+   * @defaultValue `1`
+   */
   readonly games?: number;
 }
 
@@ -26,11 +31,15 @@ const OPTIONS: OptionFields<ChessClubOptions> = {
 
 export interface ChessClub {
   readonly server: NodeRef;
-  /** White and Black of each game. */
+  /** The white and black players of each game. */
   readonly players: readonly NodeRef[];
 }
 
-/** Places its nodes. Throws ConfigError. */
+/**
+ * Creates an online chess service with a server and two players per game. No clock runs while the server processes a
+ * move, and retried moves are idempotent. See the `lost-on-time*` scenarios.
+ * @throws ConfigError if an option is invalid.
+ */
 export function chessClub(world: Pick<WorldBuilder, 'node'>, options: ChessClubOptions = {}): ChessClub {
   checkOptions(options, OPTIONS, 'chessClub');
   const { games = 1, thinks, ...own } = options;

@@ -1,4 +1,4 @@
-/** A player: waits for the other one's move, thinks, and sends his own until the server has answered, however often his connection breaks. */
+/** A chess player who waits for the opponent's move, thinks, and retries its own move until the server responds. */
 import { CallError, checkOptions, compile, defineActor, exponential, ms, oneOf } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ChessProtocol } from './chess-server.ts';
@@ -6,15 +6,18 @@ import { retryUntilResponse } from '../base/retry-until-response.ts';
 
 export interface ChessPlayerOptions {
   readonly server: NodeRef<ChessProtocol>;
-  /** The name of the game: both players say the same. */
+  /** The name of the game, which both players must use. */
   readonly game: string;
   readonly plays: 'white' | 'black';
-  /** Before each move. Default exponential with mean 3 s. */
+  /**
+   * The think time before each move.
+   * @defaultValue Exponential with a mean of 3 s.
+   */
   readonly thinks?: Distribution;
 }
 
 const OPTIONS: OptionFields<ChessPlayerOptions> = {
-  server: 'the node of a chess server',
+  server: 'a chess server node',
   game: 'the name of a game',
   plays: 'white or black',
   thinks: true,
@@ -23,14 +26,17 @@ const OPTIONS: OptionFields<ChessPlayerOptions> = {
 const PATIENCE = ms(300);
 const PAUSE = ms(50);
 
-/** The actor. Records each move as an operation `move`. Throws ConfigError. */
+/**
+ * Creates a client that plays one side of a chess game and records each move as a `move` operation.
+ * @throws ConfigError if an option is invalid.
+ */
 export function chessPlayer(options: ChessPlayerOptions): Actor<Record<never, never>, Record<never, never>> {
   checkOptions(options, OPTIONS, 'chessPlayer');
   const { server, game, plays, thinks = exponential({ mean: ms(3_000) }) } = options;
   const first = oneOf(plays, ['white', 'black'], 'chessPlayer.plays') === 'white' ? 0 : 1;
   const thinking = compile(thinks, 'chessPlayer.thinks');
 
-  /** Waits until so many moves are made, and says how many are. Undefined: the game is over. */
+  /** Waits until at least `move` moves have been made and returns the count, or undefined if the game is over. */
   function* movesMade(move: number, ctx: Context): Flow<number | undefined> {
     for (;;) {
       try {
@@ -49,7 +55,7 @@ export function chessPlayer(options: ChessPlayerOptions): Actor<Record<never, ne
       const made = yield* movesMade(move, ctx);
       if (made === undefined) return;
       if (made > move) {
-        // He has been away, and has forgotten what he has played.
+        // The player has restarted and forgotten its earlier moves.
         move = made + Number(made % 2 !== first);
         continue;
       }

@@ -1,14 +1,14 @@
 /**
- * A server for games of two with a clock: whose turn it is, how much time each has left, and who has run out of it.
+ * A server for timed two-player games. It tracks whose turn it is, each player's remaining time, and losses on time.
  *
- * The clock is the server's. It runs for whoever has to move, from when the last move can be seen until his own arrives; while the server has a move in its hands, it
- * runs for nobody. It is counted in ticks, so that a server that was stopped takes a tick from a player and not all the time that it was away. A move has a
- * number, and sent again it is answered as before: who comes back after a broken connection has lost nothing but his own time. What was answered survives crashes;
- * a turn that a crash interrupts begins with the time that the player had.
+ * A player's clock runs on the server from when the previous move becomes visible until the player's own move arrives.
+ * No clock runs while the server processes a move. Time is deducted in ticks, so a paused server costs a player one
+ * tick instead of the whole pause. With `until-stored`, the clock runs until the move is durable, as in designs where a
+ * database reader stops the clock.
  *
- * `until-stored`: the clock runs on until the move is written down, as it does where the clock is stopped by what reads the table.
- *
- * Left out: the rules of the game.
+ * Moves are numbered and idempotent, so a player who reconnects loses only the time spent. Acknowledged moves survive
+ * crashes, and an interrupted turn restarts with the time that the player had before it. The rules of chess are not
+ * modelled.
  */
 import {
   checkOptions,
@@ -27,38 +27,50 @@ import { Journal } from '../storage/journal.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 
 export interface ChessServerOptions {
-  /** What each player has for all his moves, above 0. Default 3 minutes. */
+  /**
+   * Each player's total time for the game. Must be positive.
+   * @defaultValue `'3m'`
+   */
   readonly time?: Duration;
-  /** Moves of both players together, after which a game is over. At least 1. Default 80. */
+  /**
+   * The total number of moves by both players after which the game ends, at least 1.
+   * @defaultValue `80`
+   */
   readonly moves?: number;
-  /** How long the clock runs. Default `until-received`. */
+  /**
+   * Whether a player's clock stops when the server receives the move, or only when it has stored it.
+   * @defaultValue `'until-received'`
+   */
   readonly clock?: 'until-received' | 'until-stored';
-  /** CPU work of a move. Default 1 ms. */
+  /**
+   * The CPU time per move.
+   * @defaultValue 1 ms.
+   */
   readonly service?: Distribution;
 }
 
 const OPTIONS: OptionFields<ChessServerOptions> = { time: true, moves: true, clock: true, service: true };
 
-/** The move with this number, from 0 on; the even ones are White's. */
+/** Identifies a move by its number, starting at 0. White plays the even numbers. */
 export interface ChessMove {
   readonly game: string;
   readonly move: number;
 }
 
 export interface ChessProtocol {
-  /** Answered when the game has come so far, or is over; after a while with what it has come to. */
+  /** Long-polls until the game reaches this move or ends. After a timeout, it returns the current position. */
   awaitMove(request: ChessMove): { readonly moves: number; readonly isOver: boolean };
-  /** Refused as `over`, and as `not-your-turn`. */
+  /** Plays a move. Rejected with `over` or `not-your-turn`. */
   play(request: ChessMove): void;
 }
 
 export interface ChessGame {
   moves: number;
-  /** White's and Black's. */
+  /** The remaining time of White and of Black. */
   left: [Micros, Micros];
-  /** Who has run out of time: 0 is White. */
+  /** The player who has run out of time, where 0 is White. */
   flagged?: 0 | 1;
-  /** The server has a move that others cannot see yet. */
+  /** True while the server is processing a move that is not yet visible. */
   inHand: boolean;
 }
 
@@ -79,7 +91,11 @@ const LONGEST_WAIT = ms(1_000);
 const turnOf = ({ moves }: ChessGame): 0 | 1 => (moves % 2 === 0 ? 0 : 1);
 const changed = (game: string): string => `game ${game}`;
 
-/** The actor. Counters: moves, flags. Throws ConfigError. */
+/**
+ * Creates a game server with a server-side chess clock and idempotent moves. Counters: `moves`, and `flags` for losses
+ * on time.
+ * @throws ConfigError if an option is invalid.
+ */
 export function chessServer(options: ChessServerOptions = {}): Actor<ChessState, ChessProtocol> {
   checkOptions(options, OPTIONS, 'chessServer');
   const table = new ChessTable(options);
@@ -101,7 +117,7 @@ export function chessServer(options: ChessServerOptions = {}): Actor<ChessState,
   });
 }
 
-/** Holds options only. */
+/** Implements the server's flows. Holds configuration only, no simulation state. */
 class ChessTable {
   readonly journal: Journal<ChessState, ChessRecord>;
   private readonly time: Micros;
@@ -135,7 +151,7 @@ class ChessTable {
 
   private readonly isOver = ({ flagged, moves }: ChessGame): boolean => flagged !== undefined || moves >= this.moves;
 
-  /** One tick less for everybody whose turn it is. */
+  /** Deducts one tick from every player whose turn it is. */
   tick(state: ChessState, ctx: ChessContext): void {
     if (state.broken) return;
     for (const [name, game] of state.games) {
@@ -165,7 +181,7 @@ class ChessTable {
       if (move < game.moves) return 'made';
       if (this.isOver(game)) return 'over';
       if (move > game.moves) throw reject('not-your-turn', `${name} is at move ${game.moves}`);
-      // Another attempt of the same move is at it.
+      // Another attempt at the same move is in progress.
       if (game.inHand) throw reject('under-way', name, undefined, false);
       game.inHand = true;
       return 'new';

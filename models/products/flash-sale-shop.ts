@@ -1,13 +1,16 @@
 /**
- * A shop on the day of a sale, when fifty times as many people come as on any other.
+ * An online shop during a flash sale, with fifty times its normal traffic.
  *
- *     customers → gate → front ┬→ pages → cache → warehouse
- *                              └→ waiting room → till ┬→ warehouse
- *                                                     ├→ cards
- *                                                     └→ orders → packing → carrier
+ * ```text
+ * customers → gate → front ┬→ pages → cache → warehouse
+ *                          └→ waiting room → till ┬→ warehouse
+ *                                                 ├→ cards
+ *                                                 └→ orders → packing → carrier
+ * ```
  *
- * The gate lets nobody ask more often than a person can. Pages may show a stock that is a second old. Who wants to buy waits for his turn, and the till takes in so
- * many as the payments can bear; it sets a piece aside, takes the money, and sells it. Who has paid gets a parcel, whatever crashes in between.
+ * The gate is a per-user rate limiter. Pages may show a stock level that is up to a second old. Buyers queue in the
+ * waiting room, which admits only as many orders as the payment provider can sustain. The till (checkout) reserves an
+ * item, takes the payment and confirms the sale. Every paid order is shipped, despite crashes.
  */
 import { checkOptions, constant, ms, oneOf, wholeNumber } from '../../sim/index.ts';
 import type { NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
@@ -29,23 +32,29 @@ import { retryUntilResponse } from '../base/retry-until-response.ts';
 import { warehouse } from '../applications/warehouse.ts';
 
 export interface FlashSaleShopOptions extends Pick<CheckoutOptions, 'oneOrder'> {
-  /** What there is to sell. */
+  /** The number of items for sale. */
   readonly pieces: number;
-  /** What the till believes: a reservation, or the stock that pages show. Default `reserved`. */
+  /**
+   * Whether the checkout reserves stock (`reserved`), or trusts the cached level that pages show (`as-shown`).
+   * @defaultValue `'reserved'`
+   */
   readonly stock?: 'reserved' | 'as-shown';
-  /** Orders that the waiting room lets through in a second, at least 1. Default 100. */
+  /**
+   * The number of orders that the waiting room admits per second, at least 1.
+   * @defaultValue `100`
+   */
   readonly ordersPerSecond?: number;
 }
 
 const OPTIONS: OptionFields<FlashSaleShopOptions> = {
-  pieces: 'how many there are',
+  pieces: 'the number of items for sale',
   stock: true,
   oneOrder: true,
   ordersPerSecond: true,
 };
 
 export interface FlashSaleShop {
-  /** What customers ask: a read shows how many there are, anything else buys one. */
+  /** The entry point for customers. A read returns the stock level, and any other request buys one item. */
   readonly gate: NodeRef<ComponentProtocol>;
   readonly waitingRoom: NodeRef;
   readonly till: NodeRef;
@@ -54,14 +63,18 @@ export interface FlashSaleShop {
   readonly carrier: NodeRef;
 }
 
-/** Places its nodes. Throws ConfigError. */
+/**
+ * Creates a flash sale shop with a rate limiter, a load balancer, cached pages, a waiting room, a checkout and
+ * shipping. It never oversells or charges twice, and ships every paid order. See the `flash-sale*` scenarios.
+ * @throws ConfigError if an option is invalid.
+ */
 export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashSaleShopOptions): FlashSaleShop {
   checkOptions(options, OPTIONS, 'flashSaleShop');
   const pieces = wholeNumber(options.pieces, 'flashSaleShop.pieces', { least: 0 });
   const rate = wholeNumber(options.ordersPerSecond ?? 100, 'flashSaleShop.ordersPerSecond');
   const isReserved = oneOf(options.stock ?? 'reserved', ['reserved', 'as-shown'], 'flashSaleShop.stock') === 'reserved';
 
-  // Goods, and what is shown of them.
+  // The inventory, and the cached pages that show it.
   const stock = world.node('warehouse', { actor: warehouse({ stock: pieces, expiresAfter: '2s' }) });
   const cache = world.node('cache', {
     actor: cacheServer({ capacity: 1_000, policy: lru(), ttl: '1s', tokens: 'exclusive', tokenFor: '200ms' }),
@@ -72,7 +85,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
   };
   const pages = ['page1', 'page2'].map((name) => world.node(name, serverNode({ role: 'page', ...shown })));
 
-  // Goods against money, and parcels for those who have paid.
+  // Payment and checkout, and shipping for paid orders.
   const cards = world.node('cards', { actor: cardProvider({ declines: 0.05, service: constant(ms(2)) }) });
   const orders = world.node('orders', { actor: eventStore() });
   const carrier = world.node('carrier', { actor: courier({ role: 'carrier' }) });
@@ -97,7 +110,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
   });
   const tillNode = world.node('till', { actor: till });
 
-  // The way in.
+  // The entry path: rate limiter, load balancer and waiting room.
   const waiting = limiter({
     target: tillNode,
     policy: tokenBucket({ rate, burst: 1 }),
@@ -117,6 +130,6 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
   return { gate, waitingRoom, till: tillNode, warehouse: stock, cards, carrier };
 }
 
-/** Operations are named after whoever asks: `shoppers.7-12` is of `shoppers.7`. */
+/** Extracts the user from an idempotency key: `shoppers.7-12` belongs to `shoppers.7`. */
 const whoAsks = (_message: string, asked: unknown): string =>
   ((asked as ComponentRequest).operation ?? '').replace(/-[^-]*$/, '');

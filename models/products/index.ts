@@ -1,6 +1,10 @@
 /**
- * Complete products built from the other models: chat, matching, a flash sale, caller ID, chess and lifts.
+ * Complete products built from the other models: a flash sale shop, caller ID, chat, dating-app matching, online chess
+ * and lift dispatch. Each is a short file that reads as its architecture. One call creates all its nodes and returns
+ * those that clients call and that faults can target.
  *
+ * Each product documents its guarantees and what it leaves out. Its options can select a naive design that breaks a
+ * guarantee, and bundled scenarios show both versions.
  * @module orrery/models/products
  */
 export {

@@ -1,10 +1,13 @@
 /**
- * The lifts of a building.
+ * Lift (elevator) dispatch for a building, built on a work queue.
  *
- *     buttons → calls ⇠ lifts
+ * ```text
+ * buttons → calls ⇠ lifts
+ * ```
  *
- * Who presses a button leaves a call, and lifts take calls. A call stays in the queue until a lift has been there: when one stops on its way, another one goes. Handed over
- * for good, a call is forgotten with its lift.
+ * Pressing a button enqueues a call, and the lifts consume the calls. A call stays in the queue until a lift has
+ * arrived, so another lift takes over if one fails on the way. If a call is acknowledged as soon as a lift takes it, it
+ * is lost when that lift fails.
  */
 import { checkOptions, oneOf, parsePeriod, s, wholeNumber } from '../../sim/index.ts';
 import type { Duration, Micros, NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
@@ -13,11 +16,20 @@ import { workQueue } from '../queue/work-queue.ts';
 import { lift, type LiftOptions } from './lift.ts';
 
 export interface LiftDispatchOptions extends Omit<LiftOptions, 'calls' | 'floors'> {
-  /** At least 2. Default 10. */
+  /**
+   * The number of floors, at least 2.
+   * @defaultValue `10`
+   */
   readonly floors?: number;
-  /** At least 1. Default 3. */
+  /**
+   * The number of lifts, at least 1.
+   * @defaultValue `3`
+   */
   readonly lifts?: number;
-  /** When a call counts as answered: when a lift has been there, or when one has taken it. Default `arrived`. */
+  /**
+   * When a call is acknowledged: after a lift has `arrived` (at least once), or when it is `taken` (at most once).
+   * @defaultValue `'arrived'`
+   */
   readonly answered?: 'arrived' | 'taken';
 }
 
@@ -31,12 +43,16 @@ const OPTIONS: OptionFields<LiftDispatchOptions> = {
 };
 
 export interface LiftDispatch {
-  /** What buttons ask: the key of a call is its floor, from `0` on. */
+  /** The queue that buttons send calls to. The key of a call is its floor, starting at `0`. */
   readonly calls: NodeRef<ComponentProtocol>;
   readonly lifts: readonly NodeRef[];
 }
 
-/** Places its nodes. Throws ConfigError. */
+/**
+ * Creates a lift dispatch system in which lifts consume calls from a work queue, so that no call is lost. See the
+ * `forgotten-call*` scenarios.
+ * @throws ConfigError if an option is invalid.
+ */
 export function liftDispatch(
   world: Pick<WorldBuilder, 'refs' | 'node'>,
   options: LiftDispatchOptions = {},
@@ -46,7 +62,8 @@ export function liftDispatch(
   oneOf(answered, ['arrived', 'taken'], 'liftDispatch.answered');
   wholeNumber(count, 'liftDispatch.lifts');
   const delivery = answered === 'arrived' ? 'at-least-once' : 'at-most-once';
-  // A lift says at each floor that it is still on its way. Between two floors, or with open doors, it has not lost its call.
+  // A lift extends its call's visibility timeout at each floor, so the timeout must outlast one floor's travel or one
+  // stop.
   const longest = Math.max(...(['perFloor', 'stop'] as const).map((field) => timeOf(own[field], field)));
   const visibilityTimeout = Math.max(s(10), 2 * longest);
   const calls = world.node('calls', { actor: workQueue({ delivery, visibilityTimeout, maxAttempts: Infinity }) });

@@ -1,13 +1,14 @@
 /**
- * A lift: takes calls from a queue, goes there, opens its doors, and takes the next one. Where it goes next is one of three orders:
+ * A lift that takes a call from a queue, travels there, opens its doors and takes the next call. It schedules calls
+ * like a disk arm (Denning 1967 describes the first two):
  *
- * - `nearest`: the call that is least far. It makes the shortest ways, and leaves somebody on the top floor waiting while there are calls below.
- * - `scan`: on in its direction to the last floor, and then back.
- * - `look`: on in its direction as long as there are calls, and then back. Nobody waits for longer than one way up and one down.
+ * - `nearest`: the closest call. This minimises travel, but can starve the top floor while there are calls below.
+ * - `scan`: continue to the last floor in the current direction, then reverse.
+ * - `look`: continue while there are calls ahead, then reverse. No call waits longer than one round trip.
  *
- * They are the orders in which an arm moves over a disk (Denning 1967 has the first two). While it moves it says so to the queue: a call of a
- * lift that stops goes to another one. After a power failure it begins at the ground floor. Left out: rides, doors that are held, and stops for calls
- * that come while it is on its way to a floor behind them.
+ * A moving lift extends its call's visibility timeout, so the call of a failed lift goes to another. After a power
+ * failure, a lift restarts at the ground floor. Not modelled: rides, held doors, and stops for calls that arrive while
+ * the lift is travelling to a floor beyond them.
  */
 import {
   CallError,
@@ -32,28 +33,37 @@ import { nextLife } from '../base/next-incarnation.ts';
 export type LiftOrder = 'nearest' | 'scan' | 'look';
 
 export interface LiftOptions {
-  /** Where calls wait; the key of each is its floor, from `0` on. */
+  /** The queue of calls. The key of each call is its floor, starting at `0`. */
   readonly calls: NodeRef<QueueProtocol>;
-  /** At least 2. */
+  /** The number of floors, at least 2. */
   readonly floors: number;
-  /** Default `look`. */
+  /**
+   * The scheduling algorithm.
+   * @defaultValue `'look'`
+   */
   readonly order?: LiftOrder;
-  /** From one floor to the next, above 0. Default 1.5 s. */
+  /**
+   * The travel time between adjacent floors. Must be positive.
+   * @defaultValue `'1.5s'`
+   */
   readonly perFloor?: Duration;
-  /** With open doors, above 0. Default 4 s. */
+  /**
+   * The time spent at a stop with the doors open. Must be positive.
+   * @defaultValue `'4s'`
+   */
   readonly stop?: Duration;
 }
 
 const OPTIONS: OptionFields<LiftOptions> = {
-  calls: 'the node of a queue',
-  floors: 'a whole number of at least 2',
+  calls: 'a queue node',
+  floors: 'an integer of at least 2',
   order: true,
   perFloor: true,
   stop: true,
 };
 
 export interface LiftState {
-  /** Names it until it loses power. */
+  /** Identifies this incarnation of the lift. */
   session: string;
   floor: number;
   isGoingUp: boolean;
@@ -65,7 +75,11 @@ const PATIENCE = ms(500);
 const PAUSE = ms(200);
 const LONGEST_WAIT = ms(2_000);
 
-/** The actor. Counters: stops, floors. Records each stop as an operation `stop` with the call's name as input. Throws ConfigError. */
+/**
+ * Creates a lift that serves calls from a work queue. It records each stop as a `stop` operation whose input is the
+ * call's id. Counters: `stops`, `floors`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function lift(options: LiftOptions): Actor<LiftState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'lift');
   const drive = new LiftDrive(options);
@@ -78,7 +92,7 @@ export function lift(options: LiftOptions): Actor<LiftState, Record<never, never
   });
 }
 
-/** All floors, the one where it would rather go first: a call that is there is nearest, or ahead of it. */
+/** Returns all floors in the order in which a lift prefers them. The current floor comes first. */
 export function floorsInOrder(
   order: LiftOrder,
   place: Pick<LiftState, 'floor' | 'isGoingUp'>,
@@ -92,7 +106,7 @@ export function floorsInOrder(
   return [...nearest.filter(isAhead), ...nearest.filter((other) => !isAhead(other))];
 }
 
-/** Holds options only. */
+/** Implements the lift's flows. Holds configuration only, no simulation state. */
 class LiftDrive {
   private readonly calls: NodeRef<QueueProtocol>;
   private readonly floors: number;
@@ -141,7 +155,7 @@ class LiftDrive {
     yield* ctx.call(this.calls, 'acknowledge', { id, receipt }, { deadline: PATIENCE });
   }
 
-  /** Floor by floor. With `scan` it turns at the last floor only. */
+  /** Travels floor by floor. With `scan`, it reverses only at the last floor. */
   private *goTo(to: number, { id, receipt }: Delivered, ctx: LiftContext): Flow {
     const { floor, isGoingUp } = ctx.state;
     const isBehind = to !== floor && to > floor !== isGoingUp;

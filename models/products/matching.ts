@@ -1,16 +1,20 @@
 /**
- * People who look for somebody, built from parts that exist and a chat (chat.ts).
+ * Matching for a dating app, built from existing models and a chat (chat.ts).
  *
- *     phones ─► limiter ─► swipes ─► pairs, a store of events ─┬─► profiles: whom somebody has not seen yet ─► phones
- *                                                              └─► introductions ─► a chat of the two
+ * ```text
+ * phones ─► limiter ─► swipes ─► pairs (event store) ─┬─► profiles: unseen candidates ─► phones
+ *                                                     └─► introductions ─► a chat for the pair
+ * ```
  *
- * - What happens between two people is one stream. The second like finds the first, and is the match in the same step: no other swipe can find it too, and none can miss
- *   it. A like that is taken back is gone before the match, or it is too late.
- * - A phone keeps a few profiles to show. For more it names its last swipe, and the view that answers has it: nobody is shown twice.
- * - A match opens a chat, whose first message tells both, on all their devices and by push.
- * - Everybody has so many swipes a second. A limiter that has crashed admits nobody until nothing counts any more.
+ * - Each pair of users has one event stream. The second like sees the first and creates the match in the same append,
+ *   so a match is neither duplicated nor missed. A like is either undone before the match, or cannot be undone.
+ * - A phone prefetches a few profiles. It sends the position of its last swipe when it requests more (read your
+ *   writes), so no profile is shown twice.
+ * - A match opens a chat, whose first message notifies both users on all their devices and by push.
+ * - Swipes are rate-limited per user. After a crash, the limiter rejects all swipes until the lost counts would have
+ *   expired.
  *
- * Left out: where people are, whom they have blocked, and the profiles themselves.
+ * Not modelled: location, blocking, and the content of profiles.
  */
 import { checkOptions, ConfigError, ms, oneOf, s, wholeNumber } from '../../sim/index.ts';
 import type { Flow, NodeRef, OptionFields, WorldBuilder } from '../../sim/index.ts';
@@ -28,15 +32,28 @@ import { swiper, type SwiperOptions } from './swiper.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 
 export interface MatchingOptions {
-  /** Names of at least two. */
+  /** The names of the users, at least two. */
   readonly people: readonly string[];
-  /** What they do on their phones. */
+  /**
+   * The users' behaviour on their phones.
+   * @defaultValue The defaults of `swiper`.
+   */
   readonly phone?: Omit<SwiperOptions, 'name' | 'swipes' | 'profiles'>;
-  /** Swipes of one person in a second, at least 1. Default 5. */
+  /**
+   * The maximum number of swipes per user per second, at least 1.
+   * @defaultValue `5`
+   */
   readonly limit?: number;
-  /** Whether a like is a match: by the order of what happens between the two, or by what was there when somebody looked. Default `in-order`. */
+  /**
+   * Whether a match is decided by the order of the pair's stream (`in-order`), or from an earlier read that may be
+   * stale (`look-first`).
+   * @defaultValue `'in-order'`
+   */
   readonly decides?: 'in-order' | 'look-first';
-  /** When it is noted that a match was announced. Default `afterwards`. */
+  /**
+   * Whether the handler that announces a match saves its checkpoint `afterwards` or `first`.
+   * @defaultValue `'afterwards'`
+   */
   readonly remembers?: 'afterwards' | 'first';
 }
 
@@ -49,16 +66,20 @@ const OPTIONS: OptionFields<MatchingOptions> = {
 };
 
 export interface Matching {
-  /** Where matches talk. */
+  /** The chat service for matched users. */
   readonly talks: Chat;
-  /** What has happened between people. */
+  /** The event store with one stream per pair of users. */
   readonly pairs: NodeRef;
   readonly limiter: NodeRef<CommandProtocol<SwipeCommand>>;
-  /** By person. */
+  /** The phone of each user. */
   readonly phones: ReadonlyMap<string, NodeRef>;
 }
 
-/** Places all nodes, those of a chat among them. Throws ConfigError. */
+/**
+ * Creates a dating-app matching service, including a chat. Both users see each match once, and no user sees a profile
+ * twice. See the `missed-match*` scenarios.
+ * @throws ConfigError if an option is invalid.
+ */
 export function matching(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, options: MatchingOptions): Matching {
   checkOptions(options, OPTIONS, 'matching');
   const { people, phone = {}, remembers = 'afterwards' } = options;
@@ -90,10 +111,13 @@ export function matching(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, o
 const whoSwipes = (_message: string, payload: unknown): string =>
   (payload as { readonly command: SwipeCommand }).command.by;
 
-/** Profiles that a phone is given at once. */
+/** The number of profiles that a phone fetches at a time. */
 const DECK = 4;
 
-/** Looked at by a name: whom that person has not seen yet. Two are shown to each other at about the same time, while both are there. */
+/**
+ * Creates the projection of the profiles that each user has not seen. The order shows two users to each other at about
+ * the same time.
+ */
 const unseenOf = (
   people: readonly string[],
 ): Pick<ProjectionOptions<Map<string, Set<string>>>, 'initial' | 'apply' | 'look'> => ({

@@ -1,15 +1,15 @@
-/** What happens between two people: a stream for each pair, so that the second of two likes comes after the first, however close they are. */
+/** The events between two users. Each pair has one stream, so two likes are ordered however close together they are. */
 import { reject } from '../../sim/index.ts';
 import type { CommandServerOptions, DecidedEvent } from '../event-sourcing/command-server.ts';
 
 export interface SwipeCommand {
-  /** `undo` takes back a like. */
+  /** The action. `undo` withdraws a like. */
   readonly does: 'like' | 'pass' | 'undo';
   readonly by: string;
   readonly of: string;
 }
 
-/** Both find the same. */
+/** Returns the stream name of a pair of users, which is the same in either order. */
 export const pairOf = (one: string, other: string): string => [one, other].toSorted().join('+');
 
 interface Pair {
@@ -29,7 +29,7 @@ export const PAIRS: Pick<CommandServerOptions<Pair, SwipeCommand>, 'initial' | '
     const data = { by, of };
     if (does === 'pass') return [{ type: 'passed', data }];
     if (does === 'undo') {
-      if (isMatch) throw reject('matched', `${by} and ${of} have been told`);
+      if (isMatch) throw reject('matched', `${by} and ${of} have already matched`);
       return likes.has(by) ? [{ type: 'undone', data }] : [];
     }
     const liked = { type: 'liked', data };

@@ -1,8 +1,9 @@
 /**
- * Somebody who looks through profiles on his phone, and likes some of them.
+ * A user who browses profiles on a phone and likes some of them.
  *
- * The phone keeps a few profiles to show, and asks for more when they are over. It says which swipe was its last, and waits for a view that has it; with
- * `asks: 'any-view'` it takes what it gets, and shows profiles again whose swipes the view has not heard of. So does a phone that has been restarted, once.
+ * The phone prefetches a few profiles and requests more when they run out. It sends the position of its last swipe and
+ * waits for a view that includes it. With `asks: 'any-view'` it accepts a stale view, and may show a profile again. A
+ * restarted phone can do the same once.
  */
 import {
   CallError,
@@ -34,27 +35,45 @@ import { pairOf, type SwipeCommand } from './pair-events.ts';
 
 export interface SwiperOptions {
   readonly name: string;
-  /** Where swipes go. */
+  /** The node that accepts swipes. */
   readonly swipes: NodeRef<CommandProtocol<SwipeCommand>>;
-  /** A view that is looked at by a person's name, and shows profiles. */
+  /** The view that returns unseen profiles for a user name. */
   readonly profiles: NodeRef<ProjectionProtocol>;
-  /** Default `own-swipes`. */
+  /**
+   * Whether the view must include the user's own swipes (read your writes), or may be stale.
+   * @defaultValue `'own-swipes'`
+   */
   readonly asks?: 'own-swipes' | 'any-view';
-  /** How long a profile is looked at. Default exponential with mean 200 ms. */
+  /**
+   * The time spent on each profile.
+   * @defaultValue Exponential with a mean of 200 ms.
+   */
   readonly look?: Distribution;
-  /** Share of profiles that are liked, 0…1. Default 0.5. */
+  /**
+   * The fraction of profiles that the user likes, from 0 to 1.
+   * @defaultValue `0.5`
+   */
   readonly likes?: number;
-  /** Share of likes that are taken back at once, 0…1. Default 0. */
+  /**
+   * The fraction of likes that are undone immediately, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly regrets?: number;
-  /** No profile is shown before, on its own clock. Default 0. */
+  /**
+   * The time on the phone's clock at which browsing starts.
+   * @defaultValue `0`
+   */
   readonly from?: Duration;
-  /** No profile is shown after that, on its own clock. Default: goes on for ever. */
+  /**
+   * The time on the phone's clock after which no profile is shown.
+   * @defaultValue No limit.
+   */
   readonly until?: Duration;
 }
 
 const OPTIONS: OptionFields<SwiperOptions> = {
-  name: 'whose phone it is',
-  swipes: 'the node that takes swipes',
+  name: 'the name of the user',
+  swipes: 'the node that accepts swipes',
   profiles: 'the node of a view that shows profiles',
   asks: true,
   look: true,
@@ -65,24 +84,31 @@ const OPTIONS: OptionFields<SwiperOptions> = {
 };
 
 export interface SwiperState {
-  /** Profiles that are shown next. */
+  /** The profiles to show next. */
   deck: string[];
-  /** Where its last swipe stands in the order of all. */
+  /** The global position of the user's last swipe in the event store. */
   position: number;
   swipes: number;
-  /** Names its swipes after a crash: those of its first life are named after its owner. */
+  /**
+   * The incarnation id, which prefixes idempotency keys after a crash. Before the first crash, the user's name is the
+   * prefix.
+   */
   readonly life?: string;
 }
 
 type SwiperContext = Context<SwiperState>;
 
 const DEADLINE = ms(300);
-/** A swipe has a name, and can be sent again until it is answered. */
+/** A swipe has an idempotency key, so it can be retried until there is a response. */
 const RETRY = fixedBackoff({ attempts: 100, base: ms(100), retryable: ({ code }) => code !== 'matched' });
 
 const fresh = (): SwiperState => ({ deck: [], position: 0, swipes: 0 });
 
-/** The actor. Records each profile as an operation `swipe` whose key it is, and each like that is taken back as `undo`. Throws ConfigError. */
+/**
+ * Creates a client that swipes through profiles. It records each as a `swipe` operation keyed by the profile, and each
+ * withdrawn like as `undo`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function swiper(options: SwiperOptions): Actor<SwiperState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'swiper');
   const phone = new Phone(options);
@@ -94,7 +120,7 @@ export function swiper(options: SwiperOptions): Actor<SwiperState, Record<never,
   });
 }
 
-/** Holds options only. */
+/** Implements the phone's flows. Holds configuration only, no simulation state. */
 class Phone {
   private readonly options: SwiperOptions;
   private readonly namesLast: boolean;

@@ -1,14 +1,16 @@
 /**
- * Client-side throttling: a caller refuses calls by itself, with probability max(0, (requests − K · accepts) / (requests + 1)) over the
- * last two minutes. (Beyer et al., "Site Reliability Engineering", ch. 21, "Client-side throttling".)
+ * Adaptive client-side throttling (Beyer et al., "Site Reliability Engineering", ch. 21). The caller rejects calls
+ * locally with probability max(0, (requests − K · accepts) / (requests + 1)), measured over the last two minutes.
  *
- * `requests` counts those that it refused itself as well, `accepts` those that the callee took. A call counts when it has ended: one that
- * is under way says nothing yet, and the second call of all would be refused as often as not. So when the callee is offered x times what
- * it can do, K times as much as it can is sent in the steady state, and 1 − K/x of the calls end here and cost the callee nothing. K
- * below 1 would refuse more than need be; the larger K, the more is sent and the sooner recovery is noticed.
+ * `requests` includes the locally rejected calls, and `accepts` counts those that the callee accepted. A call is
+ * counted when it ends. Otherwise the second call ever made would be rejected half the time.
  *
- * After a complete outage hardly one call in a window goes through, and recovery takes many windows; `maxRejection` below 1 (Envoy's
- * admission control has 0.8) keeps trying.
+ * If the offered load is x times the callee's capacity, K times its capacity is sent in the steady state, and 1 − K/x
+ * of the calls are rejected locally at no cost to it. K below 1 would reject too much. A larger K sends more and
+ * notices recovery sooner.
+ *
+ * After a complete outage, barely one call per window gets through, so recovery takes many windows. A `maxRejection`
+ * below 1 keeps probing. Envoy's admission control uses 0.8.
  */
 import {
   CallError,
@@ -23,15 +25,30 @@ import { refused, type Policy } from './policy.ts';
 import { countIn, emptyCounts, turnTo, type WindowCounts } from './window-counts.ts';
 
 export interface AdaptiveThrottleOptions {
-  /** K, at least 1. Default 2. */
+  /**
+   * The multiplier K, at least 1.
+   * @defaultValue `2`
+   */
   readonly multiplier?: number;
-  /** The greatest probability of a refusal, 0…1. Default 1. */
+  /**
+   * The maximum probability of a local rejection, from 0 to 1.
+   * @defaultValue `1`
+   */
   readonly maxRejection?: number;
-  /** Default 2 minutes, in sixty slots. */
+  /**
+   * The length of the sliding window, which has sixty slots.
+   * @defaultValue `'2m'`
+   */
   readonly window?: Duration;
-  /** Whether a failed call was refused by the callee for its load. Default: every CallError. */
+  /**
+   * Returns whether an error means that the callee rejected the call because of overload.
+   * @defaultValue Every CallError counts.
+   */
   readonly isRejection?: (error: CallError) => boolean;
-  /** Default `throttle`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'throttle'`
+   */
   readonly name?: string;
 }
 
@@ -47,11 +64,15 @@ const SLOTS = 60;
 const REQUESTS = 0;
 const ACCEPTS = 1;
 
-/** The probability of a refusal. */
+/** Returns the probability that adaptive throttling rejects a call locally. */
 export const rejectionProbability = (requests: number, accepts: number, multiplier: number): number =>
   Math.max(0, (requests - multiplier * accepts) / (requests + 1));
 
-/** Counter: `<name> refused`. Code: `throttled`. Throws ConfigError. */
+/**
+ * Creates an adaptive client-side throttling policy, which rejects calls locally while the callee is rejecting many.
+ * Counter: `<name> refused`. Error code: `throttled`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function adaptiveThrottle(options: AdaptiveThrottleOptions = {}): Policy<WindowCounts> {
   checkOptions(options, ADAPTIVE_THROTTLE_OPTIONS, 'throttle');
   const { multiplier = 2, maxRejection = 1, isRejection = () => true, name = 'throttle' } = options;
@@ -79,7 +100,7 @@ export function adaptiveThrottle(options: AdaptiveThrottleOptions = {}): Policy<
       if (probability > 0 && ctx.random.chance(probability)) {
         ended(false);
         ctx.count(named('refused'));
-        throw refused('throttled', `${ctx.self.id} throttles itself`);
+        throw refused('throttled', `${ctx.self.id} is throttling its own calls`);
       }
       try {
         const answer = yield* call(scope);

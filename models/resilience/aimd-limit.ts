@@ -1,7 +1,7 @@
 /**
- * Additive increase, multiplicative decrease, as in TCP (Chiu and Jain, 1989) and Netflix's concurrency-limits (AIMDLimit): one more
- * call in progress after each good answer while at least half of the limit is in use, `backoff` times as many after one that failed or took
- * longer than `timeout`. Several callers of one callee come to equal shares.
+ * Additive increase, multiplicative decrease (AIMD), as in TCP (Chiu and Jain, 1989) and Netflix's concurrency-limits
+ * (AIMDLimit). The limit grows by one after each success while at least half of it is in use. It is multiplied by
+ * `backoff` after a call that fails or exceeds `timeout`. Several callers of one callee converge to equal shares.
  */
 import { checkOptions, numberWithin, parseDuration, type OptionFields } from '../../sim/index.ts';
 import type { Duration } from '../../sim/index.ts';
@@ -13,15 +13,24 @@ import {
 } from './concurrency-limit.ts';
 
 export interface AimdLimitOptions extends AdaptiveBounds {
-  /** Factor of a decrease, from 0.5, below 1. Default 0.9. */
+  /**
+   * The factor by which the limit decreases, at least 0.5 and less than 1.
+   * @defaultValue `0.9`
+   */
   readonly backoff?: number;
-  /** A call that took longer counts as failed. Default 5 s. */
+  /**
+   * The latency above which a call counts as failed.
+   * @defaultValue `'5s'`
+   */
   readonly timeout?: Duration;
 }
 
 const AIMD_LIMIT_OPTIONS: OptionFields<AimdLimitOptions> = { ...ADAPTIVE_BOUNDS_OPTIONS, backoff: true, timeout: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates an adaptive concurrency limit for a bulkhead that uses additive increase and multiplicative decrease (AIMD).
+ * @throws ConfigError if an option is invalid.
+ */
 export function aimdLimit(options: AimdLimitOptions = {}): ConcurrencyLimit<{ limit: number }> {
   checkOptions(options, AIMD_LIMIT_OPTIONS, 'limit');
   const { initial, min, max } = checkedBounds(options);

@@ -1,7 +1,7 @@
 /**
- * A bulkhead: at most so many calls in progress, and a bounded queue in front. What one dependency holds up, however slow it is, is then
- * bounded, and the rest of the caller's threads stay free for what does not need it (Nygard, "Release It!"; resilience4j's
- * Bulkhead and ThreadPoolBulkhead; Hystrix). With an adaptive limit it is Netflix's concurrency limiter.
+ * A bulkhead: a limit on concurrent calls, with a bounded queue. However slow one dependency becomes, it can block only
+ * that many of the caller's threads, and the rest remain free for other work (Nygard, "Release It!"; resilience4j's
+ * Bulkhead and ThreadPoolBulkhead; Hystrix). With an adaptive limit, it is Netflix's concurrency limiter.
  */
 import {
   CallError,
@@ -17,13 +17,25 @@ import { fixedLimit, type ConcurrencyLimit } from './concurrency-limit.ts';
 import { refused, type Policy, type PolicyHost } from './policy.ts';
 
 export interface BulkheadOptions<S> {
-  /** Calls in progress, at least 1, or a limit that adapts. Default 25. */
+  /**
+   * The maximum number of concurrent calls, at least 1, or an adaptive limit such as `aimdLimit()`.
+   * @defaultValue `25`
+   */
   readonly limit?: number | ConcurrencyLimit<S>;
-  /** Calls that may wait for a place, the first come first. Default 0. */
+  /**
+   * The number of calls that may wait in a FIFO queue.
+   * @defaultValue `0`
+   */
   readonly queue?: number;
-  /** They wait no longer. Default: as long as the caller does. */
+  /**
+   * The maximum time that a call waits in the queue.
+   * @defaultValue Until the caller's deadline.
+   */
   readonly maxWait?: Duration;
-  /** Default `bulkhead`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'bulkhead'`
+   */
   readonly name?: string;
 }
 
@@ -31,13 +43,18 @@ const BULKHEAD_OPTIONS: OptionFields<BulkheadOptions<never>> = { limit: true, qu
 
 export interface BulkheadState<S> {
   inFlight: number;
-  /** Tickets of those who wait, the oldest first. */
+  /** The tickets of the waiting calls, oldest first. */
   queue: number[];
   next: number;
   limit: S;
 }
 
-/** Counter: `<name> refused`. Gauges: `<name>`, calls in progress; `<name> limit` if it adapts. Code: `bulkhead-full`. Throws ConfigError. */
+/**
+ * Creates a bulkhead, which limits concurrent calls so that one slow dependency cannot exhaust its caller. Counter:
+ * `<name> refused`. Gauges: `<name>` for calls in progress, and `<name> limit` if the limit adapts. Error code:
+ * `bulkhead-full`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<BulkheadState<S>> {
   checkOptions(options, BULKHEAD_OPTIONS, 'bulkhead');
   const { name = 'bulkhead', queue = 0 } = options;
@@ -47,7 +64,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
     limit,
     ['init', 'current'],
     `${name}.limit`,
-    'a whole number of at least 1, or one such as aimdLimit()',
+    'an integer of at least 1, or a limit such as aimdLimit()',
   );
   if (queue !== 0) wholeNumber(queue, `${name}.queue`, { most: Infinity });
   const maxWait = options.maxWait === undefined ? Infinity : parsePeriod(options.maxWait, `${name}.maxWait`);
@@ -60,7 +77,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
       const ticket = host.update((state) => rooms.enter(state, host));
       if (ticket >= 0) yield* rooms.wait(ticket, scope.expires, host);
       const began = ctx.clock.monotonic;
-      // Undefined: cancelled, which says nothing of the callee.
+      // Stays undefined if the call is cancelled, which says nothing about the callee.
       let ok: boolean | undefined;
       try {
         const answer = yield* call(scope);
@@ -82,7 +99,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
 
 const ENTERED = -1;
 
-/** Who is in, and who waits. Holds options only. */
+/** Manages the slots and the queue of a bulkhead. Holds configuration only, no simulation state. */
 class Rooms<S> {
   private readonly limit: ConcurrencyLimit<S>;
   private readonly places: number;
@@ -94,7 +111,7 @@ class Rooms<S> {
     this.maxWait = maxWait;
   }
 
-  /** A ticket to wait with, or ENTERED. */
+  /** Takes a slot and returns ENTERED, or queues the call and returns its ticket. */
   enter(state: BulkheadState<S>, host: PolicyHost<unknown>): number {
     if (state.queue.length === 0 && state.inFlight < this.limit.current(state.limit)) {
       state.inFlight++;
@@ -121,7 +138,9 @@ class Rooms<S> {
     }
   }
 
-  /** Somebody waits no longer. When the turn has come at this very instant, the place goes to the next. */
+  /**
+   * Removes a call that stopped waiting. If it was granted a slot at the same instant, the slot goes to the next call.
+   */
   private giveUp(state: BulkheadState<S>, ticket: number, host: PolicyHost<unknown>): void {
     const at = state.queue.indexOf(ticket);
     if (at >= 0) state.queue.splice(at, 1);
@@ -145,6 +164,6 @@ class Rooms<S> {
 
   private full(host: PolicyHost<unknown>): CallError {
     host.ctx.count(host.named('refused'));
-    return refused('bulkhead-full', `no place is free in the ${host.named('')} of ${host.ctx.self.id}`);
+    return refused('bulkhead-full', `the ${host.named('')} of ${host.ctx.self.id} is full`);
   }
 }

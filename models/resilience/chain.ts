@@ -1,26 +1,26 @@
-/** Several policies around one call, and where their states are kept. */
+/** Composes several policies around one call, and locates their states. */
 import { ConfigError, NEVER, withFunctions } from '../../sim/index.ts';
 import type { Context, Flow, Micros } from '../../sim/index.ts';
 import type { Attempt, CallScope, Policy, PolicyContext, PolicyHost } from './policy.ts';
 
-/** Where a host keeps the states of one chain: one entry for each policy. */
+/** The states of one chain, with one entry per policy. */
 export type PolicyStates = unknown[];
 
-/** Finds the states of a chain in the state of its host. */
+/** Finds a chain's states in its host's state. */
 export type PlaceOf<S> = (state: S) => PolicyStates;
 
-/** Policies that stand around each other, the first outermost. Holds options only. */
+/** A list of nested policies, outermost first. Holds configuration only, no simulation state. */
 export class PolicyChain {
   readonly policies: readonly Policy[];
 
-  /** Throws ConfigError, also when two have one name. */
+  /** @throws ConfigError if a policy is invalid or two policies have the same name. */
   constructor(policies: readonly Policy[], field: string) {
     this.policies = policies;
     if (!Array.isArray(policies)) throw new ConfigError(field, policies, 'a list of policies');
     for (const [i, policy] of policies.entries()) {
       const { name } = withFunctions(policy, ['init', 'around'], `${field}[${i}]`, 'a policy, such as bulkhead()');
       if (policies.findIndex((other) => other.name === name) < i) {
-        throw new ConfigError(`${field}[${i}].name`, name, 'a name that no other policy of the chain has');
+        throw new ConfigError(`${field}[${i}].name`, name, 'a name that is unique in the chain');
       }
     }
   }
@@ -29,7 +29,7 @@ export class PolicyChain {
     return this.policies.map((policy) => policy.init(booted));
   }
 
-  /** Makes the call through every policy. `label` tells apart chains of one node. */
+  /** Makes the call through all policies. `label` distinguishes the chains of one node. */
   run<S, T>(call: Attempt<T>, scope: CallScope, ctx: Context<S>, placeOf: PlaceOf<S>, label = ''): Flow<T> {
     let inner = call;
     for (let i = this.policies.length - 1; i >= 0; i--) {
@@ -51,5 +51,7 @@ function hostOf<S>(ctx: Context<S>, placeOf: PlaceOf<S>, index: number, prefix: 
   };
 }
 
-/** A wait until `expires`: what `ctx.wait` and `ctx.sleep` can be given, also when there is no end. */
+/**
+ * Returns the time until `expires`, capped so that `ctx.wait` and `ctx.sleep` accept it even if there is no deadline.
+ */
 export const until = (expires: number, now: number): number => Math.max(0, Math.min(expires - now, NEVER / 16));

@@ -1,13 +1,15 @@
 /**
- * A circuit breaker: stops calling what keeps failing, and tries again after a while.
+ * A circuit breaker, which stops calling a failing dependency and tries again later (M. Nygard, "Release It!", 2007;
+ * resilience4j).
  *
- * *Closed*: calls go through, and the trip rule watches how they end. *Open*: calls are refused at once, which frees the caller's threads
- * and gives the callee room to recover. After `openFor` the next call makes it *half-open*: so many probes go through,
- * everything else is refused; when the probes have ended the rule says whether it closes or opens again. Calls that began before the
- * last change of state are not judged: they say how things were. (M. Nygard, "Release It!", 2007; resilience4j.)
+ * While it is *closed*, calls pass and the trip rule observes their outcomes. While it is *open*, calls are rejected
+ * immediately, which frees the caller's threads and lets the callee recover. After `openFor`, the next call makes it
+ * *half-open*: a limited number of probes pass and all other calls are rejected. The rule then closes or reopens it.
+ * Calls that started before the last state change are ignored.
  *
- * It promises no safety: a refusal is definite, but what timed out before may have taken effect. A breaker belongs to one
- * dependency; one for several opens for all when one of them fails. Its mode over time is the mark `<name>`.
+ * It gives no safety guarantee: a rejection is definite, but an earlier call that timed out may have taken effect. Use
+ * one breaker per dependency, because a shared one opens for all when one fails. The mark `<name>` records its state
+ * over time.
  */
 import {
   CallError,
@@ -23,15 +25,30 @@ import { refused, type Policy, type PolicyHost } from './policy.ts';
 import type { Probed, TripRule } from './trip-rule.ts';
 
 export interface CircuitBreakerOptions<S> {
-  /** Default: `consecutiveFailures()`. */
+  /**
+   * The rule that decides when the circuit opens, such as `errorRate()`.
+   * @defaultValue `consecutiveFailures()`
+   */
   readonly trip?: TripRule<S>;
-  /** How long it stays open, above 0. Default 60 s. */
+  /**
+   * How long the circuit stays open before it allows probes. Must be positive.
+   * @defaultValue `'60s'`
+   */
   readonly openFor?: Duration;
-  /** Probes of a half-open circuit, at least 1. Default 10. */
+  /**
+   * The number of probe calls in the half-open state, at least 1.
+   * @defaultValue `10`
+   */
   readonly probes?: number;
-  /** Whether a failed call counts as a failure of the callee. Default: every CallError. */
+  /**
+   * Returns whether an error counts as a failure of the callee.
+   * @defaultValue Every CallError counts.
+   */
   readonly isFailure?: (error: CallError) => boolean;
-  /** Default `breaker`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'breaker'`
+   */
   readonly name?: string;
 }
 
@@ -45,17 +62,21 @@ const CIRCUIT_BREAKER_OPTIONS: OptionFields<CircuitBreakerOptions<never>> = {
 
 export interface CircuitBreakerState<S> {
   mode: 'closed' | 'open' | 'half-open';
-  /** Number of changes so far: calls of another number are not judged. */
+  /** The number of state changes so far. Calls that started under an earlier number are ignored. */
   change: number;
-  /** While open: until when, on the node's clock. */
+  /** The time on the node's clock until which an open circuit stays open. */
   until: Micros;
-  /** While half-open: probes that may still begin, and those that have ended, how. */
+  /** The number of probes that may still start while half-open. `probed` has the results so far. */
   permits: number;
   probed: Probed;
   rule: S;
 }
 
-/** Counters: `<name> opened`, `<name> refused`. Mark: `<name>`. Refusals have the code `breaker-open`. Throws ConfigError. */
+/**
+ * Creates a circuit breaker, which fails calls fast while a dependency is failing and probes it before it resumes.
+ * Counters: `<name> opened`, `<name> refused`. Mark: `<name>`. Error code: `breaker-open`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function circuitBreaker<S = { inRow: number }>(
   options: CircuitBreakerOptions<S> = {},
 ): Policy<CircuitBreakerState<S>> {
@@ -78,7 +99,7 @@ export function circuitBreaker<S = { inRow: number }>(
         ctx.count(host.named('refused'));
         throw refused('breaker-open', `the circuit breaker of ${ctx.self.id} is not closed`);
       }
-      // Undefined: cancelled, which says nothing of the callee.
+      // Stays undefined if the call is cancelled, which says nothing about the callee.
       let ok: boolean | undefined;
       try {
         const answer = yield* call(scope);
@@ -94,7 +115,7 @@ export function circuitBreaker<S = { inRow: number }>(
   };
 }
 
-/** What happens to the state of a breaker. Holds options only. */
+/** The state machine of a circuit breaker. Holds configuration only, no simulation state. */
 class Circuit<S> {
   private readonly trip: TripRule<S>;
   private readonly openFor: Micros;
@@ -111,7 +132,7 @@ class Circuit<S> {
     return { mode: 'closed', change: 0, until: 0, permits: 0, probed, rule: this.trip.init() };
   }
 
-  /** The number of the present state if the call may be made, −1 if not. */
+  /** Returns the current state number if the call is allowed, and −1 otherwise. */
   admit(state: CircuitBreakerState<S>, now: Micros, host: PolicyHost<unknown>): number {
     if (state.mode === 'open' && now >= state.until) {
       this.become(state, 'half-open', host);

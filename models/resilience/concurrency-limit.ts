@@ -1,35 +1,50 @@
-/** The contract of concurrency limits: how many calls may be in progress, fixed or learnt from how they end. */
+/** The interface of concurrency limits, which are either fixed or adapt to the outcomes of calls. */
 import { ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Ending } from './policy.ts';
 
 export interface ConcurrencyLimit<S = unknown> {
   readonly name: string;
   init(): S;
-  /** Calls that may be in progress now, at least 1. */
+  /** Returns the current maximum number of concurrent calls, at least 1. */
   current(state: S): number;
-  /** A call has ended; `inFlight` counts it too. */
+  /** Called when a call ends. `inFlight` still includes that call. */
   ended(state: S, ending: Ending, inFlight: number): void;
 }
 
-/** Always `limit`, at least 1. Throws ConfigError. */
+/**
+ * Creates a constant concurrency limit.
+ * @throws ConfigError unless `limit` is an integer of at least 1.
+ */
 export function fixedLimit(limit: number): ConcurrencyLimit<null> {
   wholeNumber(limit, 'limit', { most: Infinity });
   return { name: 'fixed', init: () => null, current: () => limit, ended: () => {} };
 }
 
-/** Bounds of a limit that adapts. */
+/** The bounds of an adaptive concurrency limit. */
 export interface AdaptiveBounds {
-  /** At the beginning. Default 20. */
+  /**
+   * The initial limit.
+   * @defaultValue `20`
+   */
   readonly initial?: number;
-  /** At least 1. Default 1. */
+  /**
+   * The lowest limit, at least 1.
+   * @defaultValue `1`
+   */
   readonly min?: number;
-  /** Default 200. */
+  /**
+   * The highest limit.
+   * @defaultValue `200`
+   */
   readonly max?: number;
 }
 
 export const ADAPTIVE_BOUNDS_OPTIONS: OptionFields<AdaptiveBounds> = { initial: true, min: true, max: true };
 
-/** Throws ConfigError. */
+/**
+ * Applies the defaults and validates the bounds.
+ * @throws ConfigError if they are inconsistent.
+ */
 export function checkedBounds({ initial = 20, min = 1, max = 200 }: AdaptiveBounds): Required<AdaptiveBounds> {
   wholeNumber(min, 'limit.min', { most: Infinity });
   if (!(max >= min)) throw new ConfigError('limit.max', max, `at least limit.min (${min})`);

@@ -1,18 +1,25 @@
 /**
- * Opens after so many failures in a row, and again after any failed probe: M. Nygard's circuit breaker ("Release It!", 2007), the
- * simplest one. It is blind to a dependency that fails half of the time, since each success begins the count anew.
+ * The simplest trip rule, from M. Nygard's "Release It!" (2007): open after a number of consecutive failures, and
+ * reopen after any failed probe. It rarely detects a dependency that fails half the time, because each success resets
+ * the count.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { TripRule } from './trip-rule.ts';
 
 export interface ConsecutiveFailuresOptions {
-  /** Failures in a row, at least 1. Default 5. */
+  /**
+   * The number of consecutive failures that opens the circuit, at least 1.
+   * @defaultValue `5`
+   */
   readonly failures?: number;
 }
 
 const CONSECUTIVE_FAILURES_OPTIONS: OptionFields<ConsecutiveFailuresOptions> = { failures: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates a trip rule that opens a circuit breaker after consecutive failures.
+ * @throws ConfigError if an option is invalid.
+ */
 export function consecutiveFailures(options: ConsecutiveFailuresOptions = {}): TripRule<{ inRow: number }> {
   checkOptions(options, CONSECUTIVE_FAILURES_OPTIONS, 'breaker');
   const { failures = 5 } = options;

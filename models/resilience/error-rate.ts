@@ -1,8 +1,10 @@
 /**
- * Opens when the share of failed, or of slow, calls in a sliding window reaches a threshold: the rules of resilience4j's CircuitBreaker,
- * with its defaults. The window is the last `size` calls (count based) or the last `size` seconds (time based, in one-second slots).
- * Nothing is judged before `minimumCalls` calls are in the window (a count-based window cannot ask for more than it holds).
- * Probes are judged by the same thresholds.
+ * The trip rule of resilience4j's CircuitBreaker, with its defaults: open when the rate of failed or slow calls in a
+ * sliding window reaches a threshold. The window is the last `size` calls, or the last `size` seconds in one-second
+ * slots.
+ *
+ * The rule needs at least `minimumCalls` calls in the window, capped at the size of a count-based window. Probes use
+ * the same thresholds.
  */
 import { ConfigError, checkOptions, oneOf, parseDuration, s, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
@@ -11,17 +13,35 @@ import type { TripRule } from './trip-rule.ts';
 import { countIn, emptyCounts, type WindowCounts } from './window-counts.ts';
 
 export interface ErrorRateOptions {
-  /** `count`: the last `size` calls; `time`: the last `size` seconds. Default `count`. */
+  /**
+   * Whether the sliding window holds the last `size` calls (`count`) or the last `size` seconds (`time`).
+   * @defaultValue `'count'`
+   */
   readonly window?: 'count' | 'time';
-  /** Calls or seconds, at least 1. Default 100. */
+  /**
+   * The size of the window in calls or seconds, at least 1.
+   * @defaultValue `100`
+   */
   readonly size?: number;
-  /** At least 1. Default 100. */
+  /**
+   * The minimum number of calls in the window before the circuit can open, at least 1.
+   * @defaultValue `100`
+   */
   readonly minimumCalls?: number;
-  /** Share of failed calls at which it opens, above 0, at most 1. Default 0.5. */
+  /**
+   * The fraction of failed calls that opens the circuit, greater than 0 and at most 1.
+   * @defaultValue `0.5`
+   */
   readonly failureRate?: number;
-  /** Share of slow calls at which it opens, above 0, at most 1. Default 1. */
+  /**
+   * The fraction of slow calls that opens the circuit, greater than 0 and at most 1.
+   * @defaultValue `1`
+   */
   readonly slowRate?: number;
-  /** A call is slow when it took longer. Default 60 s. */
+  /**
+   * The latency above which a call counts as slow.
+   * @defaultValue `'60s'`
+   */
   readonly slowAfter?: Duration;
 }
 
@@ -35,10 +55,13 @@ const ERROR_RATE_OPTIONS: OptionFields<ErrorRateOptions> = {
 };
 
 export interface ErrorRateState {
-  /** Count based: the last calls as bits (1 failed, 2 slow), the oldest at `oldest` once it is full. */
+  /**
+   * The ring buffer of a count-based window, as bit flags (1 failed, 2 slow). Once it is full, `oldest` points to the
+   * oldest entry.
+   */
   calls: number[];
   oldest: number;
-  /** Time based: all, failed, slow. */
+  /** The counts of a time-based window: all, failed and slow calls. */
   counts: WindowCounts;
   all: number;
   failed: number;
@@ -50,7 +73,10 @@ const FAILED = 1;
 const SLOW = 2;
 const SLOT = s(1);
 
-/** Throws ConfigError. */
+/**
+ * Creates a trip rule that opens a circuit breaker at an error rate or slow-call rate in a sliding window.
+ * @throws ConfigError if an option is invalid.
+ */
 export function errorRate(options: ErrorRateOptions = {}): TripRule<ErrorRateState> {
   checkOptions(options, ERROR_RATE_OPTIONS, 'breaker');
   const { size = 100, failureRate = 0.5, slowRate = 1 } = options;
@@ -60,7 +86,7 @@ export function errorRate(options: ErrorRateOptions = {}): TripRule<ErrorRateSta
   const asked = wholeNumber(options.minimumCalls ?? 100, 'breaker.minimumCalls');
   const minimum = window === 'count' ? Math.min(size, asked) : asked;
   for (const [field, share] of Object.entries({ failureRate, slowRate })) {
-    if (!(share > 0 && share <= 1)) throw new ConfigError(`breaker.${field}`, share, 'a share above 0, at most 1');
+    if (!(share > 0 && share <= 1)) throw new ConfigError(`breaker.${field}`, share, 'a fraction above 0, at most 1');
   }
   const tooMany = (all: number, failed: number, slow: number): boolean =>
     failed >= failureRate * all || slow >= slowRate * all;

@@ -1,16 +1,22 @@
 /**
- * A fallback: when the call fails the caller answers something lesser instead of nothing, such as an empty list of recommendations.
- * Graceful degradation: what is not essential must not take down what is.
+ * A fallback for graceful degradation: if the call fails, the caller uses a substitute response, such as an empty list
+ * of recommendations. A non-essential dependency then cannot take down an essential service.
  */
 import { CallError, checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { CallScope, Policy } from './policy.ts';
 
 export interface FallbackOptions {
-  /** The answer instead. It must not alias any state. */
+  /** Returns the substitute response. It must not alias any state. */
   readonly answer: (error: CallError, scope: CallScope) => unknown;
-  /** Failures that it stands in for. Default: all. */
+  /**
+   * Selects the errors that the fallback handles.
+   * @defaultValue All errors.
+   */
   readonly when?: (error: CallError) => boolean;
-  /** Default `fallback`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'fallback'`
+   */
   readonly name?: string;
 }
 
@@ -20,7 +26,11 @@ const FALLBACK_OPTIONS: OptionFields<FallbackOptions> = {
   name: true,
 };
 
-/** Counter: `<name>`, calls answered so. */
+/**
+ * Creates a fallback policy, which returns a substitute response when a call fails (graceful degradation). Counter:
+ * `<name>` for substituted responses.
+ * @throws ConfigError if an option is invalid.
+ */
 export function fallback(options: FallbackOptions): Policy<null> {
   checkOptions(options, FALLBACK_OPTIONS, 'fallback');
   const { answer, when = () => true, name = 'fallback' } = options;

@@ -1,9 +1,9 @@
 /**
- * A concurrency limit from latencies alone: Netflix's Gradient2 (concurrency-limits). When a call takes longer than the long-term mean
- * (times a tolerance), calls must be queueing, and the limit shrinks by that gradient; otherwise it grows by the queue that
- * is thought harmless. So overload is met before anything fails.
+ * A concurrency limit based on latency alone: Gradient2 from Netflix's concurrency-limits. If a call takes longer than
+ * the long-term mean times a tolerance, calls must be queueing, and the limit shrinks by that gradient. Otherwise it
+ * grows by an allowed queue size. It therefore reacts to overload before calls fail.
  *
- * limit' = (1 − smoothing) · limit + smoothing · (limit · max(½, min(1, tolerance · long / short)) + queue)
+ *     limit' = (1 − smoothing) · limit + smoothing · (limit · max(½, min(1, tolerance · long / short)) + queue)
  */
 import { checkOptions, numberWithin, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import {
@@ -14,13 +14,25 @@ import {
 } from './concurrency-limit.ts';
 
 export interface GradientLimitOptions extends AdaptiveBounds {
-  /** Latency may rise to so many times the long-term mean, at least 1. Default 1.5. */
+  /**
+   * The factor by which latency may exceed the long-term mean before the limit shrinks, at least 1.
+   * @defaultValue `1.5`
+   */
   readonly tolerance?: number;
-  /** Calls that may queue, at least 1. Default 4. */
+  /**
+   * The number of calls that may queue at the callee, at least 1.
+   * @defaultValue `4`
+   */
   readonly queue?: number;
-  /** Weight of the newest, above 0, at most 1. Default 0.2. */
+  /**
+   * The weight of each update to the limit, greater than 0 and at most 1.
+   * @defaultValue `0.2`
+   */
   readonly smoothing?: number;
-  /** Calls in the long-term mean, at least 1. Default 600. */
+  /**
+   * The number of calls that the long-term mean covers, at least 1.
+   * @defaultValue `600`
+   */
   readonly longWindow?: number;
 }
 
@@ -34,14 +46,17 @@ const GRADIENT_LIMIT_OPTIONS: OptionFields<GradientLimitOptions> = {
 
 export interface GradientLimitState {
   limit: number;
-  /** Mean latency, µs: plain over the first calls, then exponentially weighted. */
+  /** The mean latency in µs: a simple average of the first calls, then exponentially weighted. */
   long: number;
   seen: number;
 }
 
 const WARM_UP = 10;
 
-/** Throws ConfigError. */
+/**
+ * Creates an adaptive concurrency limit for a bulkhead that shrinks when latency rises (Netflix's Gradient2).
+ * @throws ConfigError if an option is invalid.
+ */
 export function gradientLimit(options: GradientLimitOptions = {}): ConcurrencyLimit<GradientLimitState> {
   checkOptions(options, GRADIENT_LIMIT_OPTIONS, 'limit');
   const { initial, min, max } = checkedBounds(options);
@@ -55,11 +70,11 @@ export function gradientLimit(options: GradientLimitOptions = {}): ConcurrencyLi
     init: () => ({ limit: initial, long: 0, seen: 0 }),
     current: ({ limit }) => Math.floor(limit),
     ended(state, { ok, latency }, inFlight) {
-      // A failure's latency says how long somebody waited, not how long it takes.
+      // The latency of a failure shows how long the caller waited, not how long the work takes.
       if (!ok || latency === 0) return;
       state.seen++;
       state.long += (latency - state.long) * (state.seen <= WARM_UP ? 1 / state.seen : weight);
-      // Load has fallen after a while of queueing: the mean must not remember that for long.
+      // Latency has dropped after a period of queueing, so let the mean recover faster.
       if (state.long > 2 * latency) state.long *= 0.95;
       if (inFlight < state.limit / 2) return;
       const gradient = Math.max(0.5, Math.min(1, (tolerance * state.long) / latency));

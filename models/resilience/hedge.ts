@@ -1,11 +1,11 @@
 /**
- * Hedged requests: when an answer takes longer than usual the same request goes to another replica, and the first answer wins.
- * (J. Dean, L. A. Barroso, "The Tail at Scale", CACM 2013.) Waiting for the 95th percentile keeps the further load near 5 %, and
- * the tail becomes that of the better of two servers: it helps when slowness is a server's, and not the request's own.
+ * Hedged requests (J. Dean, L. A. Barroso, "The Tail at Scale", CACM 2013): if a response takes longer than usual, the
+ * same request goes to another replica and the first response wins. Hedging at p95 adds about 5% of load, and the tail
+ * becomes that of the better of two servers. It helps when a server is slow, not when the request itself is expensive.
  *
- * Only for what may take effect twice. The loser is cancelled: what it holds here is given back, and a caller that sends
- * cancellations tells its server. A request that fails is hedged at once. A budget keeps hedges from doubling the load when
- * everything is slow, which is when they help least.
+ * Use it only for idempotent requests. The losing request is cancelled, which releases its local resources and notifies
+ * its server if the caller sends cancellations. A request that fails is hedged immediately. A budget stops hedges from
+ * doubling the load when everything is slow, which is when they help least.
  */
 import {
   CallError,
@@ -21,34 +21,50 @@ import { latencyQuantile, noteLatency, type LatencyBuckets } from './latency-qua
 import { expired, type Attempt, type CallScope, type Policy, type PolicyHost } from './policy.ts';
 
 export interface HedgeOptions {
-  /** How long to wait for the first answer: a duration, or the quantile (0…1) of the latencies seen so far. Default 0.95. */
+  /**
+   * The delay before the hedge: a fixed duration, or a quantile (between 0 and 1) of the observed latencies.
+   * @defaultValue `{ quantile: 0.95 }`
+   */
   readonly after?: Duration | { readonly quantile: number };
-  /** With a quantile: no hedge before so many latencies are known, at least 1. Default 100. */
+  /**
+   * With a quantile, the number of latencies to observe before hedging starts, at least 1.
+   * @defaultValue `100`
+   */
   readonly learnFrom?: number;
-  /** Hedges as a share of the calls. Default `{ share: 0.1, initial: 10 }`. */
+  /**
+   * Limits hedges to a fraction of the calls.
+   * @defaultValue `{ share: 0.1, initial: 10 }`
+   */
   readonly budget?: RetryBudgetOptions;
-  /** Default `hedge`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'hedge'`
+   */
   readonly name?: string;
 }
 
 const HEDGE_OPTIONS: OptionFields<HedgeOptions> = { after: true, learnFrom: true, budget: true, name: true };
 
 export interface HedgeState {
-  /** Number of the next call. */
+  /** The number of the next call. */
   next: number;
-  /** Thousandths of a token. */
+  /** The balance of the hedge budget, in thousandths of a token. */
   budget: number;
   latencies: LatencyBuckets;
 }
 
-/** Counters: `<name>`, requests sent again; `<name> won`, those that were answered first. Throws ConfigError. */
+/**
+ * Creates a hedged requests policy, which cuts tail latency by sending a slow request to a second replica. Counters:
+ * `<name>` for hedges sent, and `<name> won` for hedges that responded first.
+ * @throws ConfigError if an option is invalid.
+ */
 export function hedge(options: HedgeOptions = {}): Policy<HedgeState> {
   checkOptions(options, HEDGE_OPTIONS, 'hedge');
   const { after = { quantile: 0.95 }, learnFrom = 100, name = 'hedge' } = options;
   const quantile = typeof after === 'object' ? after.quantile : undefined;
   const fixed = typeof after === 'object' ? undefined : parseDuration(after, `${name}.after`);
   if (fixed === undefined && !(quantile !== undefined && quantile > 0 && quantile < 1))
-    throw new ConfigError(`${name}.after.quantile`, quantile, 'a share above 0, below 1');
+    throw new ConfigError(`${name}.after.quantile`, quantile, 'a fraction above 0, below 1');
   wholeNumber(learnFrom, `${name}.learnFrom`);
   const budget = retryBudget(options.budget ?? {});
   const delayOf = ({ latencies }: HedgeState): Micros | undefined =>
@@ -72,14 +88,14 @@ export function hedge(options: HedgeOptions = {}): Policy<HedgeState> {
       try {
         return yield* host.ctx.any<T>([pair.first(), pair.second(delay)]);
       } catch (error) {
-        // A hedge that was not sent has nothing to say.
+        // If no hedge was sent, report the error of the first request.
         throw pair.sent ? error : (pair.failure ?? error);
       }
     },
   };
 }
 
-/** One call and its hedge; gone when it has ended. */
+/** One call and its hedge. The object lives only as long as the call. */
 class HedgedCall<T> {
   private readonly call: Attempt<T>;
   private readonly scope: CallScope;
@@ -88,7 +104,7 @@ class HedgedCall<T> {
   private readonly paid: (state: HedgeState) => boolean;
   private readonly began: Micros;
   sent = false;
-  /** Why the first request failed. */
+  /** The error of the first request. */
   failure: unknown = undefined;
 
   constructor(
@@ -106,7 +122,7 @@ class HedgedCall<T> {
     this.began = host.ctx.clock.monotonic;
   }
 
-  /** The first request. Its latency counts, also when it is given up: it would have taken longer still. */
+  /** Makes the first request and records its latency. An abandoned request is recorded too, as a lower bound. */
   *measured(): Flow<T> {
     let counts = true;
     try {
@@ -136,12 +152,12 @@ class HedgedCall<T> {
       try {
         yield* ctx.wait(this.hurry, Math.min(delay, Math.max(0, this.scope.expires - this.began)));
       } catch (error) {
-        // It takes too long, as expected.
+        // The timeout is the expected trigger for the hedge.
         if (!(error instanceof CallError)) throw error;
       }
     }
     if (ctx.clock.monotonic >= this.scope.expires) throw expired('no time is left for a hedge');
-    if (!update(this.paid)) throw expired('no hedge is left in the budget');
+    if (!update(this.paid)) throw expired('the hedge budget is exhausted');
     ctx.count(named(''));
     this.sent = true;
     const answer = yield* this.call({ ...this.scope, attempt: this.scope.attempt + 1 });

@@ -1,6 +1,15 @@
 /**
- * What stands around a call: time limits, retries, circuit breakers, bulkheads, hedges, throttles.
+ * Resilience policies that wrap a call: timeouts, retries with a retry budget, circuit breakers, bulkheads with
+ * adaptive concurrency limits, load shedding, client-side throttling, hedged and tied requests, and fallbacks. They
+ * nest, outermost first, in a client, in a server's downstream calls, or in a `sidecar` in front of any service.
  *
+ * The models follow Nygard's "Release It!" (2007), resilience4j, chapter 21 of "Site Reliability Engineering" (Beyer et
+ * al.), "The Tail at Scale" (Dean and Barroso 2013) and Netflix's concurrency-limits. They bound what a failing
+ * dependency costs its callers. A call that timed out may still have taken effect.
+ *
+ * A timeout shortens the deadline of every wait inside it, but does not cancel anything. Only hedges and races cancel
+ * calls, and a cancelled call releases its bulkhead slot. Without a budget, r attempts at each of k layers cause r^k
+ * calls at the bottom.
  * @module orrery/models/resilience
  */
 export { adaptiveThrottle, rejectionProbability, type AdaptiveThrottleOptions } from './adaptive-throttle.ts';

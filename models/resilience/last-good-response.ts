@@ -1,26 +1,40 @@
 /**
- * A fallback that remembers: when the call fails, the last good answer to the same key, if it is not too old. Stale rather than nothing
- * (RFC 5861's stale-if-error). What a node has never seen it cannot answer; a crash forgets everything.
+ * A cached fallback: if the call fails, it returns the last successful response for the same key, unless that is too
+ * old (like `stale-if-error` in RFC 5861). It cannot help with keys that the node has never fetched, and a crash
+ * empties it.
  */
 import { CallError, checkOptions, copyOf, parseDuration, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import type { Policy } from './policy.ts';
 
 export interface LastGoodAnswerOptions {
-  /** Older answers are not given. Default: any age. */
+  /**
+   * The maximum age of a response that may be served.
+   * @defaultValue No limit.
+   */
   readonly maxAge?: Duration;
-  /** Keys remembered at most, the oldest answers are forgotten first; at least 1. Default 1,000. */
+  /**
+   * The maximum number of keys, at least 1. The oldest response is evicted first.
+   * @defaultValue `1_000`
+   */
   readonly keys?: number;
-  /** Default `last-good`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'last-good'`
+   */
   readonly name?: string;
 }
 
 const LAST_GOOD_ANSWER_OPTIONS: OptionFields<LastGoodAnswerOptions> = { maxAge: true, keys: true, name: true };
 
-/** Answers by key, the oldest first. */
+/** The last successful response for each key, oldest first. */
 export type LastGoodState = Map<string, { answer: unknown; at: Micros }>;
 
-/** Counter: `<name>`, calls answered so. Throws ConfigError. */
+/**
+ * Creates a fallback policy that serves the last successful response when a call fails (stale-if-error). Counter:
+ * `<name>` for stale responses served.
+ * @throws ConfigError if an option is invalid.
+ */
 export function lastGoodAnswer(options: LastGoodAnswerOptions = {}): Policy<LastGoodState> {
   checkOptions(options, LAST_GOOD_ANSWER_OPTIONS, 'lastGoodAnswer');
   const { name = 'last-good', keys = 1_000 } = options;

@@ -1,21 +1,21 @@
 /**
- * A quantile of recent latencies in little space: counts in logarithmic buckets (sixteen to each power of two, so 4 % wide), all halved when
- * there are `MOST` of them, so that what is old weighs ever less.
+ * A compact estimate of a recent latency quantile. It uses logarithmic buckets, sixteen per power of two (about 4%
+ * wide). All counts are halved when their total reaches `MOST`, so old samples fade.
  */
 import type { Micros } from '../../sim/index.ts';
 
 export interface LatencyBuckets {
-  /** How many in each bucket. */
+  /** The count in each bucket. */
   counts: number[];
   total: number;
 }
 
 const MOST = 1_000;
 const FINE = 16;
-/** 18 minutes; longer ones count as that. */
+/** About 18 minutes. Longer latencies are clamped to it. */
 const LONGEST = 2 ** 30;
 
-/** Bucket of a latency: exact below 16 µs, then by its five leading bits. */
+/** Returns the bucket of a latency: exact below 16 µs, and by the five leading bits above that. */
 function bucketOf(latency: Micros): number {
   const value = Math.min(LONGEST, Math.max(0, Math.floor(latency)));
   if (value < FINE) return value;
@@ -23,7 +23,7 @@ function bucketOf(latency: Micros): number {
   return shift * FINE + (value >>> shift);
 }
 
-/** The least latency of the next bucket. */
+/** Returns the exclusive upper bound of a bucket. */
 const upperEnd = (bucket: number): Micros =>
   bucket < FINE ? bucket + 1 : ((bucket % FINE) + FINE + 1) * (1 << (Math.floor(bucket / FINE) - 1));
 
@@ -33,12 +33,15 @@ export function noteLatency(buckets: LatencyBuckets, latency: Micros): void {
   buckets.counts[bucket] = (buckets.counts[bucket] as number) + 1;
   buckets.total++;
   if (buckets.total < MOST) return;
-  // Halves of halves are exact, and a lone slow one is not forgotten at once.
+  // Fractional counts are exact in binary, and keep a single slow sample from being forgotten immediately.
   buckets.counts = buckets.counts.map((count) => count / 2);
   buckets.total = buckets.counts.reduce((sum, count) => sum + count, 0);
 }
 
-/** A latency that `share` of those noted do not exceed, at most 7 % more; undefined while there are fewer than `least`. */
+/**
+ * Returns the `share` quantile of the latencies, at most 7% too high, or undefined if there are fewer than `least`
+ * samples.
+ */
 export function latencyQuantile(buckets: LatencyBuckets, share: number, least: number): Micros | undefined {
   if (buckets.total < least) return undefined;
   let below = 0;

@@ -1,30 +1,37 @@
 /**
- * The next of several addresses, at once, when one of them cannot be reached: what drivers and HTTP clients do that know a service by more
- * than one address. It is no retry of what a service has refused.
+ * Immediate failover to the next address when one is unreachable, as in database drivers and HTTP clients that know
+ * several addresses for a service. It does not retry requests that the service rejected.
  *
- * Over a stream a process that is down is told from one that works. Whether the request had begun when its connection broke is not known:
- * only for what may be asked twice, because it has a name by which it is known again, or changes nothing.
+ * On a stream, a connection reset reveals that a process is down, but not whether the request had started. Use it only
+ * for requests that are read-only or have an idempotency key.
  */
 import { CallError, checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Policy } from './policy.ts';
 
 export interface NextAddressOptions {
-  /** How many there are, at least 1: each is tried once. */
+  /** The number of addresses, at least 1. Each is tried once. */
   readonly addresses: number;
-  /** Default `next address`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'next address'`
+   */
   readonly name?: string;
 }
 
 const NEXT_ADDRESS_OPTIONS: OptionFields<NextAddressOptions> = {
-  addresses: 'a whole number, as many as the call has targets',
+  addresses: 'an integer equal to the number of targets of the call',
   name: true,
 };
 
-/** Or it is no place to ask: a member of a group that knows no leader. */
+/** The rejection codes that also cause a failover, because the node is not the primary or leader. */
 const ELSEWHERE: readonly string[] = ['not-primary', 'not-leader'];
 const cannotBeReached = ({ kind, code }: CallError): boolean => kind === 'reset' || ELSEWHERE.includes(code);
 
-/** Counter: `<name>`, requests that went on to another one. Throws ConfigError. */
+/**
+ * Creates a policy that fails over to the next target immediately after a connection reset. Counter: `<name>` for
+ * failovers.
+ * @throws ConfigError if an option is invalid.
+ */
 export function nextAddress(options: NextAddressOptions): Policy<null> {
   checkOptions(options, NEXT_ADDRESS_OPTIONS, 'nextAddress');
   const { name = 'next address' } = options;

@@ -1,72 +1,79 @@
 /**
- * The contract of resilience policies: what stands around a call, such as a retry, a circuit breaker or a bulkhead.
+ * The interface of resilience policies, such as retries, circuit breakers and bulkheads, which wrap a call.
  *
- * A policy is plain functions over a plain state that its host keeps for it, so that it is recorded, and gone with a crash, like any
- * state. It gets the call as something that it may make not at all, once, or several times, one after the other or side by side;
- * several policies nest, the first outermost: `[timeout, retry, breaker]` retries through the breaker until the time is up
- * (the same nesting as in Polly, resilience4j and cockatiel, whose wrappers these follow).
+ * A policy consists of plain functions over plain state. Its host owns the state, so it is recorded and lost in a crash
+ * like any other. The policy may make the call never, once or several times, in sequence or concurrently. Policies nest
+ * with the first outermost, as in Polly, resilience4j and cockatiel: `[timeout, retry, breaker]` retries through the
+ * breaker until the time is up.
  *
- * Every policy: ends with what the call ended with, or with a CallError of its own; never waits beyond `scope.expires`, which is how
- * a time limit outside bounds every wait inside; gives back what it holds when it is cancelled (in `finally`); draws nothing when
- * there is nothing to decide; reads its state afresh after each wait. One more attempt has one more `scope.attempt`, by which a
- * caller with several targets turns to the next.
+ * Every policy must:
+ *
+ * - end with the call's result, or with its own CallError;
+ * - never wait beyond `scope.expires`, which is how an outer timeout bounds all inner waits;
+ * - release what it holds in `finally`, because it can be cancelled;
+ * - use no random numbers when there is nothing to decide;
+ * - read its state again after each wait;
+ * - increment `scope.attempt` for each further attempt, so that a caller with several targets moves to the next.
  */
 import { CallError } from '../../sim/index.ts';
 import type { Context, Flow, Micros } from '../../sim/index.ts';
 
-/** What a call knows of itself. */
+/** The context of a call, which is passed through all policies. */
 export interface CallScope {
-  /** Nobody waits for the answer after this instant of the node's clock. Infinity: whenever it comes. */
+  /** The deadline on the node's clock, or `Infinity` if there is none. */
   readonly expires: Micros;
-  /** 0 is the first; retries and hedges count on. */
+  /** The attempt number, starting at 0. Retries and hedges increment it. */
   readonly attempt: number;
-  /** 0 is the most important; less important calls are given up first. */
+  /** The priority, where 0 is the most important. Less important calls are shed first. */
   readonly priority: number;
-  /** What the call is about: the entry of a fallback's memory. */
+  /** The key of the request, which a cached fallback uses. */
   readonly key: string;
-  /** The call is sent twice and the first server to begin it tells the other: a name for the pair, and the other's attempt. */
+  /** For tied requests: the id shared by the pair, and the attempt number of the other request. */
   readonly tie?: { readonly id: string; readonly other: number };
 }
 
-/** The call: may be made several times. */
+/** The wrapped call, which a policy may invoke several times. */
 export type Attempt<T> = (scope: CallScope) => Flow<T>;
 
-/** What a policy may use of its node. */
+/** The operations of the node's context that a policy may use. */
 export type PolicyContext = Pick<
   Context,
   'self' | 'clock' | 'random' | 'sleep' | 'wait' | 'signal' | 'any' | 'count' | 'gauge' | 'mark' | 'note'
 >;
 
-/** Where a policy runs. */
+/** A policy's access to its node and its own state. */
 export interface PolicyHost<S> {
   readonly ctx: PolicyContext;
-  /** The policy's state as it is now. */
+  /** Returns the policy's current state. */
   read(): S;
-  /** Changes it in place; `recipe` cannot wait. */
+  /** Changes the policy's state in place. `recipe` must be synchronous. */
   update<R>(recipe: (state: S) => R): R;
-  /** A signal or a metric of this policy alone, although several of its kind run on the node. */
+  /** Prefixes a signal or metric name so that it is unique to this policy on the node. */
   named(name: string): string;
 }
 
 export interface Policy<S = unknown> {
-  /** Names its metrics; two in one chain need two names. */
+  /** The prefix of the policy's metrics, which must be unique within a chain. */
   readonly name: string;
-  /** The state at boot. Around a server's requests it is told when that is, on the node's monotonic clock: 0 in its first life. */
+  /**
+   * Returns the state at boot. An admission policy of a server receives the boot time on the monotonic clock, which is
+   * 0 before the first restart.
+   */
   init(booted?: Micros): S;
   around<T>(call: Attempt<T>, scope: CallScope, host: PolicyHost<S>): Flow<T>;
 }
 
-/** How a call ended, for those who learn from it. */
+/** The outcome of a call, for trip rules and adaptive limits. */
 export interface Ending {
   readonly ok: boolean;
-  /** From the beginning of the call to its end. */
+  /** The time from the start of the call to its end. */
   readonly latency: Micros;
-  /** When, on the node's monotonic clock. */
+  /** The time at which the call ended, on the node's monotonic clock. */
   readonly now: Micros;
 }
 
-/** A refusal by a policy: the call was not made. */
+/** Creates the definite error for a call that a policy rejected without making it. */
 export const refused = (code: string, message: string): CallError => new CallError('overloaded', code, message, true);
 
-/** The time was over before the call was made. */
+/** Creates the definite error for a call whose deadline passed before it was made. */
 export const expired = (message: string): CallError => new CallError('timeout', 'expired', message, true);

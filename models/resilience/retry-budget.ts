@@ -1,44 +1,56 @@
 /**
- * A retry budget: retries may be a fixed share of the requests, whatever the retry policy would like.
+ * A retry budget, which limits retries to a fixed fraction of the requests, regardless of the retry policy.
  *
- * Each first attempt pays `share` of a token into the budget, each retry takes one out; without a token there is no retry. So in
- * the long run retries are at most `share` of the requests: when everything fails, load grows by 10 % and not by the number of
- * attempts (Finagle's RetryBudget; Beyer et al., "Site Reliability Engineering", ch. 22: a 10 % per-client budget). Finagle
- * lets deposits expire after ten seconds; here `most` caps what quiet times can save up, which bounds a burst of retries alike.
+ * Each first attempt deposits `share` of a token, and each retry withdraws a whole one. If everything fails, the load
+ * then grows by 10% (the default) instead of by the number of attempts. This follows Finagle's RetryBudget and the
+ * per-client budget in "Site Reliability Engineering" (Beyer et al., ch. 22). Finagle's deposits expire after ten
+ * seconds. Here, `max` caps the balance instead, which similarly bounds a burst of retries.
  *
- * Counted in thousandths of a token, so that no rounding error builds up.
+ * The balance is counted in thousandths of a token, so rounding errors do not accumulate.
  */
 import { ConfigError, checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
 export interface RetryBudgetOptions {
-  /** Retries per request in the long run, 0…1 in steps of 0.001. Default 0.1. */
+  /**
+   * The long-term number of retries allowed per request, from 0 to 1 in steps of 0.001.
+   * @defaultValue `0.1`
+   */
   readonly share?: number;
-  /** Tokens to begin with, so that the first failures may be retried. Default 10. */
+  /**
+   * The initial number of tokens, which lets the first failures be retried.
+   * @defaultValue `10`
+   */
   readonly initial?: number;
-  /** Most tokens that can be saved up, at least `initial`. Default 100. */
+  /**
+   * The maximum number of tokens that can accumulate, at least `initial`.
+   * @defaultValue `100`
+   */
   readonly most?: number;
 }
 
 const RETRY_BUDGET_OPTIONS: OptionFields<RetryBudgetOptions> = { share: true, initial: true, most: true };
 
-/** A checked budget; the level is the caller's to keep, in thousandths of a token. */
+/** A validated retry budget. The caller stores the balance, in thousandths of a token. */
 export interface RetryBudget {
   readonly initial: number;
-  /** The level after a request. */
+  /** Returns the balance after a request. */
   deposit(level: number): number;
-  /** The level after a retry; undefined when it cannot be paid for. */
+  /** Returns the balance after a retry, or undefined if the budget is exhausted. */
   withdraw(level: number): number | undefined;
 }
 
 const TOKEN = 1_000;
 
-/** Throws ConfigError. */
+/**
+ * Creates a retry budget, which limits retries to a fraction of the requests to prevent retry storms.
+ * @throws ConfigError if an option is invalid.
+ */
 export function retryBudget(options: RetryBudgetOptions = {}): RetryBudget {
   checkOptions(options, RETRY_BUDGET_OPTIONS, 'budget');
   const { share = 0.1, initial = 10, most = 100 } = options;
   const deposit = Math.round(share * TOKEN);
   if (!(share >= 0 && share <= 1) || Math.abs(deposit - share * TOKEN) > 1e-9) {
-    throw new ConfigError('budget.share', share, 'a share from 0 to 1 in steps of 0.001');
+    throw new ConfigError('budget.share', share, 'a fraction from 0 to 1 in steps of 0.001');
   }
   wholeNumber(initial, 'budget.initial', { least: 0 });
   wholeNumber(most, 'budget.most', { least: initial });

@@ -1,8 +1,8 @@
 /**
- * Retries around a call: as the retry policy says, within the budget, and only while there is time left to wait.
+ * Retries with backoff, limited by the retry budget and the call's deadline.
  *
- * With a budget retries are at most a share of the calls in the long run (retry-budget.ts). Without one, r attempts in each of k
- * layers make r^k calls of one at the bottom.
+ * With a budget, retries are at most a fraction of the calls in the long run (retry-budget.ts). Without one, r attempts
+ * at each of k layers cause r^k calls at the bottom.
  */
 import { CallError, checkOptions, withFunctions, type OptionFields } from '../../sim/index.ts';
 import type { Micros, RetryPolicy } from '../../sim/index.ts';
@@ -10,11 +10,17 @@ import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import type { Policy } from './policy.ts';
 
 export interface RetryAroundOptions {
-  /** Attempts, waits, and what is worth another attempt: `fullJitter({ attempts: 3 })`. */
+  /** The number of attempts, the delays and the retryable errors, such as `fullJitter({ attempts: 3 })`. */
   readonly backoff: RetryPolicy;
-  /** Limits the retries to a share of the calls. Default: no limit. */
+  /**
+   * A retry budget, which limits retries to a fraction of the calls.
+   * @defaultValue No limit.
+   */
   readonly budget?: RetryBudgetOptions;
-  /** Default `retry`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'retry'`
+   */
   readonly name?: string;
 }
 
@@ -25,13 +31,14 @@ const RETRY_AROUND_OPTIONS: OptionFields<RetryAroundOptions> = {
 };
 
 export interface RetryState {
-  /** Thousandths of a token. */
+  /** The balance of the retry budget, in thousandths of a token. */
   budget: number;
 }
 
 /**
- * Counters: `<name>`, retries; `<name> budget-exhausted`; `retry.calls` and `retry.retries`, the totals of all retry policies of the node.
- * Throws ConfigError.
+ * Creates a policy that retries failed calls with backoff and an optional retry budget. Counters: `<name>` for retries,
+ * `<name> budget-exhausted`, and the node-wide totals `retry.calls` and `retry.retries`.
+ * @throws ConfigError if an option is invalid.
  */
 export function retryPolicy(options: RetryAroundOptions): Policy<RetryState> {
   checkOptions(options, RETRY_AROUND_OPTIONS, 'retry');

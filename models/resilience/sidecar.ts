@@ -1,8 +1,8 @@
 /**
- * A sidecar: a proxy for any protocol that puts policies around every request that it passes on (as Envoy does in a service mesh).
+ * A sidecar: a proxy for any protocol that applies resilience policies to every request, like Envoy in a service mesh.
  *
- * Every request ends once, with its answer or one failure. A request that says `within`, the time its caller still has, is given up
- * when that is over; with `propagates` what is left is sent along. A crash forgets the states of all policies.
+ * Every request ends exactly once, with a response or an error. A request that carries `within` (its caller's remaining
+ * time) is abandoned when that has elapsed. A crash loses the state of all policies.
  */
 import { ConfigError, checkOptions, defineActor, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -11,21 +11,39 @@ import type { CallScope, Policy } from './policy.ts';
 import { targetedCall } from './targeted-call.ts';
 
 export interface SidecarOptions<P> {
-  /** Requests go to them in turn, and further attempts of one request to the next. */
+  /** The upstream nodes. Requests use round robin, and each further attempt goes to the next node. */
   readonly targets: readonly NodeRef<P>[];
-  /** The first outermost. */
+  /** The resilience policies, outermost first. */
   readonly policies: readonly Policy[];
-  /** For each attempt. Default 1 s. */
+  /**
+   * The timeout for each attempt.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
-  /** Sends along the time that is left, as `within`. Default false. */
+  /**
+   * Whether to send the remaining time as `within` (deadline propagation).
+   * @defaultValue `false`
+   */
   readonly propagates?: boolean;
-  /** Tells the server of a request that was given up, by a message `cancel`. Default false. */
+  /**
+   * Whether to send the server a `cancel` message when a request is abandoned.
+   * @defaultValue `false`
+   */
   readonly cancels?: boolean;
-  /** What a request is about. Default: its message. */
+  /**
+   * Returns the key of a request, which a cached fallback uses.
+   * @defaultValue The message name.
+   */
   readonly keyOf?: (message: string, payload: unknown) => string;
-  /** How important it is, 0 most. Default: the payload's `priority`, 0 if it has none. */
+  /**
+   * Returns the priority of a request, where 0 is the most important.
+   * @defaultValue The payload's `priority`, or 0.
+   */
   readonly priorityOf?: (message: string, payload: unknown) => number;
-  /** Default `sidecar`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'sidecar'`
+   */
   readonly role?: string;
 }
 
@@ -41,15 +59,19 @@ const SIDECAR_OPTIONS: OptionFields<SidecarOptions<never>> = {
 };
 
 export interface SidecarState {
-  /** Number of the next request. */
+  /** The number of the next request. */
   next: number;
-  /** When it booted, so that names of requests are not given twice. */
+  /** The boot time, which keeps request ids unique across restarts. */
   booted: Micros;
   inFlight: number;
   policies: PolicyStates;
 }
 
-/** The actor. Counters: forwarded, ok, failed, and those of its policies. Throws ConfigError. */
+/**
+ * Creates a service mesh sidecar: a proxy that applies resilience policies to every request that it forwards. Counters:
+ * `forwarded`, `ok`, `failed`, and those of its policies.
+ * @throws ConfigError if an option is invalid.
+ */
 export function sidecar<P>(options: SidecarOptions<P>): Actor<SidecarState, P> {
   checkOptions(options, SIDECAR_OPTIONS, 'sidecar');
   const { targets } = options;

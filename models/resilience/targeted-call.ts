@@ -1,22 +1,28 @@
-/** The innermost part of a chain: one message to one of several targets, with what the call's scope says on the wire. */
+/**
+ * The innermost step of a policy chain: sends the message to one of several targets, and adds the scope's deadline and
+ * ids to the payload.
+ */
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { expired, type CallScope } from './policy.ts';
 
 export interface TargetedCall {
   readonly targets: readonly NodeRef[];
-  /** Place of the first attempt's target; each attempt more goes to the next one. */
+  /** The index of the first attempt's target. Each further attempt uses the next one. */
   readonly first: number;
   readonly message: string;
   readonly payload: unknown;
-  /** For each attempt; never more than the scope leaves. */
+  /** The timeout for each attempt, which the scope's deadline can shorten. */
   readonly deadline: Micros;
-  /** Sends along the time that is left, as `within`. */
+  /** Whether to send the remaining time as `within`. */
   readonly propagates: boolean;
-  /** The name of the request; one that is given up is cancelled by it at its server. Undefined: servers are not told. */
+  /**
+   * The request id by which an abandoned request is cancelled at its server. If it is undefined, no cancellation is
+   * sent.
+   */
   readonly id?: string;
 }
 
-/** Calls the target whose turn it is. Expired calls are not made. */
+/** Calls the target for the current attempt, unless the deadline has passed. */
 export function* targetedCall<S>(ctx: Context<S>, call: TargetedCall, scope: CallScope): Flow<unknown> {
   const { targets, first, message, deadline } = call;
   const target = targets[(first + scope.attempt) % targets.length] as NodeRef;

@@ -1,25 +1,35 @@
 /**
- * Tied requests: the same request waits in the queues of two servers, each told of the other; the first to begin it tells the other
- * to forget it. (J. Dean, L. A. Barroso, "The Tail at Scale", CACM 2013.) The request gets the shorter of two queues without anybody knowing
- * their lengths, at the price of a small message and not of doubled work.
+ * Tied requests (J. Dean, L. A. Barroso, "The Tail at Scale", CACM 2013). The same request is queued at two servers,
+ * and the first to start it cancels it at the other. The request gets the shorter of two queues without knowing their
+ * lengths, at the cost of a small message instead of duplicate work.
  *
- * The second goes out `delay` after the first, twice the way of a message, so that two idle servers do not both begin. The servers must
- * be `cancellable`. Only for what may take effect twice.
+ * The second request is sent after `delay`, ideally twice the network latency, so that two idle servers do not both
+ * start. The servers must be `cancellable`. Use it only for idempotent requests.
  */
 import { checkOptions, parseDuration, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Flow } from '../../sim/index.ts';
 import { expired, type Attempt, type CallScope, type Policy, type PolicyHost } from './policy.ts';
 
 export interface TiedRequestsOptions {
-  /** Between the two. Default 1 ms. */
+  /**
+   * The delay between the first and the second request.
+   * @defaultValue `'1ms'`
+   */
   readonly delay?: Duration;
-  /** Default `tied`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'tied'`
+   */
   readonly name?: string;
 }
 
 const TIED_REQUESTS_OPTIONS: OptionFields<TiedRequestsOptions> = { delay: true, name: true };
 
-/** Counter: `<name>`, requests sent a second time. Throws ConfigError. */
+/**
+ * Creates a tied requests policy, which queues a request at two servers and cancels the slower copy. Counter: `<name>`
+ * for second requests.
+ * @throws ConfigError if an option is invalid.
+ */
 export function tiedRequests(options: TiedRequestsOptions = {}): Policy<{ next: number }> {
   checkOptions(options, TIED_REQUESTS_OPTIONS, 'tied');
   const { name = 'tied' } = options;

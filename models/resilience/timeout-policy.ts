@@ -1,23 +1,30 @@
 /**
- * A time limit: nobody waits for the call for longer than `after`, whatever stands inside (retries, waits, several attempts).
+ * An overall timeout, which covers all retries, waits and attempts inside it.
  *
- * Nothing is stopped from outside: the limit shortens `scope.expires`, which every wait inside keeps to, and which a caller that
- * propagates deadlines sends along, so that servers further down stop as well.
+ * It cancels nothing. It shortens `scope.expires`, which every inner wait respects. A caller that propagates deadlines
+ * sends it on, so downstream servers stop too.
  */
 import { CallError, checkOptions, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Duration } from '../../sim/index.ts';
 import type { Policy } from './policy.ts';
 
 export interface TimeLimitOptions {
-  /** Above 0, on the node's own clock. */
+  /** The timeout, on the node's clock. Must be positive. */
   readonly after: Duration;
-  /** Default `timeout`. */
+  /**
+   * The name of the policy, which prefixes its metrics.
+   * @defaultValue `'timeout'`
+   */
   readonly name?: string;
 }
 
 const TIME_LIMIT_OPTIONS: OptionFields<TimeLimitOptions> = { after: 'a duration such as "250ms"', name: true };
 
-/** Counter: `<name>`, calls that ended because the time was over. Throws ConfigError. */
+/**
+ * Creates a policy that applies an overall timeout to a call and all policies inside it. Counter: `<name>` for calls
+ * that timed out.
+ * @throws ConfigError if an option is invalid.
+ */
 export function timeoutPolicy(options: TimeLimitOptions): Policy<null> {
   checkOptions(options, TIME_LIMIT_OPTIONS, 'timeout');
   const { after, name = 'timeout' } = options;

@@ -1,7 +1,7 @@
-/** The contract of trip rules: when a circuit breaker opens, and whether its probes close it again. */
+/** The interface of trip rules, which decide when a circuit breaker opens and whether its probes close it again. */
 import type { Ending } from './policy.ts';
 
-/** Probes that have ended: of those, which failed, and which took longer than the rule allows. */
+/** The number of finished probes, and how many of them failed or were slow. */
 export interface Probed {
   all: number;
   failed: number;
@@ -10,12 +10,15 @@ export interface Probed {
 
 export interface TripRule<S = unknown> {
   readonly name: string;
-  /** The state of a circuit that has just closed. */
+  /** Returns the state for a circuit that has just closed. */
   init(): S;
-  /** Notes how a call ended; true: open. */
+  /** Records the outcome of a call and returns whether the circuit should open. */
   opens(state: S, ending: Ending): boolean;
-  /** Whether the probes of a half-open circuit that have ended open it again; it closes when `left` is 0 and none of them does. */
+  /**
+   * Returns whether the probes so far should reopen a half-open circuit. If this is false when `left` is 0, the circuit
+   * closes.
+   */
   failsAgain(probes: Probed, left: number): boolean;
-  /** Whether a call of this latency counts as slow. */
+  /** Returns whether a call with this latency counts as slow. */
   isSlow(latency: number): boolean;
 }

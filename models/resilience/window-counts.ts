@@ -1,12 +1,12 @@
-/** Counts of what happened in the last while, in slots: those that have left the window are forgotten slot by slot. */
+/** Event counts over a sliding time window, kept in a ring of slots that expire one at a time. */
 import type { Micros } from '../../sim/index.ts';
 
 export interface WindowCounts {
-  /** Number of the newest slot. */
+  /** The number of the newest slot. */
   slot: number;
-  /** For each slot of the ring, the counts. */
+  /** The counts of each slot, by kind. */
   ring: number[][];
-  /** Sums over the ring. */
+  /** The totals over all slots, by kind. */
   sums: number[];
 }
 
@@ -16,7 +16,7 @@ export const emptyCounts = (slots: number, kinds: number): WindowCounts => ({
   sums: new Array<number>(kinds).fill(0),
 });
 
-/** Forgets what is older than the window, and returns the slot of now. */
+/** Clears the slots that have left the window, and returns the current slot. */
 export function turnTo(counts: WindowCounts, now: Micros, slotLength: Micros): number[] {
   const { ring, sums } = counts;
   const slot = Math.floor(now / slotLength);
@@ -32,7 +32,7 @@ export function turnTo(counts: WindowCounts, now: Micros, slotLength: Micros): n
   return ring[counts.slot % ring.length] as number[];
 }
 
-/** Counts one of `kind` now. */
+/** Counts one event of `kind` at the current time. */
 export function countIn(counts: WindowCounts, kind: number, now: Micros, slotLength: Micros): void {
   const slot = turnTo(counts, now, slotLength);
   slot[kind] = (slot[kind] as number) + 1;

@@ -1,19 +1,27 @@
 /**
- * Adaptive LIFO: first come, first served while the queue is short, last come, first served while more than `threshold` wait (B. Maurer,
- * "Fail at Scale", ACM Queue 2015: Facebook's servers). In normal times it is fair; in overload it serves those who still wait.
- * Give it a limit of patience, as `controlledDelay({ order: adaptiveLifo() })`, since the oldest are served last.
+ * Adaptive LIFO, as in Facebook's servers (B. Maurer, "Fail at Scale", ACM Queue 2015). The queue is FIFO while it is
+ * short, and LIFO while more than `threshold` requests wait. It is fair under normal load, and under overload it serves
+ * the requests whose callers are still waiting.
+ *
+ * The oldest requests can starve, so combine it with a queue timeout: `controlledDelay({ order: adaptiveLifo() })`.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export interface AdaptiveLifoOptions {
-  /** Most that wait in normal times, at least 0. Default 10. */
+  /**
+   * The queue length above which the order switches to LIFO, at least 0.
+   * @defaultValue `10`
+   */
   readonly threshold?: number;
 }
 
 const ADAPTIVE_LIFO_OPTIONS: OptionFields<AdaptiveLifoOptions> = { threshold: true };
 
-/** Throws ConfigError. */
+/**
+ * Creates an adaptive LIFO queue discipline, which switches from FIFO to LIFO when the queue is long.
+ * @throws ConfigError if an option is invalid.
+ */
 export function adaptiveLifo(options: AdaptiveLifoOptions = {}): QueueDiscipline<Waiting[]> {
   checkOptions(options, ADAPTIVE_LIFO_OPTIONS, 'adaptiveLifo');
   const { threshold = 10 } = options;

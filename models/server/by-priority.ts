@@ -1,14 +1,17 @@
 /**
- * By priority, first come, first served within each (Cobham 1954). What is more important never waits for what is less, but for the one
- * being served; *pre-emptive* (resume) not even for that: the less important goes on later from where it stood. Under
- * overload the least important starve.
+ * Priority queueing, with FIFO order within each priority (Cobham 1954). A request waits for a less important one only
+ * if that is already in service. With *pre-emption* it does not wait at all, and the interrupted request resumes later.
+ * Under overload, the lowest priorities starve.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import type { QueueDiscipline, Waiting } from './discipline.ts';
 import { inOrder } from './in-order.ts';
 
 export interface ByPriorityOptions {
-  /** Default false. */
+  /**
+   * Whether a more important request interrupts a less important one that is in service.
+   * @defaultValue `false`
+   */
   readonly preemptive?: boolean;
 }
 

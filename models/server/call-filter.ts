@@ -1,24 +1,33 @@
-/** Which of a server's requests make a call further down. */
+/** Selects the requests of a server that make a particular downstream call. */
 import { checkOptions, ConfigError, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentRequest } from '../base/component-request.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 
 export interface CallFilter {
-  /** What they ask for; a `request` reads. Default: anything. */
+  /**
+   * The kinds of operation that make the call. A `request` message counts as a read.
+   * @defaultValue All kinds.
+   */
   readonly ops?: readonly ComponentRequest['op'][];
-  /** Keys are spread over `of` places, and it is about those of place `nth` (0, 1, …). Default: all keys. */
+  /**
+   * Restricts the call to the keys that hash to shard `nth` (0, 1, …) out of `of` shards.
+   * @defaultValue All keys.
+   */
   readonly shard?: { readonly nth: number; readonly of: number };
 }
 
 const CALL_FILTER_OPTIONS: OptionFields<CallFilter> = { ops: true, shard: true };
 const SHARD_OPTIONS: OptionFields<{ nth: number; of: number }> = {
-  nth: 'a whole number from 0 on',
-  of: 'how many places there are',
+  nth: 'an integer of at least 0',
+  of: 'the number of shards',
 };
 const OPS: readonly ComponentRequest['op'][] = ['read', 'write', 'do'];
 
-/** Throws ConfigError. */
+/**
+ * Compiles a filter into a predicate.
+ * @throws ConfigError if an option is invalid.
+ */
 export function callFilter(options: CallFilter, where: string): (request: ServiceRequest) => boolean {
   checkOptions(options, CALL_FILTER_OPTIONS, where);
   const { ops, shard } = options;

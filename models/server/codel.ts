@@ -1,18 +1,25 @@
 /**
- * CoDel, controlled delay (K. Nichols, V. Jacobson; RFC 8289): when what leaves the queue has waited for longer than `target` during a
- * whole `interval`, it drops one, and then ever more often, by interval / √count, until the wait is below the target. A burst
- * passes untouched; a standing queue does not, whatever the load and the speed of the server are.
+ * CoDel, or controlled delay (K. Nichols, V. Jacobson; RFC 8289). If the queueing delay stays above `target` for a
+ * whole `interval`, it drops a request. It then drops at shrinking intervals of interval / √count until the delay is
+ * below the target. It lets bursts through but removes a standing queue, for any load and server speed.
  *
- * As the RFC's pseudo-code, with requests for packets; the exemption for the last MTU is one for the last request.
+ * It follows the RFC's pseudocode, with requests instead of packets. The exemption for the last MTU applies to the last
+ * request.
  */
 import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export interface CodelOptions {
-  /** Wait that is thought harmless, above 0. Default 5 ms. */
+  /**
+   * The acceptable queueing delay. Must be positive.
+   * @defaultValue `'5ms'`
+   */
   readonly target?: Duration;
-  /** How long it may be exceeded, above the target. Default 100 ms. */
+  /**
+   * How long the delay may exceed the target before dropping starts. Must be longer than `target`.
+   * @defaultValue `'100ms'`
+   */
   readonly interval?: Duration;
 }
 
@@ -20,7 +27,7 @@ const CODEL_OPTIONS: OptionFields<CodelOptions> = { target: true, interval: true
 
 export interface CodelState {
   queue: Waiting[];
-  /** When it will have been above the target for an interval; 0: it is below. */
+  /** The time at which the delay will have exceeded the target for an interval, or 0 if it is below the target. */
   firstAbove: Micros;
   dropNext: Micros;
   count: number;
@@ -28,7 +35,10 @@ export interface CodelState {
   dropping: boolean;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a CoDel queue discipline (active queue management), which drops requests to remove a standing queue.
+ * @throws ConfigError if an option is invalid.
+ */
 export function codel(options: CodelOptions = {}): QueueDiscipline<CodelState> {
   checkOptions(options, CODEL_OPTIONS, 'codel');
   const target = parsePeriod(options.target ?? ms(5), 'codel.target');
@@ -45,7 +55,7 @@ export function codel(options: CodelOptions = {}): QueueDiscipline<CodelState> {
   };
 }
 
-/** RFC 8289, section 5. */
+/** The control law of RFC 8289, section 5. */
 class ControlLaw {
   private readonly target: Micros;
   private readonly interval: Micros;
@@ -55,7 +65,7 @@ class ControlLaw {
     this.interval = interval;
   }
 
-  /** dodequeue: the first of the queue, and whether it may be dropped. */
+  /** The RFC's `dodequeue`: removes the head of the queue and returns whether it may be dropped. */
   private take(state: CodelState, now: Micros): { item: Waiting | undefined; mayDrop: boolean } {
     const first = state.queue.shift();
     if (first === undefined) {
@@ -98,7 +108,7 @@ class ControlLaw {
       drop.push(taken.item);
       taken = this.take(state, now);
       state.dropping = true;
-      // It was dropping a moment ago: go on from the rate that had controlled the queue.
+      // If dropping stopped only recently, resume at the rate that controlled the queue then.
       const delta = state.count - state.lastCount;
       state.count = delta > 1 && now - state.dropNext < 16 * this.interval ? delta : 1;
       state.dropNext = this.later(now, state.count);

@@ -1,8 +1,10 @@
 /**
- * Controlled delay for servers (B. Maurer, "Fail at Scale", ACM Queue 2015): a request may queue for `interval` while the queue has been empty
- * within the last `interval`, and only for `target` while it has not. CoDel's idea without its control law: a burst may queue, a
- * standing queue is cut to what is worth serving, and no constant needs to know the load. It limits patience only; `order` says who
- * is served, and with `adaptiveLifo()` it is what Facebook's servers ran.
+ * Facebook's variant of CoDel for servers (B. Maurer, "Fail at Scale", ACM Queue 2015). A request may wait for
+ * `interval` if the queue was empty within the last `interval`, and otherwise only for `target`. Bursts can queue, a
+ * standing queue is cut short, and no constant depends on the load. It has no control law.
+ *
+ * It only sets queue timeouts, and `order` decides which request is served next. Facebook combined it with
+ * `adaptiveLifo()`.
  */
 import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
@@ -10,11 +12,21 @@ import type { QueueDiscipline } from './discipline.ts';
 import { firstComeFirstServed } from './first-come-first-served.ts';
 
 export interface ControlledDelayOptions<S> {
-  /** Longest wait while the queue does not get empty, above 0. Default 5 ms. */
+  /**
+   * The queue timeout while there is a standing queue. Must be positive.
+   * @defaultValue `'5ms'`
+   */
   readonly target?: Duration;
-  /** Longest wait otherwise, and how long the queue may go without being empty; above the target. Default 100 ms. */
+  /**
+   * The normal queue timeout, and the time without emptying after which a queue counts as standing. Must be longer than
+   * `target`.
+   * @defaultValue `'100ms'`
+   */
   readonly interval?: Duration;
-  /** Default: first come, first served. */
+  /**
+   * The discipline that orders the queue.
+   * @defaultValue FIFO.
+   */
   readonly order?: QueueDiscipline<S>;
 }
 
@@ -29,7 +41,11 @@ export interface ControlledDelayState<S> {
   lastEmpty: Micros;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a queue discipline that shortens the queue timeout while there is a standing queue (Facebook's controlled
+ * delay).
+ * @throws ConfigError if an option is invalid.
+ */
 export function controlledDelay<S>(options: ControlledDelayOptions<S> = {}): QueueDiscipline<ControlledDelayState<S>> {
   checkOptions(options, CONTROLLED_DELAY_OPTIONS, 'controlledDelay');
   const target = parsePeriod(options.target ?? ms(5), 'controlledDelay.target');

@@ -1,8 +1,10 @@
 /**
- * Deficit round robin (M. Shreedhar, G. Varghese, SIGCOMM 1995): flows in turn, each with a quantum of work a round times its weight;
- * what it does not use up is kept while it has requests. Over any while in which two flows have requests they get work in
- * proportion to their weights, within a quantum and the largest request, whatever the sizes: a flow that sends a hundred times as much only makes
- * its own requests wait. O(1) a request when the quantum is at least the largest one.
+ * Deficit round robin (M. Shreedhar, G. Varghese, SIGCOMM 1995). Flows take turns, and each gets a quantum of work per
+ * round, multiplied by its weight. Unused credit carries over while the flow has requests.
+ *
+ * Two backlogged flows receive work in proportion to their weights, to within a quantum plus the largest request,
+ * regardless of request sizes. A flow that sends a hundred times more only delays its own requests. Each request takes
+ * O(1) if the quantum is at least the largest request.
  */
 import { checkOptions, ms, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
@@ -10,9 +12,15 @@ import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 
 export interface DeficitRoundRobinOptions {
-  /** Work of a flow of weight 1 in a round, above 0. Default 10 ms. */
+  /**
+   * The work per round for a flow of weight 1. Must be positive.
+   * @defaultValue `'10ms'`
+   */
   readonly quantum?: Duration;
-  /** Default: 1 each. */
+  /**
+   * The weight of each flow, by request key.
+   * @defaultValue 1 for every flow.
+   */
   readonly weights?: FlowWeights;
 }
 
@@ -21,18 +29,21 @@ const DEFICIT_ROUND_ROBIN_OPTIONS: OptionFields<DeficitRoundRobinOptions> = { qu
 interface Flow {
   readonly name: string;
   deficit: Micros;
-  /** Whether it has got its quantum in this round. */
+  /** Whether the flow has received its quantum in this round. */
   served: boolean;
   queue: Waiting[];
 }
 
 export interface DeficitRoundRobinState {
-  /** Flows with requests; the first is the one whose turn it is. */
+  /** The flows that have requests, starting with the one whose turn it is. */
   flows: Flow[];
   length: number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a deficit round robin queue discipline, which shares a server fairly between request keys.
+ * @throws ConfigError if an option is invalid.
+ */
 export function deficitRoundRobin(options: DeficitRoundRobinOptions = {}): QueueDiscipline<DeficitRoundRobinState> {
   checkOptions(options, DEFICIT_ROUND_ROBIN_OPTIONS, 'deficitRoundRobin');
   const quantum = parsePeriod(options.quantum ?? ms(10), 'deficitRoundRobin.quantum');

@@ -1,31 +1,31 @@
 /**
- * The contract of queue disciplines: who is served next, and who is not served at all.
+ * The interface of queue disciplines, which decide which request is served next and which are dropped.
  *
- * A discipline is plain functions over a plain state that the server keeps for it. Every discipline: gives back each request that
- * entered exactly once, by `next` (to serve or to drop) or by `leave`; serves nothing that has left; reads no clock but `now`.
+ * A discipline consists of plain functions over plain state that the server owns. Each request that enters must leave
+ * exactly once, through `next` (served or dropped) or `leave`. A discipline reads no clock other than `now`.
  */
 import type { Micros } from '../../sim/index.ts';
 
-/** A request in the queue. */
+/** A request in a server's queue. */
 export interface Waiting {
-  /** Ascending in order of arrival. */
+  /** A sequence number in order of arrival. */
   readonly ticket: number;
-  /** On the server's monotonic clock. */
+  /** The arrival time, on the server's monotonic clock. */
   readonly arrived: Micros;
-  /** Work that is left of it. */
+  /** The remaining service time. */
   readonly work: Micros;
-  /** 0 is the most important. */
+  /** The priority, where 0 is the most important. */
   readonly priority: number;
-  /** Whose it is, for fair queueing: the request's key. */
+  /** The flow for fair queueing, which is the request's key. */
   readonly flow: string;
-  /** When its caller gives up; NEVER if it does not say. */
+  /** The caller's deadline, or `NEVER` if it sent none. */
   readonly expires: Micros;
 }
 
 export interface Next {
-  /** Undefined: nobody is left. */
+  /** The request to serve, or undefined if the queue is empty. */
   readonly serve: Waiting | undefined;
-  /** Dropped on the way. */
+  /** The requests that were dropped while selecting it. */
   readonly drop: readonly Waiting[];
 }
 
@@ -33,35 +33,38 @@ export interface QueueDiscipline<S = unknown> {
   readonly name: string;
   init(): S;
   enter(queue: S, item: Waiting, now: Micros): void;
-  /** Takes out the one to serve now. */
+  /** Removes and returns the next request to serve. */
   next(queue: S, now: Micros): Next;
-  /** Takes out one that does not wait any longer; false if it is not there. */
+  /** Removes a request that has stopped waiting. Returns false if it is not in the queue. */
   leave(queue: S, ticket: number): boolean;
   length(queue: S): number;
-  /** How long one that comes now may wait, before it enters. Default: for ever. */
+  /**
+   * Returns the queue timeout for a request that is about to enter.
+   * @defaultValue No limit.
+   */
   patience?(queue: S, now: Micros): Micros;
-  /** Whether one that comes takes the worker of one that is being served, which goes on later from where it stood. */
+  /** Returns whether an arriving request takes the worker of a running one, which resumes later. */
   preempts?(arriving: Waiting, running: Waiting): boolean;
-  /** All in the queue share the workers; nobody waits. */
+  /** Set for processor sharing, in which all requests share the workers and none waits. */
   readonly shares?: true;
 }
 
 export const NOBODY: Next = { serve: undefined, drop: [] };
 
-/** Takes one out of a list, by its ticket. */
+/** Removes the request with a ticket from a list, and returns whether it was there. */
 export function removeTicket(list: { readonly ticket: number }[], ticket: number): boolean {
   const at = list.findIndex((item) => item.ticket === ticket);
   if (at >= 0) list.splice(at, 1);
   return at >= 0;
 }
 
-/** What a list gives out at its front. */
+/** Dequeues the first request of a list. */
 export function shifted(list: Waiting[]): Next {
   const serve = list.shift();
   return serve === undefined ? NOBODY : { serve: copied(serve), drop: [] };
 }
 
-/** Apart from the state, so that it may be sent on. */
+/** Copies a request, so that it can be used outside the actor's state. */
 export const copied = ({ ticket, arrived, work, priority, flow, expires }: Waiting): Waiting => ({
   ticket,
   arrived,

@@ -1,4 +1,7 @@
-/** The calls that a server makes further down: with deadlines, retries, policies, a cache beside; waited for or not. */
+/**
+ * A server's downstream calls, synchronous or asynchronous, with timeouts, retries, resilience policies and
+ * cache-aside.
+ */
 import { CallError, ConfigError, checkOptions, oneOf, parseDuration, shareOf } from '../../sim/index.ts';
 import type { CallOptions, Context, Flow, Micros, NodeRef, Op, Waitable } from '../../sim/index.ts';
 import { ASIDE_OPTIONS, Aside, type AsideState } from '../cache/cache-aside-core.ts';
@@ -14,12 +17,12 @@ import { CALL_OPTIONS, PROPAGATIONS, type DownstreamCall } from './server-option
 import type { Guard, Guarded } from './server-state.ts';
 import type { ServiceRequest } from '../base/service-protocol.ts';
 
-/** A request whose own work is done. */
+/** A request whose local work is finished. */
 export interface Served {
   readonly payload: ServiceRequest;
-  /** When its caller gives up, on the node's clock; Infinity. */
+  /** The caller's deadline on the node's clock, or `Infinity`. */
   readonly expires: number;
-  /** It came as `ask`: its calls are that too, and it wants to know what they answer. */
+  /** True if the request was an `ask`. Its downstream calls are then `ask` too, and their response is passed back. */
   readonly asked: boolean;
 }
 
@@ -30,20 +33,23 @@ interface Call extends DownstreamCall {
   readonly wants: ((request: ServiceRequest) => boolean) | undefined;
   readonly chain: PolicyChain | undefined;
   readonly aside: Aside | undefined;
-  /** Where the states of its policies are. */
+  /** The index of this call's policy states in the server's state. */
   readonly place: number;
-  /** Calls before it that ask the same target: theirs is another operation. */
+  /** The number of earlier calls to the same target. Each call needs its own idempotency key. */
   readonly nth: number;
 }
 
-/** Holds options only. `S`: the state of the node that makes the calls. */
+/** Makes the downstream calls of a node with state `S`. Holds configuration only, no simulation state. */
 export class Downstream<S extends Guarded> {
-  /** Whether any call remembers something. */
+  /** Whether any call needs state, for policies or a cache. */
   readonly isGuarded: boolean;
   private readonly calls: readonly Call[];
   private readonly parallel: boolean;
 
-  /** `firstPlace`: where the states of the first call's policies are among those of the server. Throws ConfigError. */
+  /**
+   * `firstPlace` is the index of the first call's policy states in the server's state.
+   * @throws ConfigError if a call is invalid.
+   */
   constructor(calls: readonly DownstreamCall[], parallel: boolean, firstPlace: number, where = 'server.calls') {
     if (!Array.isArray(calls)) throw new ConfigError(where, calls, 'a list of calls');
     this.parallel = parallel;
@@ -62,7 +68,7 @@ export class Downstream<S extends Guarded> {
     this.isGuarded = this.calls.some(({ chain, aside }) => chain !== undefined || aside !== undefined);
   }
 
-  /** States of the policies of each call. */
+  /** Returns the initial policy states of each call. */
   init(): Pick<Guard, 'states' | 'preferred'> {
     const states = this.calls.map(({ chain, aside }) => [
       ...(chain?.init() ?? []),
@@ -72,14 +78,14 @@ export class Downstream<S extends Guarded> {
     return { states, ...(sticks ? { preferred: this.calls.map(() => 0) } : {}) };
   }
 
-  /** For the state of a node that remembers nothing else of its calls. */
+  /** Returns the initial state for a node that has no policies other than those of its calls. */
   initial({ clock }: Pick<Context, 'clock'>): Guarded {
     return this.isGuarded ? { guard: { booted: clock.monotonic, nextCall: 0, ...this.init() } } : {};
   }
 
   /**
-   * Starts the calls that nobody waits for; what is returned makes the others, and gives what the last of them answered without which
-   * the request cannot succeed. Undefined when there are none.
+   * Starts the asynchronous calls. Returns a waitable that makes the synchronous ones and yields the response of the
+   * last required call, or undefined if there are no synchronous calls.
    */
   make(served: Served, ctx: Context<S>): Waitable<unknown> | undefined {
     let only: Call | undefined;
@@ -107,7 +113,7 @@ export class Downstream<S extends Guarded> {
     return served.asked ? lastOf(made) : made;
   }
 
-  /** Nobody waits for it: its request may be long answered. */
+  /** Makes an asynchronous call, which can outlive its request and so ignores the request's deadline. */
   private *alone(call: Call, served: Served, ctx: Context<S>): Flow {
     try {
       yield* this.call(call, { ...served, expires: Infinity }, ctx);
@@ -118,13 +124,13 @@ export class Downstream<S extends Guarded> {
   }
 
   private call(call: Call, served: Served, ctx: Context<S>): Waitable<unknown> {
-    // Mostly it is no more than an operation, and a flow around one would cost as much again.
+    // Most calls are a single operation, and a wrapper flow would double their cost.
     return call.chain === undefined && call.aside === undefined && call.optional !== true
       ? this.plain(call, served, ctx)
       : this.flow(call, served, ctx);
   }
 
-  /** Gives the answer; undefined when the request would have succeeded without it. */
+  /** Makes a call and returns its response, or undefined if the call is optional. */
   private *flow(call: Call, served: Served, ctx: Context<S>): Flow<unknown> {
     const { aside, chain, optional } = call;
     const ask = (): Waitable<unknown> =>
@@ -155,7 +161,7 @@ export class Downstream<S extends Guarded> {
   private *guarded(call: Call, chain: PolicyChain, served: Served, ctx: Context<S>): Flow<unknown> {
     const { targets, place, patience, propagates = 'when-known', routing } = call;
     const { payload, expires } = served;
-    // The name and the twin of the request itself are between its caller and this server.
+    // The request's own id and tie apply only between its caller and this server.
     const { id: _id, tie: _tie, within: _within, ...own } = payload;
     const n = ctx.update((state) => guardOf(state).nextCall++);
     const target: TargetedCall = {
@@ -177,7 +183,7 @@ export class Downstream<S extends Guarded> {
     return yield* chain.run(attempt, scope, ctx, placeOf, label);
   }
 
-  /** What has no key is not cached, nor is what takes effect. */
+  /** Makes a call through the cache. Requests without a key and `do` requests bypass it. */
   private *cached(
     { place, chain, cachePrefix = '' }: Call,
     aside: Aside,
@@ -195,12 +201,12 @@ export class Downstream<S extends Guarded> {
   }
 }
 
-/** Calls that remember something belong to a state with a guard. */
+/** Returns the policy state, which exists whenever a call needs it. */
 const guardOf = (state: Guarded): Guard => state.guard as Guard;
 
 const messageOf = ({ message }: Call, { asked }: Served): string => message ?? (asked ? 'ask' : 'request');
 
-/** Of an operation with a name, each further call to the same target is another one. */
+/** Builds the downstream payload. Each further call to the same target gets a derived idempotency key. */
 function passedOn({ payload: given, nth }: Call, { asked }: Served, own: object): unknown {
   const payload: unknown = typeof given === 'function' ? given(own) : given;
   if (!asked) return payload ?? own;
@@ -216,7 +222,10 @@ function firstOf<S extends Guarded>({ routing, targets, place }: Call, n: number
   return n % targets.length;
 }
 
-/** States of policies may stand before those of the calls; the preferred targets do not. */
+/**
+ * Converts a policy state index to a call index. Admission states can precede those of the calls, but `preferred` has
+ * entries only for calls.
+ */
 const placeAmongCalls = (state: Guarded, place: number): number => {
   const { states, preferred = [] } = guardOf(state);
   return place - (states.length - preferred.length);
@@ -225,7 +234,7 @@ const placeAmongCalls = (state: Guarded, place: number): number => {
 const isSticky = (routing: Call['routing']): routing is 'sticky' | 'failover' =>
   routing === 'sticky' || routing === 'failover';
 
-/** The preferred target of the call at this place. */
+/** Accesses the preferred target of the call with this index. */
 const preferenceAt = <S extends Guarded>(place: number): Preference<S> => ({
   get: (state) => guardOf(state).preferred?.[placeAmongCalls(state, place)] ?? 0,
   set(state, index) {
@@ -239,13 +248,16 @@ function* lastOf(made: Op<unknown[]>): Flow<unknown> {
   return answers.findLast((answer) => answer !== undefined);
 }
 
-/** What a store answers to `ask`, as a cache keeps it. */
+/** Converts a store's `ask` response to the form that a cache stores. */
 function* foundIn(asked: Waitable<unknown>): Flow<KvFound> {
   const { value } = ((yield* asked) ?? {}) as Partial<ComponentResponse>;
   return value === undefined || value === null ? { found: false } : { found: true, value };
 }
 
-/** Throws ConfigError. */
+/**
+ * Returns the targets of a call.
+ * @throws ConfigError if an option is invalid.
+ */
 function targetsOf(call: DownstreamCall, where: string): readonly NodeRef[] {
   checkOptions(call, CALL_OPTIONS, where);
   const { target, propagates, routing } = call;
@@ -257,13 +269,16 @@ function targetsOf(call: DownstreamCall, where: string): readonly NodeRef[] {
   return targets;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates the cache-aside logic of a call, if it has a cache.
+ * @throws ConfigError if an option is invalid.
+ */
 function asideOf({ cached }: DownstreamCall, where: string): Aside | undefined {
   if (cached === undefined) return undefined;
   checkOptions(cached, ASIDE_OPTIONS, where);
   return new Aside(cached, where);
 }
 
-/** One target, and nothing around the call that a deadline and retries cannot say. */
+/** Returns whether a call has one target and needs nothing but a timeout and retries. */
 const isPlain = ({ target, policies, cancels, propagates }: DownstreamCall): boolean =>
   !Array.isArray(target) && policies === undefined && cancels === undefined && propagates === undefined;

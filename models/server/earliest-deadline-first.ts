@@ -1,7 +1,7 @@
 /**
- * Earliest deadline first (Liu and Layland 1973): the request whose caller gives up first. Optimal while all deadlines can be met; under
- * overload it serves what is about to expire and may meet none, so what has expired on the way is dropped. Requests say their time with
- * `within`; those that do not come last.
+ * Creates an earliest-deadline-first (EDF) queue discipline (Liu and Layland 1973). It is optimal while all deadlines
+ * can be met. Under overload it serves requests that are about to expire and may miss every deadline, so it drops the
+ * expired ones. Requests send their deadline as `within`, and those without one are served last.
  */
 import { NEVER, type Micros } from '../../sim/index.ts';
 import { NOBODY, copied, type QueueDiscipline, type Waiting } from './discipline.ts';

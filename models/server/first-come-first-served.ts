@@ -1,4 +1,7 @@
-/** First come, first served. Under overload everybody waits as long as the queue is, and those served have waited longest. */
+/**
+ * Creates a FIFO queue discipline. Under overload, every request waits for the whole queue, so the server works on the
+ * oldest requests.
+ */
 import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
 
 export const firstComeFirstServed = (): QueueDiscipline<Waiting[]> => ({

@@ -1,12 +1,13 @@
-/** A list kept in an order of its own. */
+/** A queue that is sorted by a rank. */
 import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
 
-/** Serves by ascending `rank`, and first come, first served among equals. */
+/** Creates a discipline that serves by ascending `rank`, with FIFO order among equals. */
 export const inOrder = (name: string, rank: (item: Waiting) => number): QueueDiscipline<Waiting[]> => ({
   name,
   init: () => [],
   enter(queue, item) {
-    // From the back: mostly it belongs near there. One that was pre-empted has an old ticket and goes before its equals.
+    // Search from the back, where most requests belong. A pre-empted request has an old ticket, so it goes before its
+    // equals.
     let at = queue.length;
     const own = rank(item);
     while (at > 0) {

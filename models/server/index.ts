@@ -1,6 +1,9 @@
 /**
- * Servers with workers, a queue and a discipline for it.
+ * A server with workers, a queue, ten queue disciplines, load shedding, deadline propagation and downstream calls. For
+ * Poisson arrivals and exponential service times, it is an M/M/c/K queue. A rejection is definite and costs no work.
  *
+ * The models follow CoDel (RFC 8289), Maurer's "Fail at Scale" (2015), deficit round robin (1995), start-time fair
+ * queueing (1996) and Gunther's Universal Scalability Law (2008). A crash loses the queue and all work in progress.
  * @module orrery/models/server
  */
 export type { CallFilter } from './call-filter.ts';

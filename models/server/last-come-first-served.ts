@@ -1,6 +1,7 @@
 /**
- * Last come, first served, without pre-emption: the same mean wait as first come, first served, and a far heavier tail. Under overload
- * those served have just come, so that their callers still wait; the old ones starve, and should be limited in patience.
+ * Creates a non-pre-emptive LIFO queue discipline. It has the same mean wait as FIFO but a much heavier tail. Under
+ * overload it serves new requests, whose callers are still waiting. Old requests starve, so combine it with a queue
+ * timeout.
  */
 import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 

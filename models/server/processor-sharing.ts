@@ -1,9 +1,11 @@
 /**
- * Processor sharing: everybody is served at once, each at an equal share of the workers, one worker at most. What a time-sliced processor or a
- * link shared by many connections does, with infinitely small slices. M/G/1-PS has the mean time of M/M/1 whatever the law of the work (it is
- * *insensitive*), and a small request does not wait for a large one. Nobody queues: `queue` limits those that share.
+ * Creates a processor sharing discipline: all requests are served at once, each with an equal share of the workers and
+ * at most one worker. This models a time-sliced CPU or a shared link with infinitely small slices. M/G/1-PS has the
+ * mean response time of M/M/1 for any service time distribution (it is *insensitive*), and short requests do not wait
+ * for long ones.
  *
- * The work of all is done as one piece on the node's CPU, which then shows one worker busy, so that a slow or paused node slows it too.
+ * No request queues, so `queue` limits how many share the workers. Their combined work runs as one job on the node's
+ * CPU, which shows one busy worker. A slow or paused node therefore slows it too.
  */
 import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
 

@@ -1,8 +1,9 @@
 /**
- * The queue of a server whose requests wait in the actor's state: by any discipline, with limits on waiting, and with requests that can
- * be taken back. Each request that enters leaves once: served, dropped, refused, cancelled, or given up.
+ * A server's request queue when it is kept in the actor's state, which supports any discipline, queue timeouts and
+ * cancellation. Each request leaves exactly once: served, dropped, rejected, cancelled or timed out.
  *
- * Metrics for the summary of a run: the gauges `threads.size`, `threads.busy` and `threads.queue`, and the histogram `threads.wait` (µs).
+ * Metrics for the run summary: the gauges `threads.size`, `threads.busy` and `threads.queue`, and the histogram
+ * `threads.wait` (µs).
  */
 import { CallError, NEVER, reject } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -16,25 +17,25 @@ import type { ServiceProtocol, ServiceRequest } from '../base/service-protocol.t
 
 type ServerContext = Context<ServerState>;
 
-/** A request that wants to be served. */
+/** A request to be served. */
 export interface Job {
   readonly payload: ServiceRequest;
   readonly amount: Micros;
-  /** When its caller gives up, on the node's clock; Infinity. */
+  /** The caller's deadline on the node's clock, or `Infinity`. */
   readonly expires: number;
-  /** It came as `ask`. */
+  /** Whether the request was an `ask`. */
   readonly asked: boolean;
-  /** What its last call answered, when that is done. */
+  /** The response of the last downstream call, once it has finished. */
   answer?: unknown;
 }
 
-/** Waits that nobody limits. */
+/** The timeout for waits that have no limit. */
 const WITHOUT_END = NEVER / 16;
 const REMEMBERED = 1_000;
 const UNTICKETED = -1;
 const SERVED = -1;
 
-/** Holds options only. */
+/** Holds configuration only, no simulation state. */
 export class RequestQueue {
   readonly discipline: QueueDiscipline;
   private readonly settings: ServerSettings;
@@ -46,7 +47,7 @@ export class RequestQueue {
     this.processor = this.discipline.shares === true ? new SharedProcessor(settings.servers) : undefined;
   }
 
-  /** The state of a server with this queue, and nothing in it. */
+  /** Returns the state of a server with an empty queue. */
   init(): ServerState {
     return {
       inFlight: 0,
@@ -59,7 +60,7 @@ export class RequestQueue {
     };
   }
 
-  /** Queues, works, and does `rest` while it holds its worker or thread. */
+  /** Queues a request, does its work and then runs `rest`. With a thread pool, it holds its thread during `rest`. */
   *serve(job: Job, rest: () => Flow, ctx: ServerContext): Flow {
     const { id } = job.payload;
     if (id !== undefined && this.settings.cancellable) this.refuseCancelled(id, ctx);
@@ -92,7 +93,7 @@ export class RequestQueue {
 
   private itemOf(state: ServerState, { payload, amount, expires }: Job, ctx: ServerContext): Waiting {
     return {
-      // Without pre-emption only those who queue need one.
+      // Without pre-emption, only requests that queue need a ticket.
       ticket: this.discipline.preempts === undefined ? UNTICKETED : state.nextTicket++,
       arrived: ctx.clock.monotonic,
       work: amount,
@@ -102,7 +103,7 @@ export class RequestQueue {
     };
   }
 
-  /** Waits until a worker is free for it. */
+  /** Waits until a worker is free for the request. */
   private *turn(item: Waiting, maxWait: Micros, id: string | undefined, ctx: ServerContext, isBack = false): Flow {
     const ticket = ctx.update((state) => this.enter(state, item, id, isBack, ctx));
     if (ticket === SERVED) return;
@@ -124,7 +125,10 @@ export class RequestQueue {
     if (ended === 'cancelled') throw reject('cancelled', `${id} was cancelled`);
   }
 
-  /** A ticket to wait with, or SERVED: there is a worker for it. One that is back from a pre-emption keeps its place. */
+  /**
+   * Returns SERVED if a worker is available, and otherwise queues the request and returns its ticket. A pre-empted
+   * request keeps its position.
+   */
   private enter(
     state: ServerState,
     item: Waiting,
@@ -162,7 +166,7 @@ export class RequestQueue {
     state.running?.push(item);
   }
 
-  /** Of those served whose worker it may take, the one that came last among the least important. */
+  /** Selects the running request to pre-empt: the most recent among the least important. */
   private victim(state: ServerState, item: Waiting): Waiting | undefined {
     const { discipline } = this;
     const weaker = (one: Waiting, other: Waiting): boolean =>
@@ -176,13 +180,16 @@ export class RequestQueue {
     return victim;
   }
 
-  /** Its patience is at an end. When its turn has come at this very instant, the worker goes to the next. */
+  /**
+   * Removes a request whose wait timed out. If it was granted a worker at the same instant, the worker goes to the next
+   * request.
+   */
   private giveUp(state: ServerState, ticket: number, ctx: ServerContext): void {
     if (this.discipline.leave(state.queue, ticket)) this.measure(state, ctx);
     else this.release(state, ticket, ctx);
   }
 
-  /** The other server that has the same request need not do it. */
+  /** Cancels the other copy of a tied request. */
   private begun({ id, tie }: ServiceRequest, ctx: ServerContext): void {
     if (id !== undefined && tie !== undefined) ctx.send(tie as NodeRef<ServiceProtocol>, 'cancel', { id });
   }
@@ -199,7 +206,7 @@ export class RequestQueue {
     if (!holdsThread) yield* rest();
   }
 
-  /** Work that can be interrupted goes on from where it stood, when its turn comes again. */
+  /** Does pre-emptible work, which resumes where it stopped when the request gets a worker again. */
   private *workInPieces(item: Waiting, ctx: ServerContext): Flow {
     let left = item.work;
     for (;;) {
@@ -213,9 +220,9 @@ export class RequestQueue {
     }
   }
 
-  /** A worker is free: the next begins. */
+  /** Frees a worker and starts the next request. */
   release(state: ServerState, ticket: number, ctx: ServerContext): void {
-    // Somebody more important has its worker already.
+    // A more important request has already taken this worker.
     if (state.running !== undefined && !removeTicket(state.running, ticket)) return;
     state.busy--;
     while (state.busy < this.settings.capacity) {
@@ -236,7 +243,7 @@ export class RequestQueue {
     this.measureThreads(state, ctx);
   }
 
-  /** Without a thread pool the workers are the cores, which the CPU measures. */
+  /** Reports the thread pool's gauges. Without a pool, the workers are cores, which the CPU measures itself. */
   private measureThreads(state: ServerState, ctx: ServerContext): void {
     const { holdsThread, capacity } = this.settings;
     if (!holdsThread || capacity === Infinity) return;
@@ -254,7 +261,7 @@ export class RequestQueue {
     if (known) throw reject('cancelled', `${id} was cancelled`);
   }
 
-  /** Takes a request back; one that has not come yet will be refused. */
+  /** Cancels a queued request. If it has not arrived yet, it will be rejected on arrival. */
   cancel(state: ServerState, id: string, ctx: ServerContext): void {
     const { tickets, cancelled } = state.names as RequestNames;
     const ticket = tickets.get(id);

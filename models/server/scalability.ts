@@ -1,24 +1,33 @@
 /**
- * How much slower workers are for working side by side: the Universal Scalability Law (N. J. Gunther, "A General Theory of Computational
- * Scalability Based on Rational Functions", 2008). n workers together do
+ * The Universal Scalability Law (N. J. Gunther, "A General Theory of Computational Scalability Based on Rational
+ * Functions", 2008). The throughput of n workers relative to one is
  *
- *   n / (1 + σ (n − 1) + κ n (n − 1))
+ *     n / (1 + σ (n − 1) + κ n (n − 1))
  *
- * times what one does: σ, the contention, is the share of the work that is done one after the other (with κ = 0 this is Amdahl's law);
- * κ, the coherence, is what each pair pays to agree on what they share, and makes more workers do less beyond √((1 − σ) / κ).
+ * The contention σ is the serial fraction of the work. With κ = 0, this is Amdahl's law. The coherence κ is the cost
+ * for each pair of workers to agree on shared data. It makes throughput fall beyond √((1 − σ) / κ) workers.
  */
 import { checkOptions, numberWithin, type OptionFields } from '../../sim/index.ts';
 
 export interface Scalability {
-  /** σ, 0…1. Default 0. */
+  /**
+   * The contention σ: the serial fraction of the work, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly contention?: number;
-  /** κ, 0…1. Default 0. */
+  /**
+   * The coherence κ: the coordination cost per pair of workers, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly coherence?: number;
 }
 
 const SCALABILITY: OptionFields<Scalability> = { contention: true, coherence: true };
 
-/** How many times as long a piece of work takes while `n` workers are at work. Throws ConfigError naming the option. */
+/**
+ * Returns a function that gives the slowdown of each request while `n` workers are busy.
+ * @throws ConfigError if an option is invalid.
+ */
 export function slowdownOf(options: Scalability): (n: number) => number {
   checkOptions(options, SCALABILITY, 'scalability');
   const { contention = 0, coherence = 0 } = options;
@@ -27,5 +36,8 @@ export function slowdownOf(options: Scalability): (n: number) => number {
   return (n) => 1 + contention * (n - 1) + coherence * n * (n - 1);
 }
 
-/** Work that `n` workers do together, in units of what one does alone. Throws ConfigError naming the option. */
+/**
+ * Returns the throughput of `n` workers relative to one, by the Universal Scalability Law.
+ * @throws ConfigError if an option is invalid.
+ */
 export const relativeCapacity = (n: number, scalability: Scalability): number => n / slowdownOf(scalability)(n);

@@ -1,4 +1,4 @@
-/** What a server can be told, checked. */
+/** The options of a server, and their validation. */
 import {
   ConfigError,
   NEVER,
@@ -19,39 +19,79 @@ import { slowdownOf, type Scalability } from './scalability.ts';
 
 export const PROPAGATIONS = ['always', 'when-known', 'never'] as const;
 
-/** A call that each request makes further down, when its own work is done. */
+/** A downstream call that each request makes after its local work. */
 export interface DownstreamCall {
-  /** One, or several that are asked in turn, each attempt more the next. */
+  /** The node to call, or several nodes that are selected by `routing`. Each further attempt uses the next one. */
   readonly target: NodeRef | readonly NodeRef[];
-  /** Default: as the request came, `request` or `ask`. */
+  /**
+   * The message to send.
+   * @defaultValue The message of the incoming request, `request` or `ask`.
+   */
   readonly message?: string;
-  /** Default: the request's own payload. Of what came as `ask` its fields replace those of the request, and the others stay. A function makes it of the request. */
+  /**
+   * The payload to send, or a function that builds it from the request. For an `ask`, its fields are merged over those
+   * of the request.
+   * @defaultValue The request's own payload.
+   */
   readonly payload?: unknown;
-  /** For each attempt. Default 1 s; never more than the request's caller still has. */
+  /**
+   * The timeout for each attempt, which the caller's propagated deadline can shorten.
+   * @defaultValue `'1s'`
+   */
   readonly deadline?: Duration;
   readonly retry?: RetryPolicy;
-  /** True: the request succeeds without its answer. Default false. */
+  /**
+   * Whether the request succeeds even if this call fails.
+   * @defaultValue `false`
+   */
   readonly optional?: boolean;
-  /** Around the call, the first outermost; each needs a name of its own in the chain. Default none. */
+  /**
+   * The resilience policies that wrap the call, outermost first. Each needs a unique name.
+   * @defaultValue None.
+   */
   readonly policies?: readonly Policy[];
-  /** Tells the callee how much time is left: `always`, or only when the request itself says it. Default `when-known`. */
+  /**
+   * When to send the remaining time to the callee: `always`, `never`, or only if the request itself has a deadline
+   * (`when-known`).
+   * @defaultValue `'when-known'`
+   */
   readonly propagates?: (typeof PROPAGATIONS)[number];
-  /** Tells the server of a call that was given up (a hedge that lost) to forget it. Default false. */
+  /**
+   * Whether to send the callee a cancellation for an abandoned call, such as a losing hedge.
+   * @defaultValue `false`
+   */
   readonly cancels?: boolean;
-  /** True: the request does not wait for it; what becomes of it is nobody's business but the policies'. Default false. */
+  /**
+   * Whether the call is fire-and-forget, so that the request neither waits for it nor fails with it. Its policies still
+   * apply.
+   * @defaultValue `false`
+   */
   readonly async?: boolean;
-  /** Share of the requests that make it, 0…1. Default 1. */
+  /**
+   * The fraction of requests that make this call, from 0 to 1.
+   * @defaultValue `1`
+   */
   readonly share?: number;
-  /** Which requests make it: by what they ask for, or by their key. Default: all. */
+  /**
+   * Restricts the call to some requests, by operation or by key.
+   * @defaultValue All requests.
+   */
   readonly only?: CallFilter;
-  /** Cache-aside: reads ask this cache first, writes drop the key there. A `request` with a key counts as a read. Default: no cache. */
+  /**
+   * Uses cache-aside: reads try this cache first, and writes invalidate the key. A `request` with a key counts as a
+   * read.
+   * @defaultValue No cache.
+   */
   readonly cached?: AsideOptions;
   /**
    * A prefix for this call's keys in the cache, so that calls to different stores can share one cache.
-   * @defaultValue no prefix
+   * @defaultValue No prefix.
    */
   readonly cachePrefix?: string;
-  /** Which of several targets is asked first: the next one each time, any, or the one that last answered. Default `rotate`. */
+  /**
+   * How to select the first target among several. See `Routing`.
+   * @defaultValue `'rotate'`
+   */
   readonly routing?: Routing;
 }
 
@@ -75,42 +115,86 @@ export const CALL_OPTIONS: OptionFields<DownstreamCall> = {
 
 export interface ServerOptions {
   /**
-   * Workers, at least 1. Default 1. Without `discipline`, `threads`, `patience`, `maxQueueTime` and `cancellable` they are the node's CPU:
-   * `serverNode` sizes it, and the actor `server` by itself takes the CPU that its node has, whatever is said here.
+   * The number of workers, at least 1. Unless `discipline`, `threads`, `maxWait`, `maxQueueTime` or `cancellable` is
+   * set, the workers are the node's CPU cores. `serverNode` then sizes the CPU, whereas `server` alone ignores this
+   * option and uses the node's CPU as it is.
+   * @defaultValue `1`
    */
   readonly servers?: number;
-  /** Places in the queue, not counting the requests in service. Default: no limit. The CPU's, as the workers. */
+  /**
+   * The maximum queue length, excluding requests in service. Further requests are rejected. If the workers are the
+   * CPU's cores, this is the CPU's queue.
+   * @defaultValue No limit.
+   */
   readonly queue?: number;
-  /** Who is served next. Default: first come, first served. */
+  /**
+   * The queue discipline, which decides the order of service.
+   * @defaultValue FIFO.
+   */
   readonly discipline?: QueueDiscipline;
-  /** Work of one request. Default 1 ms. */
+  /**
+   * The CPU time per request.
+   * @defaultValue `'1ms'`
+   */
   readonly service?: Distribution;
-  /** How workers hinder one another: the work of a request grows with those that are at work when it comes. Default: not at all. */
+  /**
+   * Contention between workers, by the Universal Scalability Law. A request's service time grows with the number of
+   * busy workers when it arrives.
+   * @defaultValue Linear scaling.
+   */
   readonly scalability?: Scalability;
   /**
-   * Requests that may be in progress at the same time, each holding its thread until the last answer from further down is there; the
-   * workers are the cores that they run on. At least 1. Default: no threads, a request holds a worker while it works and nothing
-   * while it waits for answers.
+   * The size of the thread pool, at least 1. A request holds its thread until all its downstream calls have responded,
+   * and the workers are the cores that the threads run on.
+   * @defaultValue No thread pool: a request holds a worker only during its local work.
    */
   readonly threads?: number;
-  /** Calls further down, one after the other unless `parallel`. Default none. */
+  /**
+   * The downstream calls of each request. They run in sequence unless `parallel` is set.
+   * @defaultValue None.
+   */
   readonly calls?: readonly DownstreamCall[];
   readonly parallel?: boolean;
-  /** Share of the requests that fail when their work is done, 0…1. Default 0. */
+  /**
+   * The fraction of requests that fail after their local work, from 0 to 1.
+   * @defaultValue `0`
+   */
   readonly errorRate?: number;
-  /** Refuse at the door while this many requests are in progress, queue and calls further down included. Default: no limit. */
+  /**
+   * The maximum number of requests in progress, including those that are queued or waiting for downstream calls.
+   * Further requests are rejected immediately.
+   * @defaultValue No limit.
+   */
   readonly maxInFlight?: number;
-  /** Refuse a request that has queued for this long. Default: never. */
+  /**
+   * The queue timeout, after which a waiting request is rejected.
+   * @defaultValue No limit.
+   */
   readonly maxQueueTime?: Duration;
-  /** How long each request's caller is willing to queue (reneging). Default: without end. */
+  /**
+   * The distribution of how long each caller waits in the queue before it leaves (reneging).
+   * @defaultValue No limit.
+   */
   readonly patience?: Distribution;
-  /** Requests with an id can be taken back while they queue. Default false. */
+  /**
+   * Whether queued requests that have an id can be cancelled.
+   * @defaultValue `false`
+   */
   readonly cancellable?: boolean;
-  /** Around the serving of each request: bulkheads, shedders. Default none. */
+  /**
+   * The admission control policies that wrap each request, such as bulkheads and load shedders.
+   * @defaultValue None.
+   */
   readonly admission?: readonly Policy[];
-  /** Counts what it has served by key as well: monitors see a series `served_by_key_total` for each key. Default false. */
+  /**
+   * Whether to count served requests by key, so that monitors see one `served_by_key_total` series per key.
+   * @defaultValue `false`
+   */
   readonly countsKeys?: boolean;
-  /** Default `server`. */
+  /**
+   * The role of the node.
+   * @defaultValue `'server'`
+   */
   readonly role?: string;
 }
 
@@ -133,35 +217,42 @@ export const SERVER_OPTIONS: OptionFields<ServerOptions> = {
   role: true,
 };
 
-/** Checked options. */
+/** Validated server options. */
 export interface ServerSettings {
   readonly servers: number;
-  /** Requests that are served at the same time: threads, or workers. */
+  /** The number of requests that are served concurrently: the threads, or else the workers. */
   readonly capacity: number;
   readonly holdsThread: boolean;
   readonly places: number;
   readonly discipline: QueueDiscipline | undefined;
   readonly service: Sampler;
-  /** By how many are at work. */
+  /** Returns the slowdown factor for a number of busy workers. */
   readonly slowdown: ((n: number) => number) | undefined;
   readonly errorRate: number;
   readonly maxInFlight: number;
   readonly maxQueueTime: Micros;
   readonly patience: Sampler | undefined;
   readonly cancellable: boolean;
-  /** The queue is in the actor's state, since a CPU's cannot do what is asked. */
+  /** Whether the queue is kept in the actor's state, because the CPU's queue does not support the options. */
   readonly queuesInState: boolean;
 }
 
-/** Throws ConfigError. */
+/**
+ * Validates the server options and applies the defaults.
+ * @throws ConfigError if an option is invalid.
+ */
 export function settingsOf(options: ServerOptions): ServerSettings {
   const { threads, discipline, patience, cancellable = false, maxQueueTime } = options;
   const servers = wholeNumber(options.servers ?? 1, 'server.servers', { most: Infinity });
   if (discipline !== undefined)
-    withFunctions(discipline, ['init', 'next'], 'server.discipline', 'one such as lastComeFirstServed()');
+    withFunctions(discipline, ['init', 'next'], 'server.discipline', 'a discipline, such as lastComeFirstServed()');
   const holdsThread = threads !== undefined;
   if (holdsThread && (discipline?.shares === true || discipline?.preempts !== undefined)) {
-    throw new ConfigError('server.discipline', discipline.name, 'one that does not share or pre-empt, with threads');
+    throw new ConfigError(
+      'server.discipline',
+      discipline.name,
+      'a discipline without sharing or pre-emption, because threads is set',
+    );
   }
   return {
     servers,

@@ -1,37 +1,37 @@
-/** What a server remembers; gone with a crash. */
+/** The state of a server, which is lost in a crash. */
 import type { Micros } from '../../sim/index.ts';
 import type { PolicyStates } from '../resilience/chain.ts';
 import type { Waiting } from './discipline.ts';
 
-/** The state of a node whose calls remember something. */
+/** The state of a node whose calls may have policies. */
 export interface Guarded {
-  /** With policies. */
+  /** The policy state, which is present only if there are policies. */
   guard?: Guard;
 }
 
 export interface ServerState extends Guarded {
-  /** Requests in progress: queued, in service, waiting for an answer from further down. */
+  /** The number of requests in progress: queued, in service, or waiting for a downstream response. */
   inFlight: number;
-  /** Of the workers (or threads), those that are taken, if the queue is kept here. */
+  /** The number of busy workers or threads, if the queue is kept in this state. */
   busy: number;
-  /** The queue, as its discipline keeps it: a list if it is first come, first served. */
+  /** The discipline's queue state, which is a list for FIFO. */
   queue: unknown;
   nextTicket: number;
-  /** With a pre-emptive discipline: those being served. */
+  /** The requests in service, if the discipline is pre-emptive. */
   running?: Waiting[];
-  /** With a discipline that shares. */
+  /** The state of processor sharing, if it is used. */
   shared?: Shared;
-  /** Of a cancellable server. */
+  /** The request ids, if the server is cancellable. */
   names?: RequestNames;
 }
 
-/** Requests that share a processor. */
+/** The requests that share a processor. */
 export interface Shared {
-  /** Those that share, with the work that is left of each, µs. */
+  /** The requests in service, each with its remaining work in µs. */
   sharing: Share[];
-  /** Those that will, as soon as what has been done until now is counted. */
+  /** The new requests, which join once the progress so far has been credited. */
   joining: Share[];
-  /** Whether the processor runs. */
+  /** Whether the processor's flow is running. */
   runs: boolean;
 }
 
@@ -40,22 +40,22 @@ export interface Share {
   left: number;
 }
 
-/** Requests that can be taken back. */
+/** The ids of requests that can be cancelled. */
 export interface RequestNames {
-  /** Tickets of those in the queue. */
+  /** The tickets of the queued requests, by id. */
   tickets: Map<string, number>;
-  /** Names of those that were cancelled before they came, the oldest first. */
+  /** The ids of requests that were cancelled before they arrived, oldest first. */
   cancelled: string[];
 }
 
-/** What policies remember. */
+/** The state of a server's policies and downstream calls. */
 export interface Guard {
-  /** When the server booted, so that names of calls are not given twice. */
+  /** The boot time, which keeps call ids unique across restarts. */
   booted: Micros;
-  /** Number of the next call further down. */
+  /** The number of the next downstream call. */
   nextCall: number;
-  /** Of admission, then of each call: its policies', then what it remembers of its cache. */
+  /** The states of the admission policies, then for each call the states of its policies and its cache. */
   states: PolicyStates[];
-  /** Of each call that sticks to a target: that one's place. */
+  /** The index of each call's preferred target, for sticky and failover routing. */
   preferred?: number[];
 }

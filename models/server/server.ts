@@ -1,14 +1,16 @@
 /**
- * A server: requests queue for a number of workers, each takes a service time, and some need answers from further down.
+ * A server: requests queue for a pool of workers, take a service time, and may make downstream calls.
  *
- * With Poisson arrivals and exponential service it is an M/M/c/K station: c workers, K − c places in the queue, refusal beyond.
- * Unless a `discipline` says otherwise the queue is first come first served. Under overload such a queue fills with requests whose callers
- * have long given up, and the server does useless work only; so it can shed load: refuse at the door beyond `maxInFlight`, and refuse
- * what has waited for `maxQueueTime` (which needs no tuning to the load: Nichols and Jacobson's CoDel builds on the same measure).
- * A request that carries `within`, the time its caller still has, leaves the queue when that is over and is not begun after it
- * (deadline propagation, as gRPC does it: durations travel, not instants, so that clocks need not agree).
+ * With Poisson arrivals and exponential service times it is an M/M/c/K queue, with c workers and K − c queue slots. The
+ * default discipline is FIFO. Under overload, a FIFO queue fills with requests whose callers have already timed out,
+ * and all the work is wasted. The server can therefore shed load. `maxInFlight` rejects requests on arrival, and
+ * `maxQueueTime` rejects those that have waited too long. The latter needs no tuning to the load, and is the measure
+ * that Nichols and Jacobson's CoDel also uses.
  *
- * Refusals are definite and cost no work. A crash loses the queue and the work in progress.
+ * A request that carries `within` (its caller's remaining time) leaves the queue when that has elapsed. This is
+ * deadline propagation as in gRPC. It sends durations instead of timestamps, so clocks need not agree.
+ *
+ * Rejections are definite and cost no work. A crash loses the queue and the work in progress.
  */
 import { CallError, checkOptions, defineActor, reject } from '../../sim/index.ts';
 import type { Actor, Context, Flow, Micros, NodeOptions, Sampler } from '../../sim/index.ts';
@@ -22,23 +24,31 @@ import type { ServiceProtocol, ServiceRequest } from '../base/service-protocol.t
 
 export type { ServiceProtocol } from '../base/service-protocol.ts';
 
-/** Servers are asked in two ways; only `ask` brings answers back from further down. */
+/** A server accepts `request` and `ask`. Only `ask` returns the downstream response to the caller. */
 export interface ServerProtocol extends ServiceProtocol, ComponentProtocol {}
 
 type ServerContext = Context<ServerState>;
 
-/** A node with a server: `world.node('s1', serverNode({ servers: 2, queue: 10, service: exponential({ mean: '10ms' }) }))`. */
+/**
+ * Returns the node options for a server, including a CPU of the right size: `world.node('s1', serverNode({ servers: 2,
+ * queue: 10, serviceTime: exponential({ mean: '10ms' }) }))`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function serverNode(
   options: ServerOptions = {},
 ): Pick<NodeOptions<ServerState, ServerProtocol>, 'actor' | 'cpu'> {
   checkOptions(options, SERVER_OPTIONS, 'server');
   const { servers, places, queuesInState, discipline } = settingsOf(options);
-  // All share one CPU; it runs at the speed of all workers together.
+  // Processor sharing uses one CPU, which runs at the combined speed of all workers.
   const cpus = discipline?.shares === true ? 1 : servers;
   return { actor: server(options), cpu: { servers: cpus, ...(queuesInState ? {} : { queue: places }) } };
 }
 
-/** The actor; `serverNode` also sizes the CPU that it runs on. Counters: served, failed, shed, expired, cancelled, async-failed. */
+/**
+ * Creates a server with workers, downstream calls and a queue that can be bounded for backpressure and load shedding.
+ * Use `serverNode` to also size its CPU. Counters: `served`, `failed`, `shed`, `expired`, `cancelled`, `async-failed`.
+ * @throws ConfigError if an option is invalid.
+ */
 export function server(options: ServerOptions = {}): Actor<ServerState, ServerProtocol> {
   checkOptions(options, SERVER_OPTIONS, 'server');
   const desk = new ServiceDesk(options);
@@ -55,10 +65,10 @@ export function server(options: ServerOptions = {}): Actor<ServerState, ServerPr
   });
 }
 
-/** Where the states of the policies of admission are. */
+/** Returns the states of the admission policies. */
 const admitted = (state: ServerState): PolicyStates => (state.guard as Guard).states[0] as PolicyStates;
 
-/** What was read further down is passed on. */
+/** Builds the response, including any value that was read downstream. */
 function answered(by: string, answer: unknown): ComponentResponse {
   const { value } = (answer ?? {}) as Partial<ComponentResponse>;
   return value === undefined ? { by } : { by, value };
@@ -67,7 +77,7 @@ function answered(by: string, answer: unknown): ComponentResponse {
 const begun = (state: ServerState): number => state.inFlight++;
 const ended = (state: ServerState): number => state.inFlight--;
 
-/** What a server does with a request. Holds options only. */
+/** Implements the server's flows. Holds configuration only, no simulation state. */
 class ServiceDesk {
   readonly queue: RequestQueue;
   private readonly service: Sampler;
@@ -75,7 +85,7 @@ class ServiceDesk {
   private readonly settings: ServerSettings;
   private readonly downstream: Downstream<ServerState>;
   private readonly admission: PolicyChain | undefined;
-  /** First come first served by the CPU, and whoever comes is let in. */
+  /** True if the server uses the CPU's FIFO queue and has no admission policies. */
   private readonly isPlain: boolean;
   private readonly countsKeys: boolean;
 
@@ -100,7 +110,10 @@ class ServiceDesk {
     };
   }
 
-  /** `asked`: it came as `ask`, and is answered with what the last required call answered. */
+  /**
+   * Handles a request. If `asked` is set, it was an `ask` and returns the response of the last required downstream
+   * call.
+   */
   *request(payload: ServiceRequest, asked: boolean, ctx: ServerContext): Flow<ComponentResponse> {
     const expires = payload.within === undefined ? Infinity : ctx.clock.monotonic + payload.within;
     if (ctx.state.inFlight >= this.maxInFlight) {
@@ -112,7 +125,7 @@ class ServiceDesk {
       const amount = this.workFor(ctx);
       let answer: unknown;
       if (this.isPlain && expires === Infinity) {
-        // Most servers are like this, and flows within the flow would cost as much again.
+        // Fast path for the common case, because nested flows would double the cost.
         yield* ctx.work(amount);
         this.failAtTimes(ctx);
         const calls = this.downstream.make({ payload, expires, asked }, ctx);
@@ -133,7 +146,7 @@ class ServiceDesk {
     }
   }
 
-  /** Side by side each takes longer. */
+  /** Samples the service time, including the slowdown from concurrent work. */
   private workFor(ctx: ServerContext): Micros {
     const amount = this.service.sample(ctx.random);
     const { slowdown, capacity } = this.settings;
@@ -174,7 +187,10 @@ class ServiceDesk {
     if (errorRate > 0 && ctx.random.chance(errorRate)) throw reject('error', `${ctx.self.id} failed`);
   }
 
-  /** Leaves the queue when the caller has given up; work that has begun runs to its end, for nobody. */
+  /**
+   * Does the work, but leaves the queue at the caller's deadline. Work that has started runs to completion and is
+   * wasted.
+   */
   private *workWithin(amount: Micros, expires: number, ctx: ServerContext): Flow {
     const left = expires - ctx.clock.monotonic;
     const inTime = left > 0 && (yield* ctx.race<boolean>([this.worked(amount, ctx), this.expired(left, ctx)]));

@@ -1,13 +1,14 @@
 /**
- * A processor that all requests share (processor-sharing.ts): one flow does the work of the one that will be done first, at the speed that
- * its share is; whoever comes or goes interrupts it, and what has been done is credited to all.
+ * Implements processor sharing (processor-sharing.ts). One flow works until the request with the least remaining work
+ * would finish at its share of the speed. Each arrival or departure interrupts it, and the progress is credited to all
+ * requests.
  */
 import { NEVER } from '../../sim/index.ts';
 import type { Context, Flow, Micros } from '../../sim/index.ts';
 import { removeTicket } from './discipline.ts';
 import type { ServerState, Share, Shared } from './server-state.ts';
 
-/** µs of work that are none: sums of shares are not exact. */
+/** Remaining work below this many µs counts as finished, because sums of shares are inexact. */
 const NOTHING = 1e-3;
 
 export class SharedProcessor {
@@ -25,7 +26,7 @@ export class SharedProcessor {
     return shared === undefined ? 0 : shared.sharing.length + shared.joining.length;
   }
 
-  /** One more shares from now on. Returns its ticket; `turn <ticket>` is signalled when it is done. */
+  /** Adds a request and returns its ticket. The signal `turn <ticket>` is raised when it finishes. */
   join(state: ServerState, amount: Micros, ctx: Context<ServerState>): number {
     const ticket = state.nextTicket++;
     const shared = state.shared as Shared;
@@ -59,7 +60,7 @@ export class SharedProcessor {
     }
   }
 
-  /** What is done next; undefined when nobody is there. */
+  /** Returns the least remaining work and each request's rate, or undefined if there are no requests. */
   private plan(shared: Shared): { readonly least: number; readonly rate: number } | undefined {
     shared.sharing.push(...shared.joining);
     shared.joining = [];

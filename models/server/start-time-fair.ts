@@ -1,19 +1,24 @@
 /**
- * Start-time fair queueing (P. Goyal, H. Vin, H. Cheng, SIGCOMM 1996), a weighted fair queueing whose virtual time is cheap: a request
- * starts, virtually, when the flow's last one ended, or at the virtual time of its arrival if that is later; it ends its work divided by the
- * flow's weight later; the earliest start is served, and virtual time is the start of what is being served. Two flows that
- * have requests get work in proportion to their weights, within one request each, also when the server's speed changes, and a
- * flow that was idle can claim nothing for that. With equal weights it is fair queueing.
+ * Start-time fair queueing (P. Goyal, H. Vin, H. Cheng, SIGCOMM 1996), a weighted fair queueing algorithm with a cheap
+ * virtual clock. A request's virtual start is the later of its virtual arrival time and the end of its flow's previous
+ * request. Its virtual end is work / weight later. The earliest start is served, and virtual time is the start of the
+ * request in service.
  *
- * Starts are reckoned when a request comes to the head of its flow, and not when it arrives: one that leaves the queue unserved would
- * otherwise still count against its flow, and a flow of impatient requests would get nothing.
+ * Two backlogged flows receive work in proportion to their weights, to within one request each, even if the server's
+ * speed changes. An idle flow earns no credit. With equal weights, this is fair queueing.
+ *
+ * A start is calculated when the request reaches the head of its flow, not on arrival. Otherwise a request that left
+ * the queue unserved would still count against its flow, and a flow with short timeouts would starve.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 
 export interface StartTimeFairOptions {
-  /** Default: 1 each. */
+  /**
+   * The weight of each flow, by request key.
+   * @defaultValue 1 for every flow.
+   */
   readonly weights?: FlowWeights;
 }
 
@@ -21,21 +26,24 @@ const START_TIME_FAIR_OPTIONS: OptionFields<StartTimeFairOptions> = { weights: t
 
 interface Flow {
   readonly name: string;
-  /** Virtual end of its last request that was served. */
+  /** The virtual end time of the flow's last served request. */
   end: number;
-  /** With the virtual time of their arrival. */
+  /** The waiting requests, each with its virtual arrival time. */
   queue: (Waiting & { readonly came: number })[];
 }
 
 export interface StartTimeFairState {
-  /** Virtual time: µs of work of a flow of weight 1. */
+  /** The virtual time, in µs of work for a flow of weight 1. */
   now: number;
-  /** Those with requests, and those whose last end lies ahead. */
+  /** The flows that have requests, or whose last virtual end time is still in the future. */
   flows: Flow[];
   length: number;
 }
 
-/** Throws ConfigError. */
+/**
+ * Creates a weighted fair queueing discipline (start-time fair queueing), which shares a server between request keys.
+ * @throws ConfigError if an option is invalid.
+ */
 export function startTimeFair(options: StartTimeFairOptions = {}): QueueDiscipline<StartTimeFairState> {
   checkOptions(options, START_TIME_FAIR_OPTIONS, 'startTimeFair');
   const { weights } = options;
@@ -53,7 +61,7 @@ export function startTimeFair(options: StartTimeFairOptions = {}): QueueDiscipli
     next(state) {
       const first = earliest(state.flows);
       if (first === undefined) {
-        // The end of a busy period: nobody has anything to claim any more.
+        // At the end of a busy period, all flows are even again.
         for (const { end } of state.flows) state.now = Math.max(state.now, end);
         state.flows = [];
         return NOBODY;
@@ -75,10 +83,10 @@ export function startTimeFair(options: StartTimeFairOptions = {}): QueueDiscipli
   };
 }
 
-/** Virtual start of the first request of a flow. */
+/** Returns the virtual start time of a flow's first request. */
 const startOf = ({ end, queue }: Flow): number => Math.max(end, queue[0]?.came ?? 0);
 
-/** Of the flows with requests, the one whose first starts earliest; among equals the one who came first. */
+/** Returns the non-empty flow with the earliest virtual start. Ties go to the earliest arrival. */
 function earliest(flows: readonly Flow[]): Flow | undefined {
   let best: Flow | undefined;
   for (const flow of flows) {

@@ -1,10 +1,10 @@
-/** Makes one sample of those that agree in some labels. */
+/** PromQL aggregation operators, which combine the samples of each label group into one. */
 import type { Expression, Aggregator } from './expression.ts';
 import { keyOf, NAME, onlyLabels, withoutLabels, type Labels } from './labels.ts';
 import type { Sample } from './sample.ts';
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);
-/** What is no number says nothing as long as there is another one. */
+/** Builds a minimum or maximum function that ignores NaN unless all values are NaN. */
 export const outermost =
   (isFurther: (a: number, b: number) => boolean) =>
   (values: readonly number[]): number =>

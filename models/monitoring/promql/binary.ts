@@ -1,4 +1,4 @@
-/** Two values made one: each sample with the number, or with the one sample on the other side that has its labels. */
+/** PromQL binary operators, between a vector and a scalar or between two vectors with one-to-one label matching. */
 import { maths } from '../../../sim/index.ts';
 import {
   isComparison,
@@ -28,11 +28,14 @@ const COMPUTED: Readonly<Record<Exclude<Operator, SetOperator>, (a: number, b: n
   '>': (a, b) => Number(a > b),
 };
 
-/** Of two numbers; a comparison gives 1 or 0. */
+/** Applies an operator to two numbers. A comparison returns 1 or 0. */
 export const calculated = (operator: Operator, left: number, right: number): number =>
   COMPUTED[operator as Exclude<Operator, SetOperator>](left, right);
 
-/** Throws EvaluationError when it is not clear which samples belong together. */
+/**
+ * Evaluates a binary operator with at least one vector operand.
+ * @throws EvaluationError if the matching is ambiguous.
+ */
 export function binary(
   expression: Binary,
   left: number | readonly Sample[],
@@ -46,19 +49,22 @@ export function binary(
   return isSetOperator(operator) ? combined(operator, left, right, matching) : matched(expression, left, right);
 }
 
-/** What a comparison lets through keeps its value and its name; what is computed is another metric. */
+/**
+ * Applies the operator to one sample. A filtering comparison keeps its value and metric name, and other operators drop
+ * the name.
+ */
 function joined({ operator, isBool }: Binary, sample: Sample, left: number, right: number): readonly Sample[] {
   const value = calculated(operator, left, right);
   if (isComparison(operator) && !isBool) return value === 1 ? [sample] : [];
   return [{ labels: withoutLabels(sample.labels, [NAME]), value }];
 }
 
-/** The labels that two samples have to have in common. */
+/** Returns the labels on which two samples must match. */
 const shared = (labels: Labels, { only, labels: listed }: Grouping): Labels =>
   only ? onlyLabels(labels, listed) : withoutLabels(labels, [NAME, ...listed]);
 
 function matched(expression: Binary, left: readonly Sample[], right: readonly Sample[]): readonly Sample[] {
-  // Nothing belongs together then, however many series there are on the other side.
+  // An empty left side matches nothing, so duplicates on the right are not an error.
   if (left.length === 0) return [];
   const { matching } = expression;
   const partners = new Map<string, Sample>();
@@ -85,7 +91,7 @@ function matched(expression: Binary, left: readonly Sample[], right: readonly Sa
 
 const ambiguous = ({ labels }: Sample, matching: Grouping, side: string): EvaluationError =>
   new EvaluationError(
-    `several series on the ${side} have the labels ${keyOf(shared(labels, matching))}: say by which labels they are to be told apart`,
+    `several series on the ${side} have the labels ${keyOf(shared(labels, matching))}: match on labels that distinguish them`,
   );
 
 function combined(

@@ -1,14 +1,14 @@
-/** A quantile of values of which is known only how many are no greater than each bound. */
+/** Estimates a quantile from cumulative histogram buckets, for `histogram_quantile`. */
 
 export interface Bucket {
   readonly upTo: number;
-  /** With those of all lower buckets. */
+  /** The cumulative count, which includes all lower buckets. */
   readonly count: number;
 }
 
 /**
- * As if values lay evenly in each bucket, the lowest from 0 on; of those above the last finite bound nothing is known but that bound. NaN without values, or without
- * a bucket for all.
+ * Interpolates linearly within a bucket, where the lowest starts at 0. A quantile in the `+Inf` bucket gives the
+ * highest finite bound. Returns NaN if there are no observations or no `+Inf` bucket.
  */
 export function bucketQuantile(q: number, unsorted: readonly Bucket[]): number {
   if (Number.isNaN(q)) return q;
@@ -26,7 +26,10 @@ export function bucketQuantile(q: number, unsorted: readonly Bucket[]): number {
   return from + (bucket.upTo - from) * ((rank - count) / (bucket.count - count));
 }
 
-/** Ascending, each bound once. Buckets of different scrapes may contradict each other: none has fewer than one below. */
+/**
+ * Sorts the buckets and merges equal bounds. Counts are forced to be monotonic, because buckets from different scrapes
+ * can be inconsistent.
+ */
 function merged(buckets: readonly Bucket[]): readonly Bucket[] {
   const counts = new Map<number, number>();
   for (const { upTo, count } of [...buckets].sort((a, b) => a.upTo - b.upTo)) {

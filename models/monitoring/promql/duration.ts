@@ -1,13 +1,13 @@
-/** Durations as Prometheus writes them: `5m`, `1h30m`, `250ms`. */
+/** Durations in Prometheus syntax, such as `5m`, `1h30m` or `250ms`. */
 import type { Micros } from '../../../sim/index.ts';
 
-/** From the longest to the shortest, which is the order in which they may stand. */
+/** The units in ms, from longest to shortest, which is the order in which they must appear. */
 const UNITS = { y: 365 * 86_400_000, w: 7 * 86_400_000, d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 };
 const FORM = /^(?:(\d+)y)?(?:(\d+)w)?(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?(?:(\d+)ms)?$/;
 
 export const DURATION = 'a duration such as 30s, 5m or 1h30m';
 
-/** Undefined: it is none. */
+/** Parses a duration. Returns undefined if it is invalid. */
 export function prometheusDuration(text: string): Micros | undefined {
   if (text === '0') return 0;
   const found = FORM.exec(text);

@@ -12,11 +12,11 @@ import { EvaluationError, type Sample, type Samples, type Series } from './sampl
 export interface Evaluation {
   readonly samples: Samples;
   readonly at: Micros;
-  /** How old a sample may be to count as the present one. */
+  /** The maximum age of a sample that counts as current. */
   readonly lookback: Micros;
 }
 
-/** Throws EvaluationError. */
+/** @throws EvaluationError if the expression cannot be evaluated on the current samples. */
 function evaluate(expression: Expression, now: Evaluation): number | readonly Sample[] {
   switch (expression.kind) {
     case 'number':
@@ -37,13 +37,13 @@ function evaluate(expression: Expression, now: Evaluation): number | readonly Sa
     case 'call':
       return called(expression, now);
     case 'range':
-      throw new EvaluationError('a range is no value by itself');
+      throw new EvaluationError('a range vector must be the argument of a function');
     default:
       return unreachable(expression);
   }
 }
 
-/** A number is one sample without labels. */
+/** Evaluates an expression as an instant vector. A scalar becomes one sample without labels. */
 export function vectorOf(expression: Expression, now: Evaluation): readonly Sample[] {
   const value = evaluate(expression, now);
   return typeof value === 'number' ? [{ labels: [], value }] : value;
@@ -58,7 +58,7 @@ function* selected({ matchers }: Selector, samples: Samples): Generator<Series> 
   }
 }
 
-/** The latest sample, unless it is too old or says that the series is gone. */
+/** Returns the latest sample, unless it is too old or is a staleness marker. */
 function present({ labels, at, values }: Series, { at: now, lookback }: Evaluation): readonly Sample[] {
   let last = at.length - 1;
   while (last >= 0 && (at[last] as Micros) > now) last--;
@@ -66,7 +66,7 @@ function present({ labels, at, values }: Series, { at: now, lookback }: Evaluati
   return value === null || (at[last] as Micros) <= now - lookback ? [] : [{ labels, value }];
 }
 
-/** Samples later than `from`, up to `to`, but for those that say that the series is gone. */
+/** Returns the samples in (from, to], without staleness markers. */
 function pointsIn({ at, values }: Series, from: Micros, to: Micros): Points {
   const points = { at: [] as Micros[], values: [] as number[] };
   for (let i = at.length - 1; i >= 0 && (at[i] as Micros) > from; i--) {
@@ -118,7 +118,7 @@ const OVER_TIME: Readonly<Record<Exclude<Call['name'], 'histogram_quantile' | 'a
   count_over_time: ofAll((values) => values.length),
 };
 
-/** The labels that what is absent would surely have. */
+/** Returns the labels for the result of `absent`: those that the selector fixes to one value. */
 function wanted(expression: Expression) {
   if (expression.kind !== 'selector') return [];
   const { matchers } = expression;
@@ -146,12 +146,12 @@ function quantiles(q: number, vector: readonly Sample[]): readonly Sample[] {
   return [...groups.values()].map(({ labels, buckets }) => ({ labels, value: bucketQuantile(q, buckets) }));
 }
 
-/** Series that differed by their metric only may have become the same. */
+/** Checks for duplicate label sets, which can appear when the metric name is dropped. */
 function unique(vector: readonly Sample[]): readonly Sample[] {
   const keys = new Set<string>();
   for (const { labels } of vector) {
     const key = keyOf(labels);
-    if (keys.has(key)) throw new EvaluationError(`two results are called {${labelsText(labels)}}`);
+    if (keys.has(key)) throw new EvaluationError(`two results have the same labels {${labelsText(labels)}}`);
     keys.add(key);
   }
   return vector;

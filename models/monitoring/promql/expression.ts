@@ -1,4 +1,4 @@
-/** Expressions of PromQL as data. */
+/** The syntax tree of PromQL expressions. */
 import type { Micros } from '../../../sim/index.ts';
 
 export type Arithmetic = '+' | '-' | '*' | '/' | '%' | '^';
@@ -13,11 +13,11 @@ export interface Matcher {
   readonly label: string;
   readonly operator: '=' | '!=' | '=~' | '!~';
   readonly value: string;
-  /** Of a regular expression. */
+  /** The compiled pattern of a regular expression matcher. */
   readonly form?: RegExp;
 }
 
-/** Which labels count: those that are listed, or all others. */
+/** A set of labels: the listed ones if `only` is true, and otherwise all others. */
 export interface Grouping {
   readonly only: boolean;
   readonly labels: readonly string[];
@@ -25,7 +25,7 @@ export interface Grouping {
 
 export interface Selector {
   readonly kind: 'selector';
-  /** That of a metric's name is one of them. */
+  /** The label matchers, including the one for the metric name. */
   readonly matchers: readonly Matcher[];
 }
 
@@ -39,9 +39,9 @@ export type Expression =
       readonly operator: Operator;
       readonly left: Expression;
       readonly right: Expression;
-      /** A comparison that says 1 or 0 and leaves nothing out. */
+      /** Whether a comparison has the `bool` modifier, so that it returns 1 or 0 instead of filtering. */
       readonly isBool: boolean;
-      /** Labels by which the two sides are matched. */
+      /** The labels on which the two sides are matched. */
       readonly matching: Grouping;
     }
   | {
@@ -54,7 +54,7 @@ export type Expression =
 
 export type ValueKind = 'scalar' | 'vector' | 'range';
 
-/** What each function takes; all give vectors. */
+/** The argument types of each supported function. All of them return instant vectors. */
 export const FUNCTIONS = {
   rate: ['range'],
   increase: ['range'],

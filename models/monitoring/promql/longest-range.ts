@@ -1,4 +1,4 @@
-/** How far back an expression looks. */
+/** Returns the longest range that an expression looks back over. */
 import type { Micros } from '../../../sim/index.ts';
 import type { Expression } from './expression.ts';
 

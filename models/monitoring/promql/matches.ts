@@ -1,10 +1,16 @@
-/** Whether a label's value is what a matcher wants. */
+/** PromQL label matchers. */
 import type { Matcher } from './expression.ts';
 
-/** What JavaScript has and RE2, in which they are written, has not; and what it takes for plain letters, and RE2 for classes, places and quotations. */
+/**
+ * Matches the regular expression syntax that differs between JavaScript and RE2, which PromQL uses: lookaround and
+ * backreferences, and RE2's classes, anchors and quoting.
+ */
 const FOREIGN = /\(\?<?[=!]|\\[1-9]|\\k<|\[:\^?\w+:\]|\\[AzQECpPa]|\\x\{/;
 
-/** Throws SyntaxError for a regular expression that is none. */
+/**
+ * Creates a label matcher.
+ * @throws SyntaxError if the regular expression is invalid or not portable.
+ */
 export function matcherOf(label: string, operator: Matcher['operator'], value: string): Matcher {
   if (operator === '=' || operator === '!=') return { label, operator, value };
   if (FOREIGN.test(value)) throw new SyntaxError(value);

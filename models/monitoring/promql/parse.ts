@@ -1,5 +1,6 @@
 /**
- * Reads PromQL: the part of it that alerts and recording rules are made of. What PromQL has besides is refused by its name, so that no rule means something else here.
+ * Parses the subset of PromQL that alerting and recording rules commonly use. Other PromQL features are rejected by
+ * name, so that no rule silently changes its meaning.
  */
 import { ConfigError, nearest } from '../../../sim/index.ts';
 import { DURATION, prometheusDuration } from './duration.ts';
@@ -23,7 +24,7 @@ import { matcherOf, matches } from './matches.ts';
 import { placeIn, tokensOf, type Token } from './tokens.ts';
 import { isElsewhere } from './unsupported.ts';
 
-/** From what binds least to what binds most. */
+/** The binary operators, from lowest to highest precedence. */
 const BINDING: readonly (readonly string[])[] = [
   ['or'],
   ['and', 'unless'],
@@ -39,7 +40,10 @@ const KINDS: Readonly<Record<ValueKind, string>> = {
   range: 'a range vector, such as errors_total[5m]',
 };
 
-/** Throws ConfigError; `where` names the text. */
+/**
+ * Parses a PromQL expression. `where` names the source in errors.
+ * @throws ConfigError if it is invalid or unsupported.
+ */
 export const parseExpression = (source: string, where: string): Expression => new Parser(source, where).whole();
 
 class Parser {
@@ -64,7 +68,7 @@ class Parser {
     return this.tokens[this.next] as Token;
   }
 
-  /** The present token as a word or a sign; strings are neither. */
+  /** The current token in lower case, or `''` if it is a string literal. */
   private get word(): string {
     return this.token.kind === 'string' ? '' : this.token.text.toLowerCase();
   }
@@ -74,7 +78,7 @@ class Parser {
     throw new ConfigError(placeIn(this.source, token.at, this.where), got, expected);
   }
 
-  /** Takes the present token if it is this word or sign. */
+  /** Consumes the current token if it is this keyword or symbol. */
   private takes(word: string): boolean {
     if (this.word !== word || this.token.kind === 'end') return false;
     this.next++;
@@ -100,7 +104,7 @@ class Parser {
     return { kind: 'negative', of: this.checked(this.signed(), ['scalar', 'vector'], token) };
   }
 
-  /** Binds more than the sign before it, less than the one behind it, and from the right. */
+  /** Parses `^`, which is right-associative. It binds tighter than a sign before it and allows a sign after it. */
   private power(): Expression {
     const base = this.ranged();
     return this.word === '^' ? this.joined(base, () => this.signed()) : base;
@@ -116,7 +120,7 @@ class Parser {
     const matching = this.matching();
     const right = side();
     const kinds = [kindOf(left), kindOf(right)];
-    if (kinds.includes('range')) this.refuse('two sides that are no range vectors', sign);
+    if (kinds.includes('range')) this.refuse('operands that are not range vectors', sign);
     if (isSetOperator(operator) && kinds.includes('scalar')) this.refuse('instant vectors on both sides', sign);
     if (isComparison(operator) && !isBool && !kinds.includes('vector')) this.refuse('`bool` between two numbers', sign);
     if (matching !== undefined && kinds.includes('scalar'))
@@ -146,7 +150,7 @@ class Parser {
     return labels;
   }
 
-  /** With what may follow a selector. */
+  /** Parses a primary expression with an optional range. */
   private ranged(): Expression {
     const start = this.token;
     const of = this.primary();
@@ -247,18 +251,18 @@ class Parser {
   private matcher(isNamed: boolean): Matcher {
     const { kind, text: label } = this.token;
     if (kind !== 'name' || label.includes(':')) this.refuse('a label, or `}`');
-    if (label === NAME && isNamed) this.refuse('the name of the metric once only');
+    if (label === NAME && isNamed) this.refuse('the metric name only once');
     this.next++;
     const operator = this.word;
     if (!/^(=|!=|=~|!~)$/.test(operator)) this.refuse('`=`, `!=`, `=~` or `!~`');
     this.next++;
     const { token } = this;
-    if (token.kind !== 'string') this.refuse('text in quotes');
+    if (token.kind !== 'string') this.refuse('a quoted string');
     this.next++;
     try {
       return matcherOf(label, operator as Matcher['operator'], token.text);
     } catch {
-      return this.refuse('a regular expression that RE2 and JavaScript both have', token);
+      return this.refuse('a regular expression that means the same in RE2 and JavaScript', token);
     }
   }
 }

@@ -1,9 +1,9 @@
 /**
- * What a counter has counted in a stretch of time, though it was only looked at now and then, and began again at 0 with each restart.
+ * The increase of a counter over a time range, given periodic samples and resets to 0 on restart.
  *
- * Prometheus does it so: what there is between the first and the last sample is stretched to the ends of the range, if they are near; if they are not, the series is taken to
- * begin or to end half an interval beyond its samples. It never began below 0. Whole numbers therefore become fractions, and what was counted between the last look and a crash
- * is lost.
+ * As in Prometheus, the increase between the first and last sample is extrapolated to the ends of the range if they are
+ * close. Otherwise the series is assumed to start or end half an interval beyond its samples, and never to start below
+ * 0. Integer counters can therefore give fractional results. Increments between the last scrape and a crash are lost.
  */
 import type { Micros } from '../../../sim/index.ts';
 
@@ -12,10 +12,10 @@ export interface Points {
   readonly values: readonly number[];
 }
 
-/** A sample is missing where the next one is this much further away than usual. */
+/** A gap of this many average intervals means that the series starts or ends within the range. */
 const NEAR = 1.1;
 
-/** The increase over (from, to]; undefined with fewer than two samples. */
+/** Returns the increase over (from, to], or undefined if there are fewer than two samples. */
 export function increaseOf({ at, values }: Points, from: Micros, to: Micros): number | undefined {
   const intervals = at.length - 1;
   if (intervals < 1) return undefined;
@@ -29,5 +29,5 @@ export function increaseOf({ at, values }: Points, from: Micros, to: Micros): nu
   return (increase * (seen + Math.min(beyond(first - from), sinceZero) + beyond(to - last))) / seen;
 }
 
-/** A counter that is lower than it was has begun again. */
+/** Returns the increase between two samples, treating a decrease as a counter reset. */
 const sinceLast = (value: number, before: number): number => (value < before ? value : value - before);

@@ -1,17 +1,17 @@
-/** What an expression is evaluated on, and what comes of it. */
+/** The inputs and results of expression evaluation. */
 import type { Micros } from '../../../sim/index.ts';
 import type { Labels } from './labels.ts';
 
-/** The samples of one series, in the order of time. */
+/** The samples of one series, in time order. */
 export interface Series {
   readonly labels: Labels;
   readonly at: readonly Micros[];
-  /** null: it was gone then, and is so until the next sample. */
+  /** The sample values. Null is a staleness marker: the series is absent until its next sample. */
   readonly values: readonly (number | null)[];
 }
 
 export interface Samples {
-  /** All series of a metric, or of all metrics. */
+  /** Returns all series of a metric, or of all metrics if it is undefined. */
   of(metric: string | undefined): Iterable<Series>;
 }
 
@@ -20,5 +20,5 @@ export interface Sample {
   readonly value: number;
 }
 
-/** An expression cannot be evaluated on what is there. */
+/** Thrown when an expression cannot be evaluated on the current samples. */
 export class EvaluationError extends Error {}

@@ -1,11 +1,11 @@
-/** Takes the text of an expression apart. */
+/** The PromQL tokeniser. */
 import { ConfigError } from '../../../sim/index.ts';
 
 export interface Token {
   readonly kind: 'number' | 'duration' | 'name' | 'string' | 'sign' | 'end';
-  /** Of a string: what it stands for. */
+  /** The source text, or the unquoted value of a string literal. */
   readonly text: string;
-  /** Its place in the source. */
+  /** The offset in the source. */
   readonly at: number;
 }
 
@@ -21,13 +21,16 @@ const FORMS = [
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', a: '\x07', b: '\b', f: '\f', v: '\v' };
 const ESCAPE = /\\(?:x([\da-fA-F]{2})|u([\da-fA-F]{4})|U([\da-fA-F]{8})|([0-7]{3})|(.))/gs;
 
-/** The place of something in a text, for errors: `rules.expr:2:7`. */
+/** Formats a position for errors, such as `rules.expr:2:7`. */
 export function placeIn(source: string, at: number, where: string): string {
   const lines = source.slice(0, at).split('\n');
   return `${where}:${lines.length}:${(lines.at(-1) ?? '').length + 1}`;
 }
 
-/** Ends with the token `end`. Throws ConfigError. */
+/**
+ * Splits an expression into tokens, the last of which is `end`.
+ * @throws ConfigError if the text has an invalid token.
+ */
 export function tokensOf(source: string, where: string): readonly Token[] {
   const tokens: Token[] = [];
   let at = 0;
@@ -49,11 +52,11 @@ export function tokensOf(source: string, where: string): readonly Token[] {
       at += text.length;
       break;
     }
-    if (at === start) refuse('an expression of PromQL');
+    if (at === start) refuse('a PromQL expression');
   }
 }
 
-/** What Go makes of it, in whose syntax strings are written. */
+/** Unquotes a string literal by the rules of Go, which PromQL follows. */
 function unquoted(quoted: string, refuse: (expected: string) => never): string {
   const text = quoted.slice(1, -1);
   if (quoted.startsWith('`')) return text;

@@ -1,4 +1,7 @@
-/** What PromQL has and is not here: known by name, so that nobody looks for a slip of the pen. */
+/**
+ * The PromQL functions and aggregations that are not supported. They are listed so that the error does not suggest a
+ * typo.
+ */
 const ELSEWHERE = `
   bottomk count_values group limitk limit_ratio quantile stddev stdvar topk
   abs absent_over_time acos acosh asin asinh atan atanh ceil changes clamp clamp_max clamp_min cos cosh day_of_month day_of_week day_of_year days_in_month deg delta deriv
