@@ -1,12 +1,12 @@
 /** The machines of a document: what each part has, how often it fails, what it costs. */
-import { hours, type Micros, type PartCopies } from '../sim/index.ts';
+import { hours, type Micros, type ComponentInstances } from '../sim/index.ts';
 import { repaired } from '../models/estimates/availability.ts';
 import { chosen, nodesOf, type Design, type ComponentDesign, type Values } from './language/topology.ts';
 import { monitoredRepairs } from './failure-detection.ts';
 import { coresOf } from './framework/calls.ts';
 
 /** The copies of one part; `up` 1: they never fail, or are somebody else's. */
-export interface ComponentMachines extends PartCopies {
+export interface ComponentMachines extends ComponentInstances {
   /** Units that all of them cost. */
   readonly cost: number;
   /** Data centre of each, in the order of `nodes`; empty: all are in the same one. */

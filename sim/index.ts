@@ -28,7 +28,7 @@ export * as maths from './base/maths.ts';
 // Randomness
 export type { RandomSource } from './random/random-source.ts';
 export { RandomStream } from './random/stream.ts';
-export { KeyedDraws } from './random/keyed-random.ts';
+export { KeyedRandom } from './random/keyed-random.ts';
 export {
   constant,
   uniform,
@@ -49,7 +49,7 @@ export { compile, type Sampler } from './random/sampler.ts';
 export {
   defineActor,
   type Actor,
-  type Books,
+  type ConservationRule,
   type EndOfRun,
   type Flow,
   type MessageOf,
@@ -59,7 +59,7 @@ export {
   type Reply,
 } from './world/actor.ts';
 export type { CallOptions, Context, SendOptions } from './world/context.ts';
-export type { LogLine, LogPart, LogPlace } from './world/logs.ts';
+export type { LogLine, LogBatch, LogPosition } from './world/logs.ts';
 export type { Measured, MeasuredHistogram } from './world/meters.ts';
 export { Op } from './world/op.ts';
 export type { Waitable } from './world/combine.ts';
@@ -87,7 +87,7 @@ export { World } from './world/world.ts';
 
 // History, trace, metrics
 export type { Operation, Outcome } from './history/operation.ts';
-export { awaitedFrom } from './metrics/latency-start.ts';
+export { latencyStart } from './metrics/latency-start.ts';
 export { clientGroups, clientNodeOf, userRequests } from './history/client-groups.ts';
 export type { ClientRecovery } from './check/client-recovery.ts';
 export type { Invocation } from './history/history.ts';
@@ -98,10 +98,10 @@ export { Metrics, type MetricsJson } from './metrics/metrics.ts';
 
 // Option validation
 export { nearest } from './base/nearest.ts';
-export { numberWithin, shareOf, wholeNumber, type NumberRange } from './base/numbers.ts';
+export { numberWithin, checkFraction, wholeNumber, type NumberRange } from './base/numbers.ts';
 export { oneOf } from './base/one-of.ts';
 export { checkOptions, renamedTo, type OptionFields, type RenamedOption } from './base/options.ts';
-export { withFunctions } from './base/check-methods.ts';
+export { checkMethods } from './base/check-methods.ts';
 
 // Scenarios and runs
 export {
@@ -138,7 +138,7 @@ export {
   parseRepro,
   replay,
   reproOf,
-  variationOf,
+  replayOptionsOf,
   type Replay,
   type ReplayOutcome,
   type Repro,
@@ -158,3 +158,4 @@ export * from './faults/index.ts';
 export * from './check/index.ts';
 export * from './search/index.ts';
 export * from './experiment/index.ts';
+export * from './deprecated.ts';

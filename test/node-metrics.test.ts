@@ -1,6 +1,6 @@
 /** What nodes have come to by the end of a run: in the result, in experiments and in every report. */
 import { describe, expect, test } from '@jest/globals';
-import { figuresOf } from '../sim/experiment/run-metrics.ts';
+import { runMetrics } from '../sim/experiment/run-metrics.ts';
 import {
   crash,
   defineActor,
@@ -71,8 +71,8 @@ describe('figures of a node', () => {
       { scope: '<clock>', name: 'ticks, of all', value: 0.004 },
     ]);
     // An experiment leaves the run out there: 0 would be a wrong answer.
-    expect(figuresOf(result).get('<clock>/in this life')).toBeNaN();
-    expect(figuresOf(result).get('<clock>/ticks, of all')).toBe(0.004);
+    expect(runMetrics(result).get('<clock>/in this life')).toBeNaN();
+    expect(runMetrics(result).get('<clock>/ticks, of all')).toBe(0.004);
   });
 
   test('stand in the terminal, on the page and in CSV', () => {

@@ -29,7 +29,7 @@ import {
   type RunResult,
   type ScenarioSpec,
   type ParamSpecs,
-  variationOf,
+  replayOptionsOf,
 } from '../sim/index.ts';
 import { toyScenario } from './support/toy-scenario.ts';
 
@@ -280,7 +280,7 @@ describe('a repro', () => {
 
   test('of version 1 goes on with the draws that it was recorded with', () => {
     const { streams: _none, ...old } = reproOf(toy({ limit: 200 }));
-    const { digest } = run(toyScenario, { ...variationOf(old), seed: old.seed, params: old.params, streams: 1 });
+    const { digest } = run(toyScenario, { ...replayOptionsOf(old), seed: old.seed, params: old.params, streams: 1 });
     const read = parseRepro({ ...old, schemaVersion: 1, digest });
     expect(digest).not.toBe(old.digest);
     expect(read).toMatchObject({ schemaVersion: 2, streams: 1 });

@@ -4,7 +4,7 @@ import {
   parseDuration,
   parseSchedule,
   run,
-  variationOf,
+  replayOptionsOf,
   type Repro,
   type RunResult,
   type TraceOptions,
@@ -81,7 +81,7 @@ async function runOfRepro(
   const { scenario } = await scenarioFrom(repro, what, undefined, terminal);
   return inOwnTurn(() =>
     run(scenario, {
-      ...variationOf(repro),
+      ...replayOptionsOf(repro),
       seed: repro.seed,
       params: repro.params,
       faults: parseSchedule(repro.schedule),

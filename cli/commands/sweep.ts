@@ -1,5 +1,5 @@
 /** `orrery sweep`: every combination of parameters, replicated with the same seeds. */
-import { placesOf, sweep, type SweepPlace } from '../../sim/index.ts';
+import { sweepPoints, sweep, type SweepPoint } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -26,9 +26,9 @@ export async function sweepScenario(
     ...(args.figure === undefined ? {} : { figures: args.figure }),
   };
   const { seed, replications = 0 } = options;
-  const count = placesOf(scenario, options).length;
+  const count = sweepPoints(scenario, options).length;
   terminal.err(`seed ${seed} · ${scenario.name} · ${count} ${count === 1 ? 'place' : 'places'} × ${replications}`);
-  const places: SweepPlace[] = [];
+  const places: SweepPoint[] = [];
   await inOwnTurn(() => {
     for (const place of sweep(scenario, options)) {
       places.push(place);

@@ -5,11 +5,11 @@ import {
   bySeverity,
   ConfigError,
   durationText,
-  pairBlows,
-  singleBlows,
+  pairFaults,
+  singleFaults,
   baselineRun,
   type InjectedFault,
-  type Damage,
+  type FaultImpact,
   type WeakPointsOptions,
 } from '../../sim/index.ts';
 import { isSinglePointOfFailure, weakPointsCsv, weakPointsPage, weakPointsText } from '../../reports/index.ts';
@@ -47,7 +47,7 @@ export async function findWeakPoints(
   if (without.violated.length > 0)
     terminal.err(`violated without any blow, and so laid to none: ${without.violated.join(', ')}`);
   const pool = new StrikingPool(one, without, jobs);
-  const damages: Damage[] = [];
+  const damages: FaultImpact[] = [];
   const strikeAll = async (blows: readonly InjectedFault[]): Promise<void> => {
     const total = damages.length + blows.length;
     await Promise.all(
@@ -58,14 +58,14 @@ export async function findWeakPoints(
     );
   };
   try {
-    await strikeAll(singleBlows(scenario, without));
-    if (args.pairs) await strikeAll(pairBlows(damages));
+    await strikeAll(singleFaults(scenario, without));
+    if (args.pairs) await strikeAll(pairFaults(damages));
   } finally {
     await pool.end();
     terminal.live?.('');
   }
   // In an order that does not depend on who was faster.
-  const textOf = ({ kind, nodes, shared }: Damage): string => JSON.stringify([nodes, shared, kind]);
+  const textOf = ({ kind, nodes, shared }: FaultImpact): string => JSON.stringify([nodes, shared, kind]);
   damages.sort((a, b) => bySeverity(a, b) || (textOf(a) < textOf(b) ? -1 : 1));
   const head = {
     title: `weak points of ${scenario.name}`,

@@ -1,7 +1,7 @@
 /** The threads of `orrery weak-points`. */
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
-import type { InjectedFault, Damage, Unharmed } from '../../sim/index.ts';
+import type { InjectedFault, FaultImpact, BaselineRun } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
@@ -13,7 +13,7 @@ const WORKER = pathToFileURL(inPackage('dist/cli/experiment/weak-points-worker.j
 export class StrikingPool {
   private readonly pool: Tinypool;
 
-  constructor({ scenario, bundle, file }: LoadedScenario, without: Unharmed, threads: number) {
+  constructor({ scenario, bundle, file }: LoadedScenario, without: BaselineRun, threads: number) {
     keepWorkersToTheirThreads();
     const source = bundle === undefined || file === undefined ? {} : { source: { bundle, file } };
     const workerData: WeakPointsSetting = { scenario: scenario.name, without, ...source };
@@ -28,7 +28,7 @@ export class StrikingPool {
   }
 
   /** Throws Exit when the user's code breaks under the blow. */
-  async strike(blow: InjectedFault): Promise<Damage> {
+  async strike(blow: InjectedFault): Promise<FaultImpact> {
     const struck = (await this.pool.run(blow)) as Struck;
     if ('refused' in struck)
       throw new Exit(ExitCode.usage, `${blow.kind} ${blow.nodes.join(' + ')}: ${struck.refused}`);

@@ -6,19 +6,19 @@ import {
   faultImpact,
   SimulationError,
   type InjectedFault,
-  type Damage,
-  type Unharmed,
+  type FaultImpact,
+  type BaselineRun,
 } from '../../sim/index.ts';
 import { messageOf } from '../host/error-location.ts';
 import { awayFromTheHost } from '../host/host-guard.ts';
 import { scenarioOfThread, type ScenarioSource } from '../load/worker-scenario.ts';
 
 export interface WeakPointsSetting extends ScenarioSource {
-  readonly without: Unharmed;
+  readonly without: BaselineRun;
 }
 
 /** What the user's code got wrong under a blow is an answer. */
-export type Struck = Damage | { readonly refused: string };
+export type Struck = FaultImpact | { readonly refused: string };
 
 const setting = Tinypool.workerData as WeakPointsSetting;
 const scenario = scenarioOfThread(setting);

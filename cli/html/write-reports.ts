@@ -10,7 +10,7 @@ import {
   run,
   SimulationError,
   s,
-  variationOf,
+  replayOptionsOf,
   type Inevitability,
   type NecessityRow,
   type RunOptions,
@@ -151,7 +151,7 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
   const recorded =
     place.recorded ??
     run(one.scenario, {
-      ...variationOf(repro),
+      ...replayOptionsOf(repro),
       seed: result.seed,
       params: result.params,
       faults: parseSchedule(result.schedule),

@@ -3,7 +3,7 @@ import {
   checkOptions,
   durationText,
   parseDuration,
-  shareOf,
+  checkFraction,
   type Check,
   type Duration,
   type Micros,
@@ -63,7 +63,7 @@ export function queueDelay(options: QueueDelayOptions): Check {
   checkOptions(options, OPTIONS, 'queueDelay');
   const { name, queue } = options;
   const within = parseDuration(options.within, 'queueDelay.within');
-  const share = shareOf(options.share ?? 0.99, 'queueDelay.share');
+  const share = checkFraction(options.share ?? 0.99, 'queueDelay.share');
   const base = { check: name, kind: 'slo' } as const;
   const evaluate = ({ delays, waiting }: DelayWatch, end: Micros): Verdict => {
     const overdue = [...waiting.values()].map((enqueuedAt) => end - enqueuedAt).filter((delay) => delay > within);

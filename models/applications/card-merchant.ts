@@ -16,7 +16,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  shareOf,
+  checkFraction,
   wholeNumber,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -178,7 +178,7 @@ class CardTill {
   }: CardMerchantOptions) {
     this.provider = provider;
     this.onSilence = oneOf(onSilence, ['same-payment', 'new-payment', 'no'], 'cardMerchant.onSilence');
-    this.returns = shareOf(returns, 'cardMerchant.returns');
+    this.returns = checkFraction(returns, 'cardMerchant.returns');
     this.price = wholeNumber(price, 'cardMerchant.price');
     this.capturesAfter = parseDuration(capturesAfter, 'cardMerchant.capturesAfter');
     this.trustsHold = oneOf(soldWhen, ['captured', 'authorised'], 'cardMerchant.soldWhen') === 'authorised';

@@ -18,7 +18,7 @@ import {
   parsePeriod,
   reject,
   s,
-  shareOf,
+  checkFraction,
 } from '../../sim/index.ts';
 import type {
   Actor,
@@ -228,7 +228,7 @@ class CardDesk {
 
   constructor({ holdFor, declines = 0, settleEvery, service }: CardProviderOptions) {
     this.holdFor = parsePeriod(holdFor ?? 7 * DAY, 'cardProvider.holdFor');
-    this.declines = shareOf(declines, 'cardProvider.declines');
+    this.declines = checkFraction(declines, 'cardProvider.declines');
     this.settleEvery = parsePeriod(settleEvery ?? DAY, 'cardProvider.settleEvery');
     this.service = service === undefined ? undefined : compile(service, 'cardProvider.service');
   }

@@ -6,7 +6,7 @@
 import {
   CallError,
   ConfigError,
-  KeyedDraws,
+  KeyedRandom,
   checkOptions,
   compile,
   defineActor,
@@ -74,7 +74,7 @@ export function visitor(options: VisitorOptions): Actor<VisitorState, Record<nev
   });
 
   function* visit(ctx: VisitorContext): Flow {
-    const draws = new KeyedDraws(ctx.random.seed, `visitor/${ctx.self.id}`);
+    const draws = new KeyedRandom(ctx.random.seed, `visitor/${ctx.self.id}`);
     for (let n = 0; ; n++) {
       yield* ctx.sleep(think.sample(draws.at(n)));
       if (ctx.clock.monotonic >= until) return;

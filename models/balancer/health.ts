@@ -17,7 +17,7 @@ import {
   numberWithin,
   parseDuration,
   parsePeriod,
-  shareOf,
+  checkFraction,
   wholeNumber,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -201,7 +201,7 @@ export function passiveRules(options: PassiveHealth): PassiveRules {
   const longest = parseDuration(options.longest ?? '60s', `${field}.longest`);
   const interval = parsePeriod(options.interval ?? '10s', `${field}.interval`);
   const { maxEjected = 0.5, refusals = false, successRate } = options;
-  shareOf(maxEjected, `${field}.maxEjected`);
+  checkFraction(maxEjected, `${field}.maxEjected`);
   const isOutlier = successRate === undefined ? () => [] : rateOutliers(successRate);
   return {
     refusals,

@@ -24,9 +24,9 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  shareOf,
+  checkFraction,
   wholeNumber,
-  withFunctions,
+  checkMethods,
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
@@ -246,7 +246,7 @@ class BalancerDesk<P, S> {
   constructor(options: LoadBalancerOptions<P, S>) {
     const { backends, policy, weights, attempts = backends.length, passive = {}, panic = 0 } = options;
     this.options = options;
-    withFunctions(policy, ['init', 'pick'], 'balancer.policy', 'a policy, such as roundRobin()');
+    checkMethods(policy, ['init', 'pick'], 'balancer.policy', 'a policy, such as roundRobin()');
     const { keyOf } = options;
     if (keyOf !== undefined && typeof keyOf !== 'function')
       throw new ConfigError('balancer.keyOf', keyOf, 'a function of a message and its payload');
@@ -260,7 +260,7 @@ class BalancerDesk<P, S> {
         weights,
         `no weights with ${policy.name}; the policies that support weights are ${WEIGHING}`,
       );
-    shareOf(panic, 'balancer.panic');
+    checkFraction(panic, 'balancer.panic');
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;

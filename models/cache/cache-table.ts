@@ -4,7 +4,7 @@
  *
  * Expiry is lazy: an expired value stays until it is looked up or evicted.
  */
-import { wholeNumber, withFunctions } from '../../sim/index.ts';
+import { wholeNumber, checkMethods } from '../../sim/index.ts';
 import type { Micros, RandomStream } from '../../sim/index.ts';
 import type { EvictionPolicy } from './policy.ts';
 
@@ -32,7 +32,7 @@ export class CacheShape<V, S> {
   constructor(capacity: number, policy: EvictionPolicy<S>) {
     wholeNumber(capacity, 'cache.capacity');
     this.capacity = capacity;
-    this.policy = withFunctions(policy, ['init', 'evict'], 'cache.policy', 'an eviction policy, such as lru()');
+    this.policy = checkMethods(policy, ['init', 'evict'], 'cache.policy', 'an eviction policy, such as lru()');
   }
 
   empty(): CacheTable<V, S> {

@@ -23,7 +23,7 @@ import {
   defineActor,
   oneOf,
   parseDuration,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Distribution, Duration, NodeRef } from '../../sim/index.ts';
@@ -142,7 +142,7 @@ export function cache<S>(options: CacheOptions<S>): Actor<CacheState<S>, CachePr
     store: options.store,
     deadline: parseDuration(options.deadline ?? '1s', 'cache.deadline'),
     service: options.service === undefined ? undefined : compile(options.service, 'cache.service'),
-    refresh: withFunctions(
+    refresh: checkMethods(
       options.refresh ?? loadOnMiss(),
       ['step'],
       'cache.refresh',

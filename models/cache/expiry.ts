@@ -5,7 +5,7 @@
  * With Poisson requests at rate λ, a TTL of T and instant loads, a key's hit ratio is λT/(1 + λT). If each hit renews
  * the TTL, it is 1 − e^(−λT), and a popular value never expires however stale it is (N. Choungmo Fofack et al., 2012).
  */
-import { NEVER, parsePeriod, shareOf, type OptionFields } from '../../sim/index.ts';
+import { NEVER, parsePeriod, checkFraction, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros, RandomStream } from '../../sim/index.ts';
 import type { CacheEntry } from './cache-table.ts';
 
@@ -38,7 +38,7 @@ export class Expiry {
   /** @throws ConfigError if an option is invalid. `field` is the prefix of the field name. */
   constructor({ ttl, jitter = 0, renewOnHit = false }: ExpiryOptions, field: string) {
     this.ttl = ttl === undefined ? NEVER : parsePeriod(ttl, `${field}.ttl`);
-    shareOf(jitter, `${field}.jitter`);
+    checkFraction(jitter, `${field}.jitter`);
     this.jitter = jitter;
     this.renews = renewOnHit;
   }

@@ -3,7 +3,7 @@
  * never missing or stale, and the others simply expire. After an idle period, a burst of requests for an expired key
  * still causes a stampede unless `shares` is set.
  */
-import { checkOptions, shareOf, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, checkFraction, type OptionFields } from '../../sim/index.ts';
 import type { RefreshPolicy } from './refresh-policy.ts';
 
 export interface RefreshAheadOptions {
@@ -28,7 +28,7 @@ const REFRESH_AHEAD_OPTIONS: OptionFields<RefreshAheadOptions> = { after: true, 
 export function refreshAhead(options: RefreshAheadOptions = {}): RefreshPolicy {
   checkOptions(options, REFRESH_AHEAD_OPTIONS, 'refreshAhead');
   const { after = 0.75, shares = false } = options;
-  shareOf(after, 'refreshAhead.after');
+  checkFraction(after, 'refreshAhead.after');
   return {
     name: 'refresh-ahead',
     shares,

@@ -6,7 +6,7 @@
  *
  * Not modelled: Caffeine's adaptive window size, and its random admission against hash flooding.
  */
-import { checkOptions, numberWithin, shareOf, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, numberWithin, checkFraction, type OptionFields } from '../../sim/index.ts';
 import { countOnce, emptySketch, estimateOf, type FrequencySketch } from './frequency-sketch.ts';
 import { append, moveToBack, noKeys, take, takeFront, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';
@@ -43,7 +43,7 @@ export function tinyLfu(options: TinyLfuOptions = {}): EvictionPolicy<TinyLfuSta
   checkOptions(options, TINY_LFU_OPTIONS, 'tinyLfu');
   const { windowShare = 0.01, protectedShare = 0.8 } = options;
   numberWithin(windowShare, 'tinyLfu.windowShare', { above: 0, below: 1 }, 'a fraction');
-  shareOf(protectedShare, 'tinyLfu.protectedShare');
+  checkFraction(protectedShare, 'tinyLfu.protectedShare');
   return {
     name: 'w-tinylfu',
     init(capacity) {

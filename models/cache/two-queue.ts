@@ -3,7 +3,7 @@
  * queue `A1out` remembers the keys evicted from it. A key is promoted to the LRU queue, `Am`, only if it is accessed
  * again while in `A1out`. A scan therefore passes through `A1in` without disturbing `Am`, which LRU cannot guarantee.
  */
-import { checkOptions, numberWithin, shareOf, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, numberWithin, checkFraction, type OptionFields } from '../../sim/index.ts';
 import { append, moveToBack, noKeys, take, takeFront, type KeyOrder } from './key-order.ts';
 import type { EvictionPolicy } from './policy.ts';
 
@@ -37,7 +37,7 @@ export interface TwoQueueState {
 export function twoQueue(options: TwoQueueOptions = {}): EvictionPolicy<TwoQueueState> {
   checkOptions(options, TWO_QUEUE_OPTIONS, 'twoQueue');
   const { inShare = 0.25, outShare = 0.5 } = options;
-  shareOf(inShare, 'twoQueue.inShare');
+  checkFraction(inShare, 'twoQueue.inShare');
   numberWithin(outShare, 'twoQueue.outShare', { least: 0 }, 'a fraction');
   return {
     name: '2q',

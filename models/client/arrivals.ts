@@ -6,7 +6,7 @@
  * system under load. It follows the client's clock, so a restarted client sees the same peaks and bursts.
  */
 import { ConfigError, NEVER, compile, exponential, s, toDistribution } from '../../sim/index.ts';
-import type { Distribution, KeyedDraws, Micros, RandomSource, Sampler } from '../../sim/index.ts';
+import type { Distribution, KeyedRandom, Micros, RandomSource, Sampler } from '../../sim/index.ts';
 import type { RateShape } from './rate-shape.ts';
 
 /** The inputs for scheduling the next arrival. */
@@ -20,7 +20,7 @@ export interface Arriving {
   /** The random source of this arrival. */
   readonly draws: RandomSource;
   /** The client's random source for values that do not belong to a single arrival. */
-  readonly shared: KeyedDraws;
+  readonly shared: KeyedRandom;
 }
 
 export interface ArrivalProcess<S> {

@@ -14,14 +14,14 @@
 import {
   CallError,
   ConfigError,
-  KeyedDraws,
+  KeyedRandom,
   NEVER,
   checkOptions,
   defineActor,
   oneOf,
   parseDuration,
   parsePeriod,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type {
@@ -241,9 +241,9 @@ export function client<P>(options: ClientOptions<P>): Actor<ClientState, NoMessa
 
 interface ClientDraws {
   readonly ctx: ClientContext;
-  readonly gaps: KeyedDraws;
-  readonly operations: KeyedDraws;
-  readonly shared: KeyedDraws;
+  readonly gaps: KeyedRandom;
+  readonly operations: KeyedRandom;
+  readonly shared: KeyedRandom;
 }
 
 /** Runs the client's operations. Holds configuration only, no simulation state. */
@@ -269,7 +269,7 @@ class OperationRunner<P> {
       throw new ConfigError('client.target', options.target, 'a node, or a list of at least one');
     if (options.routing !== undefined) oneOf(options.routing, ROUTINGS, 'client.routing');
     if (options.retry !== undefined)
-      withFunctions(options.retry, ['delay'], 'client.retry', 'a retry policy, such as fullJitter({ attempts: 3 })');
+      checkMethods(options.retry, ['delay'], 'client.retry', 'a retry policy, such as fullJitter({ attempts: 3 })');
     this.deadline = parsePeriod(options.deadline ?? '1s', 'client.deadline');
     this.overall = options.overall === undefined ? Infinity : parsePeriod(options.overall, 'client.overall');
     this.warmUp = parseDuration(options.warmUp ?? 0, 'client.warmUp');
@@ -288,9 +288,9 @@ class OperationRunner<P> {
       const { id } = ctx.self;
       draws = {
         ctx,
-        gaps: new KeyedDraws(seed, `workload/${id}/gaps`),
-        operations: new KeyedDraws(seed, `workload/${id}/operations`),
-        shared: new KeyedDraws(seed, `workload/${id}/shared`),
+        gaps: new KeyedRandom(seed, `workload/${id}/gaps`),
+        operations: new KeyedRandom(seed, `workload/${id}/operations`),
+        shared: new KeyedRandom(seed, `workload/${id}/shared`),
       };
       this.draws.set(ctx, draws);
     }

@@ -2,7 +2,7 @@
  * Key-value operations: reads, writes and compare-and-sets on a set of keys. Every written value is unique in the run,
  * so a check can tell immediately which write a read has seen.
  */
-import { ConfigError, checkOptions, shareOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { ConfigError, checkOptions, checkFraction, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Context, RandomSource } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
 import type { ClientState } from './client-state.ts';
@@ -50,7 +50,7 @@ export function kvOperations(options: KvOperationsOptions = {}): KvOperations {
   checkOptions(options, KV_OPERATIONS_OPTIONS, 'kvOperations');
   const { skew = 0, readShare = 0.5, casShare = 0 } = options;
   const keys = namesOfKeys(options.keys ?? 1, 'kvOperations.keys');
-  shareOf(readShare, 'kvOperations.readShare');
+  checkFraction(readShare, 'kvOperations.readShare');
   if (!(casShare >= 0 && readShare + casShare <= 1)) {
     throw new ConfigError(
       'kvOperations.casShare',

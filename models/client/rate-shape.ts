@@ -8,7 +8,7 @@ import {
   maths,
   parseDuration,
   parsePeriod,
-  shareOf,
+  checkFraction,
   type Duration,
   type Micros,
   type OptionFields,
@@ -123,7 +123,7 @@ export function diurnal(options: DiurnalOptions): RateShape {
   const { swing = 0.5 } = options;
   const mean = rateOf(options.mean, 'diurnal.mean');
   const period = parsePeriod(options.period ?? '24h', 'diurnal.period');
-  shareOf(swing, 'diurnal.swing');
+  checkFraction(swing, 'diurnal.swing');
   const peakAt = parseDuration(options.peakAt ?? Math.round(period / 4), 'diurnal.peakAt');
   return {
     name: 'diurnal',

@@ -3,7 +3,7 @@
  * is unique in the run, so a check can tell which write a read has seen. Each operation has an idempotency key that all
  * its attempts share.
  */
-import { checkOptions, shareOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, checkFraction, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { namesOfKeys } from './kv-operations.ts';
 import type { ClientOptions, RequestOf } from './client.ts';
@@ -54,7 +54,7 @@ export type Asks = Required<Pick<ClientOptions<ComponentProtocol>, 'operation' |
 export function requestMix(options: RequestMixOptions = {}): Asks {
   checkOptions(options, ASKS_OPTIONS, 'requestMix');
   const { skew = 0, reads = 0.5, does = false, people } = options;
-  shareOf(reads, 'requestMix.reads');
+  checkFraction(reads, 'requestMix.reads');
   if (people !== undefined) wholeNumber(people, 'requestMix.people');
   const { keys = 1 } = options;
   const names = typeof keys === 'number' && keys > MAX_LISTED_KEYS ? undefined : namesOfKeys(keys, 'requestMix.keys');

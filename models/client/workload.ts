@@ -18,7 +18,7 @@ import {
   parsePeriod,
   toDistribution,
   wholeNumber,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Distribution, Duration, Micros, RandomSource } from '../../sim/index.ts';
@@ -134,7 +134,7 @@ export function openLoop(options: OpenLoopOptions): Workload {
       'exactly one of rate (operations per second), gap (a distribution) and arrivals (a process)',
     );
   if (arrivals !== undefined)
-    withFunctions(arrivals, ['init', 'gap'], 'workload.arrivals', 'a process, such as bursts([…])');
+    checkMethods(arrivals, ['init', 'gap'], 'workload.arrivals', 'a process, such as bursts([…])');
   return {
     kind: 'open',
     arrivals: arrivals ?? (gap === undefined ? ratedArrivals(rate as number | RateShape) : renewal(gap)),
@@ -148,7 +148,7 @@ export function openLoop(options: OpenLoopOptions): Workload {
 
 function ratedArrivals(rate: number | RateShape): AnyArrivals {
   if (typeof rate === 'number') return poisson(rate);
-  return thinned(withFunctions(rate, ['at', 'bound'], 'workload.rate', 'a rate per second, or a shape'));
+  return thinned(checkMethods(rate, ['at', 'bound'], 'workload.rate', 'a rate per second, or a shape'));
 }
 
 /**

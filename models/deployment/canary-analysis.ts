@@ -10,7 +10,7 @@ import {
   checkOptions,
   ConfigError,
   parsePeriod,
-  shareOf,
+  checkFraction,
   wholeNumber,
   type Duration,
   type Micros,
@@ -99,8 +99,8 @@ export function canaryAnalysis(options: CanaryAnalysisOptions = {}): CanaryAnaly
   const { count, successRate = 0.99, requests = 1, failureLimit = 0, inconclusiveLimit = 0 } = options;
   const { failureRate = successRate, consecutiveErrorLimit = 4 } = options;
   if (count !== undefined) wholeNumber(count, 'canaryAnalysis.count');
-  shareOf(successRate, 'canaryAnalysis.successRate');
-  if (shareOf(failureRate, 'canaryAnalysis.failureRate') > successRate)
+  checkFraction(successRate, 'canaryAnalysis.successRate');
+  if (checkFraction(failureRate, 'canaryAnalysis.failureRate') > successRate)
     throw new ConfigError('canaryAnalysis.failureRate', failureRate, `at most successRate, ${successRate}`);
   wholeNumber(requests, 'canaryAnalysis.requests');
   for (const [field, limit] of Object.entries({ failureLimit, inconclusiveLimit, consecutiveErrorLimit }))

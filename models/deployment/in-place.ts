@@ -6,7 +6,7 @@ import {
   parseDuration,
   parsePeriod,
   s,
-  shareOf,
+  checkFraction,
   wholeNumber,
 } from '../../sim/index.ts';
 import type { Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -46,7 +46,7 @@ export class InPlace {
     this.canary = {
       servers: wholeNumber(first, 'rollout.canary.servers', { most: servers.length }),
       requests: wholeNumber(requests, 'rollout.canary.requests'),
-      failures: shareOf(failures, 'rollout.canary.failures'),
+      failures: checkFraction(failures, 'rollout.canary.failures'),
     };
   }
 

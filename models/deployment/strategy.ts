@@ -1,5 +1,5 @@
 /** The interface of deployment strategies. */
-import { withFunctions, type Flow } from '../../sim/index.ts';
+import { checkMethods, type Flow } from '../../sim/index.ts';
 import type { Fleet, VersionedRef } from './fleet.ts';
 
 /** The versions of a release and the servers that it controls. */
@@ -38,4 +38,4 @@ export interface RolloutStrategy {
 
 /** @throws ConfigError for `field` if the value is not a strategy. */
 export const checkStrategy = (strategy: RolloutStrategy, field: string): RolloutStrategy =>
-  withFunctions(strategy, ['fits', 'release', 'takeBack'], field, 'a strategy, such as rolling()');
+  checkMethods(strategy, ['fits', 'release', 'takeBack'], field, 'a strategy, such as rolling()');

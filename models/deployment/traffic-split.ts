@@ -19,7 +19,7 @@ import {
   parsePeriod,
   reject,
   s,
-  withFunctions,
+  checkMethods,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/index.ts';
@@ -159,7 +159,7 @@ class SplitDesk {
     this.sides = Object.keys(sides);
     if (this.sides.length === 0) throw new ConfigError('trafficSplit.sides', sides, 'at least one side');
     for (const field of ['sessionOf', 'isTester', 'copy'] as const)
-      if (options[field] !== undefined) withFunctions(options, [field], `trafficSplit.${field}`, ABOUT);
+      if (options[field] !== undefined) checkMethods(options, [field], `trafficSplit.${field}`, ABOUT);
     this.deadline = parsePeriod(deadline, 'trafficSplit.deadline');
     this.late = late === undefined ? Infinity : parsePeriod(late, 'trafficSplit.late');
     this.first = {

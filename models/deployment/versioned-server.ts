@@ -20,7 +20,7 @@ import {
   parsePeriod,
   reject,
   s,
-  shareOf,
+  checkFraction,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
@@ -387,7 +387,7 @@ function warmUpOf(options: WarmUpOptions) {
 type Behaviour = ReturnType<typeof behaviourOf>;
 
 const behaviourOf = ({ errorRate = 0, service = constant(ms(1)) }: ServerVersion, where: string) => ({
-  errorRate: shareOf(errorRate, `${where}.errorRate`),
+  errorRate: checkFraction(errorRate, `${where}.errorRate`),
   service: compile(service, `${where}.service`),
 });
 

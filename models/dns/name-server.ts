@@ -20,8 +20,8 @@ import {
   parsePeriod,
   reject,
   s,
-  shareOf,
-  withFunctions,
+  checkFraction,
+  checkMethods,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 import type { HealthReport, NameAnswer, NameQuestion, NameServerProtocol } from './dns-protocol.ts';
@@ -126,7 +126,7 @@ class NameDesk {
   private readonly over: Micros;
 
   constructor({ zone, healthyShare = 0.18, failBack = {} }: NameServerOptions) {
-    this.healthyShare = shareOf(healthyShare, 'nameServer.healthyShare');
+    this.healthyShare = checkFraction(healthyShare, 'nameServer.healthyShare');
     checkOptions(failBack, FAIL_BACK, 'nameServer.failBack');
     this.quiet = parseDuration(failBack.quiet ?? 0, 'nameServer.failBack.quiet');
     this.over = parseDuration(failBack.over ?? 0, 'nameServer.failBack.over');
@@ -189,7 +189,7 @@ class NameDesk {
 function nameOf(named: NamedRecords, field: string): Name {
   checkOptions(named, RECORDS, field);
   const { records, ttl } = named;
-  withFunctions(named.routing, ['choose'], `${field}.routing`, 'a routing policy, such as weightedRouting()');
+  checkMethods(named.routing, ['choose'], `${field}.routing`, 'a routing policy, such as weightedRouting()');
   if (records.length === 0) throw new ConfigError(`${field}.records`, records, 'at least one record');
   for (const [i, record] of records.entries()) checkRecord(record, `${field}.records[${i}]`);
   const usual = records.some(({ checked = true }) => checked) ? s(60) : minutes(5);

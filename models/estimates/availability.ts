@@ -2,12 +2,12 @@
  * How available a system is whose parts fail independently of each other. Where they share something (a zone, a version, a switch) the product is too good:
  * `measuredAvailability` says what such a system really has.
  */
-import { checkOptions, numberWithin, shareOf, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, numberWithin, checkFraction, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import { YEAR } from './quantities.ts';
 
 /** Of parts that are all needed. */
 export const serialAvailability = (shares: readonly number[]): number =>
-  shares.reduce((product, share, i) => product * shareOf(share, `serialAvailability[${i}]`), 1);
+  shares.reduce((product, share, i) => product * checkFraction(share, `serialAvailability[${i}]`), 1);
 
 export interface RedundantOptions {
   /** Of one of them. */
@@ -27,7 +27,7 @@ const REDUNDANT_OPTIONS: OptionFields<RedundantOptions> = {
 export function redundantAvailability(options: RedundantOptions): number {
   checkOptions(options, REDUNDANT_OPTIONS, 'redundantAvailability');
   const { share, count, needed = 1 } = options;
-  shareOf(share, 'redundantAvailability.share');
+  checkFraction(share, 'redundantAvailability.share');
   wholeNumber(count, 'redundantAvailability.count', { most: 1_000 });
   wholeNumber(needed, 'redundantAvailability.needed', { most: count });
   return enoughOf(
@@ -75,4 +75,4 @@ export function repaired(options: RepairedOptions): number {
 }
 
 /** Seconds that it is away in a year of 365 days. */
-export const downtimeAYear = (share: number): number => (1 - shareOf(share, 'downtimeAYear')) * YEAR;
+export const downtimeAYear = (share: number): number => (1 - checkFraction(share, 'downtimeAYear')) * YEAR;

@@ -5,7 +5,7 @@
  * The cipher stands in for one such as AES-GCM: the data is unreadable without the key, and a wrong key is detected. It
  * is not secure against attacks. Each event uses its own key stream.
  */
-import { KeyedDraws } from '../../sim/index.ts';
+import { KeyedRandom } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
 import type { StoredEvent } from './stored-event.ts';
@@ -24,7 +24,7 @@ const UNITS = 2 ** 16;
 
 /** Encrypts a JSON value with a person's key. `name` is the id of the event. */
 export function seal(value: unknown, key: string, name: string): string {
-  const draws = new KeyedDraws(key, name);
+  const draws = new KeyedRandom(key, name);
   const text = `${MARK}${JSON.stringify(value ?? null)}`;
   let sealed = '';
   for (let i = 0; i < text.length; i++)
@@ -34,7 +34,7 @@ export function seal(value: unknown, key: string, name: string): string {
 
 /** Decrypts the result of `seal`. Returns undefined if the key is wrong. */
 export function unseal(sealed: string, key: string, name: string): unknown {
-  const draws = new KeyedDraws(key, name);
+  const draws = new KeyedRandom(key, name);
   let text = '';
   for (let i = 0; i < sealed.length; i += 4)
     text += String.fromCharCode(Number.parseInt(sealed.slice(i, i + 4), 16) ^ Math.floor(draws.next() * UNITS));

@@ -3,7 +3,7 @@ import {
   checkOptions,
   ConfigError,
   oneOf,
-  shareOf,
+  checkFraction,
   wholeNumber,
   type Flow,
   type OptionFields,
@@ -119,7 +119,7 @@ export function transfers(options: TransfersOptions): NextTransaction {
   const { accounts, most = 10, reports = 0.5 } = options;
   if (accounts.length < 2) throw new ConfigError('transfers.accounts', accounts, 'a list of at least two accounts');
   wholeNumber(most, 'transfers.most');
-  shareOf(reports, 'transfers.reports');
+  checkFraction(reports, 'transfers.reports');
   return (random) => {
     if (random.chance(reports)) {
       return {

@@ -15,7 +15,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef } from '../../sim/index.ts';
@@ -56,7 +56,7 @@ export function centralLimiter<P>(options: CentralLimiterOptions<P>): Actor<Gate
   checkOptions(options, CENTRAL_LIMITER_OPTIONS, 'centralLimiter');
   const { store, counting, onStoreFailure = 'closed' } = options;
   oneOf(onStoreFailure, ['open', 'closed'], 'centralLimiter.onStoreFailure');
-  withFunctions(counting, ['decide'], 'centralLimiter.counting', 'a counting method, such as scripted()');
+  checkMethods(counting, ['decide'], 'centralLimiter.counting', 'a counting method, such as scripted()');
   const deadline = parsePeriod(options.storeDeadline ?? '50ms', 'centralLimiter.storeDeadline');
 
   function* decide({ key, cost }: Arrival, ctx: Context<GateState>): Flow<Decision> {

@@ -12,7 +12,7 @@ import {
   oneOf,
   reject,
   wholeNumber,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Micros } from '../../sim/index.ts';
@@ -75,7 +75,7 @@ export interface LimitStoreState<S> {
 export function limitStore<S>(options: LimitStoreOptions<S>): Actor<LimitStoreState<S>, LimitStoreProtocol> {
   checkOptions(options, LIMIT_STORE_OPTIONS, 'limitStore');
   const { policy, afterCrash = 'fresh', keys = 10_000 } = options;
-  withFunctions(policy, ['init', 'admit'], 'limitStore.policy', 'a policy, such as tokenBucket({ rate: 10 })');
+  checkMethods(policy, ['init', 'admit'], 'limitStore.policy', 'a policy, such as tokenBucket({ rate: 10 })');
   wholeNumber(keys, 'limitStore.keys');
   oneOf(afterCrash, ['fresh', 'wait'], 'limitStore.afterCrash');
   const boot = (blindUntil: Micros): LimitStoreState<S> => ({

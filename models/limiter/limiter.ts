@@ -19,7 +19,7 @@ import {
   durationText,
   oneOf,
   wholeNumber,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Micros } from '../../sim/index.ts';
@@ -122,7 +122,7 @@ interface Ruling<S> {
  */
 export function limiter<P, S>(options: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {
   checkOptions(options, LIMITER_OPTIONS, 'limiter');
-  const policy = withFunctions(
+  const policy = checkMethods(
     options.policy,
     ['init', 'admit'],
     'limiter.policy',
@@ -141,7 +141,7 @@ export function limiter<P, S>(options: LimiterOptions<P, S>): Actor<LimiterState
 export function ruleLimiter<P>(options: RuleLimiterOptions<P>): Actor<LimiterState<unknown>, P> {
   checkOptions(options, RULE_LIMITER_OPTIONS, 'limiter');
   const { rules, descriptorsOf, policyOf = countInWindows, updates } = options;
-  withFunctions(rules, ['match'], 'limiter.rules', 'the result of parseLimitRules(…)');
+  checkMethods(rules, ['match'], 'limiter.rules', 'the result of parseLimitRules(…)');
   const rulingBy = (some: LimitRules): Ruling<unknown> => rulingOf(some, descriptorsOf, policyOf);
   const changing = updates && new RuleUpdates(updates, (text) => rulingBy(parseLimitRules(text)));
   return new LocalCounts(options, rulingBy(rules), changing).actor();

@@ -3,7 +3,7 @@
  * policy's backoff is added on top, because all rejected clients receive the same time and would otherwise fill the
  * next window together.
  */
-import { NEVER, withFunctions, type CallError, type Micros, type RetryPolicy } from '../../sim/index.ts';
+import { NEVER, checkMethods, type CallError, type Micros, type RetryPolicy } from '../../sim/index.ts';
 import type { RateLimited } from './gate.ts';
 
 /** Returns the Retry-After of a `rate-limited` error, or 0 for any other error. */
@@ -17,7 +17,7 @@ function toldBy({ code, detail }: CallError): Micros {
  * @throws ConfigError if the argument is not a retry policy.
  */
 export function respectRetryAfter(policy: RetryPolicy): RetryPolicy {
-  withFunctions(policy, ['delay'], 'respectRetryAfter', 'a retry policy, such as fullJitter({ attempts: 8 })');
+  checkMethods(policy, ['delay'], 'respectRetryAfter', 'a retry policy, such as fullJitter({ attempts: 8 })');
   return {
     attempts: policy.attempts,
     retryable: (error) => toldBy(error) < NEVER && policy.retryable?.(error) !== false,

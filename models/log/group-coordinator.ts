@@ -19,7 +19,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
-  withFunctions,
+  checkMethods,
   type Actor,
   type Duration,
   type Flow,
@@ -147,7 +147,7 @@ export function groupCoordinator(
 ): Actor<GroupCoordinatorState, GroupCoordinatorProtocol> {
   checkOptions(options, GROUP_COORDINATOR_OPTIONS, 'groupCoordinator');
   const { topics, assignor = rangeAssignor } = options;
-  withFunctions(assignor, ['assign'], 'groupCoordinator.assignor', 'an assignor such as rangeAssignor');
+  checkMethods(assignor, ['assign'], 'groupCoordinator.assignor', 'an assignor such as rangeAssignor');
   const sessionTimeout = parsePeriod(options.sessionTimeout ?? '1s', 'groupCoordinator.sessionTimeout');
   const rebalanceTimeout = parsePeriod(options.rebalanceTimeout ?? '2s', 'groupCoordinator.rebalanceTimeout');
   const initialDelay = parseDuration(options.initialDelay ?? '300ms', 'groupCoordinator.initialDelay');

@@ -2,7 +2,7 @@
  * Alerts with Prometheus semantics: a condition is evaluated periodically, must hold for some time before the alert
  * fires, and can keep it firing for some time after it ends.
  */
-import { checkOptions, numberWithin, parseDuration, parsePeriod, shareOf } from '../../sim/index.ts';
+import { checkOptions, numberWithin, parseDuration, parsePeriod, checkFraction } from '../../sim/index.ts';
 import type { Duration, Micros, OptionFields } from '../../sim/index.ts';
 
 export interface AlertTiming {
@@ -77,7 +77,7 @@ const FAILING_ALERT_OPTIONS: OptionFields<FailingAlertOptions> = {
  */
 export function failingAlert(options: FailingAlertOptions): AlertRule {
   checkOptions(options, FAILING_ALERT_OPTIONS, 'failingAlert');
-  const share = shareOf(options.share, 'failingAlert.share');
+  const share = checkFraction(options.share, 'failingAlert.share');
   const window = parsePeriod(options.over, 'failingAlert.over');
   return {
     name: options.name,

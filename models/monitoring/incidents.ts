@@ -1,5 +1,5 @@
 /** Measures the quality of alerts by comparing them with what clients experienced, which no monitor can see. */
-import { awaitedFrom, maths, s, type EndOfRun, type Micros, type Operation } from '../../sim/index.ts';
+import { latencyStart, maths, s, type EndOfRun, type Micros, type Operation } from '../../sim/index.ts';
 
 export interface Stretch {
   readonly from: Micros;
@@ -50,7 +50,7 @@ function secondsOf(operations: readonly Operation[]): readonly (Tally & Stretch)
   const seconds = new Map<number, { asked: number; failed: number; from: Micros; to: Micros }>();
   for (const operation of operations) {
     if (operation.outcome === 'pending') continue;
-    const at = awaitedFrom(operation);
+    const at = latencyStart(operation);
     const number = Math.floor(at / WINDOW);
     const second = seconds.get(number) ?? { asked: 0, failed: 0, from: Infinity, to: -Infinity };
     seconds.set(number, second);

@@ -18,8 +18,8 @@ import {
   type Duration,
   type Flow,
   type LogLine,
-  type LogPart,
-  type LogPlace,
+  type LogBatch,
+  type LogPosition,
   type Micros,
   type NodeRef,
   type OptionFields,
@@ -52,7 +52,7 @@ export interface LogCollectorState {
   /** The collected lines, in the order in which they were pulled. */
   lines: CollectedLine[];
   /** The read position in each node's log. */
-  read: Map<string, LogPlace>;
+  read: Map<string, LogPosition>;
 }
 
 export interface LogProtocol {
@@ -109,7 +109,7 @@ function* following(
     const at = ctx.clock.monotonic;
     try {
       const place = ctx.state.read.get(node.id) ?? { process: 0, line: 0 };
-      const part = (yield* ctx.forward(node, '/logs', { ...place }, { deadline: every })) as LogPart;
+      const part = (yield* ctx.forward(node, '/logs', { ...place }, { deadline: every })) as LogBatch;
       ctx.count('lines', part.lines.length);
       ctx.update((state) => keep(state, node.id, part, keeps));
     } catch (error) {
@@ -120,7 +120,7 @@ function* following(
   }
 }
 
-function keep(state: LogCollectorState, node: string, { next, lines }: LogPart, keeps: number): void {
+function keep(state: LogCollectorState, node: string, { next, lines }: LogBatch, keeps: number): void {
   state.read.set(node, { ...next });
   for (const line of lines) state.lines.push({ ...line, node });
   if (state.lines.length > keeps) state.lines.splice(0, state.lines.length - keeps);

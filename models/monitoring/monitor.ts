@@ -11,7 +11,7 @@ import {
   defineActor,
   parsePeriod,
   s,
-  shareOf,
+  checkFraction,
   type Actor,
   type Context,
   type Duration,
@@ -105,7 +105,7 @@ export function monitor(options: MonitorOptions): Actor<MonitorState, Record<nev
   if (targets.length === 0) throw new ConfigError('monitor.targets', targets, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'monitor.every');
   const deadline = parsePeriod(options.deadline ?? '500ms', 'monitor.deadline');
-  const tolerated = shareOf(options.tolerates ?? TOLERATED, 'monitor.tolerates');
+  const tolerated = checkFraction(options.tolerates ?? TOLERATED, 'monitor.tolerates');
   const names = alerts.map(({ name }) => name);
   const longest = Math.max(0, ...alerts.map(({ window }) => window));
 

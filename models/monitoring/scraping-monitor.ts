@@ -18,7 +18,7 @@ import {
   defineActor,
   parsePeriod,
   s,
-  shareOf,
+  checkFraction,
   wholeNumber,
   type Actor,
   type Context,
@@ -145,7 +145,7 @@ type MonitorContext = Context<ScrapingMonitorState>;
 export function scrapingMonitor(options: ScrapingMonitorOptions): Actor<ScrapingMonitorState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'scrapingMonitor');
   const work = new ScrapingMonitor(options);
-  const tolerated = shareOf(options.tolerates ?? TOLERATED, 'scrapingMonitor.tolerates');
+  const tolerated = checkFraction(options.tolerates ?? TOLERATED, 'scrapingMonitor.tolerates');
   return defineActor<ScrapingMonitorState, Record<never, never>>({
     role: 'monitor',
     init: () => ({ head: new Map(), seen: new Map(), rules: new Map(), told: [] }),

@@ -15,7 +15,7 @@ import {
   ms,
   oneOf,
   parseDuration,
-  shareOf,
+  checkFraction,
 } from '../../sim/index.ts';
 import type {
   Actor,
@@ -134,8 +134,8 @@ class Phone {
     this.options = options;
     this.namesLast = oneOf(options.asks ?? 'own-swipes', ['own-swipes', 'any-view'], 'swiper.asks') === 'own-swipes';
     this.look = compile(options.look ?? exponential({ mean: ms(200) }), 'swiper.look');
-    this.likes = shareOf(options.likes ?? 0.5, 'swiper.likes');
-    this.regrets = shareOf(options.regrets ?? 0, 'swiper.regrets');
+    this.likes = checkFraction(options.likes ?? 0.5, 'swiper.likes');
+    this.regrets = checkFraction(options.regrets ?? 0, 'swiper.regrets');
     this.from = parseDuration(options.from ?? 0, 'swiper.from');
     this.until = options.until === undefined ? Infinity : parseDuration(options.until, 'swiper.until');
   }

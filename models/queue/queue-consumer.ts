@@ -18,7 +18,7 @@ import {
   ms,
   parseDuration,
   parsePeriod,
-  shareOf,
+  checkFraction,
   wholeNumber,
   type Actor,
   type Context,
@@ -149,7 +149,7 @@ function settingsOf(options: ConsumerOptions): Settings {
   const extendEvery =
     options.extendEvery === undefined ? Infinity : parsePeriod(options.extendEvery, 'queueConsumer.extendEvery');
   wholeNumber(parallel, 'queueConsumer.parallel');
-  shareOf(poison, 'queueConsumer.poison');
+  checkFraction(poison, 'queueConsumer.poison');
   return { broker, store, idempotent, poison, parallel, work, wait, extendEvery };
 }
 

@@ -22,7 +22,7 @@ import {
   parseDuration,
   parsePeriod,
   s,
-  shareOf,
+  checkFraction,
 } from '../../sim/index.ts';
 import type {
   Actor,
@@ -194,7 +194,7 @@ class Ear {
     checkOptions(reconnect, RECONNECT, 'device.reconnect');
     this.first = parseDuration(reconnect.first ?? (by === 'events' ? s(3) : s(1)), 'device.reconnect.first');
     this.most = parseDuration(reconnect.most ?? (by === 'events' ? this.first : s(5)), 'device.reconnect.most');
-    this.spread = shareOf(reconnect.spread ?? (by === 'events' ? 0 : 0.5), 'device.reconnect.spread');
+    this.spread = checkFraction(reconnect.spread ?? (by === 'events' ? 0 : 0.5), 'device.reconnect.spread');
     this.startsWithin = parseDuration(options.startsWithin ?? 0, 'device.startsWithin');
     this.staysFor = options.staysFor === undefined ? undefined : parsePeriod(options.staysFor, 'device.staysFor');
     this.service = service === undefined ? undefined : compile(service, 'device.service');

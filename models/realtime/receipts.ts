@@ -4,7 +4,7 @@
  * A receipt says "up to here" (as Matrix's receipts do): of messages that have receipts for the same key only the last one's is sent, and a device that has
  * restarted sends that again. So none is missed for good, however many are lost.
  */
-import { checkOptions, compile, ms, withFunctions } from '../../sim/index.ts';
+import { checkOptions, compile, ms, checkMethods } from '../../sim/index.ts';
 import type { Context, Distribution, Flow, NodeRef, OptionFields, Sampler } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
@@ -35,7 +35,7 @@ export class Receipts {
   /** Throws ConfigError. */
   constructor(options: ReceiptOptions, where: string) {
     checkOptions(options, OPTIONS, where);
-    withFunctions(options, ['of'], where, 'a node, and a function from the name of a message to what is asked');
+    checkMethods(options, ['of'], where, 'a node, and a function from the name of a message to what is asked');
     this.options = options;
     this.after = options.after === undefined ? undefined : compile(options.after, `${where}.after`);
   }

@@ -14,7 +14,7 @@ import {
   exponential,
   ms,
   parseDuration,
-  shareOf,
+  checkFraction,
   wholeNumber,
   type Actor,
   type Context,
@@ -138,8 +138,8 @@ const newSession = (session: string): KvClientState => ({
 function settingsOf(options: KvClientOptions) {
   const { store, keys = ['x'], reads = 0.5, cas = 0, sets = false, operations = Infinity, change } = options;
   if (keys.length === 0) throw new ConfigError('kvClient.keys', keys, 'at least one key');
-  shareOf(reads, 'kvClient.reads');
-  shareOf(cas, 'kvClient.cas');
+  checkFraction(reads, 'kvClient.reads');
+  checkFraction(cas, 'kvClient.cas');
   wholeNumber(operations, 'kvClient.operations', { least: 0, most: Infinity });
   const until = options.until === undefined ? Infinity : parseDuration(options.until, 'kvClient.until');
   const from = parseDuration(options.from ?? 0, 'kvClient.from');

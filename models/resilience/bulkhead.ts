@@ -3,14 +3,7 @@
  * that many of the caller's threads, and the rest remain free for other work (Nygard, "Release It!"; resilience4j's
  * Bulkhead and ThreadPoolBulkhead; Hystrix). With an adaptive limit, it is Netflix's concurrency limiter.
  */
-import {
-  CallError,
-  checkOptions,
-  parsePeriod,
-  wholeNumber,
-  withFunctions,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { CallError, checkOptions, parsePeriod, wholeNumber, checkMethods, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Flow, Micros } from '../../sim/index.ts';
 import { until } from './chain.ts';
 import { fixedLimit, type ConcurrencyLimit } from './concurrency-limit.ts';
@@ -60,12 +53,7 @@ export function bulkhead<S = null>(options: BulkheadOptions<S> = {}): Policy<Bul
   const { name = 'bulkhead', queue = 0 } = options;
   const given = options.limit ?? 25;
   const limit = typeof given === 'number' ? (fixedLimit(given) as unknown as ConcurrencyLimit<S>) : given;
-  withFunctions(
-    limit,
-    ['init', 'current'],
-    `${name}.limit`,
-    'an integer of at least 1, or a limit such as aimdLimit()',
-  );
+  checkMethods(limit, ['init', 'current'], `${name}.limit`, 'an integer of at least 1, or a limit such as aimdLimit()');
   if (queue !== 0) wholeNumber(queue, `${name}.queue`, { most: Infinity });
   const maxWait = options.maxWait === undefined ? Infinity : parsePeriod(options.maxWait, `${name}.maxWait`);
   const rooms = new Rooms(limit, queue, maxWait);

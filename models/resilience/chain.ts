@@ -1,5 +1,5 @@
 /** Composes several policies around one call, and locates their states. */
-import { ConfigError, NEVER, withFunctions } from '../../sim/index.ts';
+import { ConfigError, NEVER, checkMethods } from '../../sim/index.ts';
 import type { Context, Flow, Micros } from '../../sim/index.ts';
 import type { Attempt, CallScope, Policy, PolicyContext, PolicyHost } from './policy.ts';
 
@@ -18,7 +18,7 @@ export class PolicyChain {
     this.policies = policies;
     if (!Array.isArray(policies)) throw new ConfigError(field, policies, 'a list of policies');
     for (const [i, policy] of policies.entries()) {
-      const { name } = withFunctions(policy, ['init', 'around'], `${field}[${i}]`, 'a policy, such as bulkhead()');
+      const { name } = checkMethods(policy, ['init', 'around'], `${field}[${i}]`, 'a policy, such as bulkhead()');
       if (policies.findIndex((other) => other.name === name) < i) {
         throw new ConfigError(`${field}[${i}].name`, name, 'a name that is unique in the chain');
       }

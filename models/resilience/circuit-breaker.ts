@@ -11,14 +11,7 @@
  * one breaker per dependency, because a shared one opens for all when one fails. The mark `<name>` records its state
  * over time.
  */
-import {
-  CallError,
-  checkOptions,
-  parsePeriod,
-  wholeNumber,
-  withFunctions,
-  type OptionFields,
-} from '../../sim/index.ts';
+import { CallError, checkOptions, parsePeriod, wholeNumber, checkMethods, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import { consecutiveFailures } from './consecutive-failures.ts';
 import { refused, type Policy, type PolicyHost } from './policy.ts';
@@ -83,7 +76,7 @@ export function circuitBreaker<S = { inRow: number }>(
   checkOptions(options, CIRCUIT_BREAKER_OPTIONS, 'breaker');
   const { name = 'breaker', probes = 10, isFailure = () => true } = options;
   const trip = options.trip ?? (consecutiveFailures() as unknown as TripRule<S>);
-  withFunctions(trip, ['init', 'opens'], `${name}.trip`, 'a rule, such as errorRate()');
+  checkMethods(trip, ['init', 'opens'], `${name}.trip`, 'a rule, such as errorRate()');
   const openFor = parsePeriod(options.openFor ?? '60s', `${name}.openFor`);
   wholeNumber(probes, `${name}.probes`);
   const circuit = new Circuit(trip, openFor, probes);

@@ -4,7 +4,7 @@
  * With a budget, retries are at most a fraction of the calls in the long run (retry-budget.ts). Without one, r attempts
  * at each of k layers cause r^k calls at the bottom.
  */
-import { CallError, checkOptions, withFunctions, type OptionFields } from '../../sim/index.ts';
+import { CallError, checkOptions, checkMethods, type OptionFields } from '../../sim/index.ts';
 import type { Micros, RetryPolicy } from '../../sim/index.ts';
 import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import type { Policy } from './policy.ts';
@@ -43,7 +43,7 @@ export interface RetryState {
 export function retryPolicy(options: RetryAroundOptions): Policy<RetryState> {
   checkOptions(options, RETRY_AROUND_OPTIONS, 'retry');
   const { backoff, name = 'retry' } = options;
-  withFunctions(backoff, ['delay'], `${name}.backoff`, 'a retry policy, such as fullJitter({ attempts: 3 })');
+  checkMethods(backoff, ['delay'], `${name}.backoff`, 'a retry policy, such as fullJitter({ attempts: 3 })');
   const budget = options.budget && retryBudget(options.budget);
   return {
     name,

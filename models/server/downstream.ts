@@ -2,7 +2,7 @@
  * A server's downstream calls, synchronous or asynchronous, with timeouts, retries, resilience policies and
  * cache-aside.
  */
-import { CallError, ConfigError, checkOptions, oneOf, parseDuration, shareOf } from '../../sim/index.ts';
+import { CallError, ConfigError, checkOptions, oneOf, parseDuration, checkFraction } from '../../sim/index.ts';
 import type { CallOptions, Context, Flow, Micros, NodeRef, Op, Waitable } from '../../sim/index.ts';
 import { ASIDE_OPTIONS, Aside, type AsideState } from '../cache/cache-aside-core.ts';
 import { preferringCall, ROUTINGS, type Preference } from '../client/routing.ts';
@@ -58,7 +58,7 @@ export class Downstream<S extends Guarded> {
       ...call,
       targets: targets[i] as readonly NodeRef[],
       patience: parseDuration(call.deadline ?? '1s', `${where}.deadline`),
-      chance: shareOf(call.share ?? 1, `${where}.share`),
+      chance: checkFraction(call.share ?? 1, `${where}.share`),
       wants: call.only && callFilter(call.only, `${where}[${i}].only`),
       chain: isPlain(call) ? undefined : new PolicyChain(call.policies ?? [], `${where}[${i}].policies`),
       aside: asideOf(call, `${where}[${i}].cached`),

@@ -4,9 +4,9 @@ import {
   NEVER,
   compile,
   parseDuration,
-  shareOf,
+  checkFraction,
   wholeNumber,
-  withFunctions,
+  checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Distribution, Duration, Micros, NodeRef, RetryPolicy, Sampler } from '../../sim/index.ts';
@@ -245,7 +245,7 @@ export function settingsOf(options: ServerOptions): ServerSettings {
   const { threads, discipline, patience, cancellable = false, maxQueueTime } = options;
   const servers = wholeNumber(options.servers ?? 1, 'server.servers', { most: Infinity });
   if (discipline !== undefined)
-    withFunctions(discipline, ['init', 'next'], 'server.discipline', 'a discipline, such as lastComeFirstServed()');
+    checkMethods(discipline, ['init', 'next'], 'server.discipline', 'a discipline, such as lastComeFirstServed()');
   const holdsThread = threads !== undefined;
   if (holdsThread && (discipline?.shares === true || discipline?.preempts !== undefined)) {
     throw new ConfigError(
@@ -262,7 +262,7 @@ export function settingsOf(options: ServerOptions): ServerSettings {
     discipline,
     service: compile(options.service ?? '1ms', 'server.service'),
     slowdown: options.scalability && slowdownOf(options.scalability),
-    errorRate: shareOf(options.errorRate ?? 0, 'server.errorRate'),
+    errorRate: checkFraction(options.errorRate ?? 0, 'server.errorRate'),
     maxInFlight: wholeNumber(options.maxInFlight ?? Infinity, 'server.maxInFlight', { most: Infinity }),
     maxQueueTime: maxQueueTime === undefined ? NEVER : parseDuration(maxQueueTime, 'server.maxQueueTime'),
     patience: patience === undefined ? undefined : compile(patience, 'server.patience'),

@@ -22,7 +22,7 @@ import {
   oneOf,
   parseDuration,
   reject,
-  shareOf,
+  checkFraction,
   type Actor,
   type Context,
   type Distribution,
@@ -106,7 +106,7 @@ export function sessionClient(options: SessionClientOptions): Actor<SessionClien
   if (servers.length === 0) throw new ConfigError('sessionClient.servers', servers, 'at least one server');
   if (writeAt.length === 0) throw new ConfigError('sessionClient.writeAt', writeAt, 'at least one server');
   if (keys.length === 0) throw new ConfigError('sessionClient.keys', keys, 'at least one key');
-  shareOf(reads, 'sessionClient.reads');
+  checkFraction(reads, 'sessionClient.reads');
   for (const promise of promises) oneOf(promise, SESSION_PROMISES, 'sessionClient.promises');
   const settings = {
     ...{ servers, writeAt, promises, keys, reads },

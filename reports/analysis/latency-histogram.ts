@@ -2,7 +2,7 @@
 import type { Micros } from '../../sim/base/time.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
+import { latencyStart } from '../../sim/metrics/latency-start.ts';
 
 export interface LatencyHistogram {
   /** The name of the operation. */
@@ -29,7 +29,7 @@ export function latencyHistograms(operations: readonly Operation[]): readonly La
     const { f, outcome, completedAt } = one;
     if (outcome !== 'ok') continue;
     const took = byName.get(f) ?? [];
-    took.push(Math.max(1, completedAt - awaitedFrom(one)));
+    took.push(Math.max(1, completedAt - latencyStart(one)));
     byName.set(f, took);
   }
   return [...byName]

@@ -5,7 +5,7 @@
 import type { Capacity, Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
-import type { SweepPlace } from '../../sim/experiment/sweep.ts';
+import type { SweepPoint } from '../../sim/experiment/sweep.ts';
 import { documentOf } from '../html/document.ts';
 import type { PageAssets } from '../html/report.ts';
 import { html, isolated, printable, type Markup } from '../base/markup.ts';
@@ -48,7 +48,7 @@ function page(head: ExperimentHeader, sentence: string, main: Markup, { style }:
   return documentOf({ title: printable(head.title), body, assets: { style } });
 }
 
-export function sweepPage(head: ExperimentHeader, places: readonly SweepPlace[], style: Style): string {
+export function sweepPage(head: ExperimentHeader, places: readonly SweepPoint[], style: Style): string {
   const varied = Object.keys(places[0]?.at ?? {});
   const figures = Object.keys(places[0]?.figures ?? {});
   const { head: heads, rows } = sweepCells(places);
@@ -70,7 +70,7 @@ export function sweepPage(head: ExperimentHeader, places: readonly SweepPlace[],
  * Draws one chart for each metric. The x axis is the numeric parameter with the most values, and each combination of
  * the other parameters is a line.
  */
-function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figures: readonly string[]): Markup {
+function chartsOf(places: readonly SweepPoint[], varied: readonly string[], figures: readonly string[]): Markup {
   const valuesOf = (name: string): Set<unknown> => new Set(places.map(({ at }) => at[name]));
   const [axis] = varied
     .filter((name) => chartAxis([...valuesOf(name)]) !== undefined)
@@ -82,8 +82,8 @@ function chartsOf(places: readonly SweepPlace[], varied: readonly string[], figu
   ]) as ChartAxis;
   const others = varied.filter((name) => name !== axis);
   // A single string value is self-explanatory. Other values need the parameter's name.
-  const isWord = ({ at }: SweepPlace, name: string): boolean => others.length === 1 && typeof at[name] === 'string';
-  const nameOf = (place: SweepPlace): string =>
+  const isWord = ({ at }: SweepPoint, name: string): boolean => others.length === 1 && typeof at[name] === 'string';
+  const nameOf = (place: SweepPoint): string =>
     others
       .map((name) => `${isWord(place, name) ? '' : `${name} `}${paramText(name, place.at[name], place)}`)
       .join(', ');

@@ -1,9 +1,9 @@
 /** Evaluates each step of a journey against the steps before it. */
-import type { Endurance, FaultTrial } from '../../sim/experiment/measure-availability.ts';
+import type { AvailabilityResult, FaultTrial } from '../../sim/experiment/measure-availability.ts';
 import type { MapData } from '../map/map-data.ts';
 
 /** One design in a sequence of designs through which a system grows. */
-export interface JourneyStep extends Omit<Endurance, 'calm'> {
+export interface JourneyStep extends Omit<AvailabilityResult, 'calm'> {
   readonly name: string;
   readonly question: string;
   /** The cost of the design's machines, in cost units. */

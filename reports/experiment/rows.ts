@@ -2,7 +2,7 @@
 import type { Probe } from '../../sim/experiment/capacity.ts';
 import type { Comparison } from '../../sim/experiment/compare.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
-import type { SweepPlace } from '../../sim/experiment/sweep.ts';
+import type { SweepPoint } from '../../sim/experiment/sweep.ts';
 import { formatVerdictCounts, estimateText, formatMetric, paramText } from './metric-text.ts';
 
 export interface Cells {
@@ -14,7 +14,7 @@ export interface Cells {
  * Returns one row for each parameter combination: the parameters, the means with 95 % confidence intervals, and the
  * verdicts.
  */
-export function sweepCells(places: readonly SweepPlace[]): Cells {
+export function sweepCells(places: readonly SweepPoint[]): Cells {
   const varied = Object.keys(places[0]?.at ?? {});
   return {
     head: [...varied, ...Object.keys(places[0]?.figures ?? {}), 'verdicts'],
@@ -27,7 +27,7 @@ export function sweepCells(places: readonly SweepPlace[]): Cells {
 }
 
 /** Formats a parameter combination: `rate=100, on=true`. */
-export const formatConfiguration = (place: SweepPlace): string =>
+export const formatConfiguration = (place: SweepPoint): string =>
   Object.entries(place.at)
     .map(([name, value]) => `${name}=${paramText(name, value, place)}`)
     .join(', ');

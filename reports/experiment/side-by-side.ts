@@ -1,6 +1,6 @@
 /** Charts two designs side by side with the same seeds, axes and faults, and connects each pair of runs. */
-import type { Comparison, ComparedFigure } from '../../sim/experiment/compare.ts';
-import type { Course } from '../../sim/experiment/time-series.ts';
+import type { Comparison, ComparedMetric } from '../../sim/experiment/compare.ts';
+import type { RunTimeSeries } from '../../sim/experiment/time-series.ts';
 import type { Replicated } from '../../sim/experiment/replications.ts';
 import { escapeMarkup, html, isolated, Markup } from '../base/markup.ts';
 import { FAULT_HUES } from '../html/page-data.ts';
@@ -15,7 +15,7 @@ type Line = readonly [values: readonly (number | null)[], className: string];
 
 interface Panel {
   readonly title: string;
-  readonly lines: (course: Course) => readonly Line[];
+  readonly lines: (course: RunTimeSeries) => readonly Line[];
   readonly text: (value: number) => string;
   readonly log: boolean;
 }
@@ -50,7 +50,7 @@ export function sideBySide({ first, second }: Comparison, names: readonly [strin
       html`<div class="design">
         <h3>${isolated(names[i] ?? '')}</h3>
         <p>${answersMark(design)} <span class="quiet">${isolated(differing(design, designs))}</span></p>
-        ${PANELS.map((panel) => panelFigure(panel, design.course as Course, courses, names[i] ?? ''))}
+        ${PANELS.map((panel) => panelFigure(panel, design.course as RunTimeSeries, courses, names[i] ?? ''))}
       </div>`,
   );
   return html`<section aria-labelledby="side-by-side">
@@ -77,7 +77,12 @@ function differing(design: Replicated, designs: readonly [Replicated, Replicated
 }
 
 /** Draws one panel. The axes cover the data of both designs. */
-function panelFigure({ title, lines, text, log }: Panel, course: Course, all: readonly Course[], name: string): Markup {
+function panelFigure(
+  { title, lines, text, log }: Panel,
+  course: RunTimeSeries,
+  all: readonly RunTimeSeries[],
+  name: string,
+): Markup {
   const values = all.flatMap((one) => lines(one).flatMap(([line]) => line.filter((value) => value !== null)));
   if (values.length === 0) return html``;
   const scaled = (value: number): number => (log ? Math.log10(Math.max(1, value)) : value);
@@ -123,7 +128,7 @@ function panelFigure({ title, lines, text, log }: Panel, course: Course, all: re
 
 function pathOf(
   line: readonly (number | null)[],
-  { bucketUs }: Course,
+  { bucketUs }: RunTimeSeries,
   x: (at: number) => number,
   y: (value: number) => number,
 ): string {
@@ -156,7 +161,7 @@ export function pairsPart({ first, second, figures }: Comparison, names: readonl
   </section>`;
 }
 
-function pairFigure({ name, secondIs, difference }: ComparedFigure, first: Replicated, second: Replicated): Markup {
+function pairFigure({ name, secondIs, difference }: ComparedMetric, first: Replicated, second: Replicated): Markup {
   const pairs = (first.runs[name] ?? [])
     .map((value, k) => [value, second.runs[name]?.[k] ?? NaN] as const)
     .filter(([a, b]) => Number.isFinite(a) && Number.isFinite(b))

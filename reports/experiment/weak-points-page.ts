@@ -1,6 +1,6 @@
 /** The HTML report of a scan for single points of failure. It contains no scripts. */
-import type { BlowKind } from '../../sim/experiment/injected-faults.ts';
-import type { Damage } from '../../sim/experiment/weak-points.ts';
+import type { InjectedFaultKind } from '../../sim/experiment/injected-faults.ts';
+import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { documentOf } from '../html/document.ts';
 import { table } from '../html/table.ts';
 import type { PageAssets } from '../html/report.ts';
@@ -18,7 +18,7 @@ import {
 
 export function weakPointsPage(
   { title, question, seed, command }: Omit<ExperimentHeader, 'replications'>,
-  damages: readonly Damage[],
+  damages: readonly FaultImpact[],
   { style }: Pick<PageAssets, 'style'>,
 ): string {
   const body = html`<header class="verdict ${damages.some(isSinglePointOfFailure) ? 'is-violated' : 'is-held'}">
@@ -40,7 +40,7 @@ export function weakPointsPage(
   return documentOf({ title: printable(title), body, assets: { style } });
 }
 
-const COLUMNS: Readonly<Record<BlowKind, string>> = {
+const COLUMNS: Readonly<Record<InjectedFaultKind, string>> = {
   kill: 'killed',
   pause: 'paused',
   slow: 'slowed',
@@ -48,8 +48,8 @@ const COLUMNS: Readonly<Record<BlowKind, string>> = {
 };
 
 /** Renders one row for each component, ordered by its worst fault. */
-function grid(damages: readonly Damage[]): Markup {
-  const byPart = new Map<string, Damage[]>();
+function grid(damages: readonly FaultImpact[]): Markup {
+  const byPart = new Map<string, FaultImpact[]>();
   for (const damage of damages)
     byPart.set(componentText(damage), [...(byPart.get(componentText(damage)) ?? []), damage]);
   const rows = [...byPart].map(([part, own]) => [
@@ -59,7 +59,7 @@ function grid(damages: readonly Damage[]): Markup {
   return table(['component', ...Object.values(COLUMNS)], rows);
 }
 
-function cell(damage: Damage | undefined): Markup {
+function cell(damage: FaultImpact | undefined): Markup {
   if (damage === undefined) return html`<span class="quiet">not tested</span>`;
   if (!isHarmful(damage)) return html`<span class="good">up</span>, ${lostText(damage)} lost`;
   const service = damage.takesDown

@@ -1,5 +1,5 @@
 /** Formats the results of a scan for single points of failure, for the terminal and as table cells. */
-import type { Damage } from '../../sim/experiment/weak-points.ts';
+import type { FaultImpact } from '../../sim/experiment/weak-points.ts';
 import { csvLine } from '../base/csv.ts';
 import { counted, length } from '../base/quantity.ts';
 import type { Cells } from './rows.ts';
@@ -9,36 +9,36 @@ import { textTable } from './text-table.ts';
  * Returns false for faults that no design can survive: losing the network, all disks or all instances of a component.
  * For these, only the recovery matters.
  */
-const isAvoidable = ({ shared }: Damage): boolean => !['role', 'network', 'disks'].includes(shared?.is ?? '');
+const isAvoidable = ({ shared }: FaultImpact): boolean => !['role', 'network', 'disks'].includes(shared?.is ?? '');
 
-const isPair = ({ nodes, shared }: Damage): boolean => nodes.length > 1 && shared === undefined;
+const isPair = ({ nodes, shared }: FaultImpact): boolean => nodes.length > 1 && shared === undefined;
 
 /** Returns true if the failure of one component, location or named dependency is enough to take the service down. */
-export const isSinglePointOfFailure = (damage: Damage): boolean =>
+export const isSinglePointOfFailure = (damage: FaultImpact): boolean =>
   damage.takesDown && isAvoidable(damage) && !isPair(damage);
 
-export function componentText({ shared, nodes }: Damage): string {
+export function componentText({ shared, nodes }: FaultImpact): string {
   if (shared === undefined) return nodes.join(' + ');
   if (!('name' in shared)) return `the ${shared.is}`;
   return shared.is === 'named' ? shared.name : `${shared.is === 'role' ? 'every' : shared.is} ${shared.name}`;
 }
 
-export const lostText = ({ lost, of }: Damage): string => shareText(lost / Math.max(1, of));
+export const lostText = ({ lost, of }: FaultImpact): string => shareText(lost / Math.max(1, of));
 
-export const recoveryText = ({ backAfter }: Damage): string =>
+export const recoveryText = ({ backAfter }: FaultImpact): string =>
   typeof backAfter === 'string' ? backAfter : backAfter === 0 ? 'immediate' : length(backAfter);
 
 const shareText = (share: number): string =>
   share === 0 ? '0 %' : share < 0.001 ? '< 0.1 %' : `${(share * 100).toFixed(1)} %`;
 
 /** Returns true if the fault took the service down, violated a check or lost more than 1 % of the responses. */
-export const isHarmful = ({ lost, of, takesDown, broke }: Damage): boolean =>
+export const isHarmful = ({ lost, of, takesDown, broke }: FaultImpact): boolean =>
   takesDown || broke.length > 0 || lost > of / 100;
 
-export const serviceText = ({ takesDown, downFor }: Damage): string =>
+export const serviceText = ({ takesDown, downFor }: FaultImpact): string =>
   takesDown ? `DOWN${downFor === undefined ? '' : ` for ${downFor.join(', ')}`}` : 'up';
 
-const weakCells = (damages: readonly Damage[]): Cells => ({
+const weakCells = (damages: readonly FaultImpact[]): Cells => ({
   head: ['component', 'fault', 'service', 'violated', 'responses lost', 'recovery'],
   rows: damages.map((damage) => [
     componentText(damage),
@@ -51,9 +51,9 @@ const weakCells = (damages: readonly Damage[]): Cells => ({
 });
 
 /** Returns the conclusion of the scan in one sentence. */
-export function weakPointsConclusion(damages: readonly Damage[]): string {
+export function weakPointsConclusion(damages: readonly FaultImpact[]): string {
   const down = damages.filter((damage) => damage.takesDown && isAvoidable(damage));
-  const named = (some: readonly Damage[]): string[] => [...new Set(some.map(componentText))];
+  const named = (some: readonly FaultImpact[]): string[] => [...new Set(some.map(componentText))];
   const alone = named(down.filter(isSinglePointOfFailure));
   if (alone.length > 0)
     return `${alone.length === 1 ? 'single point of failure' : 'single points of failure'}: ${alone.join(', ')}`;
@@ -63,7 +63,7 @@ export function weakPointsConclusion(damages: readonly Damage[]): string {
   return `no single point of failure; ${pairs}`;
 }
 
-export function weakPointsText(damages: readonly Damage[]): string {
+export function weakPointsText(damages: readonly FaultImpact[]): string {
   const told = damages.filter(isHarmful);
   const { head, rows } = weakCells(told);
   const quiet = damages.length - told.length;
@@ -73,7 +73,7 @@ export function weakPointsText(damages: readonly Damage[]): string {
 }
 
 /** Exports the results of the scan as CSV with one line for each fault. Durations are in µs. */
-export const weakPointsCsv = (damages: readonly Damage[]): string =>
+export const weakPointsCsv = (damages: readonly FaultImpact[]): string =>
   [
     csvLine(['part', 'blow', 'takes_down', 'answers_lost', 'answers_without', 'back_after_us', 'broke']),
     ...damages.map((damage) =>

@@ -4,7 +4,7 @@
  * component.
  */
 import type { Micros } from '../../sim/base/time.ts';
-import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
+import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import { bandNodes } from '../analysis/lanes.ts';
 import { hostOf } from '../analysis/steps.ts';
@@ -85,7 +85,7 @@ function askedBy(parts: readonly ComponentNodes[], { operations }: RunResult): r
     const part = partOfNode.get(hostOf(op.client));
     if (part === undefined) continue;
     const { due, good } = (asked[part] ??= { due: [], good: [] });
-    due.push(awaitedFrom(op));
+    due.push(latencyStart(op));
     if (op.outcome === 'ok') good.push(op.completedAt);
   }
   return asked;

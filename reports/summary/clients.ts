@@ -2,7 +2,7 @@
 import type { NeverBegun } from '../../sim/check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { awaitedFrom } from '../../sim/metrics/latency-start.ts';
+import { latencyStart } from '../../sim/metrics/latency-start.ts';
 import { Histogram } from '../../sim/metrics/histogram.ts';
 import { loadedInterval } from '../../sim/metrics/loaded-interval.ts';
 import type { RunResult } from '../../sim/run/result.ts';
@@ -78,7 +78,7 @@ const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCou
 function fromHistory(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): Measured {
   const latency = new Histogram();
   for (const operation of operations)
-    if (operation.outcome === 'ok') latency.record(Math.max(0, operation.completedAt - awaitedFrom(operation)));
+    if (operation.outcome === 'ok') latency.record(Math.max(0, operation.completedAt - latencyStart(operation)));
   const load = loadedInterval(operations, unsent, end);
   // Requests that complete while a backlog drains would make an overloaded system look as fast as its clients.
   const until = load.toUs + latency.min;

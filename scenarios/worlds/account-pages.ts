@@ -2,7 +2,7 @@
  * Users read their account page through a CDN edge. All users share one URL but get different pages. Variants differ in
  * the origin's cache headers.
  */
-import { KeyedDraws, ms, s, sometimes } from '../../sim/index.ts';
+import { KeyedRandom, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { cdnCache, client, kvStore, lru, openLoop, webOrigin } from '../../models/index.ts';
 import type {
@@ -38,7 +38,7 @@ export function accountPages({ world, duration, rate, headers }: AccountPagesOpt
     actor: cdnCache({ upstreams: [origin], capacity: 100, policy: lru(), deadline: ms(500) }),
   });
   for (const name of READERS) {
-    const draws = new KeyedDraws(world.seed, `accounts/${name}`);
+    const draws = new KeyedRandom(world.seed, `accounts/${name}`);
     world.node(name, {
       actor: client<HttpProtocol>({
         target: edge,

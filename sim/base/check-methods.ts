@@ -8,7 +8,7 @@ import { ConfigError } from './errors.ts';
  * Returns `value` after checking that it is an object with the given methods.
  * @throws ConfigError for `field` if it is not.
  */
-export function withFunctions<T>(
+export function checkMethods<T>(
   value: T,
   functions: readonly (keyof T & string)[],
   field: string,

@@ -1,9 +1,9 @@
 import { AssertionError } from './assert.ts';
-import { atOnce, PromiseError } from './synchronous.ts';
+import { requireSynchronous, PromiseError } from './synchronous.ts';
 import { ConfigError, SimulationError } from './errors.ts';
 
 /** Returns true for invalid input and for bugs in Orrery. Neither is a failure of the simulated system. */
-export const isNoFaultOfTheRun = (error: unknown): boolean =>
+export const isConfigOrInternalError = (error: unknown): boolean =>
   error instanceof ConfigError || error instanceof AssertionError;
 
 /**
@@ -14,7 +14,7 @@ export const isNoFaultOfTheRun = (error: unknown): boolean =>
 export function guarded<T>(
   where: string | (() => string),
   act: () => T,
-  passes: (error: unknown) => boolean = isNoFaultOfTheRun,
+  passes: (error: unknown) => boolean = isConfigOrInternalError,
 ): T {
   let value: T;
   try {
@@ -26,5 +26,5 @@ export function guarded<T>(
       cause: error,
     });
   }
-  return atOnce(value, where);
+  return requireSynchronous(value, where);
 }

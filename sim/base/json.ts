@@ -42,7 +42,7 @@ function scalar(value: unknown): string {
     case 'object':
       return 'null';
     default:
-      return refuseUnplain(value);
+      return rejectNonPlainData(value);
   }
 }
 
@@ -56,7 +56,7 @@ export function checkDepth(depth: number): void {
 }
 
 /** Throws the SimulationError for a value that is not plain data. */
-export function refuseUnplain(value: unknown): never {
+export function rejectNonPlainData(value: unknown): never {
   throw new SimulationError('plain-data', `state and payloads must be plain data: found a ${typeof value}`);
 }
 

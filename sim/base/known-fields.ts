@@ -5,7 +5,7 @@ import { hint } from './nearest.ts';
 /**
  * Throws ConfigError for the first field of `value` that is not in `known`. The error's field name starts with `where`.
  */
-export function refuseUnknownFields(value: object, known: readonly string[], where: string): void {
+export function rejectUnknownFields(value: object, known: readonly string[], where: string): void {
   for (const [field, given] of Object.entries(value)) {
     if (!known.includes(field)) {
       throw new ConfigError(`${where}.${field}`, given, `one of the fields ${known.join(', ')}${hint(field, known)}`);

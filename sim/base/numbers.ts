@@ -44,7 +44,7 @@ export function numberWithin(value: number, field: string, range: NumberRange, w
  * Returns `value` after checking that it is a fraction from 0 to 1.
  * @throws ConfigError for `field` if it is not.
  */
-export const shareOf = (value: number, field: string): number =>
+export const checkFraction = (value: number, field: string): number =>
   numberWithin(value, field, { min: 0, max: 1 }, 'a fraction');
 
 /** Describes a range for an error message: ` from 1 to 5`, ` above 0, at most 1`, ` of at least 1, or Infinity`. */

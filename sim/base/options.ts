@@ -5,7 +5,7 @@
  * them does not compile.
  */
 import { ConfigError } from './errors.ts';
-import { refuseUnknownFields } from './known-fields.ts';
+import { rejectUnknownFields } from './known-fields.ts';
 
 /** The keys of `T`. For a union, the keys of all its members. */
 type KeyOf<T> = T extends unknown ? keyof T : never;
@@ -56,7 +56,7 @@ export function checkOptions<T>(
   // This runs for each of up to 100,000 nodes, so it allocates no list unless there is an error.
   for (const field in options) {
     if (!Object.hasOwn(options, field)) continue;
-    if (!Object.hasOwn(known, field)) refuseUnknownFields({ [field]: options[field] }, current(), where);
+    if (!Object.hasOwn(known, field)) rejectUnknownFields({ [field]: options[field] }, current(), where);
     const entry = known[field];
     if (typeof entry === 'object') options = withCurrentName(options, field, entry.renamedTo, where);
   }

@@ -7,7 +7,7 @@ export class PromiseError extends ConfigError {}
  * Returns `value` after checking that it is not a promise, because a run never waits for the host.
  * @throws ConfigError for `field` if it is one.
  */
-export function atOnce<T>(value: T, field: string | (() => string)): T {
+export function requireSynchronous<T>(value: T, field: string | (() => string)): T {
   if (typeof value !== 'object' || Object.prototype.toString.call(value) !== '[object Promise]') return value;
   // The promise is never awaited. Without a handler, its rejection would terminate the process.
   (value as { catch(handle: () => void): unknown }).catch(() => undefined);

@@ -10,7 +10,7 @@ import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
-import { awaitedFrom } from '../metrics/latency-start.ts';
+import { latencyStart } from '../metrics/latency-start.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
 import { nothingJudged } from './core/not-evaluated.ts';
@@ -66,14 +66,14 @@ export function latencySlo(options: AnsweredInTimeOptions): Check {
     const isDue = (from: Micros): boolean =>
       from + within <= end &&
       (excuse === undefined || !faults.some(({ at, until }) => from <= until && at <= from + within));
-    const due = operations.filter((one) => isDue(awaitedFrom(one)));
+    const due = operations.filter((one) => isDue(latencyStart(one)));
     let missing = 0;
     for (const { first, every, count } of view.neverBegun(within, operations))
       for (let i = 0; i < count; i++) if (isDue(first + i * every)) missing++;
     const requests = due.length + missing;
     if (requests === 0)
       return { ...nothingJudged({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
-    const late = due.filter((one) => one.outcome !== 'ok' || one.completedAt - awaitedFrom(one) > within);
+    const late = due.filter((one) => one.outcome !== 'ok' || one.completedAt - latencyStart(one) > within);
     const reached = (requests - late.length - missing) / requests;
     const unbegun = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;
     const sentence = `${percent(reached)} of ${requests} requests succeeded within ${durationText(within)}${unbegun}`;

@@ -10,7 +10,7 @@
  */
 import { instantText, s, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import { awaitedFrom } from '../metrics/latency-start.ts';
+import { latencyStart } from '../metrics/latency-start.ts';
 import type { NeverBegun } from './core/unsent-requests.ts';
 
 /** The fraction of baseline goodput that counts as recovered. */
@@ -101,13 +101,13 @@ export function measureRecovery(input: RecoveryInput): Recovery {
 
 const notMeasured = (reason: string): Recovery => ({ status: 'not measured', reason });
 
-const latencyOf = (request: Operation): Micros => request.completedAt - awaitedFrom(request);
+const latencyOf = (request: Operation): Micros => request.completedAt - latencyStart(request);
 
 function baselineOf(requests: readonly Operation[], firstFaultAt: Micros): Baseline | undefined {
-  const before = requests.filter((one) => awaitedFrom(one) < firstFaultAt);
-  const start = before.reduce((first, one) => Math.min(first, awaitedFrom(one)), firstFaultAt);
+  const before = requests.filter((one) => latencyStart(one) < firstFaultAt);
+  const start = before.reduce((first, one) => Math.min(first, latencyStart(one)), firstFaultAt);
   const middle = (start + firstFaultAt) / 2;
-  const secondHalf = before.filter((one) => awaitedFrom(one) >= middle);
+  const secondHalf = before.filter((one) => latencyStart(one) >= middle);
   const isComplete = ({ completedAt }: Operation): boolean => completedAt < firstFaultAt;
   const isWarm = secondHalf.filter((one) => isComplete(one) && one.outcome === 'ok').length >= STEADY_REQUESTS;
   const steady = isWarm ? secondHalf : before;
@@ -141,7 +141,7 @@ function deficitSteps({ requests, unsent, from, end, share }: RecoveryInput, bas
   // For a request this close to the end of the run, it is unknown whether it would succeed in time.
   const isObservable = (at: Micros): boolean => at + latencyAllowance <= end;
   for (const request of requests) {
-    const at = awaitedFrom(request);
+    const at = latencyStart(request);
     const isOk = request.outcome === 'ok';
     if (request.outcome === 'pending') {
       // The client still waits at the end of the run.

@@ -5,7 +5,7 @@
  * A predicate is evaluated after each event on a watched node, because the states that it reads cannot change in
  * between. `eventually` is also evaluated when the last fault heals.
  */
-import { atOnce } from '../base/synchronous.ts';
+import { requireSynchronous } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';
@@ -62,7 +62,7 @@ export function always(name: string, predicate: (view: RunView) => Answer, optio
       const evaluate = (): void => {
         if (witness !== undefined) return;
         evaluations++;
-        const answer = atOnce(predicate(view), name);
+        const answer = requireSynchronous(predicate(view), name);
         if (answer !== true) witness = witnessOf(answer, name, view.now);
       };
       return {
@@ -94,10 +94,10 @@ export function sometimes(name: string, predicate: (view: RunView) => boolean, o
       let first: Micros | undefined;
       return {
         handled(): void {
-          if (first === undefined && atOnce(predicate(view), name)) first = view.now;
+          if (first === undefined && requireSynchronous(predicate(view), name)) first = view.now;
         },
         finish(): Verdict {
-          if (first === undefined && atOnce(predicate(view), name)) first = view.now;
+          if (first === undefined && requireSynchronous(predicate(view), name)) first = view.now;
           if (first !== undefined) {
             return { check: name, kind: 'sometimes', status: 'held', message: `first at ${instantText(first)}` };
           }
@@ -143,7 +143,7 @@ export function eventually(name: string, predicate: (view: RunView) => boolean, 
       const evaluate = (): void => {
         if (met !== undefined || deadline === undefined || view.now < (view.healedAt ?? 0) || view.now > deadline)
           return;
-        if (atOnce(predicate(view), name)) met = view.now;
+        if (requireSynchronous(predicate(view), name)) met = view.now;
       };
       return {
         handled: evaluate,

@@ -5,7 +5,7 @@
 import { sqrt } from '../base/maths.ts';
 import { NEVER, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
-import { awaitedFrom } from '../metrics/latency-start.ts';
+import { latencyStart } from '../metrics/latency-start.ts';
 
 /** Each run is cut into this many batches of equal length. */
 export const BATCHES = 10;
@@ -34,7 +34,7 @@ export interface BatchVariation {
 const total = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
 
 /** Collects the batch means of successive runs, without keeping the runs. */
-export class Persistence {
+export class BatchMeans {
   readonly #runs: Batches[] = [];
 
   /** Adds the operations of one run that were due from `warmUp` to `end`. A run without a successful operation is left out. */
@@ -42,7 +42,7 @@ export class Persistence {
     const sums = new Array<number>(BATCHES).fill(0);
     const counts = new Array<number>(BATCHES).fill(0);
     for (const one of operations) {
-      const from = awaitedFrom(one);
+      const from = latencyStart(one);
       if (one.outcome !== 'ok' || one.completedAt >= NEVER || from < warmUp) continue;
       const batch = Math.min(BATCHES - 1, Math.floor(((from - warmUp) * BATCHES) / Math.max(1, end - warmUp)));
       sums[batch] = (sums[batch] as number) + one.completedAt - from;

@@ -9,10 +9,10 @@ import { ConfigError } from '../base/errors.ts';
 import { hasOpenParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { Estimate } from './estimate.ts';
-import { KnownFigures } from './known-metrics.ts';
+import { KnownMetrics } from './known-metrics.ts';
 import { loadAxis, type LoadAxis } from './load-axis.ts';
 import { isMet, type Objective } from './objective.ts';
-import { replicate, type PlaceOptions, type Replicated, type ReplicationOptions } from './replications.ts';
+import { replicate, type ConfigurationOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface CapacityOptions extends Omit<ReplicationOptions, 'figures'> {
   /**
@@ -86,7 +86,7 @@ export function* capacity(scenario: Scenario, options: CapacityOptions): Generat
   if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');
   numberWithin(precision, 'precision', { above: 0, below: 1 }, 'a fraction');
   if (maxReplications !== undefined) wholeNumber(maxReplications, 'maxReplications', { max: 100_000 });
-  const known = new KnownFigures();
+  const known = new KnownMetrics();
   // A YAML design names its client groups. Client nodes in code are often one population, and the worst of them would only measure chance.
   const forObjectives = hasOpenParams(scenario.params);
   // Only the lowest load must produce every metric. Under overload there may be no latency samples at all.
@@ -143,7 +143,7 @@ function probeAt(
   scenario: Scenario,
   options: CapacityOptions,
   { axis, load }: { readonly axis: LoadAxis; readonly load: number },
-  place: PlaceOptions,
+  place: ConfigurationOptions,
 ): Probe {
   const { objectives, replications: fewest = 5, maxReplications: most = fewest } = options;
   const figures = [...new Set(objectives.map(({ figure }) => figure))];

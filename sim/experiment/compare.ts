@@ -7,7 +7,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { estimate, type Estimate } from './estimate.ts';
-import { KnownFigures } from './known-metrics.ts';
+import { KnownMetrics } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface Design {
@@ -17,7 +17,7 @@ export interface Design {
 
 const DESIGN: OptionFields<Design> = { scenario: 'a scenario created by defineScenario', params: true };
 
-export interface ComparedFigure {
+export interface ComparedMetric {
   readonly name: string;
   readonly first: Estimate;
   readonly second: Estimate;
@@ -30,7 +30,7 @@ export interface ComparedFigure {
 export interface Comparison {
   readonly first: Replicated;
   readonly second: Replicated;
-  readonly figures: readonly ComparedFigure[];
+  readonly figures: readonly ComparedMetric[];
 }
 
 /**
@@ -45,16 +45,16 @@ export function compareDesigns(first: Design, second: Design, options: Replicati
   const { replications = 5 } = options;
   if (replications < 2)
     throw new ConfigError('replications', replications, 'at least 2: one pair of runs gives no confidence interval');
-  const known = new KnownFigures();
+  const known = new KnownMetrics();
   const [a, b] = [first, second].map(({ scenario, params = {} }) =>
     replicate(scenario, params, { ...options, course: true }, { known }),
   ) as [Replicated, Replicated];
   known.check(options.figures ?? []);
-  const figures = Object.keys(a.runs).map((name) => comparedFigure(name, a, b));
+  const figures = Object.keys(a.runs).map((name) => compareMetric(name, a, b));
   return { first: a, second: b, figures };
 }
 
-function comparedFigure(name: string, a: Replicated, b: Replicated): ComparedFigure {
+function compareMetric(name: string, a: Replicated, b: Replicated): ComparedMetric {
   const pairs = (a.runs[name] ?? []).map((figure, k) => (b.runs[name]?.[k] ?? NaN) - figure);
   const difference = estimate(pairs.filter((x) => !Number.isNaN(x)));
   const { mean, halfWidth, min, max } = difference;

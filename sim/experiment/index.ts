@@ -4,30 +4,35 @@
  * @module orrery/experiment
  */
 export { capacity, type Capacity, type CapacityOptions, type Probe } from './capacity.ts';
-export { compareDesigns, type ComparedFigure, type Comparison, type Design } from './compare.ts';
+export { compareDesigns, type ComparedMetric, type Comparison, type Design } from './compare.ts';
 export {
   measureAvailability,
   type DataCentre,
-  type Endurance,
-  type EnduranceOptions,
+  type AvailabilityResult,
+  type MeasureAvailabilityOptions,
   type FaultTrial,
-  type PartCopies,
+  type ComponentInstances,
 } from './measure-availability.ts';
 export type { Estimate } from './estimate.ts';
-export { figuresOf, type FigureOptions, type Figures } from './run-metrics.ts';
+export { runMetrics, type RunMetricsOptions, type RunMetrics } from './run-metrics.ts';
 export { objectiveText, parseObjective, type Objective } from './objective.ts';
-export type { Answers, Replicated, ReplicationOptions } from './replications.ts';
+export type { StatusCounts, Replicated, ReplicationOptions } from './replications.ts';
 export {
   bySeverity,
   faultImpact,
-  pairBlows,
-  singleBlows,
+  pairFaults,
+  singleFaults,
   baselineRun,
   weakPoints,
-  type Damage,
-  type Unharmed,
+  type FaultImpact,
+  type BaselineRun,
   type WeakPointsOptions,
 } from './weak-points.ts';
-export { placesOf, sweep, type SweepOptions, type SweepPlace } from './sweep.ts';
-export { BLOWS, type InjectedFault, type BlowKind, type SharedThing } from './injected-faults.ts';
+export { sweepPoints, sweep, type SweepOptions, type SweepPoint } from './sweep.ts';
+export {
+  INJECTED_FAULT_KINDS,
+  type InjectedFault,
+  type InjectedFaultKind,
+  type SharedResource,
+} from './injected-faults.ts';
 export * from './deprecated.ts';

@@ -4,11 +4,11 @@ import type { Fault } from '../faults/core/fault.ts';
 import { clog, crash, diskSlow, fsyncFail, isolate, linkDelay, partition, pause, slow } from '../faults/index.ts';
 import type { NemesisNode } from '../faults/nemesis/topology.ts';
 
-export const BLOWS = ['kill', 'pause', 'slow', 'cut off'] as const;
-export type BlowKind = (typeof BLOWS)[number];
+export const INJECTED_FAULT_KINDS = ['kill', 'pause', 'slow', 'cut off'] as const;
+export type InjectedFaultKind = (typeof INJECTED_FAULT_KINDS)[number];
 
 /** A resource that several components depend on. */
-export type SharedThing =
+export type SharedResource =
   /**
    * A zone, a region, the code and configuration of all nodes with one role, or a user-declared dependency such as a
    * certificate.
@@ -17,30 +17,30 @@ export type SharedThing =
 
 /** A fault that a weak-point scan injects, as plain data. */
 export interface InjectedFault {
-  readonly kind: BlowKind;
+  readonly kind: InjectedFaultKind;
   /** The nodes that the fault targets. */
   readonly nodes: readonly string[];
   /** The resource that the nodes share. It is absent for a single component or a pair. */
-  readonly shared?: SharedThing;
+  readonly shared?: SharedResource;
 }
 
 /** Returns one fault of each kind for these nodes. */
-export const blowsAt = (
+export const faultsAt = (
   nodes: readonly string[],
-  shared?: SharedThing,
-  kinds: readonly BlowKind[] = BLOWS,
+  shared?: SharedResource,
+  kinds: readonly InjectedFaultKind[] = INJECTED_FAULT_KINDS,
 ): InjectedFault[] => kinds.map((kind) => ({ kind, nodes, ...(shared && { shared }) }));
 
 /**
  * Returns the faults of shared resources: each zone and region if there are several, each role with several instances,
  * the network and the disks.
  */
-export function sharedBlows(parts: readonly NemesisNode[], world: readonly NemesisNode[]): InjectedFault[] {
+export function sharedResourceFaults(parts: readonly NemesisNode[], world: readonly NemesisNode[]): InjectedFault[] {
   const groups = (is: 'zone' | 'region' | 'role', nameOf: (node: NemesisNode) => string): InjectedFault[] =>
     [...new Set(parts.map(nameOf))].flatMap((name) => {
       const nodes = parts.filter((part) => nameOf(part) === name).map(({ id }) => id);
       const isEverywhere = world.every((node) => nameOf(node) === name);
-      return nodes.length < 2 || isEverywhere ? [] : blowsAt(nodes, { is, name });
+      return nodes.length < 2 || isEverywhere ? [] : faultsAt(nodes, { is, name });
     });
   // A zone's name is unique only within its region.
   const hasRegions = new Set(world.map(({ region }) => region)).size > 1;
@@ -50,8 +50,8 @@ export function sharedBlows(parts: readonly NemesisNode[], world: readonly Nemes
     ...groups('zone', ({ region, zone }) => (hasRegions ? `${region}/${zone}` : zone)),
     ...groups('region', ({ region }) => region),
     ...groups('role', ({ role }) => role),
-    ...blowsAt(all, { is: 'network' }, ['pause', 'slow', 'cut off']),
-    ...blowsAt(all, { is: 'disks' }, ['kill', 'slow']),
+    ...faultsAt(all, { is: 'network' }, ['pause', 'slow', 'cut off']),
+    ...faultsAt(all, { is: 'disks' }, ['kill', 'slow']),
   ];
 }
 

@@ -1,7 +1,7 @@
 /** Tracks the metric names that an experiment's runs produce, so that a misspelt name is an error instead of a zero. */
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
-import type { Figures } from './run-metrics.ts';
+import type { RunMetrics } from './run-metrics.ts';
 import { STATISTICS } from './request-metrics.ts';
 
 const SHOWN = 12;
@@ -13,10 +13,10 @@ const STATISTIC = new RegExp(`\\.(${STATISTICS.join('|')})$`);
  */
 export const isTotal = (name: string): boolean => name.includes('/') && !STATISTIC.test(name);
 
-export class KnownFigures {
+export class KnownMetrics {
   private readonly names = new Set<string>();
 
-  add(figures: Figures): void {
+  add(figures: RunMetrics): void {
     for (const name of figures.keys()) this.names.add(name);
   }
 

@@ -16,7 +16,7 @@ import type { Micros } from '../base/time.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import type { RunResult } from '../run/result.ts';
 import { estimate, studentT, Z_975, type Estimate } from './estimate.ts';
-import { BATCHES, Persistence, type BatchVariation } from './batch-means.ts';
+import { BATCHES, BatchMeans, type BatchVariation } from './batch-means.ts';
 
 const OVERALL = 'latency.mean';
 
@@ -25,16 +25,16 @@ const CORRELATION_TIMES = 3;
 
 /** Collects the batch means behind each mean latency that an experiment reports. */
 export class LatencyIntervals {
-  readonly #overall = new Persistence();
+  readonly #overall = new BatchMeans();
   /** The batch means by metric name. Only the requested metrics are kept. */
-  readonly #scoped: ReadonlyMap<string, Persistence>;
+  readonly #scoped: ReadonlyMap<string, BatchMeans>;
   readonly #warmUp: Micros;
   #batchLength: Micros = 1;
   #hasFaults = false;
 
   constructor(metrics: readonly string[], warmUp: Micros) {
     const scoped = metrics.filter((name) => name.endsWith(`/${OVERALL}`));
-    this.#scoped = new Map(scoped.map((name) => [name, new Persistence()]));
+    this.#scoped = new Map(scoped.map((name) => [name, new BatchMeans()]));
     this.#warmUp = warmUp;
   }
 
@@ -77,7 +77,7 @@ const standardErrorOf = ({ n, halfWidth }: Estimate): number => halfWidth / stud
 /** Returns how much higher the mean is without the first `skipped` batches, and the standard error of that mean. */
 function afterDeletion(
   plain: Estimate,
-  batches: Persistence,
+  batches: BatchMeans,
   skipped: number,
 ): { readonly bias: number; readonly standardError: number } {
   const later = estimate(batches.meansAfter(skipped));

@@ -15,14 +15,14 @@ import { s, type Micros } from '../base/time.ts';
 import { crash, trafficSpike } from '../faults/index.ts';
 import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
-import { awaitedFrom } from '../metrics/latency-start.ts';
+import { latencyStart } from '../metrics/latency-start.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { figuresOf } from './run-metrics.ts';
+import { runMetrics } from './run-metrics.ts';
 
 /** The redundant instances of one component, as plain data. */
-export interface PartCopies {
+export interface ComponentInstances {
   readonly part: string;
   readonly nodes: readonly string[];
   /** The fraction of time that each instance is up, from 0 to 1. Use 1 if its failures are accounted for elsewhere. */
@@ -37,8 +37,8 @@ export interface DataCentre {
   readonly nodes: readonly string[];
 }
 
-export interface EnduranceOptions {
-  readonly machines: readonly PartCopies[];
+export interface MeasureAvailabilityOptions {
+  readonly machines: readonly ComponentInstances[];
   readonly sites: readonly DataCentre[];
   /**
    * The factor by which the traffic spike multiplies the load.
@@ -58,7 +58,7 @@ export interface EnduranceOptions {
   readonly counters?: readonly string[];
 }
 
-const OPTIONS: OptionFields<EnduranceOptions> = {
+const OPTIONS: OptionFields<MeasureAvailabilityOptions> = {
   machines: 'a list of components with their machines',
   sites: 'a list of data centres',
   crowd: true,
@@ -88,7 +88,7 @@ export interface FaultTrial {
   readonly counted: Readonly<Record<string, number>>;
 }
 
-export interface Endurance {
+export interface AvailabilityResult {
   /** The fraction of requests that succeed without faults. */
   readonly answered: number;
   /** The p99 latency of the slowest client group without faults, in µs. */
@@ -112,7 +112,7 @@ const WARM_UP = s(1);
  * are ignored.
  * @throws ConfigError if an option is invalid.
  */
-export function measureAvailability(scenario: Scenario, options: EnduranceOptions): Endurance {
+export function measureAvailability(scenario: Scenario, options: MeasureAvailabilityOptions): AvailabilityResult {
   checkOptions(options, OPTIONS, 'measureAvailability');
   const { machines, sites, crowd = 5, seed = scenario.seed, params = {}, counters = [] } = options;
   const own = new Set(machines.flatMap(({ nodes }) => nodes));
@@ -152,7 +152,7 @@ export function measureAvailability(scenario: Scenario, options: EnduranceOption
   const down = (kind: FaultTrial['kind'], name: string, nodes: readonly string[]): FaultTrial =>
     trial(kind, name, nodes, schedule(nodes.map((node) => crash({ node, at, for: length }))));
   const failures = machines.flatMap((part) => setsDown(part).map((nodes) => down('machines', part.part, nodes)));
-  const figures = figuresOf(calm, { warmUp: WARM_UP });
+  const figures = runMetrics(calm, { warmUp: WARM_UP });
   return {
     answered: usual,
     p99: Math.max(
@@ -181,7 +181,7 @@ export function measureAvailability(scenario: Scenario, options: EnduranceOption
  * Returns the sets of a component's machines to fail: one, then two. All combinations are tried unless the machines are
  * interchangeable.
  */
-function setsDown({ nodes, alike, up }: PartCopies): readonly (readonly string[])[] {
+function setsDown({ nodes, alike, up }: ComponentInstances): readonly (readonly string[])[] {
   if (up === 1) return nodes.map((node) => [node]).slice(0, alike ? 1 : undefined);
   if (alike) return [nodes.slice(0, 1), ...(nodes.length > 1 ? [nodes.slice(0, 2)] : [])];
   const pairs = nodes.flatMap((first, i) => nodes.slice(i + 1).map((second) => [first, second]));
@@ -192,7 +192,7 @@ function setsDown({ nodes, alike, up }: PartCopies): readonly (readonly string[]
 function availabilityOf(
   group: string,
   usual: number,
-  machines: readonly PartCopies[],
+  machines: readonly ComponentInstances[],
   failures: readonly FaultTrial[],
 ): number {
   const trials = failures.map((trial) => ({ ...trial, answered: trial.answeredByGroup[group] ?? 0 }));
@@ -203,7 +203,7 @@ function availabilityOf(
 }
 
 /** Returns the expected success rate, averaged over the number of the component's machines that are down. */
-function expected({ nodes, up }: PartCopies, trials: readonly FaultTrial[], usual: number): number {
+function expected({ nodes, up }: ComponentInstances, trials: readonly FaultTrial[], usual: number): number {
   const n = nodes.length;
   const own = trials.filter((trial) => trial.nodes.every((node) => nodes.includes(node)));
   const meanOf = (k: number): number => {
@@ -217,7 +217,7 @@ function expected({ nodes, up }: PartCopies, trials: readonly FaultTrial[], usua
 }
 
 const requestsIn = ({ operations }: RunResult, from: Micros, to: Micros): RunResult['operations'] =>
-  operations.filter((one) => awaitedFrom(one) >= from && awaitedFrom(one) < to);
+  operations.filter((one) => latencyStart(one) >= from && latencyStart(one) < to);
 
 /** Returns the fraction of requests that succeeded, in the worst client group or in the group `name`. */
 function answeredIn(result: RunResult, [from, to]: readonly [Micros, Micros], name?: string): number {
@@ -237,12 +237,12 @@ const total = ({ metrics }: RunResult, counter: string): number =>
 /** Returns the time from the first request to the last. Clients are idle during the last second of the run. */
 function spanOf({ operations }: RunResult): Micros {
   const [first, last] = [operations[0], operations.at(-1)];
-  return first === undefined || last === undefined ? 0 : Math.max(1, awaitedFrom(last) - awaitedFrom(first));
+  return first === undefined || last === undefined ? 0 : Math.max(1, latencyStart(last) - latencyStart(first));
 }
 
 const loadOf = (result: RunResult): number => (result.operations.length * s(1)) / Math.max(1, spanOf(result));
 
-function busiestOf(result: RunResult, machines: readonly PartCopies[]): Endurance['busiest'] {
+function busiestOf(result: RunResult, machines: readonly ComponentInstances[]): AvailabilityResult['busiest'] {
   const busy = result.metrics.gauges.flatMap(({ scope, name, mean, capacity = Infinity }) => {
     const part = machines.find(({ nodes }) => nodes.includes(scope))?.part;
     if (name !== 'cpu.busy' || part === undefined || capacity === Infinity) return [];

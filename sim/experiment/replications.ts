@@ -11,10 +11,10 @@ import type { FaultSchedule } from '../faults/core/schedule.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { type Course, CourseOf } from './time-series.ts';
+import { type RunTimeSeries, TimeSeriesCollector } from './time-series.ts';
 import type { Estimate } from './estimate.ts';
-import { figuresOf, isDuration, type Figures } from './run-metrics.ts';
-import { isTotal, KnownFigures } from './known-metrics.ts';
+import { runMetrics, isDuration, type RunMetrics } from './run-metrics.ts';
+import { isTotal, KnownMetrics } from './known-metrics.ts';
 import { LatencyIntervals } from './latency-interval.ts';
 
 export interface ReplicationOptions {
@@ -57,7 +57,7 @@ export const REPLICATION_OPTIONS: OptionFields<ReplicationOptions> = {
 };
 
 /** The number of runs with each status. A run without checks counts as undecided. */
-export interface Answers {
+export interface StatusCounts {
   readonly held: number;
   readonly violated: number;
   readonly undecided: number;
@@ -65,7 +65,7 @@ export interface Answers {
 
 export interface Replicated {
   readonly params: Readonly<Record<string, unknown>>;
-  readonly answers: Answers;
+  readonly answers: StatusCounts;
   /**
    * The value of each metric in each replication. It is NaN if a run had no data, and 0 if a counter was never
    * incremented.
@@ -78,11 +78,11 @@ export interface Replicated {
   /** Set if the runs are too short for their load, so that the confidence intervals are too narrow. */
   readonly narrow?: true;
   /** The time series, if they were requested. */
-  readonly course?: Course;
+  readonly course?: RunTimeSeries;
 }
 
 /** The metrics that every run with clients has. */
-const DEFAULT_FIGURES: readonly string[] = [
+const DEFAULT_METRICS: readonly string[] = [
   ...['goodput', 'ok', 'latency.mean', 'latency.p50', 'latency.p95', 'latency.p99', 'latency.max'],
 ];
 
@@ -92,19 +92,19 @@ function replicationsOf({ replications = 5 }: ReplicationOptions): number {
 }
 
 /** Settings for one of several configurations that an experiment compares. */
-export interface PlaceOptions {
+export interface ConfigurationOptions {
   /**
    * Collects the metric names of all configurations. A requested counter is reported as unknown only if none of them
    * produced it.
    */
-  readonly known?: KnownFigures;
+  readonly known?: KnownMetrics;
   /**
    * Whether missing metrics are a valid result, as under overload.
    * @defaultValue `false`
    */
   readonly overloaded?: boolean;
   /**
-   * Measures as an SLO does: see `FigureOptions.forObjectives`.
+   * Measures as an SLO does: see `RunMetricsOptions.forObjectives`.
    * @defaultValue `false`
    */
   readonly forObjectives?: boolean;
@@ -118,14 +118,14 @@ export function replicate(
   scenario: Scenario,
   params: Readonly<Record<string, unknown>>,
   options: ReplicationOptions,
-  { known, overloaded = false, forObjectives = false }: PlaceOptions = {},
+  { known, overloaded = false, forObjectives = false }: ConfigurationOptions = {},
 ): Replicated {
-  const { seed, figures: names = DEFAULT_FIGURES, faults } = options;
+  const { seed, figures: names = DEFAULT_METRICS, faults } = options;
   if (seed === '') throw new ConfigError('seed', seed, 'a non-empty string');
   const warmUp = parseDuration(options.warmUp ?? 0, 'warmUp');
   const answers = { held: 0, violated: 0, undecided: 0 };
-  const all: Figures[] = [];
-  const course = options.course === true ? new CourseOf() : undefined;
+  const all: RunMetrics[] = [];
+  const course = options.course === true ? new TimeSeriesCollector() : undefined;
   const intervals = new LatencyIntervals(names, warmUp);
   let last: RunResult | undefined;
   for (let k = 1; k <= replicationsOf(options); k++) {
@@ -139,11 +139,11 @@ export function replicate(
         options.warmUp,
         `less than the run's duration of ${durationText(last.engine.reached)}`,
       );
-    all.push(figuresOf(last, { warmUp, forObjectives }));
+    all.push(runMetrics(last, { warmUp, forObjectives }));
   }
-  const value = (one: Figures, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);
+  const value = (one: RunMetrics, name: string): number => one.get(name) ?? (isTotal(name) ? 0 : NaN);
   const runs = Object.fromEntries(names.map((name) => [name, all.map((one) => value(one, name))]));
-  const seen = known ?? new KnownFigures();
+  const seen = known ?? new KnownMetrics();
   for (const one of all) seen.add(one);
   if (options.figures !== undefined && !overloaded)
     seen.check(known === undefined ? names : names.filter((name) => !isTotal(name)));

@@ -3,7 +3,7 @@ import { NEVER, type Micros } from '../base/time.ts';
 import type { NeverBegun } from '../check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
-import { awaitedFrom } from '../metrics/latency-start.ts';
+import { latencyStart } from '../metrics/latency-start.ts';
 import { Histogram, type Summary } from '../metrics/histogram.ts';
 import { loadedInterval } from '../metrics/loaded-interval.ts';
 import type { RunResult } from '../run/result.ts';
@@ -14,7 +14,7 @@ type Metrics = Map<string, number>;
 
 export interface RequestMetricOptions {
   readonly warmUp: Micros;
-  /** Measures as an SLO does: see `FigureOptions.forObjectives`. */
+  /** Measures as an SLO does: see `RunMetricsOptions.forObjectives`. */
   readonly forObjectives: boolean;
 }
 
@@ -31,7 +31,7 @@ const GROUP_NAMES: Readonly<Record<string, string>> = {
 /** Returns the metrics of all user requests, followed by those of each client group. */
 export function requestMetrics(result: RunResult, options: RequestMetricOptions): ReadonlyMap<string, number> {
   const { engine, neverBegun = [] } = result;
-  const requests = userRequests(result.operations).filter((one) => awaitedFrom(one) >= options.warmUp);
+  const requests = userRequests(result.operations).filter((one) => latencyStart(one) >= options.warmUp);
   const groups = clientGroups(requests);
   const unsentBy = (includes: (node: string) => boolean) => neverBegun.filter((one) => includes(clientNodeOf(one)));
   const metrics = measure(
@@ -71,7 +71,7 @@ function measure(
   if (requests.length === 0) return metrics;
   const ok = requests.filter(({ outcome }) => outcome === 'ok');
   const latency = new Histogram();
-  for (const one of ok) latency.record(one.completedAt - awaitedFrom(one));
+  for (const one of ok) latency.record(one.completedAt - latencyStart(one));
   const fastest = ok.length === 0 ? 0 : latency.min;
   const due = requests.length + recordUnsent(unsent, warmUp, latency);
   const failed = requests.filter(({ outcome }) => outcome === 'fail').length;
@@ -90,7 +90,7 @@ function measure(
   if (!forObjectives) return metrics;
   // A failed request is later than any limit. One that is still open has taken at least as long as it has waited.
   for (const one of requests)
-    if (one.outcome !== 'ok') latency.record(one.completedAt < NEVER ? end : end - awaitedFrom(one));
+    if (one.outcome !== 'ok') latency.record(one.completedAt < NEVER ? end : end - latencyStart(one));
   setLatency(metrics, latency, ['p50', 'p90', 'p95', 'p99']);
   return metrics;
 }

@@ -19,9 +19,9 @@ import type { RunResult } from '../run/result.ts';
 import { requestMetrics, STATISTICS } from './request-metrics.ts';
 
 /** The metrics of a run by name, in a fixed order. A metric without data is absent. */
-export type Figures = ReadonlyMap<string, number>;
+export type RunMetrics = ReadonlyMap<string, number>;
 
-export interface FigureOptions {
+export interface RunMetricsOptions {
   /**
    * The end of the warm-up. Operations that were due earlier are excluded. Node metrics always cover the whole run.
    * @defaultValue `0`
@@ -34,13 +34,13 @@ export interface FigureOptions {
   readonly forObjectives?: boolean;
 }
 
-const FIGURE_OPTIONS: OptionFields<FigureOptions> = { warmUp: true, forObjectives: true };
+const RUN_METRICS_OPTIONS: OptionFields<RunMetricsOptions> = { warmUp: true, forObjectives: true };
 
 /** Returns true if the metric is a duration in µs. */
 export const isDuration = (name: string): boolean => /(^|\/)latency\./.test(name);
 
-export function figuresOf(result: RunResult, options: FigureOptions = {}): Figures {
-  checkOptions(options, FIGURE_OPTIONS, 'figuresOf');
+export function runMetrics(result: RunResult, options: RunMetricsOptions = {}): RunMetrics {
+  checkOptions(options, RUN_METRICS_OPTIONS, 'figuresOf');
   const { warmUp = 0, forObjectives = false } = options;
   const ofRequests = requestMetrics(result, { warmUp, forObjectives });
   const figures = new Map(ofRequests);

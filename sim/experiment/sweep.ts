@@ -4,7 +4,7 @@ import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
 import { findParam, readParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { KnownFigures } from './known-metrics.ts';
+import { KnownMetrics } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
 export interface SweepOptions extends ReplicationOptions {
@@ -23,21 +23,21 @@ const SWEEP_OPTIONS: OptionFields<SweepOptions> = { ...REPLICATION_OPTIONS, grid
 /** Accepts all options of a sweep, but does not require the seed. */
 const PLACE_OPTIONS = { ...SWEEP_OPTIONS, seed: true } as const;
 
-export interface SweepPlace extends Replicated {
+export interface SweepPoint extends Replicated {
   /** The values of the varied parameters at this point. */
   readonly at: Readonly<Record<string, unknown>>;
 }
 
-const MOST_PLACES = 10_000;
+const MAX_POINTS = 10_000;
 
 /**
  * Runs a scenario for every combination of parameter values, and yields the results one by one.
  * @throws ConfigError before the first run if any combination is invalid.
  */
-export function* sweep(scenario: Scenario, options: SweepOptions): Generator<SweepPlace, void, void> {
+export function* sweep(scenario: Scenario, options: SweepOptions): Generator<SweepPoint, void, void> {
   checkOptions(options, SWEEP_OPTIONS, 'sweep');
-  const known = new KnownFigures();
-  for (const at of placesOf(scenario, options))
+  const known = new KnownMetrics();
+  for (const at of sweepPoints(scenario, options))
     yield { ...replicate(scenario, { ...options.params, ...at }, options, { known }), at };
   known.check(options.figures ?? []);
 }
@@ -46,7 +46,7 @@ export function* sweep(scenario: Scenario, options: SweepOptions): Generator<Swe
  * Returns every combination of the grid's values, parsed by the scenario's parameters.
  * @throws ConfigError if the grid is invalid.
  */
-export function placesOf(scenario: Scenario, options: Pick<SweepOptions, 'grid' | 'params'>): SweepPlace['at'][] {
+export function sweepPoints(scenario: Scenario, options: Pick<SweepOptions, 'grid' | 'params'>): SweepPoint['at'][] {
   checkOptions(options, PLACE_OPTIONS, 'placesOf');
   const { grid, params = {} } = options;
   const canonical = (name: string, value: unknown, field: string): string =>
@@ -62,7 +62,7 @@ export function placesOf(scenario: Scenario, options: Pick<SweepOptions, 'grid' 
       throw new ConfigError(`params.${name}`, params[name], 'a parameter that the grid does not vary');
   }
   const count = varied.reduce((product, [, values]) => product * values.length, 1);
-  if (count > MOST_PLACES) throw new ConfigError('grid', count, `at most ${MOST_PLACES} combinations`);
+  if (count > MAX_POINTS) throw new ConfigError('grid', count, `at most ${MAX_POINTS} combinations`);
   const places = varied.reduce<Readonly<Record<string, unknown>>[]>(
     (list, [name, values]) => list.flatMap((place) => values.map((value) => ({ ...place, [name]: value }))),
     [{}],

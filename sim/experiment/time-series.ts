@@ -1,11 +1,11 @@
 /** Time series of offered load, goodput and latency, aggregated over the runs of one design. */
 import { NEVER, type Micros } from '../base/time.ts';
 import { userRequests } from '../history/client-groups.ts';
-import { awaitedFrom } from '../metrics/latency-start.ts';
+import { latencyStart } from '../metrics/latency-start.ts';
 import { Histogram } from '../metrics/histogram.ts';
 import type { RunResult } from '../run/result.ts';
 
-export interface Course {
+export interface RunTimeSeries {
   readonly bucketUs: Micros;
   /** The operations started (`offered`) and succeeded (`good`) per second, averaged over the runs. */
   readonly offered: readonly number[];
@@ -29,14 +29,14 @@ const BUCKETS = 60;
 const ENOUGH = 20;
 
 /** Aggregates successive runs without keeping them. */
-export class CourseOf {
+export class TimeSeriesCollector {
   private runs = 0;
   private end: Micros = 0;
   private bucketUs: Micros = 0;
   private readonly offered: number[] = [];
   private readonly good: number[] = [];
   private readonly latency: Histogram[] = [];
-  private faults: Course['faults'] = [];
+  private faults: RunTimeSeries['faults'] = [];
 
   add({ operations, engine, faults }: RunResult): void {
     this.runs++;
@@ -45,16 +45,16 @@ export class CourseOf {
     if (this.bucketUs === 0) this.bucketUs = Math.max(1, Math.ceil(engine.reached / BUCKETS));
     for (const one of userRequests(operations)) {
       const { completedAt, outcome } = one;
-      this.count(this.offered, awaitedFrom(one));
+      this.count(this.offered, latencyStart(one));
       if (outcome !== 'ok' || completedAt >= NEVER) continue;
       const bucket = this.count(this.good, completedAt);
-      (this.latency[bucket] ??= new Histogram()).record(Math.max(1, completedAt - awaitedFrom(one)));
+      (this.latency[bucket] ??= new Histogram()).record(Math.max(1, completedAt - latencyStart(one)));
     }
     const effective = faults.filter(({ effects }) => effects > 0);
     this.faults = effective.map(({ id, text, at, until = engine.reached }) => ({ id, text, at, until }));
   }
 
-  toJSON(): Course {
+  toJSON(): RunTimeSeries {
     const length = Math.max(1, Math.ceil(this.end / Math.max(1, this.bucketUs)));
     const indices = Array.from({ length }, (_, i) => i);
     const perSecond = (counts: readonly number[]): number[] =>

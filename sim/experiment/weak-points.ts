@@ -17,7 +17,7 @@ import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { topologyOf } from '../run/topology-of.ts';
-import { blowsAt, faultsOf, sharedBlows, type InjectedFault } from './injected-faults.ts';
+import { faultsAt, faultsOf, sharedResourceFaults, type InjectedFault } from './injected-faults.ts';
 
 export interface WeakPointsOptions {
   /**
@@ -61,7 +61,7 @@ const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
 /**
  * A summary of the run without faults, and the time window of the faults that are compared with it. It is plain data.
  */
-export interface Unharmed {
+export interface BaselineRun {
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;
   readonly at: Micros;
@@ -78,7 +78,7 @@ export interface Unharmed {
   readonly violated: readonly string[];
 }
 
-export interface Damage extends InjectedFault {
+export interface FaultImpact extends InjectedFault {
   /** The number of successful requests lost compared with the baseline, from the start of the fault. */
   readonly lost: number;
   /** The number of successful requests of the baseline in that period. */
@@ -93,13 +93,13 @@ export interface Damage extends InjectedFault {
 }
 
 /** A client group is down if it gets less than this fraction of its baseline successes. */
-const NEXT_TO_NOBODY = 0.1;
+const OUTAGE_THRESHOLD = 0.1;
 
 /**
  * Runs the scenario without its faults, as the baseline of a weak-point scan.
  * @throws ConfigError if an option is invalid, or if no request succeeds during the second half of the fault window.
  */
-export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {}): Unharmed {
+export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {}): BaselineRun {
   checkOptions(options, WEAK_POINTS_OPTIONS, 'weakPoints');
   const { seed = scenario.seed, params = {}, shared = {} } = options;
   const { end, nodes } = topologyOf(scenario, params);
@@ -137,13 +137,13 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
 }
 
 /** Returns the sorted times at which the requests of each of these client groups succeeded. */
-function answersIn({ operations }: RunResult, names: readonly string[]): Unharmed['groups'] {
+function answersIn({ operations }: RunResult, names: readonly string[]): BaselineRun['groups'] {
   const succeeded = clientGroups(operations.filter(({ outcome }) => outcome === 'ok'));
   const instantsOf = (name: string): Micros[] => (succeeded.get(name) ?? []).map(({ completedAt }) => completedAt);
   return Object.fromEntries(names.map((name) => [name, instantsOf(name).sort((a, b) => a - b)]));
 }
 
-const merged = (groups: Unharmed['groups']): Micros[] =>
+const merged = (groups: BaselineRun['groups']): Micros[] =>
   Object.values(groups)
     .flat()
     .sort((a, b) => a - b);
@@ -152,27 +152,27 @@ const violatedIn = ({ verdicts }: RunResult): string[] =>
   verdicts.flatMap(({ check, kind, status }) => (status === 'violated' && kind !== 'sometimes' ? [check] : []));
 
 /** Returns the faults to try for each component and for each shared resource. */
-export function singleBlows(scenario: Scenario, { params, clients, shared }: Unharmed): readonly InjectedFault[] {
+export function singleFaults(scenario: Scenario, { params, clients, shared }: BaselineRun): readonly InjectedFault[] {
   const { nodes } = topologyOf(scenario, params);
   const parts = nodes.filter(({ id }) => !clients.includes(id));
   return [
-    ...parts.flatMap(({ id }) => blowsAt([id])),
-    ...sharedBlows(parts, nodes),
-    ...Object.entries(shared).flatMap(([name, users]) => blowsAt(users, { is: 'named', name })),
+    ...parts.flatMap(({ id }) => faultsAt([id])),
+    ...sharedResourceFaults(parts, nodes),
+    ...Object.entries(shared).flatMap(([name, users]) => faultsAt(users, { is: 'named', name })),
   ];
 }
 
 /** Returns the faults to try for each pair of components of which neither is a single point of failure. */
-export function pairBlows(singles: readonly Damage[]): readonly InjectedFault[] {
+export function pairFaults(singles: readonly FaultImpact[]): readonly InjectedFault[] {
   const alone = singles.filter(({ shared }) => shared === undefined);
   const weak = new Set(alone.flatMap(({ nodes, takesDown }) => (takesDown ? nodes : [])));
   // Sorted, because worker threads finish their runs in any order.
   const left = [...new Set(alone.flatMap(({ nodes }) => nodes))].filter((node) => !weak.has(node)).sort();
-  return left.flatMap((first, i) => left.slice(i + 1).flatMap((second) => blowsAt([first, second])));
+  return left.flatMap((first, i) => left.slice(i + 1).flatMap((second) => faultsAt([first, second])));
 }
 
 /** Runs the scenario with one injected fault, and measures its impact against the baseline. */
-export function faultImpact(scenario: Scenario, blow: InjectedFault, without: Unharmed): Damage {
+export function faultImpact(scenario: Scenario, blow: InjectedFault, without: BaselineRun): FaultImpact {
   const { seed, params, at, for: length, end, violated } = without;
   const result = run(scenario, { seed, params, faults: schedule(faultsOf(blow, { at, for: length })) });
   const names = Object.keys(without.groups);
@@ -181,7 +181,7 @@ export function faultImpact(scenario: Scenario, blow: InjectedFault, without: Un
   const [of, left] = [without.answers, answers].map((all) => between(all, at, end)) as [number, number];
   const half = at + length / 2;
   const late = (instants: readonly Micros[] = []): number => between(instants, half, at + length);
-  const downFor = names.filter((name) => late(groups[name]) < NEXT_TO_NOBODY * late(without.groups[name]));
+  const downFor = names.filter((name) => late(groups[name]) < OUTAGE_THRESHOLD * late(without.groups[name]));
   return {
     ...blow,
     lost: Math.max(0, of - left),
@@ -208,7 +208,7 @@ function placeOf(instants: readonly Micros[], instant: Micros): number {
   return low;
 }
 
-function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[]): Damage['backAfter'] {
+function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[]): FaultImpact['backAfter'] {
   const groups = recovery.filter(({ client }) => names.includes(client));
   if (groups.some(({ status }) => status === 'not recovered')) return 'never';
   const times = groups.flatMap(({ timeUs }) => timeUs ?? []);
@@ -216,16 +216,16 @@ function slowestRecovery({ recovery = [] }: RunResult, names: readonly string[])
 }
 
 /** Compares fault impacts for sorting, most severe first. */
-export const bySeverity = (a: Damage, b: Damage): number =>
+export const bySeverity = (a: FaultImpact, b: FaultImpact): number =>
   Number(b.takesDown) - Number(a.takesDown) || a.nodes.length - b.nodes.length || b.lost - a.lost;
 
 /**
  * Finds single points of failure by injecting faults into each component, shared resource and pair. Returns the
  * impacts, most severe first.
  */
-export function weakPoints(scenario: Scenario, options: WeakPointsOptions = {}): readonly Damage[] {
+export function weakPoints(scenario: Scenario, options: WeakPointsOptions = {}): readonly FaultImpact[] {
   const without = baselineRun(scenario, options);
-  const singles = singleBlows(scenario, without).map((blow) => faultImpact(scenario, blow, without));
-  const pairs = pairBlows(singles).map((blow) => faultImpact(scenario, blow, without));
+  const singles = singleFaults(scenario, without).map((blow) => faultImpact(scenario, blow, without));
+  const pairs = pairFaults(singles).map((blow) => faultImpact(scenario, blow, without));
   return [...singles, ...pairs].sort(bySeverity);
 }

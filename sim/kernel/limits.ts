@@ -1,5 +1,5 @@
 /** Resource limits for a run. They stop a runaway design with a clear error, so that it cannot hang a search. */
-import { refuseUnknownFields } from '../base/known-fields.ts';
+import { rejectUnknownFields } from '../base/known-fields.ts';
 import { wholeNumber } from '../base/numbers.ts';
 import { hours, type Micros } from '../base/time.ts';
 
@@ -38,7 +38,7 @@ export const DEFAULT_LIMITS: Limits = {
  * @throws ConfigError if a limit is not a positive integer.
  */
 export function limitsFrom(given: Partial<Limits> = {}): Limits {
-  refuseUnknownFields(given, Object.keys(DEFAULT_LIMITS), 'limits');
+  rejectUnknownFields(given, Object.keys(DEFAULT_LIMITS), 'limits');
   const limits = { ...DEFAULT_LIMITS, ...given };
   for (const [field, value] of Object.entries(limits) as [string, number][]) {
     wholeNumber(value, `limits.${field}`);

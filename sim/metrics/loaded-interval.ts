@@ -1,8 +1,8 @@
 /** The part of a run in which clients offered load. Rates are measured over it, so that idle time at the start and the end does not dilute them. */
 import type { Micros } from '../base/time.ts';
-import { awaitedFrom } from './latency-start.ts';
+import { latencyStart } from './latency-start.ts';
 
-type Request = Parameters<typeof awaitedFrom>[0] & { readonly completedAt: Micros };
+type Request = Parameters<typeof latencyStart>[0] & { readonly completedAt: Micros };
 
 /** Evenly spaced requests that were due but never sent. */
 interface Unsent {
@@ -20,7 +20,7 @@ export function loadedInterval(
   end: Micros,
 ): { readonly fromUs: Micros; readonly toUs: Micros } {
   const starts = [
-    ...operations.map(awaitedFrom),
+    ...operations.map(latencyStart),
     ...unsent.map(({ first, every, count }) => first + every * (count - 1)),
   ];
   const fromUs = Math.max(

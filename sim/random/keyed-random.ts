@@ -11,7 +11,7 @@ import { GOLDEN, mix } from './mix.ts';
 import type { RandomSource } from './random-source.ts';
 import { keysFor } from './seed-key.ts';
 
-export class KeyedDraws implements RandomSource {
+export class KeyedRandom implements RandomSource {
   #key0: number;
   #key1: number;
   /** The state of the current lane. It advances by GOLDEN. */

@@ -13,7 +13,7 @@ import type { Streams } from '../random/seed-key.ts';
 import type { RunResult } from './result.ts';
 import { run, type RunOptions } from './run.ts';
 import type { Scenario } from './scenario.ts';
-import { following, orderRules, type Director, type OrderOptions } from '../world/director.ts';
+import { replayOrder, orderRules, type Director, type OrderOptions } from '../world/director.ts';
 import { VERSION } from './version.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
@@ -212,7 +212,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
  * Returns the run options of a result or repro other than seed, parameters and faults. Pass them to `run` to repeat the
  * run.
  */
-export function variationOf({
+export function replayOptionsOf({
   noise,
   streams,
   limited,
@@ -237,7 +237,7 @@ export function variationOf({
 
 function directorOf(order: NonNullable<Repro['order']>, options: { readonly lenient?: boolean } = {}): Director {
   const { taken, ...rules } = order;
-  return following({ ...orderRules(rules as OrderOptions), taken }, options);
+  return replayOrder({ ...orderRules(rules as OrderOptions), taken }, options);
 }
 
 export type ReplayOutcome = 'identical' | 'same verdict, different trace' | 'passes now' | 'another failure';
@@ -260,7 +260,7 @@ export function replay(scenario: Scenario, repro: Repro, options: Pick<RunOption
   const director = order === undefined ? {} : { director: directorOf(order, { lenient: true }) };
   const result = run(scenario, {
     ...options,
-    ...variationOf(repro),
+    ...replayOptionsOf(repro),
     streams: streamsOf(repro),
     ...director,
     seed,

@@ -14,7 +14,7 @@ import type { Scenario } from './scenario.ts';
 /** The minimum period over which goodput is measured after the faults. */
 const SHORTEST_AFTERMATH: Micros = s(1);
 
-export class OwedRecovery {
+export class RequiredRecovery {
   /** The scenario's checks, plus the default recovery check unless it declares its own. */
   readonly checks: readonly Check[];
   /** The reason why recovery cannot be evaluated. It is undefined if it can, or if recovery is not required. */

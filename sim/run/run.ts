@@ -4,7 +4,7 @@
  */
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
-import { guarded, isNoFaultOfTheRun } from '../base/guarded.ts';
+import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
 import { CheckBoard, type RunSpan } from '../check/core/check-runner.ts';
@@ -29,7 +29,7 @@ import {
 } from '../faults/core/schedule.ts';
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
-import { OwedRecovery } from './required-recovery.ts';
+import { RequiredRecovery } from './required-recovery.ts';
 import { neverBegun } from '../check/core/unsent-requests.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
@@ -39,7 +39,7 @@ import { StateDigest } from '../trace/state-digest.ts';
 import { Trace, type TraceOptions } from '../trace/trace.ts';
 import { VERSION } from './version.ts';
 import { assertConserved } from '../world/conservation.ts';
-import { isWorldAtWork, namingTheLast, presentEventText } from '../world/event-text.ts';
+import { isEngineEvent, withEventContext, currentEventText } from '../world/event-text.ts';
 import { measureFigures } from '../world/node-metrics.ts';
 import type { Node } from '../world/node.ts';
 import { waitingAt } from '../world/load-backlog.ts';
@@ -152,7 +152,7 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
     guarded('checks', () => scenario.checks(context)),
     `scenario ${scenario.name}: checks`,
   );
-  const recovery = new OwedRecovery(scenario, declared, healed, end);
+  const recovery = new RequiredRecovery(scenario, declared, healed, end);
   const board = new CheckBoard(
     world,
     spanOf(planned, end, options.owedFrom),
@@ -219,15 +219,15 @@ function played(
 ): { readonly engine: EngineStatistics; readonly order: ChosenOrder | undefined } {
   const dispatch = operations === undefined ? () => world.dispatch() : () => world.dispatchWithholding();
   return guarded(
-    () => presentEventText(world),
+    () => currentEventText(world),
     () =>
-      namingTheLast(world, () =>
+      withEventContext(world, () =>
         director === undefined
           ? { engine: runUntil(world.queue, end, limits, dispatch), order: undefined }
           : runDirected(world, director, end, limits, dispatch),
       ),
     // A ConfigError caused by an actor's own code is a failure of the run, like any other exception.
-    (error) => isNoFaultOfTheRun(error) && isWorldAtWork(world),
+    (error) => isConfigOrInternalError(error) && isEngineEvent(world),
   );
 }
 
@@ -248,7 +248,7 @@ function faultless(scenario: Scenario, given: RunOptions): FaultlessRun | undefi
 
 function warningsOf(
   world: World,
-  recovery: OwedRecovery,
+  recovery: RequiredRecovery,
   verdicts: readonly Verdict[],
   planned: FaultSchedule,
   end: Micros,
@@ -274,7 +274,7 @@ interface Finished {
   readonly faults: readonly FaultOutcome[];
   readonly injector: Injector;
   readonly healed: Micros | undefined;
-  readonly recovery: OwedRecovery;
+  readonly recovery: RequiredRecovery;
   readonly recoveries: readonly ClientRecovery[];
   readonly isBaseline: boolean;
   readonly notApplicable: NonNullable<RunResult['notApplicable']>;

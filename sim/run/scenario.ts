@@ -1,7 +1,7 @@
 /** Defines a scenario: a system to simulate, the faults to inject, the checks to evaluate and the expected outcome. */
-import { atOnce } from '../base/synchronous.ts';
+import { requireSynchronous } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
-import { refuseUnknownFields } from '../base/known-fields.ts';
+import { rejectUnknownFields } from '../base/known-fields.ts';
 import { parseDuration, s, type Duration, type Micros } from '../base/time.ts';
 import type { Check } from '../check/core/check.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -30,13 +30,13 @@ export function violates(
   checks: string | readonly string[],
   options: { readonly also?: readonly string[] } = {},
 ): Expectation {
-  refuseUnknownFields(options, ['also'], 'violates');
+  rejectUnknownFields(options, ['also'], 'violates');
   return { kind: 'violates', checks: typeof checks === 'string' ? [checks] : checks, also: options.also ?? [] };
 }
 
 /** @throws ConfigError if `value` is not an expectation. */
 function expectationFrom(value: Expectation, field: string): Expectation {
-  const { kind } = (atOnce(value, field) ?? {}) as Partial<Expectation>;
+  const { kind } = (requireSynchronous(value, field) ?? {}) as Partial<Expectation>;
   if (kind === 'holds' || (kind === 'violates' && Array.isArray((value as { checks?: unknown }).checks))) return value;
   throw new ConfigError(field, value, 'holds() or violates(check)');
 }
@@ -143,7 +143,7 @@ function nemesisFrom<D extends ParamSpecs>(
   { nemesis = {} }: ScenarioSpec<D, unknown>,
   where: string,
 ): Scenario['nemesis'] {
-  refuseUnknownFields(nemesis, ['profiles', 'limits'], `${where}: nemesis`);
+  rejectUnknownFields(nemesis, ['profiles', 'limits'], `${where}: nemesis`);
   const { profiles = Object.values(PROFILES).flatMap(({ name, unrestricted }) => (unrestricted ? [] : [name])) } =
     nemesis;
   for (const [i, name] of profiles.entries()) profileNamed(name, `${where}: nemesis.profiles[${i}]`);
@@ -201,7 +201,7 @@ export function defineScenario<D extends ParamSpecs, T>(spec: ScenarioSpec<D, T>
   }
   if (name.length > LONGEST_NAME) throw new ConfigError('scenario.name', name, `at most ${LONGEST_NAME} characters`);
   const where = `scenario ${name}`;
-  refuseUnknownFields(spec, SCENARIO_FIELDS, where);
+  rejectUnknownFields(spec, SCENARIO_FIELDS, where);
   if (typeof question !== 'string' || question.trim() === '')
     throw new ConfigError(
       `${where}: question`,

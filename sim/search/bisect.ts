@@ -16,7 +16,7 @@ export interface Halving {
  * Searches from `low` to `high`, which is known to be accepted and is not tested. Returns the last number that `accept`
  * accepted, or `high`.
  */
-export function least(
+export function smallestAccepted(
   low: number,
   high: number,
   accept: (n: number) => boolean,

@@ -93,10 +93,10 @@ export interface UnexercisedCell {
 }
 
 /** For each role, the fault families that a search can inject into it. */
-export type Reach = Readonly<Record<string, readonly FaultFamily[]>>;
+export type FaultReach = Readonly<Record<string, readonly FaultFamily[]>>;
 
 /** Returns the coverage gaps of the families in `reach`, sorted by family, role and phase. */
-export function unexercised(coverage: Coverage, reach: Reach): readonly UnexercisedCell[] {
+export function unexercised(coverage: Coverage, reach: FaultReach): readonly UnexercisedCell[] {
   const felt = new Set<string>();
   for (const [kind, roles] of Object.entries(coverage.cells)) {
     for (const [role, phases] of Object.entries(roles)) {

@@ -15,7 +15,7 @@
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { SimulationError } from '../base/errors.ts';
-import type { Chooser, Course, Explored, Strategy } from './order-strategy.ts';
+import type { Chooser, StrategyState, Explored, Strategy } from './order-strategy.ts';
 
 export interface ExhaustiveOptions {
   /**
@@ -57,7 +57,7 @@ interface Prefix {
   readonly index: number;
 }
 
-class Tree implements Course {
+class Tree implements StrategyState {
   /** The untried prefixes, by number of deviations. Each list is a stack. */
   private readonly open: Prefix[][] = [[]];
   private readonly most: number;

@@ -19,8 +19,8 @@ import { World } from '../world/world.ts';
 import { mergeCoverage, neverFired, NO_COVERAGE, type Coverage } from './coverage.ts';
 import { outcomeFrom, type SearchOutcome } from './search.ts';
 import { attempt, isProgress, type ErrorText, type Trial } from './trial.ts';
-import { describeOrder, Scribe, type OrderFinding } from './order-finding.ts';
-import type { Course, Strategy } from './order-strategy.ts';
+import { describeOrder, DecisionRecorder, type OrderFinding } from './order-finding.ts';
+import type { StrategyState, Strategy } from './order-strategy.ts';
 
 export interface ExploreOrdersOptions {
   /** The seed of the runs and of the strategy's random choices. */
@@ -159,7 +159,7 @@ class Exploration {
   private readonly options: ExploreOrdersOptions;
   private readonly rules: OrderRules;
   private readonly trial: Trial;
-  private readonly course: Course;
+  private readonly course: StrategyState;
   private readonly counts = { held: 0, violated: 0, undecided: 0, unjudged: 0, broke: 0 };
   private coverage: Coverage = NO_COVERAGE;
   private mostChoices = 0;
@@ -189,7 +189,7 @@ class Exploration {
     const { safetyOnly = true } = this.options;
     const chooser = this.course.begin(this.runs);
     if (chooser === undefined) return undefined;
-    const scribe = new Scribe({ rules: this.rules, choose: chooser });
+    const scribe = new DecisionRecorder({ rules: this.rules, choose: chooser });
     const attempted = attempt(this.scenario, this.trial, { director: scribe });
     const choices = scribe.taken.length;
     this.course.end({ choices, chains: scribe.chains, cut: choices >= this.rules.choices });

@@ -10,13 +10,13 @@ export {
   NO_COVERAGE,
   unexercised,
   type Coverage,
-  type Reach,
+  type FaultReach,
   type UnexercisedCell,
 } from './coverage.ts';
 export { checkDeterminism, firstDivergence, type Divergence, type EventText } from './determinism.ts';
 export { explore, type ExploreOptions, type SearchEvent } from './explore.ts';
 export {
-  evenly,
+  evenlySpacedInstants,
   inevitability,
   type Inevitability,
   type InevitabilityOptions,
@@ -24,7 +24,7 @@ export {
 } from './inevitability.ts';
 export { investigate, type InvestigateOptions, type Investigated } from './investigate.ts';
 export { minimise, type Minimised, type MinimiseOptions } from './minimise.ts';
-export { owedSince } from './liveness-start.ts';
+export { livenessStart } from './liveness-start.ts';
 export { necessity, type NecessityOptions, type NecessityRow } from './necessity.ts';
 export { exhaustive, type ExhaustiveOptions } from './exhaustive-orders.ts';
 export {
@@ -37,14 +37,14 @@ export {
 export type { OrderFinding } from './order-finding.ts';
 export { pct, pctBound, type PctOptions } from './pct.ts';
 export { randomOrder, type RandomOrderOptions } from './random-order.ts';
-export type { Chooser, Course, Explored, Strategy } from './order-strategy.ts';
+export type { Chooser, StrategyState, Explored, Strategy } from './order-strategy.ts';
 export { searchSchedules, SearchSpace, type SearchOptions, type SearchOutcome } from './search.ts';
 export type { SearchRestrictions } from './restrictions.ts';
 export { mergeSummaries, SEARCH_SCHEMA_VERSION, type Finding, type SearchSummary } from './summary.ts';
 export { ENDS_WITHOUT_ERROR, type ErrorText, type Trial } from './trial.ts';
 export { wilson, type Proportion } from './wilson.ts';
 export {
-  following,
+  replayOrder,
   orderRules,
   type Alternative,
   type ChosenOrder,
@@ -53,3 +53,4 @@ export {
   type OrderRules,
   type Position,
 } from '../world/director.ts';
+export * from './deprecated.ts';

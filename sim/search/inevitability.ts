@@ -62,7 +62,7 @@ const INEVITABILITY_OPTIONS: OptionFields<InevitabilityOptions> = {
 };
 
 /** Returns `count` evenly spaced instants from 0 to `until`. `count` must be at least 2. */
-export const evenly = (until: Micros, count: number): Micros[] =>
+export const evenlySpacedInstants = (until: Micros, count: number): Micros[] =>
   Array.from({ length: count }, (_, i) => Math.round((until * i) / (count - 1)));
 
 /**

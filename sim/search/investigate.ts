@@ -5,15 +5,15 @@ import type { Verdict } from '../check/core/verdict.ts';
 import { parseSchedule, scheduleJson } from '../faults/core/schedule.ts';
 import { reproOf } from '../run/repro.ts';
 import { topologyOf } from '../run/topology-of.ts';
-import { evenly, inevitability, type Inevitability } from './inevitability.ts';
+import { evenlySpacedInstants, inevitability, type Inevitability } from './inevitability.ts';
 import { minimise, type Minimised } from './minimise.ts';
 import type { NecessityRow } from './necessity.ts';
-import { withoutNeedless } from './unnecessary-faults.ts';
+import { removeUnnecessaryFaults } from './unnecessary-faults.ts';
 import type { SearchOutcome, SearchSpace } from './search.ts';
 import { causesOf, signatureOf } from './signature.ts';
 import type { Finding } from './summary.ts';
 import type { ErrorText } from './trial.ts';
-import { wayOf } from './violation-kind.ts';
+import { violationKind } from './violation-kind.ts';
 
 export interface InvestigateOptions {
   /**
@@ -75,13 +75,13 @@ export function investigate(
     ...(minimiseRuns === undefined ? {} : { budget: minimiseRuns }),
   });
   if (found === undefined) return { runs: 0 };
-  const way = found.result && wayOf(found.result, property);
+  const way = found.result && violationKind(found.result, property);
   const keepsAll = (): boolean => minimiseRuns === 0 || stop?.() === true;
-  const { minimised, table } = withoutNeedless(scenario, found, { ...judged, way }, keepsAll);
+  const { minimised, table } = removeUnnecessaryFaults(scenario, found, { ...judged, way }, keepsAll);
   const { trial, result, runs } = minimised;
   const at = result?.verdicts.find((one) => isCheckNamed(one, property))?.witness?.at;
   const until = at === undefined || at <= 0 ? space.nemesis.topology.end : at;
-  const instants = evenly(until, INSTANTS);
+  const instants = evenlySpacedInstants(until, INSTANTS);
   const redrawn = { ...judged, instants, samples: futures, ...(stop === undefined ? {} : { stop }) };
   const future = futures === 0 ? undefined : inevitability(scenario, trial, redrawn);
   const finding = describe(space, outcome, property, { minimised, table, future, errorText });
@@ -102,7 +102,7 @@ function describe(
   { minimised, table, future, errorText }: Evidence,
 ): Finding {
   const { trial, result, thrown, runs, steps, ended } = minimised;
-  const way = result && wayOf(result, property);
+  const way = result && violationKind(result, property);
   const verdict: Verdict | undefined = result?.verdicts.find((one) => isCheckNamed(one, property));
   const at = verdict?.witness?.at;
   const left = new Set(trial.faults.map(({ id }) => id));

@@ -12,7 +12,7 @@ import type { Trial } from './trial.ts';
  * Returns the `owedFrom` run option for a trial. It is absent if a fault never heals, because liveness is then not
  * required.
  */
-export function owedSince(
+export function livenessStart(
   scenario: Scenario,
   { params, faults, owedFrom }: Pick<Trial, 'params' | 'faults' | 'owedFrom'>,
 ): { readonly owedFrom?: Micros } {

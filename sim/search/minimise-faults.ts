@@ -2,7 +2,7 @@
 import type { Fault } from '../faults/core/fault.ts';
 import { withoutFault } from '../faults/core/schedule.ts';
 import { ms, s, type Micros } from '../base/time.ts';
-import { least } from './bisect.ts';
+import { smallestAccepted } from './bisect.ts';
 import { ddmin } from './ddmin.ts';
 import type { Minimiser } from './minimiser.ts';
 import { weakerThan } from './weaken.ts';
@@ -50,7 +50,7 @@ function endEarlier(m: Minimiser, id: string): void {
   const grain = grainFor(length);
   const { stays: _, ...rest } = fault;
   const lasting = (n: Micros): Fault => ({ ...rest, for: n }) as Fault;
-  least(shortest(length), length, (n) => m.acceptInstead('time', lasting(n)), { tries: TRIES, grain });
+  smallestAccepted(shortest(length), length, (n) => m.acceptInstead('time', lasting(n)), { tries: TRIES, grain });
 }
 
 function beginLater(m: Minimiser, id: string): void {
@@ -63,7 +63,7 @@ function beginLater(m: Minimiser, id: string): void {
     return (fault.for === undefined ? { ...fault, at } : { ...fault, at, for: left }) as Fault;
   };
   const grain = grainFor(room);
-  least(shortest(room), room, (left) => m.acceptInstead('time', later(left)), { tries: TRIES, grain });
+  smallestAccepted(shortest(room), room, (left) => m.acceptInstead('time', later(left)), { tries: TRIES, grain });
 }
 
 const shortest = (length: Micros): Micros => Math.max(SHORTEST, Math.floor(length / 64));

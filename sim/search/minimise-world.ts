@@ -8,7 +8,7 @@ import { readParams } from '../run/params.ts';
 import type { RunResult } from '../run/result.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { topologyOf } from '../run/topology-of.ts';
-import { least } from './bisect.ts';
+import { smallestAccepted } from './bisect.ts';
 import { ddmin } from './ddmin.ts';
 import type { Minimiser } from './minimiser.ts';
 import type { Trial } from './trial.ts';
@@ -44,7 +44,8 @@ export function withholdOperations(m: Minimiser, shown: RunResult): void {
 function stopEarlier({ faults }: Trial, low: number, high: number, stopAt: (before: number) => boolean): void {
   const halving = { tries: TRIES, grain: ms(10) };
   const lastFault = Math.max(low, Math.min(faults.at(-1)?.at ?? 0, high));
-  if (least(lastFault, high, stopAt, halving) === lastFault) least(low, lastFault, stopAt, halving);
+  if (smallestAccepted(lastFault, high, stopAt, halving) === lastFault)
+    smallestAccepted(low, lastFault, stopAt, halving);
 }
 
 /** Returns the node of a client name, which may have a session suffix. */
@@ -54,7 +55,7 @@ const nodeOf = (client: string): string => client.split('/')[0] as string;
 export function removeNodes(m: Minimiser): void {
   for (const name of sizesOf(m.scenario, m.trial.params)) {
     const size = m.trial.params[name] as number;
-    least(Math.min(1, size), size, (n) => acceptSize(m, name, n), { tries: TRIES });
+    smallestAccepted(Math.min(1, size), size, (n) => acceptSize(m, name, n), { tries: TRIES });
   }
 }
 

@@ -16,7 +16,7 @@ import { Minimiser, type Axis } from './minimiser.ts';
 import { answerOf, Oracle, type OracleOptions } from './oracle.ts';
 import { tryOtherSeeds } from './other-seeds.ts';
 import { attempt, type Attempt, type Trial } from './trial.ts';
-import { wayOf } from './violation-kind.ts';
+import { violationKind } from './violation-kind.ts';
 
 export interface MinimiseOptions extends Omit<OracleOptions, 'budget'> {
   /**
@@ -63,7 +63,7 @@ export function minimise(scenario: Scenario, trial: Trial, options: MinimiseOpti
   const { property, safetyOnly = false, budget = DEFAULT_BUDGET } = options;
   const shown = attempt(scenario, trial);
   if (answerOf(shown, property, safetyOnly, options.way) !== 'same') return undefined;
-  const way = options.way ?? (shown.result && wayOf(shown.result, property));
+  const way = options.way ?? (shown.result && violationKind(shown.result, property));
   const oracle = new Oracle(scenario, { ...options, way, budget });
   const m = new Minimiser(oracle, trial);
   for (let round = 0; round < ROUNDS && oracle.ended === undefined; round++) {

@@ -4,7 +4,7 @@ import { faultText, withoutFault } from '../faults/core/schedule.ts';
 import { faultJson } from '../faults/core/fault-json.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { answerOf } from './oracle.ts';
-import { owedSince } from './liveness-start.ts';
+import { livenessStart } from './liveness-start.ts';
 import { attempt, type Trial } from './trial.ts';
 
 export interface NecessityRow {
@@ -59,7 +59,7 @@ export function necessity(scenario: Scenario, trial: Trial, options: NecessityOp
   const { property, safetyOnly = false, way } = options;
   // Keep the time from which liveness is required. Otherwise a harmless fault looks necessary only because it heals
   // last.
-  const judged = owedSince(scenario, trial);
+  const judged = livenessStart(scenario, trial);
   const answerTo = (without: Trial): NecessityRow['without'] =>
     WITHOUT[answerOf(attempt(scenario, without, judged), property, safetyOnly, way)];
   const { limited, ...unlimited } = trial;

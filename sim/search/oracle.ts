@@ -4,7 +4,7 @@
 import { ConfigError } from '../base/errors.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { attempt, ENDS_WITHOUT_ERROR, failuresOf, keyOf, undecidedIn, type Attempt, type Trial } from './trial.ts';
-import { wayOf } from './violation-kind.ts';
+import { violationKind } from './violation-kind.ts';
 
 /**
  * `same`: the check is violated. `passes`: no check is. `other`: there is a different failure. `undecided`: the check
@@ -40,7 +40,7 @@ export function answerOf(outcome: Attempt, property: string, safetyOnly: boolean
   const failures = failuresOf(outcome, safetyOnly);
   if (failures.includes(property)) {
     const { result } = outcome;
-    return way === undefined || result === undefined || wayOf(result, property) === way ? 'same' : 'other';
+    return way === undefined || result === undefined || violationKind(result, property) === way ? 'same' : 'other';
   }
   // Without a specific kind of error, any error matches.
   if (property === ENDS_WITHOUT_ERROR && outcome.result === undefined) return 'same';

@@ -3,10 +3,10 @@ import { isCheckNamed } from '../check/core/check-id.ts';
 import type { Repro } from '../run/repro.ts';
 import { reproOf } from '../run/repro.ts';
 import type { Scenario } from '../run/scenario.ts';
-import { following, type Alternative, type ChosenOrder, type Director } from '../world/director.ts';
+import { replayOrder, type Alternative, type ChosenOrder, type Director } from '../world/director.ts';
 import { ddmin } from './ddmin.ts';
 import { answerOf } from './oracle.ts';
-import { wayOf } from './violation-kind.ts';
+import { violationKind } from './violation-kind.ts';
 import { attempt, type Attempt, type ErrorText, type Trial } from './trial.ts';
 
 export interface OrderFinding {
@@ -28,7 +28,7 @@ export interface OrderFinding {
 }
 
 /** Wraps a director and records its decisions. */
-export class Scribe implements Director {
+export class DecisionRecorder implements Director {
   private readonly director: Director;
   readonly taken: number[] = [];
   readonly deviations: string[] = [];
@@ -81,7 +81,7 @@ interface Example {
 
 /** Replays an order. */
 function again(scenario: Scenario, trial: Trial, order: ChosenOrder): Example {
-  const scribe = new Scribe(following(order, { lenient: true }));
+  const scribe = new DecisionRecorder(replayOrder(order, { lenient: true }));
   const outcome = attempt(scenario, trial, { director: scribe });
   return { order: scribe.order, deviations: scribe.deviations, outcome };
 }
@@ -95,7 +95,7 @@ export function describeOrder(
   { property, safetyOnly, budget, stop, errorText }: Judged,
 ): OrderFinding {
   let example = again(scenario, trial, found);
-  const way = example.outcome.result && wayOf(example.outcome.result, property);
+  const way = example.outcome.result && violationKind(example.outcome.result, property);
   let left = budget;
   const deviating = found.taken.flatMap((index, at) => (index > 0 ? [{ at, index }] : []));
   ddmin(deviating, (kept) => {

@@ -15,7 +15,7 @@ export interface Explored {
 }
 
 /** The state of a strategy during one exploration. */
-export interface Course {
+export interface StrategyState {
   /** Returns the chooser for run `index` (0, 1, …), or undefined if no order is left to try. */
   begin(index: number): Chooser | undefined;
   /** Called when the run has finished. */
@@ -32,5 +32,5 @@ export interface Strategy {
   /** The maximum number of runs. */
   readonly runs: number;
   /** Starts an exploration. All random choices derive from `seed`. */
-  start(seed: string, rules: OrderRules): Course;
+  start(seed: string, rules: OrderRules): StrategyState;
 }

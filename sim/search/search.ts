@@ -18,7 +18,7 @@ import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
 import { coverageOf, NO_COVERAGE, type Coverage } from './coverage.ts';
 import { freezeOutsideCore } from './quorum-core.ts';
 import { attempt, failuresOf, undecidedIn, unjudgedIn, type Attempt, type Trial } from './trial.ts';
-import { wayOf } from './violation-kind.ts';
+import { violationKind } from './violation-kind.ts';
 
 export interface SearchOptions {
   /** The seed from which every schedule and every run's seed derive. */
@@ -159,7 +159,7 @@ export function outcomeFrom(index: number, trial: Trial, outcome: Attempt, safet
     schedule: scheduleJson(trial.faults),
     status: result === undefined ? 'broke' : statusOf({ violated, undecided, unjudged }),
     violated,
-    ways: violated.map((property) => (result === undefined ? '' : wayOf(result, property))),
+    ways: violated.map((property) => (result === undefined ? '' : violationKind(result, property))),
     undecided,
     unjudged,
     ...(error === undefined ? {} : { error }),

@@ -2,7 +2,14 @@
 import { ConfigError } from '../base/errors.ts';
 import { canonicalJson } from '../base/json.ts';
 import type { Repro } from '../run/repro.ts';
-import { mergeCoverage, neverFired, unexercised, type Coverage, type Reach, type UnexercisedCell } from './coverage.ts';
+import {
+  mergeCoverage,
+  neverFired,
+  unexercised,
+  type Coverage,
+  type FaultReach,
+  type UnexercisedCell,
+} from './coverage.ts';
 import type { Inevitability } from './inevitability.ts';
 import type { Minimised } from './minimise.ts';
 import type { NecessityRow } from './necessity.ts';
@@ -73,7 +80,7 @@ export interface SearchSummary {
   readonly notReproduced: readonly number[];
   readonly coverage: Coverage;
   /** For each role, the fault families that could target it. */
-  readonly reach: Reach;
+  readonly reach: FaultReach;
   /** The profiles and faults that the scenario excludes. Search files from before release 0.3.0 do not have it. */
   readonly restrictions?: SearchRestrictions;
   readonly gaps: {
@@ -83,7 +90,7 @@ export interface SearchSummary {
   };
 }
 
-export const gapsOf = (coverage: Coverage, reach: Reach): SearchSummary['gaps'] => ({
+export const gapsOf = (coverage: Coverage, reach: FaultReach): SearchSummary['gaps'] => ({
   cells: unexercised(coverage, reach),
   sometimes: neverFired(coverage),
 });

@@ -5,7 +5,7 @@ import { resolveLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { VERSION } from '../run/version.ts';
-import { mergeCoverage, NO_COVERAGE, type Reach } from './coverage.ts';
+import { mergeCoverage, NO_COVERAGE, type FaultReach } from './coverage.ts';
 import type { Findings } from './findings.ts';
 import { restrictionsOf } from './restrictions.ts';
 import { SearchSpace, type SearchOutcome } from './search.ts';
@@ -60,7 +60,7 @@ export function emptySummary(
   );
   const [first] = spaces as [SearchSpace, ...SearchSpace[]];
   const reaches = spaces.map(reachOf);
-  const reach = byName<Reach[string]>();
+  const reach = byName<FaultReach[string]>();
   for (const role of Object.keys(reaches[0] ?? {})) {
     reach[role] = FAULT_FAMILIES.filter((family) => reaches.some((one) => one[role]?.includes(family)));
   }
@@ -82,7 +82,7 @@ export function emptySummary(
 }
 
 /** Returns, for each role, the fault families that the profile and the limits allow. */
-function reachOf({ nemesis, options: { profile } }: SearchSpace): Reach {
+function reachOf({ nemesis, options: { profile } }: SearchSpace): FaultReach {
   const { roles, families } = resolveLimits(nemesis.limits, nemesis.topology, profile.unrestricted);
   const drawn = FAULT_FAMILIES.filter(
     (family) => profile.families.includes(family) && (families?.includes(family) ?? true),

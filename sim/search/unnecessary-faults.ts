@@ -6,7 +6,7 @@ import { withoutFault } from '../faults/core/schedule.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { minimise, type Minimised } from './minimise.ts';
 import { necessity, type NecessityOptions, type NecessityRow } from './necessity.ts';
-import { owedSince } from './liveness-start.ts';
+import { livenessStart } from './liveness-start.ts';
 
 export interface Needed {
   readonly minimised: Minimised;
@@ -17,7 +17,7 @@ export interface Needed {
  * Removes unnecessary faults one by one, calling `stop` before each. The returned `minimised.runs` includes the extra
  * runs.
  */
-export function withoutNeedless(
+export function removeUnnecessaryFaults(
   scenario: Scenario,
   given: Minimised,
   judged: NecessityOptions,
@@ -35,7 +35,7 @@ export function withoutNeedless(
     const { limited, ...unlimited } = trial;
     const faults = withoutFault(trial.faults, needless.id);
     const again = (all: typeof trial): Minimised | undefined => minimise(scenario, all, { ...judged, budget: 0 });
-    const owed = owedSince(scenario, trial);
+    const owed = livenessStart(scenario, trial);
     const fewer =
       again({ ...trial, faults }) ??
       (limited === undefined ? undefined : again({ ...unlimited, faults })) ??

@@ -9,7 +9,7 @@ import type { RunResult } from '../run/result.ts';
 const ALIKE: readonly string[] = ['stale-read', 'new-old-inversion', 'unexplained', 'exhausted', 'order'];
 
 /** Returns the kind of violation, or '' if the check is not violated or has no distinct kinds. */
-export function wayOf({ verdicts, nodes }: Pick<RunResult, 'verdicts' | 'nodes'>, property: string): string {
+export function violationKind({ verdicts, nodes }: Pick<RunResult, 'verdicts' | 'nodes'>, property: string): string {
   const verdict = verdicts.find((one) => isCheckNamed(one, property));
   const witness = verdict?.witness;
   if (verdict === undefined || witness === undefined) return '';

@@ -30,7 +30,7 @@ export function weakerNumber(value: number, measure: Measure, by: number): numbe
  * Scales every duration of a distribution by `by`. Returns undefined if all are then below a millisecond, or if
  * rounding makes the distribution invalid.
  */
-export function weakerLaw(spec: DistributionSpec, by: number): DistributionSpec | undefined {
+export function weakerDistribution(spec: DistributionSpec, by: number): DistributionSpec | undefined {
   const scaled = scale(spec, by);
   return longest(scaled) < LEAST.duration || !isLaw(scaled) ? undefined : scaled;
 }

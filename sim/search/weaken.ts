@@ -4,7 +4,7 @@
  * terminates.
  */
 import type { Fault, FaultOf } from '../faults/core/fault.ts';
-import { weakerLaw, weakerNumber } from './weaken-number.ts';
+import { weakerDistribution, weakerNumber } from './weaken-number.ts';
 
 /** Returns the candidates to replace `fault`, weakest first and with the same id. `nodes` lists all node names. */
 export function weakerThan(fault: Fault, nodes: readonly string[]): readonly Fault[] {
@@ -172,7 +172,8 @@ function smaller(fault: Fault, by: number): Fault | undefined {
   for (const [field, kind] of NUMBERS) {
     const value = has[field];
     if (typeof value === 'number') put(field, weakerNumber(value, kind, by));
-    else if (typeof value === 'object' && value !== null && kind === 'law') put(field, weakerLaw(value as never, by));
+    else if (typeof value === 'object' && value !== null && kind === 'law')
+      put(field, weakerDistribution(value as never, by));
   }
   return Object.keys(fields).length === 0 ? undefined : ({ ...fault, ...fields } as Fault);
 }

@@ -17,9 +17,10 @@
 export type { Arbitrary } from './arbitrary.ts';
 export { faultSchedules, type FaultSchedulesOptions } from './fault-schedules.ts';
 export type { HoldOptions, OrreryMatchers, ReplayOptions } from './matcher-types.ts';
-export { orreryMatchers, type MatcherAnswer } from './matchers.ts';
+export { orreryMatchers, type MatcherResult } from './matchers.ts';
 export { scenarioParams, type ScenarioParams } from './scenario-params.ts';
 export { scenarioRuns } from './scenario-runs.ts';
 export { seeds } from './seeds.ts';
 export { topologies, type TopologiesOptions } from './topologies.ts';
 export { workloads, type PlannedOperation, type WorkloadsOptions } from './workloads.ts';
+export * from './deprecated.ts';

@@ -8,7 +8,7 @@ import { commandOf, failureText } from './failure-text.ts';
 import type { HoldOptions, ReplayOptions } from './matcher-types.ts';
 
 /** The result that a matcher returns to the test runner. */
-export interface MatcherAnswer {
+export interface MatcherResult {
   readonly pass: boolean;
   message(): string;
 }
@@ -37,7 +37,7 @@ const judged = (result: RunResult, exercised: boolean): readonly Verdict[] =>
   });
 
 /** Passes if every check held and none is undecided. */
-function toHold(received: unknown, options: HoldOptions = {}): MatcherAnswer {
+function toHold(received: unknown, options: HoldOptions = {}): MatcherResult {
   const result = resultFrom(received, 'toHold');
   const broken = judged(result, options.exercised === true).filter(({ status }) => status !== 'held');
   const names = broken.map(({ check }) => check).join(', ');
@@ -51,7 +51,7 @@ function toHold(received: unknown, options: HoldOptions = {}): MatcherAnswer {
 }
 
 /** Passes if the named check is violated or, without a name, if any considered check is. */
-function toViolate(received: unknown, check?: string, options: ReplayOptions = {}): MatcherAnswer {
+function toViolate(received: unknown, check?: string, options: ReplayOptions = {}): MatcherResult {
   const result = resultFrom(received, 'toViolate');
   const names = result.verdicts.map((verdict) => verdict.check);
   if (check !== undefined && !result.verdicts.some((verdict) => isCheckNamed(verdict, check))) {
@@ -71,7 +71,7 @@ function toViolate(received: unknown, check?: string, options: ReplayOptions = {
 }
 
 /** Passes if both runs have the same digest. */
-function toBeIdenticalTo(received: unknown, expected: unknown, { scenario }: ReplayOptions = {}): MatcherAnswer {
+function toBeIdenticalTo(received: unknown, expected: unknown, { scenario }: ReplayOptions = {}): MatcherResult {
   const [result, other] = [resultFrom(received, 'toBeIdenticalTo'), resultFrom(expected, 'toBeIdenticalTo')];
   const line = (of: RunResult): string =>
     `${of.digest} · ${of.status} · ${of.operations.length} operations · ${of.network.sent} messages · ${commandOf(of, scenario)}`;

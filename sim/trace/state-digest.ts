@@ -4,7 +4,7 @@
  * States with equal `canonicalJson` get equal digests: fields are sorted by name, undefined equals absent, Maps and
  * Sets keep insertion order, typed arrays count as arrays, and `Opaque` values use their snapshot. −0 equals 0.
  */
-import { checkDepth, isOpaque, refuseUnplain } from '../base/json.ts';
+import { checkDepth, isOpaque, rejectNonPlainData } from '../base/json.ts';
 import { RecordShapes } from '../base/record-shapes.ts';
 import { Digest } from './digest.ts';
 
@@ -61,7 +61,7 @@ export class StateDigest {
         else this.foldObject(value, depth);
         return;
       default:
-        refuseUnplain(value);
+        rejectNonPlainData(value);
     }
   }
 

@@ -45,7 +45,7 @@ export type Flow<T = void> = Generator<Op<unknown>, T, unknown>;
 /**
  * A conservation rule for an actor's requests: the counters in `came` must equal the counters in `left` plus `open`.
  */
-export interface Books<S> {
+export interface ConservationRule<S> {
   readonly came: readonly string[];
   readonly left: readonly string[];
   /** Returns the number of requests that have arrived and not yet left. */
@@ -115,9 +115,9 @@ export interface Actor<S, P> {
    * A conservation rule: the sum of the counters in `came` must equal the sum of those in `left` plus `open(state)`. It
    * is asserted at the end of each run, for every node that never crashed.
    */
-  readonly conservation?: Books<S>;
+  readonly conservation?: ConservationRule<S>;
   /** @deprecated Use `conservation`. */
-  readonly books?: Books<S>;
+  readonly books?: ConservationRule<S>;
   /**
    * Computes named metrics at the end of the run. Reports show them, and experiments compare them as `<node>/<name>`.
    * `state` is undefined if the node is down. Return undefined for a value that is unknown.

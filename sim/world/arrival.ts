@@ -13,7 +13,7 @@ import { FlowRun, type FlowEnd } from './flow.ts';
 import { Op } from './op.ts';
 import type { Envelope } from './network.ts';
 import type { Node } from './node.ts';
-import type { LogPlace } from './logs.ts';
+import type { LogPosition } from './logs.ts';
 import { NOT_PROMPT } from './node-columns.ts';
 import type { World } from './world.ts';
 
@@ -121,7 +121,7 @@ function handle(world: World, index: number, kind: number, message: number, payl
   }
   const node = world.nodes[index] as Node;
   const own = flows[message] ?? optionalFlow(world, node, message);
-  const told = own === undefined ? toldByAll(world.messages.names[message]) : undefined;
+  const told = own === undefined ? builtInHandler(world.messages.names[message]) : undefined;
   if (told !== undefined) {
     steps[message] = told;
     runStep(world, index, told, body, call);
@@ -154,13 +154,13 @@ function optionalFlow(world: World, node: Node, message: number): FlowHandler | 
 /** A process without a health endpoint passes a health check as long as it responds, as with a TCP check. */
 const alive: Step = () => ({ ok: true });
 const measured: Step = (_state, _request, ctx) => ctx.measured;
-const written: Step = (_state, read, ctx) => ctx.written(read as LogPlace);
+const written: Step = (_state, read, ctx) => ctx.written(read as LogPosition);
 
 /**
  * Returns the built-in handler for `/metrics` or `/logs`. Every process serves these, and a proxy does not forward
  * them.
  */
-const toldByAll = (message: string | undefined): Step | undefined =>
+const builtInHandler = (message: string | undefined): Step | undefined =>
   message === '/metrics' ? measured : message === '/logs' ? written : undefined;
 
 function forwarder(world: World, node: Node, message: number): FlowHandler | undefined {
@@ -184,7 +184,7 @@ function isBrownedOut(node: Node): boolean {
 function isSpoilt({ messages }: World, { release, actor }: Node, message: number): boolean {
   if (release.spoilings.length === 0) return false;
   const name = messages.names[message] as string;
-  return toldByAll(name) === undefined && !actor.controlMessages.includes(name) && release.spoils();
+  return builtInHandler(name) === undefined && !actor.controlMessages.includes(name) && release.spoils();
 }
 
 function runStep(world: World, index: number, step: Step, body: unknown, call: CallOp | undefined): void {

@@ -113,7 +113,7 @@ export class Response {
 }
 
 /** Creates the error response of a bad version. The caller cannot tell whether the request took effect. */
-export const spoiltResponse = (call: CallOp): Response =>
+export const badVersionResponse = (call: CallOp): Response =>
   new Response(call, false, reject('error', `${call.to.id} runs a bad version`, undefined, false));
 
 /** The operation of `ctx.sleep(d)`: waits for `d` on the node's clock. */

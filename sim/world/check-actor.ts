@@ -1,6 +1,6 @@
 /** Validates actors at run time, because JavaScript callers have no type checks. */
 import { ConfigError } from '../base/errors.ts';
-import { refuseUnknownFields } from '../base/known-fields.ts';
+import { rejectUnknownFields } from '../base/known-fields.ts';
 
 const ACTOR_FIELDS = [
   'role',
@@ -38,7 +38,7 @@ export function checkActor(value: unknown): void {
   }
   const where = `actor ${actor['role']}`;
   const current = Object.entries(actor).filter(([field]) => !DEPRECATED_FIELDS.includes(field));
-  refuseUnknownFields(Object.fromEntries(current), ACTOR_FIELDS, where);
+  rejectUnknownFields(Object.fromEntries(current), ACTOR_FIELDS, where);
   const { init, recover, start } = actor;
   const handlersIn = (field: string): Handlers => (actor[field] ?? {}) as Handlers;
   const [on, flows, timers] = [handlersIn('on'), handlersIn('flows'), handlersIn('timers')];

@@ -1,5 +1,5 @@
 /** An actor's handlers in arrays indexed by message and timer number, so that dispatch needs no lookup by name. */
-import type { Actor, Books, Flow } from './actor.ts';
+import type { Actor, ConservationRule, Flow } from './actor.ts';
 import { checkActor } from './check-actor.ts';
 import type { Context } from './context.ts';
 
@@ -39,7 +39,7 @@ export class CompiledActor {
   /** The optional flows, by message name. */
   readonly optionalFlows: Readonly<Record<string, FlowHandler>>;
   readonly controlMessages: readonly string[];
-  readonly conservation: Books<unknown> | undefined;
+  readonly conservation: ConservationRule<unknown> | undefined;
   /** An actor has few timers, so a linear search is faster than a map. */
   readonly timerNames: string[];
   readonly timerSteps: TimerStep[];

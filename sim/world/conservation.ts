@@ -2,7 +2,7 @@
 import { assert } from '../base/assert.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
-import type { Books } from './actor.ts';
+import type { ConservationRule } from './actor.ts';
 import type { World } from './world.ts';
 
 /**
@@ -38,7 +38,7 @@ function assertActorsConserve({ nodes }: World, counters: MetricsJson['counters'
   for (const { id, actor, state } of keepers) {
     const sumOf = (names: readonly string[]): number =>
       names.reduce((sum, name) => sum + (counted.get(`${id}\0${name}`) ?? 0), 0);
-    const { came, left, open } = actor.conservation as Books<unknown>;
+    const { came, left, open } = actor.conservation as ConservationRule<unknown>;
     const [received, gone, waiting] = [sumOf(came), sumOf(left), open(state)];
     if (received === gone + waiting) continue;
     const entries = `${received} arrived (${came.join(', ')}), ${gone} left (${left.join(', ')}), ${waiting} are open`;

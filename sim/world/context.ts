@@ -15,7 +15,7 @@ import { EventKind } from './event-kind.ts';
 import { FlowOp } from './flow.ts';
 import { exit } from './lifecycle.ts';
 import type { Load } from './load.ts';
-import type { LogPart, LogPlace } from './logs.ts';
+import type { LogBatch, LogPosition } from './logs.ts';
 import type { Measured } from './meters.ts';
 import type { Node } from './node.ts';
 import type { NodeClock } from './node-clock.ts';
@@ -304,7 +304,7 @@ export class Context<S = unknown> {
    * Returns this process's log lines after position `read`. The node serves them at `/logs`, unless its actor handles
    * that message. Rejects with `no-log` if no actor collects logs.
    */
-  written(read: LogPlace): LogPart {
+  written(read: LogPosition): LogBatch {
     const { logs } = this.#world;
     if (logs === undefined) throw reject('no-log', `no actor collects the log of ${this.#node.id}`);
     return logs.fetch(this.#node, read);

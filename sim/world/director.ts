@@ -136,7 +136,7 @@ export function orderRules(options: OrderOptions = {}): OrderRules {
  * Creates a director that replays a recorded order. If a recorded choice is not available because the design has
  * changed, the run throws SimulationError `order`. With `lenient`, it takes the first alternative instead.
  */
-export function following(order: ChosenOrder, options: { readonly lenient?: boolean } = {}): Director {
+export function replayOrder(order: ChosenOrder, options: { readonly lenient?: boolean } = {}): Director {
   checkOptions(options, { lenient: true }, 'following');
   const { taken, ...rules } = order;
   const { lenient = false } = options;

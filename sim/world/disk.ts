@@ -12,7 +12,7 @@ import { NEVER, us, type Micros } from '../base/time.ts';
 import { NO_EVENT, type EventHandle } from '../kernel/event-queue.ts';
 import { exponential } from '../random/distribution.ts';
 import type { Distribution } from '../random/distribution-spec.ts';
-import { KeyedDraws } from '../random/keyed-random.ts';
+import { KeyedRandom } from '../random/keyed-random.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
 import { RandomStream } from '../random/stream.ts';
 import { CallError } from './call-error.ts';
@@ -338,7 +338,7 @@ export class Disk implements DiskView {
    */
   rot(seed: string, name: string, probability: number, by: Effect): number {
     let hit = 0;
-    const draws = new KeyedDraws(seed, name);
+    const draws = new KeyedRandom(seed, name);
     const spoil = (file: string, index: number, stored: Stored): Stored => {
       let place = index;
       for (let i = 0; i < file.length; i++) place = (place * 31 + file.charCodeAt(i)) >>> 0;

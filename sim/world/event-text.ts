@@ -6,27 +6,27 @@ import { EventKind } from './event-kind.ts';
 import type { World } from './world.ts';
 
 /** Returns true if the current event belongs to the engine, such as the start of a fault, and not to an actor. */
-export const isWorldAtWork = ({ queue, nodes }: World): boolean =>
+export const isEngineEvent = ({ queue, nodes }: World): boolean =>
   queue.kind === EventKind.control || nodes[queue.node] === undefined;
 
 const COUNTED = ['livelock', 'max-events'];
 
 /** Runs `work`, and adds the current event to the message of a `livelock` or `max-events` error. */
-export function namingTheLast<T>(world: World, work: () => T): T {
+export function withEventContext<T>(world: World, work: () => T): T {
   try {
     return work();
   } catch (error) {
     if (!(error instanceof SimulationError) || !COUNTED.includes(error.rule)) throw error;
-    throw new SimulationError(error.rule, `${presentEventText(world)}: ${error.message}`);
+    throw new SimulationError(error.rule, `${currentEventText(world)}: ${error.message}`);
   }
 }
 
 /** Describes the current event: `n1 (server) handling get at 0.0030 s`. */
-export function presentEventText(world: World): string {
+export function currentEventText(world: World): string {
   const { queue } = world;
   const at = `at ${instantText(queue.now)}`;
   const node = world.nodes[queue.node];
-  if (node === undefined || isWorldAtWork(world)) return `the world ${at}`;
+  if (node === undefined || isEngineEvent(world)) return `the world ${at}`;
   const who = `${node.id} (${node.role})`;
   if (queue.kind === EventKind.timer) return `${who}, timer ${node.actor.timerNames[queue.a]}, ${at}`;
   if (queue.kind === EventKind.message) return `${who} handling ${world.messages.names[queue.a]} ${at}`;

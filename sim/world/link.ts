@@ -13,7 +13,7 @@
  */
 import type { Micros } from '../base/time.ts';
 import type { Sampler } from '../random/sampler.ts';
-import { KeyedDraws } from '../random/keyed-random.ts';
+import { KeyedRandom } from '../random/keyed-random.ts';
 import type { Effect } from './effect.ts';
 import type { Node } from './node.ts';
 import type { Envelope } from './network.ts';
@@ -56,13 +56,13 @@ export interface Condition {
 }
 
 /** A condition on one link, with its random generator for that link. */
-export interface Bent {
+export interface LinkCondition {
   readonly condition: Condition;
-  readonly draws: KeyedDraws;
+  readonly draws: KeyedRandom;
 }
 
 /** The behaviour of a link without faults. */
-export interface LinkLaw {
+export interface LinkSettings {
   readonly latency: Sampler;
   /** The probability that a datagram is lost. */
   readonly loss: number;
@@ -81,7 +81,7 @@ export interface LinkLaw {
 }
 
 /** Returns true if a send on such a link only needs to sample a latency. */
-export const isPlain = (law: Omit<LinkLaw, 'plain'>): boolean =>
+export const isPlain = (law: Omit<LinkSettings, 'plain'>): boolean =>
   law.transport === 'datagram' &&
   law.loss === 0 &&
   law.duplicate === 0 &&
@@ -99,14 +99,14 @@ export class Link {
   version = -1;
   /** True if a send only needs to sample a latency. */
   plain = false;
-  readonly law: LinkLaw;
+  readonly law: LinkSettings;
   readonly from: Node;
   private seed: string;
-  private fateDraws: KeyedDraws | undefined = undefined;
+  private fateDraws: KeyedRandom | undefined = undefined;
   drops: readonly Effect[] = NOTHING;
   holds: readonly Effect[] = NOTHING;
   stops: readonly Condition[] = NOTHING;
-  bent: readonly Bent[] = NOTHING;
+  bent: readonly LinkCondition[] = NOTHING;
   /** Under a bandwidth limit, the time at which all queued bytes have been transmitted. */
   busyUntil: Micros = 0;
   /** The messages held by a clog, in send order. */
@@ -124,7 +124,7 @@ export class Link {
   /** Lost requests and responses on pooled connections, each of which waits for its own retransmission. */
   retransmitting: Set<Envelope> | undefined = undefined;
 
-  constructor(seed: string, from: Node, to: Node, law: LinkLaw) {
+  constructor(seed: string, from: Node, to: Node, law: LinkSettings) {
     this.seed = seed;
     this.from = from;
     this.to = to;
@@ -132,8 +132,8 @@ export class Link {
   }
 
   /** The random generator for the link's own loss, duplication and reordering. */
-  get fate(): KeyedDraws {
-    return (this.fateDraws ??= new KeyedDraws(this.seed, `net/${this.from.id}→${this.to.id}/fate`));
+  get fate(): KeyedRandom {
+    return (this.fateDraws ??= new KeyedRandom(this.seed, `net/${this.from.id}→${this.to.id}/fate`));
   }
 
   /** Adds a message to `held`. */
@@ -186,7 +186,7 @@ export class Link {
       .map((condition) => before.find((b) => b.condition === condition) ?? this.bend(condition));
   }
 
-  private bend(condition: Condition): Bent {
-    return { condition, draws: new KeyedDraws(this.seed, `fault/${condition.name}/${this.from.id}→${this.to.id}`) };
+  private bend(condition: Condition): LinkCondition {
+    return { condition, draws: new KeyedRandom(this.seed, `fault/${condition.name}/${this.from.id}→${this.to.id}`) };
   }
 }

@@ -20,16 +20,16 @@ export interface LogLine {
 }
 
 /** A reader's position in a node's log. */
-export interface LogPlace {
+export interface LogPosition {
   /** The incarnation of the process. After a restart it changes, and lines count from 0 again. */
   readonly process: number;
   readonly line: number;
 }
 
 /** A batch of log lines from position `from` up to, but excluding, `next`. It is plain data. */
-export interface LogPart {
-  readonly from: LogPlace;
-  readonly next: LogPlace;
+export interface LogBatch {
+  readonly from: LogPosition;
+  readonly next: LogPosition;
   readonly lines: readonly LogLine[];
 }
 
@@ -73,7 +73,7 @@ export class Logs {
   }
 
   /** Returns the lines after a position, and discards the earlier ones, which the reader already has. */
-  fetch({ index, life }: Node, { process, line }: LogPlace): LogPart {
+  fetch({ index, life }: Node, { process, line }: LogPosition): LogBatch {
     const log = this.ofNodes.get(index) ?? { fetched: 0, lines: [] };
     if (process === life && line > log.fetched) {
       log.lines = log.lines.slice(line - log.fetched);

@@ -12,18 +12,18 @@
  * Simplifications: there is no handshake or window, and acknowledgements are free.
  */
 import { NEVER, type Micros } from '../base/time.ts';
-import { KeyedDraws } from '../random/keyed-random.ts';
+import { KeyedRandom } from '../random/keyed-random.ts';
 import { PairKeys } from '../random/pair-keys.ts';
 import { mix } from '../random/mix.ts';
 import { giveUpStream } from './broken-connection.ts';
 import { credit } from './effect.ts';
 import { EventKind } from './event-kind.ts';
-import { Link, type Condition, type LinkLaw, type Wire } from './link.ts';
+import { Link, type Condition, type LinkSettings, type Wire } from './link.ts';
 import { LinkTable } from './link-table.ts';
 import type { CallOp } from './call.ts';
 import type { Node } from './node.ts';
 import { isPooled, RESET_AFTER, retransmissionDelay, retransmitAlone } from './pooled-connections.ts';
-import { keepsBack } from './unsent-messages.ts';
+import { holdIfStalled } from './unsent-messages.ts';
 import type { World } from './world.ts';
 
 /** A message in flight. */
@@ -53,7 +53,7 @@ function queueFor(wire: Wire, now: Micros, sizeBytes: number): Micros {
 
 export class Network {
   private readonly world: World;
-  private readonly lawBetween: (from: Node, to: Node) => LinkLaw;
+  private readonly lawBetween: (from: Node, to: Node) => LinkSettings;
   private conditions: Condition[] = [];
   private version = 0;
   private readonly keys: PairKeys;
@@ -62,19 +62,19 @@ export class Network {
   private salt0 = 0;
   private salt1 = 0;
   /** The generator for latencies, which is re-keyed for each message. */
-  private readonly draws: KeyedDraws;
+  private readonly draws: KeyedRandom;
   /** For each node, the number of its combination of region and zone. */
   private places = new Int32Array(64);
   /**
    * A cache of link settings, indexed by the places of both ends. Entries are filled on demand, unless single links
    * have their own settings.
    */
-  private laws: (LinkLaw | undefined)[][] = [];
+  private laws: (LinkSettings | undefined)[][] = [];
   /**
    * The fast path: the settings of all links, if they are uniform, plain and free of faults. It is undefined otherwise,
    * or until first use.
    */
-  private usual: LinkLaw | undefined = undefined;
+  private usual: LinkSettings | undefined = undefined;
   /** The number of active conditions that can stop a message on arrival. */
   private cutting = 0;
   /** The number of streams with segments to retransmit. */
@@ -86,12 +86,12 @@ export class Network {
   dropped = 0;
   duplicated = 0;
 
-  constructor(world: World, lawBetween: (from: Node, to: Node) => LinkLaw) {
+  constructor(world: World, lawBetween: (from: Node, to: Node) => LinkSettings) {
     this.world = world;
     this.lawBetween = lawBetween;
     this.keys = new PairKeys(world.seed, 'net');
     this.table = new LinkTable(this.keys);
-    this.draws = new KeyedDraws(world.seed, 'net');
+    this.draws = new KeyedRandom(world.seed, 'net');
   }
 
   /** Registers a new node. */
@@ -145,13 +145,13 @@ export class Network {
   }
 
   /** Returns a link's settings from the places of its ends, or undefined if it may have its own. */
-  private lawByPlace(from: number, to: number): LinkLaw | undefined {
+  private lawByPlace(from: number, to: number): LinkSettings | undefined {
     const here = this.places[from] as number;
     const there = this.places[to] as number;
     return this.laws[here]?.[there] ?? this.findLaw(from, to, here, there);
   }
 
-  private findLaw(from: number, to: number, here: number, there: number): LinkLaw | undefined {
+  private findLaw(from: number, to: number, here: number, there: number): LinkSettings | undefined {
     const { nodes, topology } = this.world;
     if (topology.hasPairs) return undefined;
     const law = this.lawBetween(nodes[from] as Node, nodes[to] as Node);
@@ -161,7 +161,7 @@ export class Network {
   }
 
   /** Returns the latency generator for message `index` on a link whose first key is `key`. */
-  private drawsOf(from: number, to: number, key: number, index: number): KeyedDraws {
+  private drawsOf(from: number, to: number, key: number, index: number): KeyedRandom {
     return this.draws.under(key ^ this.salt0, this.keys.second(from, to) ^ this.salt1, index);
   }
 
@@ -198,7 +198,7 @@ export class Network {
 
   private sendOver(link: Link, envelope: Envelope): void {
     this.refresh(link);
-    if (link.stops.length === 0 || !keepsBack(this.world, link, envelope)) this.letGo(link, envelope);
+    if (link.stops.length === 0 || !holdIfStalled(this.world, link, envelope)) this.letGo(link, envelope);
   }
 
   /** Hands a message to the network, once its sender has released it. */

@@ -12,7 +12,7 @@ import type { Micros } from '../base/time.ts';
 import { ms, parseDuration, type Duration } from '../base/time.ts';
 import type { Distribution } from '../random/distribution-spec.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
-import type { KeyedDraws } from '../random/keyed-random.ts';
+import type { KeyedRandom } from '../random/keyed-random.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Actor, NodeRef } from './actor.ts';
 import type { CompiledActor } from './compiled-actor.ts';
@@ -98,7 +98,7 @@ export interface HeldEvent {
 export interface Sluggishness {
   readonly delay: Sampler;
   /** Returns the random generator for messages from `sender`, which is indexed by their position on the link. */
-  drawsFor(sender: Node): KeyedDraws;
+  drawsFor(sender: Node): KeyedRandom;
   readonly effect: Effect;
 }
 

@@ -2,7 +2,7 @@
 import { NEVER } from '../base/time.ts';
 import { constant } from '../random/distribution.ts';
 import { compile, type Sampler } from '../random/sampler.ts';
-import type { LinkLaw } from './link.ts';
+import type { LinkSettings } from './link.ts';
 
 /** Returns a constant sampler for the rounded mean, or for the median if the mean is infinite. */
 function nominal(latency: Sampler): Sampler {
@@ -14,8 +14,8 @@ function nominal(latency: Sampler): Sampler {
 /**
  * Returns a memoised function that fixes a link's latency at its mean. Loss, duplication and reordering are unchanged.
  */
-export function nominalLatencies(): (law: LinkLaw) => LinkLaw {
-  const known = new Map<LinkLaw, LinkLaw>();
+export function nominalLatencies(): (law: LinkSettings) => LinkSettings {
+  const known = new Map<LinkSettings, LinkSettings>();
   return (law) => {
     let flat = known.get(law);
     if (flat === undefined) known.set(law, (flat = { ...law, latency: nominal(law.latency) }));

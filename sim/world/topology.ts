@@ -13,7 +13,7 @@ import { logNormal } from '../random/distribution.ts';
 import type { Distribution } from '../random/distribution-spec.ts';
 import { compile } from '../random/sampler.ts';
 import type { NodeRef } from './actor.ts';
-import { isPlain, type LinkLaw } from './link.ts';
+import { isPlain, type LinkSettings } from './link.ts';
 import type { Node } from './node.ts';
 
 export interface LinkOptions {
@@ -117,7 +117,7 @@ const DEFAULT_LATENCY = {
 const probability = (value = 0, field: string): number =>
   numberWithin(value, field, { min: 0, max: 1 }, 'a probability');
 
-const lawOf = (options: LinkOptions): LinkLaw => {
+const lawOf = (options: LinkOptions): LinkSettings => {
   const bytesPerSecond = options.bytesPerSecond ?? Infinity;
   numberWithin(bytesPerSecond, 'links.bytesPerSecond', { above: 0, max: Infinity });
   const connections = oneOf(options.connections ?? 'multiplexed', ['multiplexed', 'pooled'], 'links.connections');
@@ -136,7 +136,7 @@ const lawOf = (options: LinkOptions): LinkLaw => {
 
 export class Topology {
   private options: NetworkOptions = {};
-  private readonly laws = new Map<string, LinkLaw>();
+  private readonly laws = new Map<string, LinkSettings>();
   private pairs = new Map<string, LinkOptions>();
   private readonly places = new Map<string, number>();
 
@@ -181,7 +181,7 @@ export class Topology {
     return place;
   }
 
-  law(from: Node, to: Node): LinkLaw {
+  law(from: Node, to: Node): LinkSettings {
     const pair = this.pairs.size === 0 ? undefined : this.pairs.get(`${from.index}>${to.index}`);
     if (pair !== undefined) return lawOf({ ...this.between(from, to), ...pair });
     const key = from.region !== to.region ? `r:${from.region}>${to.region}` : from.zone !== to.zone ? 'zones' : 'zone';

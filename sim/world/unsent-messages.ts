@@ -21,7 +21,7 @@ export interface Unsent {
 }
 
 /** Called for every send of a node that has a stall fault. Returns true if the message is held back. */
-export function keepsBack(world: World, link: Link, envelope: Envelope): boolean {
+export function holdIfStalled(world: World, link: Link, envelope: Envelope): boolean {
   const node = link.from;
   for (const { disturbance } of link.stops) if (disturbance.kind === 'stop') disturbance.stop();
   // If the node is not paused, its stall is over, or its machine is sending a reset for a process that is down.

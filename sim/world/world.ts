@@ -15,7 +15,7 @@ import { RandomStream } from '../random/stream.ts';
 import { Digest } from '../trace/digest.ts';
 import type { Trace } from '../trace/trace.ts';
 import type { Actor, Flow, NodeRef } from './actor.ts';
-import { type CallOp, Response, spoiltResponse } from './call.ts';
+import { type CallOp, Response, badVersionResponse } from './call.ts';
 import type { DiskLoss } from './disk.ts';
 import { CallError } from './call-error.ts';
 import { CompiledActor, MessageNames, type TimerStep } from './compiled-actor.ts';
@@ -408,7 +408,7 @@ export class World {
     const caller = call.callerNode as Node;
     this.logs?.replied(call, succeeded, value);
     if (this.recorder !== undefined && succeeded) this.recorder.seal(value, call.to.id, `the reply to ${call.message}`);
-    const response = call.spoilt && succeeded ? spoiltResponse(call) : new Response(call, succeeded, value);
+    const response = call.spoilt && succeeded ? badVersionResponse(call) : new Response(call, succeeded, value);
     this.network.send(call.to.index, caller.index, EventKind.response, 0, response, call.replySizeBytes);
   }
 

@@ -1,6 +1,6 @@
 /** Numbers that callers give: which are taken, and what is said of the others. */
 import { expect, test } from '@jest/globals';
-import { numberWithin, shareOf, wholeNumber } from '../../sim/index.ts';
+import { numberWithin, checkFraction, wholeNumber } from '../../sim/index.ts';
 
 test('a whole number is at least 1 unless its range says otherwise', () => {
   expect(wholeNumber(1, 'n')).toBe(1);
@@ -34,7 +34,7 @@ test.each([
 });
 
 test('a share is from 0 to 1, and no text that looks like one', () => {
-  expect([0, 0.5, 1].map((share) => shareOf(share, 'x'))).toEqual([0, 0.5, 1]);
-  expect(() => shareOf(1.01, 'x')).toThrow('x: got 1.01, expected a share from 0 to 1');
-  expect(() => shareOf('0.5' as unknown as number, 'x')).toThrow('x: got "0.5", expected a share from 0 to 1');
+  expect([0, 0.5, 1].map((share) => checkFraction(share, 'x'))).toEqual([0, 0.5, 1]);
+  expect(() => checkFraction(1.01, 'x')).toThrow('x: got 1.01, expected a share from 0 to 1');
+  expect(() => checkFraction('0.5' as unknown as number, 'x')).toThrow('x: got "0.5", expected a share from 0 to 1');
 });

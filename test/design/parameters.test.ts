@@ -4,7 +4,7 @@ import {
   ConfigError,
   parseObjective,
   parseRepro,
-  placesOf,
+  sweepPoints,
   readParams,
   replay,
   reproOf,
@@ -187,11 +187,11 @@ describe('a parameter is validated like the file', () => {
   });
 
   test('a sweep checks all its combinations first', () => {
-    expect(placesOf(shop, { grid: { 'checks.latency': ['none'], 'db.cores': [1, 2] } })).toEqual([
+    expect(sweepPoints(shop, { grid: { 'checks.latency': ['none'], 'db.cores': [1, 2] } })).toEqual([
       { 'promises.latency': 'none', 'db.cores': '1' },
       { 'promises.latency': 'none', 'db.cores': '2' },
     ]);
-    expect(() => placesOf(shop, { grid: { run: ['4s', '1s'] } })).toThrow(ConfigError);
+    expect(() => sweepPoints(shop, { grid: { run: ['4s', '1s'] } })).toThrow(ConfigError);
   });
 });
 

@@ -1,12 +1,12 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
-import { measureAvailability, type Endurance } from '../../sim/index.ts';
+import { measureAvailability, type AvailabilityResult } from '../../sim/index.ts';
 
 const FOLDER = 'examples/journey';
 
 /** Two seconds of requests at a tenth of the load: enough to tell who is answered. */
-function enduranceOf(step: string, change = (text: string): string => text): Endurance {
+function enduranceOf(step: string, change = (text: string): string => text): AvailabilityResult {
   const file = readdirSync(FOLDER).find((name) => name.endsWith(`${step}.yaml`)) as string;
   const text = readFileSync(`${FOLDER}/${file}`, 'utf8')
     .replace('200/s | 2000/s', '20/s')

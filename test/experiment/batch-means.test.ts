@@ -1,10 +1,10 @@
 /** Intervals of runs that are too short for their load. */
 import { describe, expect, test } from '@jest/globals';
-import { sweep, type SweepPlace } from '../../sim/index.ts';
+import { sweep, type SweepPoint } from '../../sim/index.ts';
 import { sweepText } from '../../reports/index.ts';
 import { queue } from './queue-coverage.ts';
 
-const measured = (load: readonly number[], seed: string): readonly SweepPlace[] => [
+const measured = (load: readonly number[], seed: string): readonly SweepPoint[] => [
   ...sweep(queue, { seed, replications: 5, figures: ['latency.mean'], grid: { load } }),
 ];
 

@@ -4,7 +4,7 @@ import {
   capacity,
   compareDesigns,
   defineScenario,
-  figuresOf,
+  runMetrics,
   holds,
   ms,
   number,
@@ -73,7 +73,7 @@ describe('an estimate', () => {
 
 describe('figures of a run', () => {
   const result = run(retryStormBudgeted, { seed: 'figures', faults: [] });
-  const figures = figuresOf(result);
+  const figures = runMetrics(result);
 
   test('come from the operations of clients', () => {
     const ok = result.operations.filter(({ outcome }) => outcome === 'ok');
@@ -98,7 +98,7 @@ describe('figures of a run', () => {
   });
 
   test('leave out what began while it warmed up', () => {
-    const warm = figuresOf(result, { warmUp: 9_000_000 });
+    const warm = runMetrics(result, { warmUp: 9_000_000 });
     const ok = result.operations.filter((one) => one.outcome === 'ok' && one.invokedAt >= 9_000_000).length;
     expect((warm.get('goodput') ?? NaN) / (ok / 8)).toBeCloseTo(1, 2);
   });
@@ -117,7 +117,7 @@ describe('a sweep', () => {
     ]);
     const [first] = places;
     const again = ['s/1', 's/2'].map((seed) =>
-      figuresOf(run(toyScenario, { seed, params: { gap: '10ms' } })).get('goodput'),
+      runMetrics(run(toyScenario, { seed, params: { gap: '10ms' } })).get('goodput'),
     );
     expect(first?.runs['goodput']).toEqual(again);
     expect(first?.answers).toEqual({ held: 2, violated: 0, undecided: 0 });
@@ -352,7 +352,7 @@ describe('a service that stops for two seconds', () => {
   ])('is slow for %s: latency counts from when a request was due', (_name, workload) => {
     const result = run(stopped(workload), { seed: 'stopped' });
     expect(result.verdicts).toMatchObject([{ check: 'requests are answered in time', status: 'violated' }]);
-    expect(figuresOf(result).get('latency.p95')).toBeGreaterThan(s(1));
+    expect(runMetrics(result).get('latency.p95')).toBeGreaterThan(s(1));
     // Nothing is meant to begin after it does, and what began in time does not say so.
     for (const { intendedAt, invokedAt } of result.operations) expect(intendedAt ?? -1).toBeLessThan(invokedAt);
   });
@@ -360,7 +360,7 @@ describe('a service that stops for two seconds', () => {
   test('is slow for users who think between requests: those that they never began count too', () => {
     const result = run(stopped(closedLoop({ users: 1, think: '9ms' })), { seed: 'stopped' });
     expect(result.verdicts).toMatchObject([{ check: 'requests are answered in time', status: 'violated' }]);
-    expect(figuresOf(result).get('latency.p95')).toBeGreaterThan(s(1));
+    expect(runMetrics(result).get('latency.p95')).toBeGreaterThan(s(1));
   });
 });
 
@@ -396,7 +396,7 @@ describe('a service that is dead for 20 of 30 seconds', () => {
       const share = result.verdicts[0]?.witness?.facts?.['share'];
       expect(share).toBeGreaterThan(0.3);
       expect(share).toBeLessThan(0.37);
-      const ok = figuresOf(result).get('ok');
+      const ok = runMetrics(result).get('ok');
       expect(ok).toBeGreaterThan(0.3);
       expect(ok).toBeLessThan(0.37);
     },

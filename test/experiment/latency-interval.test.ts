@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { estimate } from '../../sim/experiment/estimate.ts';
 import { LatencyIntervals } from '../../sim/experiment/latency-interval.ts';
-import { sweep, type RunResult, type SweepPlace } from '../../sim/index.ts';
+import { sweep, type RunResult, type SweepPoint } from '../../sim/index.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { queue } from './queue-coverage.ts';
 
@@ -81,7 +81,7 @@ describe('the 95 % interval of a mean latency', () => {
   test('is what a sweep reports, overall and for a client, around the unchanged mean', () => {
     const figures = ['latency.mean', 'c/latency.mean', 'goodput'];
     const options = { seed: 'a', figures, grid: { load: [0.9] }, params: { lasts: '30s' } };
-    const [place] = [...sweep(queue, options)] as [SweepPlace];
+    const [place] = [...sweep(queue, options)] as [SweepPoint];
     const plain = (name: string) => estimate(place.runs[name] ?? []);
     expect(place.figures['goodput']).toEqual(plain('goodput'));
     for (const name of ['latency.mean', 'c/latency.mean']) {

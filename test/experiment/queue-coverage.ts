@@ -1,5 +1,5 @@
 /** Measures how often the 95 % intervals of `sweep` contain the mean latency of an M/M/1 queue. */
-import { defineScenario, holds, ms, number, span, sweep, type SweepPlace } from '../../sim/index.ts';
+import { defineScenario, holds, ms, number, span, sweep, type SweepPoint } from '../../sim/index.ts';
 import { client, openLoop, serverNode } from '../../models/index.ts';
 import { estimate } from '../../sim/experiment/estimate.ts';
 
@@ -47,7 +47,7 @@ export function coverageOf({ load, lasts, replications }: Experiment, sweeps: nu
   const truth = SERVICE_TIME / (1 - load);
   const options = { replications, figures: ['latency.mean'], grid: { load: [load] }, params: { lasts } };
   const results = Array.from({ length: sweeps }, (_, k) => {
-    const [{ figures, runs, narrow }] = [...sweep(queue, { ...options, seed: `coverage-${k}` })] as [SweepPlace];
+    const [{ figures, runs, narrow }] = [...sweep(queue, { ...options, seed: `coverage-${k}` })] as [SweepPoint];
     const { mean, halfWidth: student } = estimate(runs['latency.mean'] ?? []);
     return { error: Math.abs(mean - truth), student, reported: figures['latency.mean']?.halfWidth ?? NaN, narrow };
   });

@@ -5,9 +5,9 @@ import {
   defineScenario,
   holds,
   ms,
-  pairBlows,
+  pairFaults,
   s,
-  singleBlows,
+  singleFaults,
   baselineRun,
   weakPoints,
   type NodeRef,
@@ -41,7 +41,7 @@ describe('weak points', () => {
       params: { redundancy: 'both-known' },
       shared: { certificate: ['lb1', 'lb2'] },
     });
-    const blows = singleBlows(scenario, without).filter(({ shared }) => shared?.is === 'named');
+    const blows = singleFaults(scenario, without).filter(({ shared }) => shared?.is === 'named');
     const down = blows.filter((blow) => faultImpact(scenario, blow, without).takesDown);
     expect(down.map(({ kind }) => kind)).toEqual(['kill', 'pause', 'cut off']);
     expect(() => baselineRun(scenario, { shared: { certificate: ['lb3'] } })).toThrow('weakPoints.shared.certificate');
@@ -50,13 +50,13 @@ describe('weak points', () => {
   test('the one zone that holds all parts is one, when clients are elsewhere', () => {
     const scenario = named('unseen-outage');
     const without = baselineRun(scenario);
-    const blows = singleBlows(scenario, without).filter(({ shared }) => shared?.is === 'zone');
+    const blows = singleFaults(scenario, without).filter(({ shared }) => shared?.is === 'zone');
     expect(blows.map((blow) => faultImpact(scenario, blow, without).takesDown)).toEqual([true, true, false, true]);
   });
 
   test('a pair gets each kind of blow, in whichever order its parts were struck', () => {
     const unhurt = { kind: 'kill', lost: 0, of: 1, takesDown: false, backAfter: 0, broke: [] } as const;
-    const blows = pairBlows([
+    const blows = pairFaults([
       { ...unhurt, nodes: ['b'] },
       { ...unhurt, nodes: ['a'] },
     ]);
@@ -183,7 +183,7 @@ describe('[J2a] killing each part in turn agrees with the cut points of the grap
     const to = Math.max(...expected);
     const scenario = flooding(edges, 0, to);
     const without = baselineRun(scenario);
-    const down = singleBlows(scenario, without)
+    const down = singleFaults(scenario, without)
       .filter(({ kind, shared }) => kind === 'kill' && shared === undefined)
       .filter((blow) => faultImpact(scenario, blow, without).takesDown)
       .map(({ nodes }) => Number(nodes[0]?.slice(1)));

@@ -4,7 +4,7 @@ import { ms, NEVER, s } from '../../sim/base/time.ts';
 import * as make from '../../sim/random/distribution.ts';
 import type { Distribution, DistributionSpec } from '../../sim/random/distribution-spec.ts';
 import { toDistribution } from '../../sim/random/parse-distribution.ts';
-import { KeyedDraws } from '../../sim/random/keyed-random.ts';
+import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { compile } from '../../sim/random/sampler.ts';
 import { normalQuantile, normalShare } from '../../sim/random/standard-normal.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
@@ -175,7 +175,7 @@ describe.each(named)('%s', (name, law) => {
   });
 
   test('samples the same by key whatever the order', () => {
-    const keyed = new KeyedDraws('s', 'l');
+    const keyed = new KeyedRandom('s', 'l');
     const forward = [1, 2, 3].map((i) => sampler.sample(keyed.at(i)));
     const backward = [3, 2, 1].map((i) => sampler.sample(keyed.at(i)));
     expect(backward.reverse()).toEqual(forward);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { KeyedDraws } from '../../sim/random/keyed-random.ts';
+import { KeyedRandom } from '../../sim/random/keyed-random.ts';
 import { PairKeys } from '../../sim/random/pair-keys.ts';
 import type { RandomSource } from '../../sim/random/random-source.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
@@ -133,7 +133,7 @@ describe('keyed draws', () => {
   ] as const;
 
   test('keep their golden values', () => {
-    const keyed = new KeyedDraws(seedFor('golden', 1), 'net/a→b');
+    const keyed = new KeyedRandom(seedFor('golden', 1), 'net/a→b');
     const values = [0, 1, 2 ** 32, 2 ** 40 + 5].flatMap((index) => draws(keyed.at(index), 2).map((u) => u * 2 ** 32));
     expect(values).toEqual([
       778213925, 1477109739, 677488571, 3212924745, 389324383, 3730022473, 1482761716, 2752546206,
@@ -143,8 +143,8 @@ describe('keyed draws', () => {
   test('a draw depends on key, index and lane, not on what was drawn before', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(1_000), fc.nat(5))), fc.nat(2 ** 31), fc.nat(8), (before, index, lane) => {
-        const fresh = draws(new KeyedDraws('s', 'l').at(index), lane + 1);
-        const used = new KeyedDraws('s', 'l');
+        const fresh = draws(new KeyedRandom('s', 'l').at(index), lane + 1);
+        const used = new KeyedRandom('s', 'l');
         for (const [i, n] of before) draws(used.at(i), n);
         expect(draws(used.at(index), lane + 1)).toEqual(fresh);
       }),
@@ -152,7 +152,7 @@ describe('keyed draws', () => {
   });
 
   test.each(keys)('lanes of (%s, %s) are even and unrelated to each other and to their neighbours', (seed, name) => {
-    const keyed = new KeyedDraws(seed, name);
+    const keyed = new KeyedRandom(seed, name);
     const rows = Array.from({ length: 30_000 }, (_, i) => draws(keyed.at(i), 4));
     const lanes = [0, 1, 2, 3].map((lane) => rows.map((row) => row[lane]!));
     let worst = 0;
@@ -167,7 +167,7 @@ describe('keyed draws', () => {
   });
 
   test('pairs of neighbouring draws fill the square evenly', () => {
-    const keyed = new KeyedDraws('seed', 'square');
+    const keyed = new KeyedRandom('seed', 'square');
     const cells = Array.from({ length: 50_000 }, (_, i) => {
       const [x, y] = draws(keyed.at(i), 2) as [number, number];
       const next = keyed.at(i + 1).next();
@@ -177,14 +177,14 @@ describe('keyed draws', () => {
   });
 
   test('two links share no luck', () => {
-    const [a, b] = [new KeyedDraws('seed', 'net/a→b'), new KeyedDraws('seed', 'net/a→c')];
+    const [a, b] = [new KeyedRandom('seed', 'net/a→b'), new KeyedRandom('seed', 'net/a→c')];
     const xs = Array.from({ length: 30_000 }, (_, i) => a.at(i).next());
     const ys = Array.from({ length: 30_000 }, (_, i) => b.at(i).next());
     expect(Math.abs(correlation(xs, ys))).toBeLessThan(4);
   });
 
   test('one changed bit of the index changes each bit of the draw half of the time', () => {
-    const keyed = new KeyedDraws('seed', 'avalanche');
+    const keyed = new KeyedRandom('seed', 'avalanche');
     const bitsOf = (index: number): number => (keyed.at(index).next() * 2 ** 32) | 0;
     for (let flipped = 0; flipped < 40; flipped++) {
       let changed = 0;
@@ -201,7 +201,7 @@ describe('keyed draws', () => {
 
 describe('keys of pairs', () => {
   const first = (keys: PairKeys, from: number, to: number, index = 0): number =>
-    new KeyedDraws('', '').under(keys.first(from, to), keys.second(from, to), index).next();
+    new KeyedRandom('', '').under(keys.first(from, to), keys.second(from, to), index).next();
   const named = (seed: string, names: readonly string[]): PairKeys => {
     const keys = new PairKeys(seed, 'net');
     names.forEach((name, place) => keys.set(place, name));

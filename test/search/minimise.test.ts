@@ -11,7 +11,7 @@ import {
   destroy,
   ENDS_WITHOUT_ERROR,
   eventually,
-  evenly,
+  evenlySpacedInstants,
   explore,
   holds,
   inevitability,
@@ -39,7 +39,7 @@ import {
   type Scenario,
   type Trial,
 } from '../../sim/index.ts';
-import { withoutNeedless } from '../../sim/search/unnecessary-faults.ts';
+import { removeUnnecessaryFaults } from '../../sim/search/unnecessary-faults.ts';
 import { ALONE, BOTH_DOWN, pair, unlucky } from './toy-designs.ts';
 
 const trialOf = (faults: readonly Fault[], params: Trial['params'] = { nodes: 6 }): Trial => ({
@@ -225,7 +225,7 @@ test('a finding does without a fault that only put off when progress was owed', 
   ]);
   const judgedBy = { property: 'n1 is young' };
   const small = minimise(youth, trialOf(faults), judgedBy) as Minimised;
-  const { minimised, table } = withoutNeedless(youth, small, judgedBy, () => false);
+  const { minimised, table } = removeUnnecessaryFaults(youth, small, judgedBy, () => false);
   expect(table).toEqual([]);
   expect(minimised.trial.faults).toEqual([]);
   expect(minimised.trial.owedFrom).toBeGreaterThan(s(2));
@@ -352,7 +352,11 @@ describe('inevitability', () => {
       (name) => run(scenario, { seed: name }).status === 'violated',
     ) as string;
     const trial: Trial = { seed, params: {}, faults: [] };
-    const found = inevitability(scenario, trial, { property: 'in time', instants: evenly(s(8), 9), samples: 40 });
+    const found = inevitability(scenario, trial, {
+      property: 'in time',
+      instants: evenlySpacedInstants(s(8), 9),
+      samples: 40,
+    });
     expect(found).toMatchObject({ complete: true, runs: 360, pointOfNoReturn: s(6) });
     for (const { at, low, high, estimate } of found.points) {
       if (at > s(5)) expect(estimate).toBe(1);

@@ -10,7 +10,7 @@ import { exploreOrders, searchOrders } from '../../sim/search/explore-orders.ts'
 import type { OrderFinding } from '../../sim/search/order-finding.ts';
 import { pct, pctBound } from '../../sim/search/pct.ts';
 import { randomOrder } from '../../sim/search/random-order.ts';
-import { following, orderRules, type OrderOptions } from '../../sim/world/director.ts';
+import { replayOrder, orderRules, type OrderOptions } from '../../sim/world/director.ts';
 import { holds, type Scenario } from '../../sim/run/scenario.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 import { alternation, lostUpdate, quorumRegister, racing, sending, ticking } from './order-scenarios.ts';
@@ -107,7 +107,7 @@ describe('time', () => {
   const seen = (rules: OrderOptions): string[] => {
     const found: string[] = [];
     for (const { order } of searchOrders(racing, exhaustive(), { seed, rules })) {
-      const { trace } = run(racing, { seed, director: following(order), record: true });
+      const { trace } = run(racing, { seed, director: replayOrder(order), record: true });
       const patches = Object.values(trace?.patches ?? {}).flat();
       found.push(patches.flatMap(({ value }) => (typeof value === 'string' ? [value] : [])).join(', '));
     }
@@ -146,7 +146,7 @@ describe('a run', () => {
 
   test('whose director may decide nothing is the run without one', () => {
     for (const scenario of [toyScenario, quorumRegister]) {
-      const director = following({ ...orderRules({ choices: 0 }), taken: [] });
+      const director = replayOrder({ ...orderRules({ choices: 0 }), taken: [] });
       const { digest, engine, operations } = run(scenario, { seed, director });
       const free = run(scenario, { seed });
       expect({ digest, engine, operations }).toEqual({
@@ -162,8 +162,8 @@ describe('a run', () => {
       fc.property(orders, ({ rules, taken }) => {
         const order = { ...orderRules(rules), taken };
         const params = { gap: '100ms', limit: 30 };
-        const fast = run(toyScenario, { seed, params, director: following(order, { lenient: true }) });
-        const recorded = run(toyScenario, { seed, params, director: following(fast.order ?? order), record: true });
+        const fast = run(toyScenario, { seed, params, director: replayOrder(order, { lenient: true }) });
+        const recorded = run(toyScenario, { seed, params, director: replayOrder(fast.order ?? order), record: true });
         expect(recorded.digest).toBe(fast.digest);
         expect(recorded.order).toEqual(fast.order);
       }),
@@ -172,7 +172,7 @@ describe('a run', () => {
   });
 
   test('refuses an order that is not its own', () => {
-    const director = following({ ...orderRules(), taken: [0, 7] });
+    const director = replayOrder({ ...orderRules(), taken: [0, 7] });
     expect(() => run(lostUpdate, { seed, director })).toThrow(SimulationError);
     expect(() => run(lostUpdate, { seed, director })).toThrow('decision 1 of the order takes alternative 7');
   });

@@ -6,7 +6,7 @@ import { crash, isolate, partition, pause } from '../../sim/faults/constructors/
 import { healedAt, parseSchedule, schedule, scheduleJson } from '../../sim/faults/core/schedule.ts';
 import { knownFrom } from '../../sim/faults/core/targets.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
-import { least } from '../../sim/search/bisect.ts';
+import { smallestAccepted } from '../../sim/search/bisect.ts';
 import { ddmin } from '../../sim/search/ddmin.ts';
 import { pruned } from '../../sim/search/minimise-world.ts';
 import { coverOf, freezeOutsideCore } from '../../sim/search/quorum-core.ts';
@@ -56,7 +56,7 @@ describe('delta debugging', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000 }), fc.integer({ min: 1, max: 1_000 }), (low, wanted) => {
         const high = Math.max(low, wanted) + 1_000;
-        expect(least(low, high, (n) => n >= wanted, { tries: 20 })).toBe(Math.max(low, wanted));
+        expect(smallestAccepted(low, high, (n) => n >= wanted, { tries: 20 })).toBe(Math.max(low, wanted));
       }),
     );
   });

@@ -3,7 +3,7 @@ import {
   ConfigError,
   parseSchedule,
   run,
-  variationOf,
+  replayOptionsOf,
   type RunOptions,
   type RunResult,
   type Scenario,
@@ -28,7 +28,7 @@ type Judged = Pick<RunOptions, 'redraw' | 'owedFrom'>;
  */
 export const execute = (scenario: Scenario, plan: Plan, also: Pick<RunOptions, 'record'> & Judged = {}): RunResult =>
   run(scenario, {
-    ...variationOf(plan),
+    ...replayOptionsOf(plan),
     seed: plan.seed,
     params: plan.params,
     faults: parseSchedule(plan.schedule),

@@ -1,6 +1,6 @@
 /** The worker that handles a report's requests, one at a time. It is bundled with one scenario. */
 import {
-  owedSince,
+  livenessStart,
   parseSchedule,
   reproOf,
   wilson,
@@ -96,7 +96,7 @@ class RequestHandler {
     // As in a search, require liveness from the same time as in the original run. Otherwise a harmless fault would look
     // necessary just because it ends last.
     const { params, schedule, owedFrom } = plan;
-    const judged = owedSince(scenario, {
+    const judged = livenessStart(scenario, {
       params,
       faults: parseSchedule(schedule),
       ...(owedFrom === undefined ? {} : { owedFrom }),

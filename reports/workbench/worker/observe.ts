@@ -1,5 +1,5 @@
 /** Runs a design and converts the result to the data that the workbench shows. */
-import { awaitedFrom, run, type Fault, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
+import { latencyStart, run, type Fault, type Operation, type RunResult, type Scenario } from '../../../sim/index.ts';
 import type { Design } from '../../../design/index.ts';
 import { nodesOf } from '../../../design/language/topology.ts';
 import type { Bins } from '../../map/bins.ts';
@@ -80,7 +80,7 @@ function latencyOf(operations: readonly Operation[], { width, count }: Bins): La
   const took = Array.from({ length: count }, (): number[] => []);
   for (const operation of operations) {
     const { outcome, completedAt } = operation;
-    if (outcome === 'ok') took[Math.floor(completedAt / width)]?.push(completedAt - awaitedFrom(operation));
+    if (outcome === 'ok') took[Math.floor(completedAt / width)]?.push(completedAt - latencyStart(operation));
   }
   for (const all of took) all.sort((a, b) => a - b);
   const at = (share: number): (number | null)[] =>

@@ -12,7 +12,7 @@
  */
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import { awaitedFrom } from '../../metrics/latency-start.ts';
+import { latencyStart } from '../../metrics/latency-start.ts';
 
 /**
  * A series of evenly spaced requests that one client never sent. They were due at `first`, `first + every` and so on,
@@ -59,13 +59,13 @@ export function neverBegun({ operations, waiting, end, longest }: NeverBegunOpti
     const every = usualInterval(own);
     if (every === undefined) continue;
     for (const [i, one] of own.entries()) {
-      const from = awaitedFrom(one);
+      const from = latencyStart(one);
       const until = Math.min(one.completedAt, end);
       if (until - from <= longest(every, one.outcome === 'ok')) continue;
       // A client on a fixed schedule sends late requests afterwards. Those are in the history already, so do not count
       // them twice.
       const next = own[i + 1];
-      const open = Math.min(until, next === undefined ? end : awaitedFrom(next)) - from;
+      const open = Math.min(until, next === undefined ? end : latencyStart(next)) - from;
       const count = Math.floor(open / every) - 1;
       if (count > 0) found.push({ client, first: from + every, every, count, until });
     }
@@ -79,7 +79,7 @@ function usualInterval(own: readonly Operation[]): Micros | undefined {
   for (let i = 1; i < own.length; i++) {
     const [before, after] = [own[i - 1], own[i]] as [Operation, Operation];
     if (before.completedAt > after.invokedAt && before.outcome !== 'info') return undefined;
-    if (before.outcome === 'ok') intervals.push(awaitedFrom(after) - awaitedFrom(before));
+    if (before.outcome === 'ok') intervals.push(latencyStart(after) - latencyStart(before));
   }
   if (intervals.length < ENOUGH) return undefined;
   const median = intervals.sort((a, b) => a - b)[intervals.length >> 1] as Micros;

@@ -1,5 +1,5 @@
 /** Validates user-supplied checks and their verdicts, so that a malformed verdict never counts as held. */
-import { atOnce } from '../../base/synchronous.ts';
+import { requireSynchronous } from '../../base/synchronous.ts';
 import { ConfigError } from '../../base/errors.ts';
 import { guarded } from '../../base/guarded.ts';
 import { hint } from '../../base/nearest.ts';
@@ -43,7 +43,7 @@ export function beginning(check: Check, view: RunView): CheckRun {
  */
 export function verdictFrom(value: Verdict, name: string): Verdict {
   const where = `the check “${name}”: verdict`;
-  const verdict = atOnce(value, where) as Partial<Verdict> | null | undefined;
+  const verdict = requireSynchronous(value, where) as Partial<Verdict> | null | undefined;
   if (typeof verdict !== 'object' || verdict === null)
     throw new ConfigError(where, value, 'an object with check, kind, status and message');
   refuseOthers(verdict.status, STATUSES, `${where}.status`);

@@ -2,7 +2,7 @@
  * An active fault: its effect counter, its random streams, its delayed actions, and the clean-up to run when it ends.
  */
 import { NEVER, type Micros } from '../../base/time.ts';
-import { KeyedDraws } from '../../random/keyed-random.ts';
+import { KeyedRandom } from '../../random/keyed-random.ts';
 import { RandomStream } from '../../random/stream.ts';
 import type { Effect } from '../../world/effect.ts';
 import type { Node } from '../../world/node.ts';
@@ -67,8 +67,8 @@ export class InForce {
   }
 
   /** Returns the fault's per-message random numbers for the link from one node to another. */
-  draws(from: Node, to: Node): KeyedDraws {
-    return new KeyedDraws(this.world.seed, `fault/${this.id}/${from.id}→${to.id}`);
+  draws(from: Node, to: Node): KeyedRandom {
+    return new KeyedRandom(this.world.seed, `fault/${this.id}/${from.id}→${to.id}`);
   }
 
   end(): void {

@@ -1,6 +1,6 @@
 /** Injects faults on single nodes and on groups of nodes. */
 import { unreachable } from '../../base/assert.ts';
-import type { KeyedDraws } from '../../random/keyed-random.ts';
+import type { KeyedRandom } from '../../random/keyed-random.ts';
 import { compile, type Sampler } from '../../random/sampler.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import type { Cpu } from '../../world/cpu.ts';
@@ -81,8 +81,8 @@ function stallNode(force: InForce, node: Node, outages: Outages): void {
 function slowNode(fault: FaultOf<'slow'>, force: InForce, node: Node, factors: Factors<Cpu>): void {
   if (fault.factor !== undefined) slowCpu(fault.factor, force, node, factors);
   if (fault.delay === undefined) return;
-  const draws = new Map<Node, KeyedDraws>();
-  const drawsFor = (sender: Node): KeyedDraws => {
+  const draws = new Map<Node, KeyedRandom>();
+  const drawsFor = (sender: Node): KeyedRandom => {
     let known = draws.get(sender);
     if (known === undefined) draws.set(sender, (known = force.draws(sender, node)));
     return known;

@@ -1,7 +1,7 @@
 /** Limits on the faults that the nemesis may generate for a scenario. */
 import { byName } from '../../base/by-name.ts';
 import { ConfigError } from '../../base/errors.ts';
-import { refuseUnknownFields } from '../../base/known-fields.ts';
+import { rejectUnknownFields } from '../../base/known-fields.ts';
 import { ms, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import { FAULT_KINDS, type FaultKind } from '../core/fault.ts';
 import { FAULT_FAMILIES, type FaultFamily } from './family.ts';
@@ -149,7 +149,7 @@ export function resolveLimits(
   { nodes, end }: NemesisTopology,
   unrestricted: boolean,
 ): ResolvedLimits {
-  refuseUnknownFields(limits, LIMITS, 'limits');
+  rejectUnknownFields(limits, LIMITS, 'limits');
   checkFamilies(limits.families, 'limits.families');
   for (const [role, families] of Object.entries(limits.roles ?? {})) checkFamilies(families, `limits.roles.${role}`);
   for (const [i, name] of (limits.spare ?? []).entries()) {

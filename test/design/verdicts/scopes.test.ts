@@ -4,7 +4,7 @@ import { machinesOf, parseDesign } from '../../../design/index.ts';
 import {
   capacity,
   measureAvailability,
-  figuresOf,
+  runMetrics,
   ms,
   parseObjective,
   replay,
@@ -81,7 +81,7 @@ describe('background jobs', () => {
       design(JOBS, 'promises: { latency: 100% within 50ms, queue delay: 90% within 1s }', '12s'),
     );
     expect(statuses(result)).toEqual({ latency: 'held', 'queue delay': 'violated' });
-    expect(figuresOf(result).get('latency.max')).toBeLessThan(ms(50));
+    expect(runMetrics(result).get('latency.max')).toBeLessThan(ms(50));
     expect(statuses(runDesign(design(JOBS, 'promises: { queue delay: 100% within 5s }', '12s')))).toEqual({
       'queue delay': 'held',
     });
@@ -216,7 +216,7 @@ describe('experiments', () => {
   });
 
   test('throughput is measured while the load is offered', () => {
-    const figures = figuresOf(runDesign(design(TWO_GROUPS.replace('calls: api', 'until: 4s, calls: api'), '', '30s')));
+    const figures = runMetrics(runDesign(design(TWO_GROUPS.replace('calls: api', 'until: 4s, calls: api'), '', '30s')));
     expect(figures.get('Web-Users/goodput')).toBeGreaterThan(170);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { KeyedDraws, NEVER, constant, exponential, ms, s } from '../../../sim/index.ts';
+import { KeyedRandom, NEVER, constant, exponential, ms, s } from '../../../sim/index.ts';
 import type { RandomSource } from '../../../sim/index.ts';
 import { Trace } from '../../../sim/trace/trace.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
@@ -32,8 +32,8 @@ interface Generated {
 
 /** The arrivals of a workload, as a client would place them, in µs. */
 function arrivalsOf({ arrivals }: Workload, { from = 0, until, seed = 'w', factor = () => 1 }: Generated): number[] {
-  const draws = new KeyedDraws(seed, 'gaps');
-  const shared = new KeyedDraws(seed, 'shared');
+  const draws = new KeyedRandom(seed, 'gaps');
+  const shared = new KeyedRandom(seed, 'shared');
   const state = arrivals.init();
   const times: number[] = [];
   let at = from;
@@ -248,10 +248,10 @@ describe('every process', () => {
     (_name, arrivals) => {
       const drawn: number[] = [];
       const spied = (n: number): RandomSource => {
-        const draws = new KeyedDraws('spy', 'gaps').at(n);
+        const draws = new KeyedRandom('spy', 'gaps').at(n);
         return { next: () => (drawn.push(n), draws.next()) };
       };
-      const shared = new KeyedDraws('spy', 'shared');
+      const shared = new KeyedRandom('spy', 'shared');
       const state = arrivals.init();
       for (let n = 0, at = 0; n < 50; n++)
         at += arrivals.gap(state, { after: at, from: 0, factor: 1, draws: spied(n), shared });
