@@ -22,7 +22,7 @@ import {
   timeSeries,
   timeSeriesStore,
   type EngineStoreState,
-  type RefusedAppend,
+  type RejectedSample,
   type TimeSeriesProtocol,
   type TimeSeriesState,
 } from '../models/index.ts';
@@ -61,7 +61,7 @@ function measured(
       return { message: 'append', payload: { samples: [sample] }, f: 'write', key: sample.series, input };
     },
     outcome(reply) {
-      const [refused] = (reply as { readonly refused: readonly RefusedAppend[] }).refused;
+      const [refused] = (reply as { readonly refused: readonly RejectedSample[] }).refused;
       return refused === undefined ? { outcome: 'ok' } : { outcome: 'fail', output: refused.code };
     },
   });

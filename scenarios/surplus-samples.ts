@@ -5,7 +5,7 @@ import { client, openLoop, sampleRows, timeSeries, timeSeriesStore } from '../mo
 import type {
   ClientOptions,
   EngineStoreState,
-  RefusedAppend,
+  RejectedSample,
   TimeSeriesProtocol,
   TimeSeriesState,
 } from '../models/index.ts';
@@ -38,7 +38,7 @@ const measuring = (target: NodeRef<TimeSeriesProtocol>, until: Micros): ClientOp
     return { message: 'append', payload: { samples }, f: 'measure', key: series, input: String(n) };
   },
   outcome(reply) {
-    const [refused] = (reply as { readonly refused: readonly RefusedAppend[] }).refused;
+    const [refused] = (reply as { readonly refused: readonly RejectedSample[] }).refused;
     return refused === undefined ? { outcome: 'ok' } : { outcome: 'fail', output: refused.code };
   },
 });

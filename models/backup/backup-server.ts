@@ -33,7 +33,7 @@ import { LogFile } from '../storage/log-file.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import { copyToWriteFirst, readTwin, writeTwin, type Copies } from '../storage/twin-record.ts';
 import { lastChanges, reachOf, restorableFrom, unrestorable, type Backup, type Part } from './archive.ts';
-import { make } from './kv-change.ts';
+import { applyChanges } from './kv-change.ts';
 import type { ArchiveProtocol, Change, Point, Restorable, RestoreRequest, SourceProtocol } from './protocol.ts';
 import { rowWork } from './row-work.ts';
 
@@ -134,7 +134,7 @@ const AGAIN = ms(100);
  */
 export function backupServer(options: BackupServerOptions): Actor<BackupServerState, ArchiveProtocol> {
   checkOptions(options, BACKUP_SERVER_OPTIONS, 'backupServer');
-  const server = new Archiving(options);
+  const server = new BackupJobs(options);
   return defineActor<BackupServerState, ArchiveProtocol>({
     role: 'backup',
     init: () => ({ backups: [], serial: 0, first: 0, shipped: 0, due: server.schedule(0) }),
@@ -165,7 +165,7 @@ const shippedLog = ({ log, position }: Backup): LogFile<Change> =>
   new LogFile<Change>(log, (change, before) => change.position <= (before?.position ?? position) + 1);
 
 /** The behaviour of a backup server. It holds only options, no state. */
-class Archiving {
+class BackupJobs {
   private readonly source: NodeRef<SourceProtocol>;
   private readonly every: Readonly<Record<Job, Micros>>;
   private readonly keep: number;
@@ -337,7 +337,7 @@ class Archiving {
     const bad = unrestorable(ctx.disk, backups);
     const best = restorableFrom(ctx.disk, backups, {});
     const rows = new Map<string, KvValue>(best?.copy?.rows);
-    make(rows, best?.changes ?? []);
+    applyChanges(rows, best?.changes ?? []);
     yield* rowWork(
       backups.reduce((sum, { count }) => sum + count, 0),
       this.rowTime,

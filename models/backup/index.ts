@@ -31,14 +31,7 @@ export {
   type BackupsRestorableOptions,
   type DrillsPassOptions,
 } from './drill-checks.ts';
-export {
-  LOSS_WITHIN,
-  meetsRpo,
-  RETURN_WITHIN,
-  meetsRto,
-  type LossWithinOptions,
-  type ReturnWithinOptions,
-} from './objectives.ts';
+export { MEETS_RPO, meetsRpo, MEETS_RTO, meetsRto, type MeetsRpoOptions, type MeetsRtoOptions } from './objectives.ts';
 export { protectedStore, type ProtectedStoreOptions } from './protected-store.ts';
 export {
   recoveryProxy,

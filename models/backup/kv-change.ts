@@ -42,7 +42,7 @@ export const effectOf = (rows: ReadonlyMap<string, KvValue>, message: KvMessage,
   (REQUESTS[message] as (rows: ReadonlyMap<string, KvValue>, payload: unknown) => Effect)(rows, payload);
 
 /** Applies changes to a table. */
-export function make(rows: Map<string, KvValue>, changes: readonly Pick<Change, 'key' | 'value'>[]): void {
+export function applyChanges(rows: Map<string, KvValue>, changes: readonly Pick<Change, 'key' | 'value'>[]): void {
   for (const { key, value } of changes) {
     if (value === undefined) rows.delete(key);
     else rows.set(key, copyOf(value));

@@ -20,10 +20,10 @@ import {
 import type { ProxyState } from './proxy-state.ts';
 
 /** The default check names. A scenario uses them to expect a violation. */
-export const LOSS_WITHIN = 'loss is within the objective';
-export const RETURN_WITHIN = 'return is within the objective';
+export const MEETS_RPO = 'loss is within the objective';
+export const MEETS_RTO = 'return is within the objective';
 
-export interface LossWithinOptions {
+export interface MeetsRpoOptions {
   /** The `recoveryProxy` node. */
   readonly proxy: NodeRef;
   /** The recovery point objective (RPO): the longest period of acknowledged writes that may be lost. */
@@ -35,13 +35,13 @@ export interface LossWithinOptions {
   readonly name?: string;
 }
 
-const LOSS_WITHIN_OPTIONS: OptionFields<LossWithinOptions> = {
+const RPO_OPTIONS: OptionFields<MeetsRpoOptions> = {
   proxy: 'a recoveryProxy node',
   objective: 'a duration such as "1s"',
   name: true,
 };
 
-export interface ReturnWithinOptions {
+export interface MeetsRtoOptions {
   /** The `recoveryProxy` node. */
   readonly proxy: NodeRef;
   /** The recovery time objective (RTO): the longest outage that is allowed. */
@@ -58,7 +58,7 @@ export interface ReturnWithinOptions {
   readonly name?: string;
 }
 
-const RETURN_WITHIN_OPTIONS: OptionFields<ReturnWithinOptions> = {
+const RTO_OPTIONS: OptionFields<MeetsRtoOptions> = {
   proxy: 'a recoveryProxy node',
   objective: 'a duration such as "5s"',
   excuse: true,
@@ -88,9 +88,9 @@ const violated = (check: string, sentence: string, at: Micros, facts: Readonly<R
  * Checks the recovery point objective (RPO): at each failover, the lost acknowledged writes span no more than
  * `objective`. The verdict is undecided if no store was replaced.
  */
-export function meetsRpo(options: LossWithinOptions): Check {
-  checkOptions(options, LOSS_WITHIN_OPTIONS, 'meetsRpo');
-  const { proxy, name = LOSS_WITHIN } = options;
+export function meetsRpo(options: MeetsRpoOptions): Check {
+  checkOptions(options, RPO_OPTIONS, 'meetsRpo');
+  const { proxy, name = MEETS_RPO } = options;
   const objective = parseDuration(options.objective, 'meetsRpo.objective');
   const verdict = (view: RunView): Verdict => {
     const state = view.state<ProxyState>(proxy);
@@ -132,9 +132,9 @@ export function meetsRpo(options: LossWithinOptions): Check {
  * Checks the recovery time objective (RTO): no outage lasts longer than `objective`, including one that continues to
  * the end of the run. The verdict is undecided if no request ever succeeded.
  */
-export function meetsRto(options: ReturnWithinOptions): Check {
-  checkOptions(options, RETURN_WITHIN_OPTIONS, 'meetsRto');
-  const { proxy, excuse, name = RETURN_WITHIN } = options;
+export function meetsRto(options: MeetsRtoOptions): Check {
+  checkOptions(options, RTO_OPTIONS, 'meetsRto');
+  const { proxy, excuse, name = MEETS_RTO } = options;
   if (excuse !== undefined) oneOf(excuse, ['faults'], 'meetsRto.excuse');
   const objective = parseDuration(options.objective, 'meetsRto.objective');
   const verdict = (view: RunView): Verdict => {

@@ -38,7 +38,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import { logSynced } from '../storage/log-file.ts';
-import { effectOf, make } from './kv-change.ts';
+import { effectOf, applyChanges } from './kv-change.ts';
 import {
   firstPosition,
   type ArchiveProtocol,
@@ -129,7 +129,7 @@ const COPY_DEADLINE = s(10);
  */
 export function protectedStore(options: ProtectedStoreOptions): Actor<ProtectedStoreState, ProtectedStoreProtocol> {
   checkOptions(options, PROTECTED_STORE_OPTIONS, 'protectedStore');
-  const store = new Protected(options);
+  const store = new ReplicaStore(options);
   return defineActor<ProtectedStoreState, ProtectedStoreProtocol>({
     role: options.role ?? 'store',
     init: emptyStore,
@@ -166,7 +166,7 @@ type Of<M extends keyof ProtectedStoreProtocol> = Payload<ProtectedStoreProtocol
 type To<M extends keyof ProtectedStoreProtocol> = Reply<ProtectedStoreProtocol, M>;
 
 /** The behaviour of a store. It holds only options, no state. */
-class Protected {
+class ReplicaStore {
   readonly standby: 'hot' | 'warm' | 'cold';
   readonly keepLog: number;
   private readonly options: ProtectedStoreOptions;
@@ -204,7 +204,7 @@ class Protected {
     const made: Change = { position: ctx.state.position + 1, at: ctx.clock.wall, ...change };
     append(made, ctx);
     ctx.update((state) => {
-      make(state.rows, [made]);
+      applyChanges(state.rows, [made]);
       state.position = made.position;
       state.recent.push(copyOf(made));
       if (state.recent.length > 2 * this.keepLog) state.recent.splice(0, this.keepLog);
@@ -313,7 +313,7 @@ class Protected {
     ctx.update((state) => {
       if (canonicalJson(heldBy(state)) !== canonicalJson(held)) return;
       if (copy !== undefined) state.rows = new Map(copyOf(copy.rows));
-      make(state.rows, changes);
+      applyChanges(state.rows, changes);
       Object.assign(state, {
         timeline,
         position,

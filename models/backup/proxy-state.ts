@@ -57,7 +57,7 @@ export interface ProxyState extends Assignment {
   isOff: boolean;
   /** The acknowledged writes that the active store contains. */
   acknowledged: Acknowledged[];
-  /** Whether `acknowledged` lists every acknowledged write. */
+  /** Whether `recordWrite` lists every acknowledged write. */
   complete: boolean;
   /** The arrival time of the first request since the last response, if there is one. */
   waitsSince?: Micros;
@@ -85,14 +85,14 @@ export const stateFrom = (assignment: Assignment, complete: boolean): ProxyState
 const OUTAGE = ms(100);
 
 /** Records that a request arrived. */
-export function asked(ctx: ProxyContext): void {
+export function recordRequest(ctx: ProxyContext): void {
   if (ctx.state.waitsSince !== undefined) return;
   const { monotonic } = ctx.clock;
   ctx.update((state) => void (state.waitsSince = monotonic));
 }
 
 /** Records a successful response, which ends any outage. */
-export function answered(ctx: ProxyContext): void {
+export function recordResponse(ctx: ProxyContext): void {
   const to = ctx.clock.monotonic;
   const { waitsSince: from = to } = ctx.state;
   const isOutage = to - from >= OUTAGE;
@@ -103,13 +103,13 @@ export function answered(ctx: ProxyContext): void {
   if (isOutage) ctx.observe('away', to - from);
 }
 
-export function acknowledged(position: number, ctx: ProxyContext): void {
+export function recordWrite(position: number, ctx: ProxyContext): void {
   const at = ctx.clock.monotonic;
   ctx.update((state) => void state.acknowledged.push({ position, at }));
 }
 
 /** Records a failover to a store that has all changes up to the given position. */
-export function replaced({ position: reached }: Point, ctx: ProxyContext): void {
+export function recordFailover({ position: reached }: Point, ctx: ProxyContext): void {
   const at = ctx.clock.monotonic;
   const { acknowledged: all, complete, timeline } = ctx.state;
   const kept = all.filter(({ position }) => position <= reached);
@@ -137,7 +137,7 @@ export function replaced({ position: reached }: Point, ctx: ProxyContext): void 
  * Returns the worst data loss and the longest finished outage since the proxy last started. A metric is undefined if
  * the proxy is down or cannot know its value.
  */
-export function lossFigures(state: ProxyState | undefined): Readonly<Record<string, number | undefined>> {
+export function lossMetrics(state: ProxyState | undefined): Readonly<Record<string, number | undefined>> {
   const losses = state?.complete === true && state.losses.every(({ complete }) => complete) ? state.losses : undefined;
   const outages = state?.isOpen === true ? state.outages : undefined;
   return {

@@ -33,11 +33,11 @@ import { LogFile } from '../storage/log-file.ts';
 import { eachOnce } from '../base/distinct-nodes.ts';
 import type { KvMessage, Point, ProtectedStoreProtocol, SourceProtocol, Target } from './protocol.ts';
 import {
-  acknowledged,
-  answered,
-  asked,
-  lossFigures,
-  replaced,
+  recordWrite,
+  recordResponse,
+  recordRequest,
+  lossMetrics,
+  recordFailover,
   stateFrom,
   type Assignment,
   type ProxyContext,
@@ -132,7 +132,7 @@ const RESTORE_DEADLINE = s(30);
  */
 export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, RecoveryProxyProtocol> {
   checkOptions(options, RECOVERY_PROXY_OPTIONS, 'recoveryProxy');
-  const proxy = new Recovering(options);
+  const proxy = new FailoverProxy(options);
   const pass =
     <M extends KvMessage>(message: M) =>
     (payload: unknown, ctx: ProxyContext): Flow<never> =>
@@ -146,7 +146,7 @@ export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, 
       state.heardAt = ctx.clock.monotonic;
       ctx.spawn(proxy.watch(ctx));
     },
-    figures: (state) => lossFigures(state),
+    figures: (state) => lossMetrics(state),
     on: { health: () => ({ ok: true }) },
     flows: {
       get: pass('get'),
@@ -166,7 +166,7 @@ export function recoveryProxy(options: RecoveryProxyOptions): Actor<ProxyState, 
 }
 
 /** The behaviour of a proxy. It holds only options, no state. */
-class Recovering {
+class FailoverProxy {
   private readonly stores: readonly NodeRef<ProtectedStoreProtocol>[];
   private readonly silence: Micros;
   private readonly planned: readonly Step[];
@@ -191,7 +191,7 @@ class Recovering {
 
   *pass(message: KvMessage, payload: unknown, ctx: ProxyContext): Flow<unknown> {
     const { isOpen, timeline, serving } = ctx.state;
-    asked(ctx);
+    recordRequest(ctx);
     try {
       if (!isOpen) throw reject('restoring', 'no store is active');
       const store = this.stores[serving] as NodeRef<ProtectedStoreProtocol>;
@@ -199,11 +199,11 @@ class Recovering {
       const { reply, position } = yield* ctx.call(store, 'perform', request, { deadline: this.deadline });
       if (ctx.state.timeline !== timeline || ctx.state.isOff)
         throw reject('replaced', `${store.id} was replaced before it responded`, undefined, false);
-      answered(ctx);
-      if (position !== undefined) acknowledged(position, ctx);
+      recordResponse(ctx);
+      if (position !== undefined) recordWrite(position, ctx);
       return reply;
     } catch (error) {
-      if (error instanceof CallError && error.code === 'not-a-number') answered(ctx);
+      if (error instanceof CallError && error.code === 'not-a-number') recordResponse(ctx);
       throw error;
     }
   }
@@ -293,7 +293,7 @@ class Recovering {
     ASSIGNMENTS.append(ctx.disk, assignment);
     yield* ctx.disk.fsync();
     ctx.update((state) => void Object.assign(state, assignment));
-    if (reached !== undefined) replaced(reached, ctx);
+    if (reached !== undefined) recordFailover(reached, ctx);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { Context, DiskView } from '../../sim/index.ts';
 import type { KvValue } from '../storage/kv-protocol.ts';
 import { LogFile } from '../storage/log-file.ts';
-import { make } from './kv-change.ts';
+import { applyChanges } from './kv-change.ts';
 import { firstPosition, type Change, type Row } from './protocol.ts';
 
 export interface ProtectedStoreState {
@@ -68,7 +68,7 @@ export function recoveredStore(
     } else if ('drained' in record) {
       state.drained = record.drained === state.timeline;
     } else if (record.position === state.position + 1) {
-      make(state.rows, [record]);
+      applyChanges(state.rows, [record]);
       state.position = record.position;
       state.recent.push(record);
     } else break;

@@ -6,7 +6,7 @@
 import {
   damaged,
   EMPTY_LEAF,
-  MOST_LEVELS,
+  MAX_DEPTH,
   childFor,
   type Branch,
   type Leaf,
@@ -15,7 +15,7 @@ import {
   type Tree,
 } from './btree-pages.ts';
 import type { EngineChange } from './engine.ts';
-import { placeOf } from './sorted-keys.ts';
+import { lowerBound } from './sorted-keys.ts';
 
 export interface BtreeShape {
   /** The maximum number of rows in a leaf. */
@@ -104,7 +104,7 @@ export class TreeChange {
     const way: Step[] = [];
     let page = this.root;
     for (let at = this.read(page); at.kind === 'branch'; at = this.read(page)) {
-      if (way.length === MOST_LEVELS) throw damaged('a branch leads back to itself');
+      if (way.length === MAX_DEPTH) throw damaged('a branch leads back to itself');
       const child = childFor(at, key);
       way.push({ page, child });
       page = at.children[child] as number;
@@ -115,7 +115,7 @@ export class TreeChange {
   private put(key: string, value: unknown): void {
     const { way, page } = this.wayTo(key);
     const leaf = this.leafAt(page);
-    const at = placeOf(leaf.keys, key);
+    const at = lowerBound(leaf.keys, key);
     const old = leaf.keys[at] === key ? 1 : 0;
     const full = { ...leaf, keys: put(leaf.keys, at, old, key), values: put(leaf.values, at, old, value) };
     this.pages.set(page, full);
@@ -152,7 +152,7 @@ export class TreeChange {
   private remove(key: string): void {
     const { way, page } = this.wayTo(key);
     const leaf = this.leafAt(page);
-    const at = placeOf(leaf.keys, key);
+    const at = lowerBound(leaf.keys, key);
     if (leaf.keys[at] !== key) return;
     this.pages.set(page, { ...leaf, keys: put(leaf.keys, at, 1), values: put(leaf.values, at, 1) });
     this.shrink(way, page);

@@ -1,7 +1,7 @@
 /** The pages of a B+ tree, and functions that read them. Pages are immutable: a change replaces the page. */
 import { reject, type CallError } from '../../sim/index.ts';
 import type { EngineRow, EngineValue, ScanRange } from './engine.ts';
-import { placeOf } from './sorted-keys.ts';
+import { lowerBound } from './sorted-keys.ts';
 
 /** A leaf page with rows in key order. `before` and `after` are the page numbers of its siblings, or 0 for none. */
 export interface Leaf {
@@ -42,10 +42,10 @@ export type PageReader = (page: number) => Page;
 export const EMPTY_LEAF: Leaf = { kind: 'leaf', keys: [], values: [], before: 0, after: 0 };
 
 /** Returns the index of the child whose range contains the key. */
-export const childFor = ({ keys }: Branch, key: string): number => placeOf(keys, key, true);
+export const childFor = ({ keys }: Branch, key: string): number => lowerBound(keys, key, true);
 
 /** A depth that no valid tree reaches. It detects cycles in a corrupt tree. */
-export const MOST_LEVELS = 64;
+export const MAX_DEPTH = 64;
 
 /** Creates the error for a corrupt tree. */
 export const damaged = (what: string): CallError => reject('page-damaged', `the tree is damaged: ${what}`);
@@ -54,7 +54,7 @@ export const damaged = (what: string): CallError => reject('page-damaged', `the 
 export function leafFor(read: PageReader, root: number, key: string | undefined): Leaf {
   let page = read(root);
   for (let level = 0; page.kind === 'branch'; level++) {
-    if (level === MOST_LEVELS) throw damaged('a branch leads back to itself');
+    if (level === MAX_DEPTH) throw damaged('a branch leads back to itself');
     const child = key === undefined ? page.children.length - 1 : childFor(page, key);
     page = read(page.children[child] as number);
   }
@@ -80,8 +80,8 @@ export function rowsWithin(read: PageReader, root: number, range: ScanRange = {}
   const { from = '', before, backwards = false, most = Infinity } = range;
   const rows: EngineRow[] = [];
   for (const { keys, values } of leavesFrom(read, leafFor(read, root, backwards ? before : from), backwards)) {
-    const first = placeOf(keys, from);
-    const end = before === undefined ? keys.length : placeOf(keys, before);
+    const first = lowerBound(keys, from);
+    const end = before === undefined ? keys.length : lowerBound(keys, before);
     const found = keys.slice(first, end).map((key, i): EngineRow => [key, values[first + i]]);
     rows.push(...(backwards ? found.reverse() : found));
     if (rows.length >= most || (backwards ? first > 0 : end < keys.length)) break;

@@ -20,8 +20,8 @@ import {
   type BtreeState,
   type PageProtection,
 } from './btree-state.ts';
-import { removeEach, scanned, type EngineFigures, type EngineHost, type StorageEngine } from './engine.ts';
-import { placeOf } from './sorted-keys.ts';
+import { removeEach, scanned, type EngineMetrics, type EngineHost, type StorageEngine } from './engine.ts';
+import { lowerBound } from './sorted-keys.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface BtreeOptions {
@@ -103,7 +103,7 @@ export function btree(options: BtreeOptions = {}): StorageEngine<BtreeState> {
     get: (host, key) =>
       reading(host, settings, (read) => {
         const { keys, values } = leafFor(read, host.state.tree.root, key);
-        const at = placeOf(keys, key);
+        const at = lowerBound(keys, key);
         return keys[at] === key ? values[at] : undefined;
       }),
     write: (host, changes) => {
@@ -205,7 +205,7 @@ function evict({ pool, changed, writing }: BtreeState, { poolPages }: BtreeSetti
   }
 }
 
-function figures({ state, disk }: Host, { leafRows }: BtreeSettings): EngineFigures {
+function figures({ state, disk }: Host, { leafRows }: BtreeSettings): EngineMetrics {
   const { put, written, gets } = state.work;
   const read = pageReader(state, disk);
   let leaves = 0;

@@ -41,7 +41,7 @@ export const NO_COMMITS: CommitState = {
 };
 
 /** @throws CallError `storage-failed` if an fsync has failed. */
-export function refuseFailed(ctx: CommitContext): void {
+export function rejectIfFailed(ctx: CommitContext): void {
   if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync: restart it`);
 }
 
@@ -49,14 +49,14 @@ export function refuseFailed(ctx: CommitContext): void {
 export function* committed(ctx: CommitContext, settings: CommitSettings, wrote: boolean): Flow {
   const { fsync } = settings;
   if (fsync === 'interval' || fsync === 'never' || (!wrote && ctx.state.synced === ctx.state.written)) return;
-  if (fsync === 'always') yield* alone(ctx, settings);
-  else yield* together(ctx, settings);
+  if (fsync === 'always') yield* commitAlone(ctx, settings);
+  else yield* groupCommit(ctx, settings);
   // A concurrent fsync failed and lost an earlier record, so recovery will not reach this write.
   if (ctx.state.failed) throw reject('storage-failed', `the disk of ${ctx.self.id} failed to sync`, undefined, false);
 }
 
 /** Commits with one fsync per request, one request at a time. */
-function* alone(ctx: CommitContext, settings: CommitSettings): Flow {
+function* commitAlone(ctx: CommitContext, settings: CommitSettings): Flow {
   while (ctx.state.flushing) yield* signalled(ctx, TURN);
   ctx.update((state) => void (state.flushing = true));
   try {
@@ -71,7 +71,7 @@ function* alone(ctx: CommitContext, settings: CommitSettings): Flow {
  * Group commit: all requests that arrive during an fsync share the next one. If enough others are waiting, the fsync is
  * delayed to collect more.
  */
-function* together(ctx: CommitContext, settings: CommitSettings): Flow {
+function* groupCommit(ctx: CommitContext, settings: CommitSettings): Flow {
   const mine = ctx.state.written;
   const others = ctx.update((state) => state.waiting++);
   try {

@@ -2,7 +2,7 @@
  * Measures the cost of an engine over a whole run. The engine's own counts reset at a restart, but node counters
  * survive crashes.
  *
- * As in `EngineFigures`, write and space amplification count rows, and read amplification counts blocks or pages.
+ * As in `EngineMetrics`, write and space amplification count rows, and read amplification counts blocks or pages.
  */
 import { CallError, type Context, type EndOfRun, type Micros } from '../../sim/index.ts';
 import type { EngineDisk, EngineState, StorageEngine } from './engine.ts';

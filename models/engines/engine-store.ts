@@ -34,13 +34,13 @@ import {
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import type { ScanProtocol } from './scan-protocol.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
-import { isNew, memoryFrom, noteAsked, type Memory } from '../storage/request-memory.ts';
+import { isNew, memoryFrom, rememberRequest, type Memory } from '../storage/request-memory.ts';
 import {
   committed,
   flushed,
   keepSynced,
   NO_COMMITS,
-  refuseFailed,
+  rejectIfFailed,
   signalled,
   type CommitSettings,
   type CommitState,
@@ -153,7 +153,7 @@ const ROOM = 'there is room';
 /** The delay before background work is retried after the disk was full. */
 const AGAIN = ms(500);
 /** The maximum number of idempotency keys that the store remembers. */
-const MOST_ASKED = 10_000;
+const MAX_IDEMPOTENCY_KEYS = 10_000;
 
 /** The disk of a node that starts for the first time. */
 export const EMPTY_DISK: Pick<EngineDisk, 'read' | 'log' | 'damage'> = {
@@ -174,7 +174,7 @@ export function engineStore<S extends EngineState>(
 ): Actor<EngineStoreState<S>, KvProtocol & ComponentProtocol & ScanProtocol> {
   checkOptions(options, ENGINE_STORE_OPTIONS, 'engineStore');
   const { engine } = options;
-  const store = new Served(options);
+  const store = new EngineServer(options);
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<S> => {
     const state = engine.recovered(disk);
     const unasked = { ...NO_COMMITS, engine: state, ready: false, asked: 0 };
@@ -279,7 +279,7 @@ function askedBefore<S extends EngineState>(
   const tokens = engine.scan(host, { from: 't', before: 'u' });
   if (operations.length === 0 && tokens.length === 0) return { asked: 0 };
   const memory = memoryFrom();
-  for (const [, row] of [...operations, ...tokens]) noteAsked(memory, row as AskedRow);
+  for (const [, row] of [...operations, ...tokens]) rememberRequest(memory, row as AskedRow);
   return { memory, asked: Number(operations.at(-1)?.[0].slice(1) ?? 0) };
 }
 
@@ -293,7 +293,7 @@ interface Written<R> {
 }
 
 /** The protocol-independent behaviour of a store. It holds only options, no state. */
-export class Served<S extends EngineState> {
+export class EngineServer<S extends EngineState> {
   private readonly engine: StorageEngine<S>;
   private readonly commit: CommitSettings;
   private readonly service: Sampler | undefined;
@@ -351,7 +351,7 @@ export class Served<S extends EngineState> {
       ctx.update((state) => {
         state.written++;
         if (note === undefined) return;
-        noteAsked((state.memory ??= memoryFrom()), note);
+        rememberRequest((state.memory ??= memoryFrom()), note);
         if (note.operation !== undefined) state.asked++;
       });
       if (this.engine.due(host) !== undefined) ctx.signal(DUE);
@@ -381,7 +381,7 @@ export class Served<S extends EngineState> {
       };
       if (operation !== '') {
         changes.push([operationRow(before + 1), { key, operation }]);
-        if (before >= MOST_ASKED) changes.push([operationRow(before + 1 - MOST_ASKED), undefined]);
+        if (before >= MAX_IDEMPOTENCY_KEYS) changes.push([operationRow(before + 1 - MAX_IDEMPOTENCY_KEYS), undefined]);
       }
       if (token !== undefined && token >= (memory?.tokens.get(key) ?? 0)) changes.push([tokenRow(key), { key, token }]);
       return { reply: { by }, changes, note };
@@ -400,7 +400,7 @@ export class Served<S extends EngineState> {
     const { refused } = ctx.state.engine;
     if (refused !== undefined) throw reject('storage-refused', refused);
     while (!ctx.state.ready && !ctx.state.failed) yield* signalled(ctx, READY);
-    refuseFailed(logOf(ctx));
+    rejectIfFailed(logOf(ctx));
   }
 
   /** Applies backpressure: waits while the engine's background work is too far behind. */
@@ -409,11 +409,11 @@ export class Served<S extends EngineState> {
     if (this.engine.pressure(ctx.state.engine) === 'slow') yield* ctx.sleep(this.slowBy);
     let counted = countStall(ctx, begun);
     while (this.engine.pressure(ctx.state.engine) === 'stop') {
-      refuseFailed(logOf(ctx));
+      rejectIfFailed(logOf(ctx));
       yield* signalled(ctx, ROOM);
       counted = countStall(ctx, counted);
     }
-    refuseFailed(logOf(ctx));
+    rejectIfFailed(logOf(ctx));
     if (counted > begun) ctx.observe('write stall', counted - begun);
   }
 

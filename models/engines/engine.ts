@@ -90,7 +90,7 @@ export interface EngineState {
 }
 
 /** An engine's amplification metrics since its last start. */
-export interface EngineFigures {
+export interface EngineMetrics {
   /** The rows written to tables or pages per row written by clients, excluding the WAL. */
   readonly writeAmplification: number;
   /** The blocks or pages read from disk per `get` or `scan`. */
@@ -122,7 +122,7 @@ export interface StorageEngine<S extends EngineState = EngineState> {
    * Returns the backpressure on writes: `slow` delays them, and `stop` stalls them until background work catches up.
    */
   pressure(state: S): 'none' | 'slow' | 'stop';
-  figures(host: EngineHost<S>): EngineFigures;
+  figures(host: EngineHost<S>): EngineMetrics;
 }
 
 /** Deletes a range with one atomic write that lists each of its keys. */

@@ -12,7 +12,7 @@ const LN2_SQUARED = maths.LN2 * maths.LN2;
  * Returns the optimal Bloom filter bits per key for each level, given an overall budget of `bitsPerKey`. A result of 0
  * means that the level is best left without a filter.
  */
-export function sharedBits(sizes: readonly number[], bitsPerKey: number): readonly number[] {
+export function optimalBitsPerKey(sizes: readonly number[], bitsPerKey: number): readonly number[] {
   const total = sizes.reduce((sum, size) => sum + size, 0);
   const bits = bitsPerKey * total;
   // Remove the filters of the largest levels until every false positive rate is below 1.
@@ -34,12 +34,12 @@ export function sharedBits(sizes: readonly number[], bitsPerKey: number): readon
  * Returns the expected number of false positives in a lookup of a missing key, for `levels` runs with equal bits per
  * key.
  */
-export const falseReadsEven = (levels: number, bitsPerKey: number): number =>
+export const falsePositivesUniform = (levels: number, bitsPerKey: number): number =>
   levels * maths.exp(-bitsPerKey * LN2_SQUARED);
 
 /**
  * Returns the expected number of false positives in a lookup of a missing key, with optimal bit allocation over many
  * levels of size ratio `ratio`.
  */
-export const falseReadsShared = (ratio: number, bitsPerKey: number): number =>
+export const falsePositivesOptimal = (ratio: number, bitsPerKey: number): number =>
   (maths.pow(ratio, ratio / (ratio - 1)) / (ratio - 1)) * maths.exp(-bitsPerKey * LN2_SQUARED);

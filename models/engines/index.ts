@@ -24,7 +24,7 @@ export { crc32c } from './crc32c.ts';
 export type {
   EngineChange,
   EngineDisk,
-  EngineFigures,
+  EngineMetrics,
   EngineHost,
   EngineRow,
   EngineSnapshot,
@@ -37,7 +37,7 @@ export type {
   StorageEngine,
 } from './engine.ts';
 export { engineStore, type EngineStoreOptions, type EngineStoreState } from './engine-store.ts';
-export { falseReadsEven, falseReadsShared, sharedBits } from './filter-bits.ts';
+export { falsePositivesUniform, falsePositivesOptimal, optimalBitsPerKey } from './filter-bits.ts';
 export { LOG_BLOCK_BYTES, logBlocks, logContents, type LogContents, type LogDamage } from './log-blocks.ts';
 export { lsm, type LsmOptions } from './lsm.ts';
 export type { LsmState } from './lsm-state.ts';
@@ -45,10 +45,10 @@ export { sampleRows, timeSeries, type TimeSeriesEngine, type TimeSeriesOptions }
 export { blockRanges, type BlockRangeOptions } from './time-series-blocks.ts';
 export { decodeSamples, encodeSamples, type Sample, type SampleChunk } from './time-series-chunk.ts';
 export { sampleKey } from './time-series-key.ts';
-export { counterIncrease, counterRate, downsampled, type RateWindow, type SampleSummary } from './time-series-query.ts';
+export { counterIncrease, counterRate, downsample, type RateWindow, type SampleSummary } from './time-series-query.ts';
 export {
   timeSeriesStore,
-  type RefusedAppend,
+  type RejectedSample,
   type SourceSample,
   type TimeSeriesProtocol,
   type TimeSeriesStoreOptions,
@@ -57,3 +57,4 @@ export type { TimeSeriesState } from './time-series-state.ts';
 export type { ScanProtocol } from './scan-protocol.ts';
 export type { LogRecovery } from './write-ahead-log.ts';
 export type { UniversalOptions } from './universal-compaction.ts';
+export * from './deprecated.ts';

@@ -4,7 +4,7 @@ import { sortedTable } from '../storage/sorted-table.ts';
 import type { CompactionSettings, Merge } from './compaction.ts';
 import { writeCurrent } from './current-record.ts';
 import type { EngineHost, EngineWork } from './engine.ts';
-import { sharedBits } from './filter-bits.ts';
+import { optimalBitsPerKey } from './filter-bits.ts';
 import {
   MANIFEST,
   tableFile,
@@ -55,7 +55,7 @@ const BIT_STEP = 1 / 256;
 export function withFilters(levels: Levels, { bitsPerKey, filters }: LsmSettings): Levels {
   if (filters === 'even') return levels;
   const sizes = levels.flat().map(({ keys }) => keys.length);
-  const shares = sharedBits(sizes, bitsPerKey);
+  const shares = optimalBitsPerKey(sizes, bitsPerKey);
   let next = 0;
   return levels.map((tables) =>
     tables.map((table) => {

@@ -6,7 +6,7 @@ import { mayContain } from '../storage/bloom-filter.ts';
 import type { EngineRow, ScanRange } from './engine.ts';
 import type { Cell, LsmState, Table, Tables } from './lsm-state.ts';
 import { isRemoved, type RemovedRange } from './range-tombstones.ts';
-import { placeOf } from './sorted-keys.ts';
+import { lowerBound } from './sorted-keys.ts';
 
 /** The result of a read, and the blocks that it touched. */
 export interface Read<T> {
@@ -15,7 +15,7 @@ export interface Read<T> {
 }
 
 /** The number of block ids reserved for each table. A table's ids start at its `serial` times this value. */
-const MOST_BLOCKS = 0x100_0000;
+const MAX_BLOCKS = 0x100_0000;
 
 /** Returns the newest cell of a key, or undefined if the key was never written. */
 export function cellOf(tables: Tables, key: string, blockRows: number): Read<Cell | undefined> {
@@ -25,7 +25,7 @@ export function cellOf(tables: Tables, key: string, blockRows: number): Read<Cel
   for (const level of tables.levels) {
     for (const table of level) {
       if (table.keys.length > 0 && mayContain(table.filter, key)) {
-        const at = placeOf(table.keys, key);
+        const at = lowerBound(table.keys, key);
         blocks.add(blockOf(table, Math.min(at, table.keys.length - 1), blockRows));
         if (table.keys[at] === key) return { found: table.values[at] as Cell, blocks };
       }
@@ -46,7 +46,7 @@ function recentCell({ memory, removed, frozen, frozenRemoved }: Tables, key: str
 }
 
 const blockOf = ({ serial }: Table, row: number, blockRows: number): number =>
-  serial * MOST_BLOCKS + Math.floor(row / blockRows);
+  serial * MAX_BLOCKS + Math.floor(row / blockRows);
 
 /** The position of a scan in one sorted run. */
 interface Cursor {
@@ -113,8 +113,8 @@ function cursorIn(
   { from, before, backwards = false }: ScanRange,
   cellAt: Cursor['cellAt'],
 ): Cursor {
-  const first = from === undefined ? 0 : placeOf(keys, from);
-  const behind = Math.max(first, before === undefined ? keys.length : placeOf(keys, before));
+  const first = from === undefined ? 0 : lowerBound(keys, from);
+  const behind = Math.max(first, before === undefined ? keys.length : lowerBound(keys, before));
   const ends = backwards ? { at: behind - 1, end: first - 1 } : { at: first, end: behind };
   return { keys, cellAt, ...ends };
 }

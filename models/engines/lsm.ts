@@ -22,7 +22,7 @@ import {
 import { nextMerge, type Compaction } from './compaction.ts';
 import {
   scanned,
-  type EngineFigures,
+  type EngineMetrics,
   type EngineHost,
   type EngineSnapshot,
   type EngineWork,
@@ -34,7 +34,7 @@ import { applyRecord, rowsOf, type LsmRecord, type LsmState } from './lsm-state.
 import { expire, flush, isFull, mergeRuns, type LsmSettings } from './lsm-background.ts';
 import { removedRange } from './range-tombstones.ts';
 import { nextUniversalMerge, universalSettings, type UniversalOptions } from './universal-compaction.ts';
-import { agedRuns, crowded, expired, nextWindowMerge, windowNow } from './time-window-compaction.ts';
+import { agedRuns, pendingCompactions, expired, nextWindowMerge, windowNow } from './time-window-compaction.ts';
 import { appendToLog, checkRecovery, logged, type LogRecovery } from './write-ahead-log.ts';
 
 export interface LsmOptions {
@@ -271,12 +271,13 @@ const isByAge = ({ compaction }: LsmSettings): boolean => compaction === 'time-w
 function pressure(state: LsmState, settings: LsmSettings): 'none' | 'slow' | 'stop' {
   const { compaction, slowFrom, stopFrom } = settings;
   const gathered = state.levels[0]?.length ?? 0;
-  const waiting = compaction === 'fifo' ? 0 : compaction === 'time-window' ? crowded(agedRuns(state)) : gathered;
+  const waiting =
+    compaction === 'fifo' ? 0 : compaction === 'time-window' ? pendingCompactions(agedRuns(state)) : gathered;
   if ((state.frozen !== undefined && isFull(state, settings)) || waiting >= stopFrom) return 'stop';
   return waiting >= slowFrom ? 'slow' : 'none';
 }
 
-function figures({ state }: Host): EngineFigures {
+function figures({ state }: Host): EngineMetrics {
   const { put, written, gets } = state.work;
   const stored = state.levels.flat().reduce((sum, { keys }) => sum + keys.length, 0);
   // Exclude the memtables. Their rows are in no table yet, so counting them as live would push space amplification

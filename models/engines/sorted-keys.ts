@@ -1,7 +1,7 @@
 /** Binary search in a sorted list of keys. */
 
 /** Returns the number of keys that are less than `key`, or less than or equal to it if `orEqual` is true. */
-export function placeOf(keys: readonly string[], key: string, orEqual = false): number {
+export function lowerBound(keys: readonly string[], key: string, orEqual = false): number {
   let low = 0;
   let high = keys.length;
   while (low < high) {

@@ -56,7 +56,7 @@ export interface SampleSummary {
 }
 
 /** Downsamples a series to one summary per non-empty step. Steps start at multiples of `step` milliseconds. */
-export function downsampled(samples: readonly Sample[], step: number): readonly SampleSummary[] {
+export function downsample(samples: readonly Sample[], step: number): readonly SampleSummary[] {
   wholeNumber(step, 'downsampled.step');
   const summaries: SampleSummary[] = [];
   for (const [time, value] of samples) {

@@ -22,11 +22,11 @@ import {
 import { NO_COMMITS } from './engine-commit.ts';
 import { costsOf } from './engine-costs.ts';
 import type { EngineChange, EngineDisk } from './engine.ts';
-import { EMPTY_DISK, Served, type EngineStoreOptions, type EngineStoreState } from './engine-store.ts';
+import { EMPTY_DISK, EngineServer, type EngineStoreOptions, type EngineStoreState } from './engine-store.ts';
 import type { SampleRefusal } from './time-series-admission.ts';
 import type { Sample } from './time-series-chunk.ts';
 import { sampleKey } from './time-series-key.ts';
-import { counterIncrease, downsampled, type RateWindow, type SampleSummary } from './time-series-query.ts';
+import { counterIncrease, downsample, type RateWindow, type SampleSummary } from './time-series-query.ts';
 import { readSamples, timeSeries, type TimeSeriesEngine } from './time-series.ts';
 import type { TimeRange, TimeSeriesState } from './time-series-state.ts';
 
@@ -38,7 +38,7 @@ export interface SourceSample {
 }
 
 /** A sample that the store rejected, with the reason. */
-export interface RefusedAppend extends SourceSample {
+export interface RejectedSample extends SourceSample {
   readonly code: SampleRefusal['code'] | 'future-sample';
   readonly message: string;
 }
@@ -49,7 +49,7 @@ interface SeriesRange extends TimeRange {
 
 export interface TimeSeriesProtocol {
   /** Appends samples. Every sample that the response does not list was accepted. */
-  append(payload: { readonly samples: readonly SourceSample[] }): { readonly refused: readonly RefusedAppend[] };
+  append(payload: { readonly samples: readonly SourceSample[] }): { readonly refused: readonly RejectedSample[] };
   /** Returns the samples from `from` (inclusive) to `before` (exclusive), in time order. */
   range(payload: SeriesRange): { readonly samples: readonly Sample[] };
   /**
@@ -128,7 +128,7 @@ export function timeSeriesStore(
   const stamps = oneOf(stampedBy, ['source', 'store'], 'timeSeriesStore.stampedBy') === 'store';
   const latest =
     parseDuration(ahead, 'timeSeriesStore.ahead') / 1_000 + numberWithin(epoch, 'timeSeriesStore.epoch', { least: 0 });
-  const store = new Served<TimeSeriesState>({ ...others, engine }, 'timeSeriesStore');
+  const store = new EngineServer<TimeSeriesState>({ ...others, engine }, 'timeSeriesStore');
   const fresh = (disk: Pick<EngineDisk, 'read' | 'log' | 'damage'>): EngineStoreState<TimeSeriesState> => ({
     ...NO_COMMITS,
     engine: engine.recovered(disk),
@@ -146,7 +146,7 @@ export function timeSeriesStore(
       append: ({ samples }, ctx) =>
         store.write('append', ctx, (host) => {
           const now = latest + ctx.clock.wall / 1_000;
-          const refused: RefusedAppend[] = [];
+          const refused: RejectedSample[] = [];
           const arrival = Math.floor(epoch + ctx.clock.wall / 1_000);
           const timed = stamps ? samples.map((sample) => ({ ...sample, time: arrival })) : samples;
           const present = timed.filter((sample) => {
@@ -173,7 +173,7 @@ export function timeSeriesStore(
           return { value: counterIncrease(samples, { from, to }) ?? null };
         }),
       summaries: ({ series, step, ...range }, ctx) =>
-        store.read('summaries', ctx, (host) => ({ summaries: downsampled(readSamples(host, series, range), step) })),
+        store.read('summaries', ctx, (host) => ({ summaries: downsample(readSamples(host, series, range), step) })),
     },
   });
 }
@@ -185,7 +185,7 @@ export function timeSeriesStore(
 function misplaced(
   { series, time }: SourceSample,
   latest: number,
-): Pick<RefusedAppend, 'code' | 'message'> | undefined {
+): Pick<RejectedSample, 'code' | 'message'> | undefined {
   const place = `${JSON.stringify(series)} at ${time}`;
   if (time < 0)
     return { code: 'late-sample', message: `${place} is before time 0: set \`epoch\` to allow clocks to be set back` };

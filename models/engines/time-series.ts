@@ -32,7 +32,7 @@ import {
   removeEach,
   scanned,
   type EngineChange,
-  type EngineFigures,
+  type EngineMetrics,
   type EngineHost,
   type EngineRow,
   type ScanRange,
@@ -230,7 +230,7 @@ export function sampleRows(state: Stored, range: ScanRange = {}): readonly Engin
   return scanned(rows, range);
 }
 
-function figures({ state }: Host): EngineFigures {
+function figures({ state }: Host): EngineMetrics {
   const { put, written, gets } = state.work;
   const heads = [...state.head.values(), ...(state.frozen?.values() ?? [])];
   const logged = heads.reduce((sum, { samples }) => sum + samples.size, 0);

@@ -90,5 +90,5 @@ export function expired(
 }
 
 /** Counts the tables that await compaction: all but one in each window. */
-export const crowded = (runs: readonly AgedRun[]): number =>
+export const pendingCompactions = (runs: readonly AgedRun[]): number =>
   runs.length - new Set(runs.map(({ window }) => window)).size;

@@ -161,7 +161,7 @@ export function commandServer<V, C>(
   options: CommandServerOptions<V, C>,
 ): Actor<CommandServerState<V>, CommandProtocol<C>> {
   checkOptions(options, OPTIONS, 'commandServer');
-  const desk = new CommandDesk(options);
+  const desk = new CommandHandler(options);
   return defineActor<CommandServerState<V>, CommandProtocol<C>>({
     role: options.role ?? 'server',
     init: () => ({ streams: new Map() }),
@@ -171,7 +171,7 @@ export function commandServer<V, C>(
 }
 
 /** The behaviour of a command server. It holds only options, no state. */
-class CommandDesk<V, C> {
+class CommandHandler<V, C> {
   private readonly options: CommandServerOptions<V, C>;
   private readonly decidesAgain: boolean;
   private readonly knowsRepeats: boolean;

@@ -42,7 +42,7 @@ export function unseal(sealed: string, key: string, name: string): unknown {
 }
 
 /** Returns the events with their personal data decrypted, except for persons who were forgotten. */
-export function* opened(
+export function* decryptEvents(
   events: readonly StoredEvent[],
   keys: NodeRef<KeyStoreProtocol> | undefined,
   deadline: Micros,

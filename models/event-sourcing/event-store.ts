@@ -17,7 +17,7 @@ import type { ComponentResponse, ComponentRequest } from '../base/component-requ
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
 import { logSynced } from '../storage/log-file.ts';
-import { judgeAppend, whyNotExpected } from './expected-version.ts';
+import { checkAppend, expectedVersionError } from './expected-version.ts';
 import { ASKED, type Appended, type EventStoreProtocol, type StoredEvent } from './stored-event.ts';
 
 export interface EventStoreOptions {
@@ -86,7 +86,7 @@ const LOG = numberedFile<AppendRecord>('events');
  */
 export function eventStore(options: EventStoreOptions = {}): Actor<EventStoreState, EventStoreProtocol> {
   checkOptions(options, OPTIONS, 'eventStore');
-  const desk = new AppendDesk(options);
+  const desk = new Appender(options);
   return defineActor<EventStoreState, EventStoreProtocol>({
     role: options.role ?? 'store',
     init: () => booted([]),
@@ -152,7 +152,7 @@ export const eventsOf = (state: EventStoreState | undefined): readonly StoredEve
   state === undefined ? undefined : [...state.events.values()].sort((a, b) => a.position - b.position);
 
 /** Appends events to streams. It holds only options, no state. */
-class AppendDesk {
+class Appender {
   private readonly isNumberedEarly: boolean;
   private readonly open: Sampler;
 
@@ -214,7 +214,7 @@ class AppendDesk {
     const { state } = ctx;
     if (state.broken) throw broken(ctx);
     const { ids, positions } = state.streams.get(stream) ?? { ids: [], positions: [] };
-    const verdict = judgeAppend(
+    const verdict = checkAppend(
       ids,
       expected,
       events.map(({ id }) => id),
@@ -278,7 +278,7 @@ function flawOf({ stream, expected = 'any', events }: AppendRequest): string | u
     if (ids.has(id)) return `events[${i}].id: ${JSON.stringify(id)} occurs twice in one append`;
     ids.add(id);
   }
-  return whyNotExpected(expected);
+  return expectedVersionError(expected);
 }
 
 function* follow(

@@ -28,7 +28,7 @@ const CONFLICT: AppendVerdict = { kind: 'conflict' };
  * Decides whether an append is new, a duplicate or a version conflict. `stored` lists the ids of the stream's events in
  * order, and `ids` those of the events to append.
  */
-export function judgeAppend(
+export function checkAppend(
   stored: readonly string[],
   expected: ExpectedVersion,
   ids: readonly string[],
@@ -49,7 +49,7 @@ export function judgeAppend(
 const NAMED = ['any', 'no-stream', 'stream-exists'];
 
 /** Returns an error message if a value is not a valid expected version, and otherwise undefined. */
-export function whyNotExpected(value: unknown): string | undefined {
+export function expectedVersionError(value: unknown): string | undefined {
   if (NAMED.includes(value as string) || (Number.isInteger(value) && (value as number) >= 0)) return undefined;
   const close = typeof value === 'string' ? nearest(value, NAMED) : undefined;
   const hint = close === undefined ? '' : `; did you mean ${JSON.stringify(close)}?`;

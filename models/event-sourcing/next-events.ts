@@ -1,12 +1,12 @@
 /** Long-polls an event store for new events, on behalf of projections and reactors. */
 import { ms, type Context, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
-import { giveUpGaps, type Followed } from './subscription-position.ts';
+import { dropOldGaps, type SubscriptionPosition } from './subscription-position.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface Following<S> {
   readonly store: NodeRef<EventStoreProtocol>;
   /** Returns the subscriber's checkpoint. */
-  readonly followedOf: (state: S) => Followed;
+  readonly followedOf: (state: S) => SubscriptionPosition;
   readonly most: number;
   /** The time for which a gap is requested before it is dropped. */
   readonly gapTimeout: Micros;
@@ -26,7 +26,7 @@ export function* nextEvents<S>(
   ctx: Context<S>,
 ): Flow<readonly StoredEvent[]> {
   const since = ctx.clock.wall - gapTimeout;
-  if (followedOf(ctx.state).gaps.size > 0) ctx.update((state) => giveUpGaps(followedOf(state), since));
+  if (followedOf(ctx.state).gaps.size > 0) ctx.update((state) => dropOldGaps(followedOf(state), since));
   const { position: after, gaps } = followedOf(ctx.state);
   const request = { after, gaps: [...gaps.keys()], most, wait: WAIT };
   return (yield* ctx.call(store, 'follow', request, { deadline: WAIT + deadline })).events;

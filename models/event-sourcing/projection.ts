@@ -44,12 +44,12 @@ import type {
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentProtocol } from '../base/component-request.ts';
 import { untilSignalled } from '../base/wait-for-signal.ts';
-import { fresh, isAsFar, take, type Course, type Rebuilt } from './tracked-view.ts';
+import { fresh, hasCaughtUp, applyEvents, type TrackedView, type Rebuilt } from './tracked-view.ts';
 import type { Fold } from './fold.ts';
-import { hasFollowed, type Followed } from './subscription-position.ts';
+import { hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
 import { nextEvents } from './next-events.ts';
 import type { KeyStoreProtocol } from './key-store.ts';
-import { opened } from './encryption.ts';
+import { decryptEvents } from './encryption.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ProjectionOptions<V> extends Fold<V> {
@@ -129,7 +129,7 @@ const OPTIONS: OptionFields<ProjectionOptions<unknown>> = {
   deadline: true,
 };
 
-export interface ProjectionState<V> extends Course<V> {
+export interface ProjectionState<V> extends TrackedView<V> {
   /** The number of events since the last snapshot. */
   unkept: number;
   beside?: Rebuilt<V>;
@@ -217,8 +217,12 @@ class Projector<V> {
 
   recovered(disk: DiskView): ProjectionState<V> {
     const start = this.fresh();
-    if (this.keepsTogether) return { ...start, ...disk.read<Course<V> & { beside?: Rebuilt<V> }>(KEPT) };
-    return { ...start, ...disk.read<Course<V>>(VIEW), followed: disk.read<Followed>(FOLLOWED) ?? start.followed };
+    if (this.keepsTogether) return { ...start, ...disk.read<TrackedView<V> & { beside?: Rebuilt<V> }>(KEPT) };
+    return {
+      ...start,
+      ...disk.read<TrackedView<V>>(VIEW),
+      followed: disk.read<SubscriptionPosition>(FOLLOWED) ?? start.followed,
+    };
   }
 
   *works(ctx: ProjectionContext<V>): Flow {
@@ -230,7 +234,7 @@ class Projector<V> {
     for (;;) {
       const { beside } = ctx.state;
       if (beside === undefined) return;
-      if (isAsFar(beside, ctx.state)) {
+      if (hasCaughtUp(beside, ctx.state)) {
         ctx.update((state) => {
           const { since, ...course } = state.beside as Rebuilt<V>;
           Object.assign(state, course);
@@ -266,7 +270,7 @@ class Projector<V> {
   }
 
   /** Fetches the next events and applies them to a view. */
-  private *advance(courseOf: (state: ProjectionState<V>) => Course<V>, ctx: ProjectionContext<V>): Flow {
+  private *advance(courseOf: (state: ProjectionState<V>) => TrackedView<V>, ctx: ProjectionContext<V>): Flow {
     yield* this.tried(this.step(courseOf, ctx), ctx);
   }
 
@@ -280,19 +284,19 @@ class Projector<V> {
     }
   }
 
-  private *step(courseOf: (state: ProjectionState<V>) => Course<V>, ctx: ProjectionContext<V>): Flow {
+  private *step(courseOf: (state: ProjectionState<V>) => TrackedView<V>, ctx: ProjectionContext<V>): Flow {
     const { gapTimeout, deadline } = this;
-    const followedOf = (state: ProjectionState<V>): Followed => courseOf(state).followed;
+    const followedOf = (state: ProjectionState<V>): SubscriptionPosition => courseOf(state).followed;
     const following = { store: this.options.store, followedOf, most: this.batch, gapTimeout, deadline };
     const found = yield* nextEvents(following, ctx);
     if (found.length === 0) return;
-    const events = yield* opened(found, this.options.keys, this.deadline, ctx);
+    const events = yield* decryptEvents(found, this.options.keys, this.deadline, ctx);
     for (const _ of events) yield* ctx.work(this.service.sample(ctx.random));
     ctx.update((state) => {
       const course = courseOf(state);
       const { revised } = this.options;
       const rules = course.isRevised === true && revised !== undefined ? revised : this.options;
-      take(course, events, rules, this.remembersGaps ? this.maxGapOffset : 0);
+      applyEvents(course, events, rules, this.remembersGaps ? this.maxGapOffset : 0);
       state.unkept += events.length;
     });
     ctx.count('applied', events.length);

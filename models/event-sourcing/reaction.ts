@@ -15,11 +15,11 @@ import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guarded } from '../server/server-state.ts';
 import type { DecidedEvent } from './command-server.ts';
-import type { Followed } from './subscription-position.ts';
+import type { SubscriptionPosition } from './subscription-position.ts';
 import type { StoredEvent } from './stored-event.ts';
 
 export interface ReactorState extends Guarded {
-  followed: Followed;
+  followed: SubscriptionPosition;
   /**
    * With `checkpoint: 'first'`, the ids of the events that are checkpointed but still being processed. Absent while
    * there are none.
@@ -32,7 +32,7 @@ export type ReactorContext = Context<ReactorState>;
 /** Handles an event and returns the events to append to its stream. If it throws a CallError, it is retried. */
 export type Reaction = (event: StoredEvent, ctx: ReactorContext) => Flow<readonly Omit<DecidedEvent, 'personal'>[]>;
 
-export interface Errand {
+export interface ReactionTask {
   /**
    * The CPU time to handle the event.
    * @defaultValue `'1ms'`
@@ -50,16 +50,16 @@ export interface Errand {
   readonly appends?: string;
 }
 
-const ERRAND_OPTIONS: OptionFields<Errand> = { service: true, calls: true, appends: true };
+const TASK_OPTIONS: OptionFields<ReactionTask> = { service: true, calls: true, appends: true };
 
 /** Converts tasks to reactions. It holds only options, no state. */
-export class Errands {
+export class ReactionTasks {
   private readonly downstreams: Downstream<ReactorState>[] = [];
   private places = 0;
 
   /** @throws ConfigError if the task is invalid. */
-  reaction(errand: Errand, where: string): Reaction {
-    checkOptions(errand, ERRAND_OPTIONS, where);
+  reaction(errand: ReactionTask, where: string): Reaction {
+    checkOptions(errand, TASK_OPTIONS, where);
     const { calls = [], appends } = errand;
     const service = compile(errand.service ?? '1ms', `${where}.service`);
     const downstream = new Downstream<ReactorState>(calls, false, this.places, `${where}.calls`);

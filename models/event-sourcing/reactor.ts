@@ -23,15 +23,15 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { follows, hasFollowed, type Followed } from './subscription-position.ts';
+import { advancePosition, hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
 import { nextEvents } from './next-events.ts';
-import { Errands, type Errand, type Reaction, type ReactorContext, type ReactorState } from './reaction.ts';
+import { ReactionTasks, type ReactionTask, type Reaction, type ReactorContext, type ReactorState } from './reaction.ts';
 import type { EventStoreProtocol, StoredEvent } from './stored-event.ts';
 
 export interface ReactorOptions {
   readonly store: NodeRef<EventStoreProtocol>;
   /** The handler for each event type. */
-  readonly reactions: Readonly<Record<string, Reaction | Errand>>;
+  readonly reactions: Readonly<Record<string, Reaction | ReactionTask>>;
   /**
    * When the checkpoint is written: after handling the events (at-least-once) or before (at-most-once).
    * @defaultValue `'afterwards'`
@@ -85,22 +85,25 @@ const MAX_GAP_OFFSET = 10_000;
  */
 export function reactor(options: ReactorOptions): Actor<ReactorState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'reactor');
-  const desk = new ReactionDesk(options);
-  const begun = (ctx: ReactorContext, followed: Followed = { position: 0, gaps: new Map() }): ReactorState => ({
+  const desk = new EventHandler(options);
+  const begun = (
+    ctx: ReactorContext,
+    followed: SubscriptionPosition = { position: 0, gaps: new Map() },
+  ): ReactorState => ({
     followed,
     ...desk.errands.initial(ctx),
   });
   return defineActor<ReactorState, Record<never, never>>({
     role: options.role ?? 'reactor',
     init: (ctx) => begun(ctx),
-    recover: (disk, ctx) => begun(ctx, disk.read<Followed>(FOLLOWED)),
+    recover: (disk, ctx) => begun(ctx, disk.read<SubscriptionPosition>(FOLLOWED)),
     start: (_state, ctx) => void ctx.spawn(desk.works(ctx)),
   });
 }
 
 /** The behaviour of a reactor. It holds only options, no state. */
-class ReactionDesk {
-  readonly errands = new Errands();
+class EventHandler {
+  readonly errands = new ReactionTasks();
   private readonly store: NodeRef<EventStoreProtocol>;
   private readonly reactions: ReadonlyMap<string, Reaction>;
   private readonly isFirst: boolean;
@@ -136,7 +139,7 @@ class ReactionDesk {
 
   private *step(ctx: ReactorContext): Flow {
     const { store, atOnce: most, deadline } = this;
-    const followedOf = ({ followed }: ReactorState): Followed => followed;
+    const followedOf = ({ followed }: ReactorState): SubscriptionPosition => followed;
     const found = yield* nextEvents({ store, followedOf, most, gapTimeout: GAP_TIMEOUT, deadline }, ctx);
     const events = found.filter(({ position }) => !hasFollowed(ctx.state.followed, position));
     if (events.length === 0) return;
@@ -152,7 +155,7 @@ class ReactionDesk {
 
   private *remember(events: readonly StoredEvent[], ctx: ReactorContext): Flow {
     const followed = ctx.update((state) => {
-      for (const event of events) follows(state.followed, event, MAX_GAP_OFFSET);
+      for (const event of events) advancePosition(state.followed, event, MAX_GAP_OFFSET);
       return { position: state.followed.position, gaps: new Map(state.followed.gaps) };
     });
     ctx.disk.write(FOLLOWED, followed);

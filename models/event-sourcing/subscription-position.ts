@@ -9,7 +9,7 @@
 import type { Micros } from '../../sim/index.ts';
 import type { StoredEvent } from './stored-event.ts';
 
-export interface Followed {
+export interface SubscriptionPosition {
   /** The highest position seen so far, initially 0. */
   position: number;
   /** The lower positions that have no event yet, each with the timestamp of the event that revealed the gap. */
@@ -17,7 +17,11 @@ export interface Followed {
 }
 
 /** Advances the checkpoint past an event. Drops gaps that are more than `maxGapOffset` positions behind. */
-export function follows(followed: Followed, { position, at }: StoredEvent, maxGapOffset: number): void {
+export function advancePosition(
+  followed: SubscriptionPosition,
+  { position, at }: StoredEvent,
+  maxGapOffset: number,
+): void {
   if (followed.gaps.delete(position) || position <= followed.position) return;
   const earliest = position - maxGapOffset;
   for (let gap = Math.max(followed.position + 1, earliest); gap < position; gap++) followed.gaps.set(gap, at);
@@ -26,10 +30,10 @@ export function follows(followed: Followed, { position, at }: StoredEvent, maxGa
 }
 
 /** Drops the gaps that were revealed before `since`. Their transactions have committed by now or never will. */
-export function giveUpGaps({ gaps }: Followed, since: Micros): void {
+export function dropOldGaps({ gaps }: SubscriptionPosition, since: Micros): void {
   for (const [gap, at] of gaps) if (at < since) gaps.delete(gap);
 }
 
 /** Returns whether a subscriber has processed the event at a position, or has stopped waiting for it. */
-export const hasFollowed = (followed: Followed, position: number): boolean =>
+export const hasFollowed = (followed: SubscriptionPosition, position: number): boolean =>
   position <= followed.position && !followed.gaps.has(position);

@@ -1,30 +1,30 @@
 /** A view together with its position in the log. A projection has one, and a second one during a rebuild. */
 import { copyOf, type Micros } from '../../sim/index.ts';
 import type { Fold } from './fold.ts';
-import { follows, hasFollowed, type Followed } from './subscription-position.ts';
+import { advancePosition, hasFollowed, type SubscriptionPosition } from './subscription-position.ts';
 import type { StoredEvent } from './stored-event.ts';
 
-export interface Course<V> {
+export interface TrackedView<V> {
   view: V;
-  followed: Followed;
+  followed: SubscriptionPosition;
   /** Whether the view uses the `revised` rules. */
   isRevised?: true;
 }
 
 /** The view that is being rebuilt to replace the current one. */
-export interface Rebuilt<V> extends Course<V> {
+export interface Rebuilt<V> extends TrackedView<V> {
   /** The time at which the rebuild started, on the node's wall clock. */
   readonly since: Micros;
 }
 
-export const fresh = <V>({ initial }: Fold<V>): Course<V> => ({
+export const fresh = <V>({ initial }: Fold<V>): TrackedView<V> => ({
   view: initial(),
   followed: { position: 0, gaps: new Map() },
 });
 
 /** Applies each event exactly once, even if it was fetched twice. */
-export function take<V>(
-  course: Course<V>,
+export function applyEvents<V>(
+  course: TrackedView<V>,
   events: readonly StoredEvent[],
   { apply }: Fold<V>,
   maxGapOffset: number,
@@ -33,15 +33,15 @@ export function take<V>(
     if (hasFollowed(course.followed, event.position)) continue;
     // Pass a copy, because a view may keep parts of an event and modify them later.
     apply(course.view, copyOf(event));
-    follows(course.followed, event, maxGapOffset);
+    advancePosition(course.followed, event, maxGapOffset);
   }
 }
 
 /**
  * Returns whether the first view has every event that the second has, so that switching to it keeps reads monotonic.
  */
-export const isAsFar = (
-  { followed: { position, gaps } }: Course<unknown>,
-  { followed: other }: Course<unknown>,
+export const hasCaughtUp = (
+  { followed: { position, gaps } }: TrackedView<unknown>,
+  { followed: other }: TrackedView<unknown>,
 ): boolean =>
   position >= other.position && [...gaps.keys()].every((gap) => gap > other.position || other.gaps.has(gap));

@@ -50,7 +50,7 @@ export {
   type StatementOutcome,
   type TableStep,
 } from './transaction-table.ts';
-export type { InTransaction, RowsAnswer, TransactionalStoreProtocol } from './store-protocol.ts';
+export type { InTransaction, RowsResponse, TransactionalStoreProtocol } from './store-protocol.ts';
 export {
   transactionalStore,
   type TransactionalStoreOptions,
@@ -89,3 +89,4 @@ export {
   type TransfersOptions,
 } from './transaction-workloads.ts';
 export { rowsShownOnce, type RowsShownOnceOptions } from './rows-shown-once.ts';
+export * from './deprecated.ts';

@@ -2,7 +2,7 @@
 import { CallError, checkOptions, copyOf, reject } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { RowLock, RowPredicate, RowStatement } from './statement.ts';
-import type { RowsAnswer, TransactionalStoreProtocol } from './store-protocol.ts';
+import type { RowsResponse, TransactionalStoreProtocol } from './store-protocol.ts';
 import type { Rows } from './transaction-table.ts';
 
 type ClientContext = Pick<Context, 'call' | 'send'>;
@@ -54,7 +54,7 @@ export class OpenTransaction {
   *execute({ op, ...asked }: RowStatement): Flow<Rows> {
     const payload = { transaction: this.name, seq: ++this.seq, ...asked };
     const answer = yield* this.ctx.call(this.store, op, payload as never, { deadline: this.deadline });
-    return (answer as RowsAnswer).rows;
+    return (answer as RowsResponse).rows;
   }
 
   /** Aborts the transaction so that the client retries it. */

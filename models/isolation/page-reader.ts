@@ -90,7 +90,7 @@ type ReaderContext = Context<PageReaderState>;
  */
 export function pageReader(options: PageReaderOptions): Actor<PageReaderState, Record<never, never>> {
   checkOptions(options, OPTIONS, 'pageReader');
-  const reader = new PageTurner(options);
+  const reader = new Paginator(options);
   return defineActor<PageReaderState, Record<never, never>>({
     role: 'reader',
     init: () => ({ begun: 0 }),
@@ -99,7 +99,7 @@ export function pageReader(options: PageReaderOptions): Actor<PageReaderState, R
 }
 
 /** The behaviour of a page reader. It holds only options, no state. */
-class PageTurner {
+class Paginator {
   private readonly store: DatabaseClient;
   private readonly list: string;
   private readonly by: Paging;

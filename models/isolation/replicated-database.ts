@@ -36,12 +36,12 @@ import {
 } from '../replication/replica-state.ts';
 import { appendCommand } from '../replication/replicated-log.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
-import type { CommitRecord, FollowedFrom, TransactionalStoreProtocol } from './store-protocol.ts';
+import type { CommitRecord, ChangesRequest, TransactionalStoreProtocol } from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';
 import {
   TRANSACTION_OPTIONS,
-  TransactionDesk,
+  TransactionManager,
   transactionHandlers,
   type CommitLog,
   type TransactionOptions,
@@ -102,7 +102,7 @@ export function replicatedDatabase(
     throw new ConfigError('replicatedDatabase.changeFeed', changeFeed, "false, or replication: 'sync' or 'semi-sync'");
   const group = nodes as PrimaryReplicaOptions['nodes'];
   const settings = replicaSettings({ nodes: group, failover: 'operator', replication, lag, onReplicaLoss });
-  const desk = new TransactionDesk(options, replicatedLog(settings), 'replicatedDatabase');
+  const desk = new TransactionManager(options, replicatedLog(settings), 'replicatedDatabase');
   const [replica, store] = [replicaHandlers(settings), transactionHandlers(desk)];
   const byPrimary = servedByLeader<ReplicatedDatabaseState>(nodes, settings.patience, otherPrimary);
   const booted = (state: ReplicaState): ReplicatedDatabaseState => ({
@@ -169,7 +169,7 @@ function openTable(state: ReplicatedDatabaseState, life: string, ctx: Pick<Conte
 
 /** Positions are log indices, so they stay valid on the next primary. An entry without rows is an empty commit. */
 function* changes(
-  { from, most, wait }: FollowedFrom,
+  { from, most, wait }: ChangesRequest,
   settings: ReplicaSettings,
   ctx: ReplicaContext,
 ): Flow<{ readonly commits: readonly CommitRecord[] }> {

@@ -3,12 +3,12 @@
  * readers cannot starve a writer. A transaction that already holds a lock on the row skips the queue.
  */
 import { satisfies, type RowLock } from './statement.ts';
-import { isActive, type IsolationState, type LockWish, type TransactionRecord } from './table-state.ts';
+import { isActive, type IsolationState, type LockRequest, type TransactionRecord } from './table-state.ts';
 
 const opposes = (a: RowLock, b: RowLock): boolean => a === 'exclusive' || b === 'exclusive';
 
 /** Returns the ids of the transactions that block a lock request. An empty list means that the lock can be granted. */
-export function blockersOf(state: IsolationState, txn: TransactionRecord, wish: LockWish): number[] {
+export function blockersOf(state: IsolationState, txn: TransactionRecord, wish: LockRequest): number[] {
   const holders = state.locks.get(wish.key);
   const held = holders?.get(txn.id);
   const blockers: number[] = [];
@@ -31,7 +31,7 @@ export function blockersOf(state: IsolationState, txn: TransactionRecord, wish: 
 }
 
 /** Grants a lock. The request must have no blockers. */
-export function take(state: IsolationState, txn: TransactionRecord, { key, mode }: LockWish): void {
+export function take(state: IsolationState, txn: TransactionRecord, { key, mode }: LockRequest): void {
   const holders = state.locks.get(key);
   if (holders === undefined) state.locks.set(key, new Map([[txn.id, mode]]));
   else if (holders.get(txn.id) !== 'exclusive') holders.set(txn.id, mode);

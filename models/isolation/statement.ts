@@ -176,7 +176,7 @@ export function pageOf<R extends readonly [string, unknown]>(
 }
 
 /** Returns the value that a statement gives a row, or undefined if it leaves the row unchanged. */
-export function madeOf(value: unknown, statement: Exclude<RowStatement, RowRead>): unknown {
+export function newValueOf(value: unknown, statement: Exclude<RowStatement, RowRead>): unknown {
   if (statement.op === 'delete') return value === null ? undefined : null;
   if (statement.op === 'insert') return value === null ? statement.value : undefined;
   const { from, add, append } = statement;

@@ -21,7 +21,7 @@ export interface CommitRecord {
   readonly rows: Rows;
 }
 
-export interface FollowedFrom {
+export interface ChangesRequest {
   /** The index of the first commit to return. */
   readonly from: number;
   /** The maximum number of commits to return. */
@@ -31,7 +31,7 @@ export interface FollowedFrom {
 }
 
 /** The response to a statement. */
-export interface RowsAnswer {
+export interface RowsResponse {
   /** The rows that were read or written. Null marks a missing row. */
   readonly rows: Rows;
 }
@@ -45,12 +45,12 @@ export interface TransactionalStoreProtocol extends ComponentProtocol {
    * Starts a transaction. A retry passes the `age` of its first attempt; without it, the transaction is the youngest.
    */
   begin(payload: { readonly age?: number }): { readonly transaction: string; readonly age: number };
-  read(payload: Asked<RowRead>): RowsAnswer;
-  write(payload: Asked<RowWrite>): RowsAnswer;
-  insert(payload: Asked<RowInsert>): RowsAnswer;
-  delete(payload: Asked<RowDelete>): RowsAnswer;
-  commit(payload: InTransaction): RowsAnswer;
+  read(payload: Asked<RowRead>): RowsResponse;
+  write(payload: Asked<RowWrite>): RowsResponse;
+  insert(payload: Asked<RowInsert>): RowsResponse;
+  delete(payload: Asked<RowDelete>): RowsResponse;
+  commit(payload: InTransaction): RowsResponse;
   abort(payload: { readonly transaction: string }): Record<never, never>;
   /** Returns the durable commits in order. Rejects unless the `changeFeed` option is on. */
-  changes(payload: FollowedFrom): { readonly commits: readonly CommitRecord[] };
+  changes(payload: ChangesRequest): { readonly commits: readonly CommitRecord[] };
 }

@@ -14,7 +14,7 @@ export interface RowVersion {
 }
 
 /** A lock request. `becomes` is the value that the row will get, which is checked against predicate locks. */
-export interface LockWish {
+export interface LockRequest {
   readonly key: string;
   readonly mode: RowLock;
   readonly becomes?: unknown;
@@ -45,7 +45,7 @@ export interface TransactionRecord {
   /** The lowest commit number among the transactions in `after`. */
   firstAfter?: number;
   /** The statement that is waiting for a lock. */
-  waiting?: { readonly statement: RowStatement; readonly wish: LockWish };
+  waiting?: { readonly statement: RowStatement; readonly wish: LockRequest };
   /** The reason for the abort. It is kept until the client has been notified. */
   aborted?: string;
   /** The commit number. The record is kept while any concurrent transaction is still active. */

@@ -5,7 +5,7 @@ import type { ComponentResponse, ComponentRequest } from '../base/component-requ
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { postgres, type IsolationRules } from './levels.ts';
 import type { RowStatement } from './statement.ts';
-import type { InTransaction, RowsAnswer } from './store-protocol.ts';
+import type { InTransaction, RowsResponse } from './store-protocol.ts';
 import type { Session, StoreContext, TransactionalStoreState } from './store-state.ts';
 import { TransactionTable, type Rows, type Settled, type TableStep } from './transaction-table.ts';
 
@@ -55,10 +55,10 @@ export interface CommitLog {
 }
 
 /** The maximum number of attempts for an auto-commit request. */
-const MOST_ATTEMPTS = 20;
+const MAX_ATTEMPTS = 20;
 
 /** Executes the requests of a store's clients. It holds only options, no state. */
-export class TransactionDesk {
+export class TransactionManager {
   private readonly table: TransactionTable;
   private readonly idleTimeout: Micros;
   private readonly service: Sampler | undefined;
@@ -116,7 +116,7 @@ export class TransactionDesk {
   }
 
   /** Executes a statement. It only takes service time if `isCharged` is true. */
-  *execute(asked: InTransaction, statement: RowStatement, ctx: StoreContext, isCharged = true): Flow<RowsAnswer> {
+  *execute(asked: InTransaction, statement: RowStatement, ctx: StoreContext, isCharged = true): Flow<RowsResponse> {
     const id = numberOf(ctx.state, asked.transaction);
     try {
       this.admit(asked, statement.op !== 'read', ctx);
@@ -164,7 +164,7 @@ export class TransactionDesk {
    * Commits a transaction. With `isUpdate`, it counts as a write even if it changed no row because it repeats an
    * earlier one.
    */
-  *commit(asked: InTransaction, ctx: StoreContext, isUpdate = false): Flow<RowsAnswer> {
+  *commit(asked: InTransaction, ctx: StoreContext, isUpdate = false): Flow<RowsResponse> {
     const own = numberOf(ctx.state, asked.transaction);
     let writes = isUpdate;
     const append = (state: TransactionalStoreState) => (rows: Rows) => {
@@ -186,7 +186,7 @@ export class TransactionDesk {
     { transaction, seq }: InTransaction,
     act: (state: TransactionalStoreState, id: number) => TableStep,
     ctx: StoreContext,
-  ): Flow<RowsAnswer> {
+  ): Flow<RowsResponse> {
     ctx.update((state) => this.log.admit(state, false, ctx));
     const id = numberOf(ctx.state, transaction);
     // The outcome is indefinite: the transaction may have committed before a crash, or before its session was
@@ -276,7 +276,7 @@ export class TransactionDesk {
         yield* this.commit(next(), ctx, true);
         return { by };
       } catch (error) {
-        if (!(error instanceof CallError) || error.code !== 'aborted' || attempt === MOST_ATTEMPTS) throw error;
+        if (!(error instanceof CallError) || error.code !== 'aborted' || attempt === MAX_ATTEMPTS) throw error;
       }
     }
   }
@@ -296,11 +296,11 @@ function disconnect(id: number | undefined, ctx: StoreContext): void {
 }
 
 /** Fields of an actor's definition. The order of the handlers determines message numbers, and so digests. */
-export function transactionHandlers(desk: TransactionDesk) {
+export function transactionHandlers(desk: TransactionManager) {
   type State = TransactionalStoreState;
   const statement =
     <O extends RowStatement['op']>(op: O) =>
-    ({ transaction, seq, ...asked }: InTransaction & object, ctx: StoreContext): Flow<RowsAnswer> =>
+    ({ transaction, seq, ...asked }: InTransaction & object, ctx: StoreContext): Flow<RowsResponse> =>
       desk.execute({ transaction, seq }, { op, ...asked } as unknown as RowStatement, ctx);
   return {
     on: {

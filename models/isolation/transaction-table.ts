@@ -12,10 +12,10 @@ import { assert } from '../../sim/index.ts';
 import { dependenciesOf, endangeredBy, noteCommit } from './dependencies.ts';
 import { checkedRules, type IsolationRules } from './levels.ts';
 import { blockersOf, cycleFrom, release, take, weightOf, writerOf } from './row-locks.ts';
-import { checkStatement, dependsOnOld, madeOf, pageOf, satisfies, typeErrorOf } from './statement.ts';
+import { checkStatement, dependsOnOld, newValueOf, pageOf, satisfies, typeErrorOf } from './statement.ts';
 import type { RowPredicate, RowRead, RowStatement } from './statement.ts';
 import { committedValue, isActive, ownOr } from './table-state.ts';
-import type { IsolationState, LockWish, RowVersion, TransactionRecord } from './table-state.ts';
+import type { IsolationState, LockRequest, RowVersion, TransactionRecord } from './table-state.ts';
 
 /** A list of rows, each as its key and value. */
 export type Rows = readonly (readonly [key: string, value: unknown])[];
@@ -188,7 +188,7 @@ export class TransactionTable {
     state: IsolationState,
     txn: TransactionRecord,
     statement: RowStatement,
-    wish: LockWish,
+    wish: LockRequest,
     settled: Settled[],
   ): StatementOutcome {
     const behind = blockersOf(state, txn, wish);
@@ -260,14 +260,14 @@ export class TransactionTable {
     const keys = where === undefined ? [statement.key as string] : this.found(state, txn, where);
     const written: [string, unknown][] = [];
     for (const key of keys) {
-      const next = (value: unknown): unknown => madeOf(value, statement);
+      const next = (value: unknown): unknown => newValueOf(value, statement);
       const lacking = this.lockToWrite(state, txn, key, next);
       if (lacking !== undefined) return lacking;
     }
     for (const key of keys) {
       const now = ownOr(txn, key, () => this.base(state, txn, key));
       if (where !== undefined && !satisfies(key, now, where)) continue;
-      const value = madeOf(now, statement);
+      const value = newValueOf(now, statement);
       if (this.remembersReads && dependsOnOld(statement)) txn.read.set(key, true);
       if (value === undefined) continue;
       const typeError = typeErrorOf(now, statement);
@@ -289,10 +289,10 @@ export class TransactionTable {
     txn: TransactionRecord,
     key: string,
     next: (value: unknown) => unknown,
-  ): LockWish | string | undefined {
+  ): LockRequest | string | undefined {
     if (!this.rules.writeLocks) return undefined;
     const becomes = this.rules.predicateLocks ? next(ownOr(txn, key, () => committedValue(state, key))) : undefined;
-    const wish: LockWish = { key, mode: 'exclusive', ...(becomes === undefined ? {} : { becomes }) };
+    const wish: LockRequest = { key, mode: 'exclusive', ...(becomes === undefined ? {} : { becomes }) };
     if (blockersOf(state, txn, wish).length > 0) return wish;
     if (this.isStale(state, txn, key)) return 'changed since the snapshot';
     take(state, txn, wish);
@@ -334,7 +334,7 @@ export class TransactionTable {
     for (const name of key === undefined ? keysOf(state, txn) : [key]) {
       if (mode === undefined && where?.startsWith !== undefined && !name.startsWith(where.startsWith)) continue;
       if (mode !== undefined) {
-        const wish: LockWish = { key: name, mode };
+        const wish: LockRequest = { key: name, mode };
         const isMeant = where === undefined || satisfies(name, seen(name), where);
         // A scan must wait for an uncommitted write before it can tell whether the row matches.
         if ((isMeant || writerOf(state, name, txn.id) !== undefined) && blockersOf(state, txn, wish).length > 0)
@@ -396,7 +396,7 @@ export class TransactionTable {
   }
 }
 
-type Performed = { readonly kind: 'done'; readonly rows: Rows } | LockWish | string;
+type Performed = { readonly kind: 'done'; readonly rows: Rows } | LockRequest | string;
 
 /** Returns the keys of all committed rows and uncommitted inserts, in a stable order. */
 function keysOf(state: IsolationState, txn: TransactionRecord): string[] {

@@ -15,12 +15,12 @@ import { signalWithin } from '../base/wait-for-signal.ts';
 import { logSynced } from '../storage/log-file.ts';
 import { nextLife } from '../base/next-incarnation.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
-import type { CommitRecord, FollowedFrom, TransactionalStoreProtocol } from './store-protocol.ts';
+import type { CommitRecord, ChangesRequest, TransactionalStoreProtocol } from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';
 import { isolationState } from './table-state.ts';
 import {
   TRANSACTION_OPTIONS,
-  TransactionDesk,
+  TransactionManager,
   transactionHandlers,
   type CommitLog,
   type TransactionOptions,
@@ -74,7 +74,7 @@ export function transactionalStore(
   options: TransactionalStoreOptions = {},
 ): Actor<TransactionalStoreState, TransactionalStoreProtocol> {
   checkOptions(options, STORE_OPTIONS, 'transactionalStore');
-  const desk = new TransactionDesk(options, localLog(options), 'transactionalStore');
+  const desk = new TransactionManager(options, localLog(options), 'transactionalStore');
   const rows = Object.entries(options.rows ?? {});
   const booted = (life: string, committed: readonly CommitRecord[]): TransactionalStoreState => {
     const latest = new Map(rows);
@@ -123,7 +123,7 @@ function localLog({ logs = 'commit' }: TransactionalStoreOptions): CommitLog {
 
 /** Returns only durable commits, because a crash could undo the others. */
 function* changes(
-  { from, most, wait }: FollowedFrom,
+  { from, most, wait }: ChangesRequest,
   ctx: StoreContext,
 ): Flow<{ readonly commits: readonly CommitRecord[] }> {
   if (ctx.state.feed === undefined) throw reject('no-change-feed', 'transactionalStore.changeFeed is off');

@@ -141,7 +141,7 @@ const liveBrokers = (state: LogControllerState): LiveBrokers =>
   );
 
 /** Returns the metadata that may be published, with only durable partition changes. */
-export const toldMetadata = (state: LogControllerState): ClusterMetadata => ({
+export const publishedMetadata = (state: LogControllerState): ClusterMetadata => ({
   partitions: copyOf(Object.values(state.durable)),
   live: liveBrokers(state),
 });

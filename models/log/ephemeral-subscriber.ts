@@ -22,15 +22,15 @@ import { criteriaOf, type Criteria } from './message-filter.ts';
 import {
   askForLeaders,
   findLeader,
-  nobodyKnown,
+  emptyLeaderCache,
   refreshLeaders,
   RETRY_BACKOFF,
   type Brokers,
-  type KnowsLeaders,
+  type LeaderCache,
 } from './partition-leaders.ts';
-import { commonEnd, heardOf, type ReadPosition } from './read-position.ts';
+import { commonEnd, knownEpoch, type ReadPosition } from './read-position.ts';
 
-export interface EphemeralSubscriberState extends KnowsLeaders {
+export interface EphemeralSubscriberState extends LeaderCache {
   /** The next offset to read in each partition, or null until the end of the partition is known. */
   positions: Record<string, number | null>;
   /** The leader epochs of the last record received from each partition. */
@@ -101,7 +101,7 @@ export function ephemeralSubscriber(
   }
 
   const fresh = (): EphemeralSubscriberState => ({
-    ...nobodyKnown(),
+    ...emptyLeaderCache(),
     positions: byName(),
     read: byName(Object.fromEntries(partitions.map((partition) => [partition, { epoch: 0, validIn: 0 }]))),
     received: 0,
@@ -140,7 +140,7 @@ function* readOnce(partition: string, { brokers, wait, fits }: Settings, ctx: Su
     });
   // Without a position, fetch beyond the end: the error reports the end offset.
   const offset = ctx.state.positions[partition] ?? Number.MAX_SAFE_INTEGER;
-  const leaderEpoch = heardOf(ctx.state, partition, readIn(ctx.state, partition));
+  const leaderEpoch = knownEpoch(ctx.state, partition, readIn(ctx.state, partition));
   const request = { partition, offset, wait, leaderEpoch };
   const { records } = yield* ctx.call(leader, 'fetch', request, { deadline: wait + ms(500) });
   if (records.length === 0) yield* refreshLeaders(brokers, ctx);

@@ -5,7 +5,7 @@ import { RETRY_BACKOFF } from './partition-leaders.ts';
 import {
   cursorAt,
   cursorIn,
-  PATIENCE,
+  REQUEST_TIMEOUT,
   type ConsumerContext,
   type LogConsumerState,
   type ReaderSettings,
@@ -16,7 +16,7 @@ const STOPPED = 'reader-stopped';
  * The timeout for a join request. The member then retries, in case the coordinator has crashed; a rebalance in progress
  * is not affected.
  */
-const JOIN_PATIENCE = s(1);
+const JOIN_TIMEOUT = s(1);
 
 export interface MemberSettings extends ReaderSettings {
   readonly coordinator: CoordinatorRef;
@@ -39,7 +39,7 @@ const membership = ({ session, generation }: LogConsumerState, { group }: Member
 });
 
 /** Keeps the node in the group indefinitely, and starts one flow for each assigned partition. */
-export function* belonging(settings: MemberSettings, reading: Reading, ctx: ConsumerContext): Flow {
+export function* runMember(settings: MemberSettings, reading: Reading, ctx: ConsumerContext): Flow {
   for (;;) {
     const joined = yield* join(settings, ctx);
     ctx.update((state) => enter(state, joined, settings));
@@ -71,7 +71,7 @@ function* join(settings: MemberSettings, ctx: ConsumerContext): Flow<Joined> {
         coordinator,
         'join',
         { ...membership(ctx.state, settings), topics },
-        { deadline: JOIN_PATIENCE },
+        { deadline: JOIN_TIMEOUT },
       );
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
@@ -112,7 +112,7 @@ function* heartbeat(settings: MemberSettings, ctx: ConsumerContext): Flow<Standi
     return 'gone';
   }
   try {
-    yield* ctx.call(coordinator, 'heartbeat', own, { deadline: PATIENCE });
+    yield* ctx.call(coordinator, 'heartbeat', own, { deadline: REQUEST_TIMEOUT });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     if (error.code === 'rebalance-in-progress') return 'rebalancing';
@@ -149,7 +149,7 @@ export function* committed(
     epochs: { [partition]: epoch },
   };
   try {
-    yield* ctx.call(coordinator, 'commit', request, { deadline: PATIENCE });
+    yield* ctx.call(coordinator, 'commit', request, { deadline: REQUEST_TIMEOUT });
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
     yield* ctx.sleep(RETRY_BACKOFF);

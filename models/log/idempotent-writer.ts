@@ -4,11 +4,11 @@
  */
 import { byName, CallError, ms, reject, type Context, type Flow, type Micros, type Op } from '../../sim/index.ts';
 import type { LogMessage } from './log-record.ts';
-import { askAllForLeaders, findLeader, RETRY_BACKOFF, type Brokers, type KnowsLeaders } from './partition-leaders.ts';
+import { askAllForLeaders, findLeader, RETRY_BACKOFF, type Brokers, type LeaderCache } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';
 
 /** The timeout for one attempt. It exceeds the brokers' `requestTimeout`. */
-export const DEADLINE: Micros = ms(1_500);
+export const ATTEMPT_TIMEOUT: Micros = ms(1_500);
 
 /** The error codes that a retry cannot fix. */
 const FINAL = ['producer-fenced', 'invalid-transaction-state', 'out-of-order-sequence', 'duplicate-sequence'];
@@ -17,7 +17,7 @@ const FINAL = ['producer-fenced', 'invalid-transaction-state', 'out-of-order-seq
  * Retries a request until it succeeds.
  * @throws CallError on a non-retryable error. The error is `definite` if no attempt can have had an effect.
  */
-export function* insist<T>(ask: () => Op<T> | Flow<T>, ctx: Pick<Context, 'sleep'>): Flow<T> {
+export function* retryUntilFinal<T>(ask: () => Op<T> | Flow<T>, ctx: Pick<Context, 'sleep'>): Flow<T> {
   for (let definite = true; ; yield* ctx.sleep(RETRY_BACKOFF)) {
     try {
       return yield* ask();
@@ -32,7 +32,7 @@ export function* insist<T>(ask: () => Op<T> | Flow<T>, ctx: Pick<Context, 'sleep
 
 export type NewMessage = Pick<LogMessage, 'id' | 'key' | 'body'>;
 
-export class IdempotentWriter<S extends KnowsLeaders> {
+export class IdempotentWriter<S extends LeaderCache> {
   readonly #producerId: string;
   readonly #brokers: Brokers;
   readonly #ctx: Context<S>;
@@ -58,7 +58,7 @@ export class IdempotentWriter<S extends KnowsLeaders> {
     const stamp = { producerId: this.#producerId, sequence };
     const transaction = this.#transaction;
     const message = { id, key, body, stamp, ...(transaction !== undefined && { transaction }) };
-    yield* insist(() => this.#produce(partition, message), this.#ctx);
+    yield* retryUntilFinal(() => this.#produce(partition, message), this.#ctx);
   }
 
   /** Returns whether this writer has written to the partition. */
@@ -70,7 +70,7 @@ export class IdempotentWriter<S extends KnowsLeaders> {
     const leader = yield* findLeader(partition, this.#brokers, this.#ctx);
     if (leader === undefined) throw reject('no-leader', `${partition} has no leader`);
     try {
-      yield* this.#ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { deadline: DEADLINE });
+      yield* this.#ctx.call(leader, 'produce', { partition, message, acks: 'all' }, { deadline: ATTEMPT_TIMEOUT });
     } catch (error) {
       yield* askAllForLeaders(this.#brokers, this.#ctx);
       throw error;

@@ -11,7 +11,7 @@ import { byName, CallError, copyOf, type Flow } from '../../sim/index.ts';
 import type { LiveBrokers, PartitionMetadata } from './cluster-metadata.ts';
 import {
   confirmedEnd,
-  playsIn,
+  hasRole,
   watermarkOf,
   type BrokerContext,
   type BrokerSettings,
@@ -99,7 +99,7 @@ export function adopt(replica: Replica, news: PartitionMetadata, settings: Broke
  */
 export function* changeInSync(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   let withdrawn = false;
-  while (playsIn(ctx.state, partition, 'leader', epoch)) {
+  while (hasRole(ctx.state, partition, 'leader', epoch)) {
     const { brokerEpoch, replicas } = ctx.state;
     const { metadata, proposed } = replicas[partition] as Replica;
     if (metadata === null || proposed === null) return;
@@ -113,7 +113,7 @@ export function* changeInSync(partition: string, epoch: number, settings: Broker
       });
       ctx.update((state) => {
         const replica = state.replicas[partition] as Replica;
-        if (!playsIn(state, partition, 'leader', epoch)) return;
+        if (!hasRole(state, partition, 'leader', epoch)) return;
         if (answer.partitionEpoch > partitionEpoch) replica.proposed = null;
         adopt(replica, answer, settings, ctx);
         advance(replica, settings, ctx);

@@ -26,14 +26,14 @@ import {
 } from '../../sim/index.ts';
 import { nextLife } from '../base/next-incarnation.ts';
 import type { EffectStoreProtocol } from '../queue/effect-store.ts';
-import { belonging, committed, owns, type MemberSettings } from './group-member.ts';
+import { runMember, committed, owns, type MemberSettings } from './group-member.ts';
 import type { LogRecord } from './log-record.ts';
 import { GROUP_MEMBER_OPTIONS, memberSettings, type GroupMemberOptions } from './member-options.ts';
 import { RETRY_BACKOFF } from './partition-leaders.ts';
 import {
   cursorIn,
   newMember,
-  PATIENCE,
+  REQUEST_TIMEOUT,
   poll,
   type ConsumerContext,
   type LogConsumerState,
@@ -92,7 +92,7 @@ export function logConsumer(options: LogConsumerOptions): Actor<LogConsumerState
     init: (ctx) => newMember(ctx.self.id),
     recover: (_disk, ctx) => newMember(nextLife(ctx)),
     start: (_state, ctx) =>
-      ctx.spawn(belonging(settings, (partition, generation) => reading(partition, generation, settings, ctx), ctx)),
+      ctx.spawn(runMember(settings, (partition, generation) => reading(partition, generation, settings, ctx), ctx)),
   });
 }
 
@@ -133,7 +133,7 @@ function* handle(partition: string, { message: { id } }: LogRecord, settings: Se
       return;
     }
     try {
-      const first = yield* ctx.call(store, 'apply', { id, by, once: idempotent }, { deadline: PATIENCE });
+      const first = yield* ctx.call(store, 'apply', { id, by, once: idempotent }, { deadline: REQUEST_TIMEOUT });
       ctx.completed(operation, first.by === by ? 'ok' : 'fail', first.by === by ? undefined : 'done before', store);
       return;
     } catch (error) {

@@ -46,7 +46,7 @@ import {
   fence,
   initialState,
   recoveredController,
-  toldMetadata,
+  publishedMetadata,
   type ControllerContext,
   type LogControllerState,
   type RegisteredBroker,
@@ -205,10 +205,10 @@ function* settle(settings: Settings, ctx: ControllerContext): Flow<ClusterMetada
       changed ||= state.durable[name]?.partitionEpoch !== current.partitionEpoch;
       state.durable[name] = current;
     }
-    return changed ? toldMetadata(state) : undefined;
+    return changed ? publishedMetadata(state) : undefined;
   });
   if (news !== undefined) announce(news, settings, ctx);
-  return news ?? toldMetadata(ctx.state);
+  return news ?? publishedMetadata(ctx.state);
 }
 
 function* settleUnlessFailed(settings: Settings, ctx: ControllerContext): Flow {
@@ -265,7 +265,7 @@ function* heartbeat(
       wanted && unlessDiskFull(() => void electAll(state, (id) => state.brokers[id]?.alive ?? false, unclean, ctx))
     );
   });
-  return changed ? yield* settle(settings, ctx) : toldMetadata(ctx.state);
+  return changed ? yield* settle(settings, ctx) : publishedMetadata(ctx.state);
 }
 
 function* alterPartition(request: AlterPartition, settings: Settings, ctx: ControllerContext): Flow<PartitionMetadata> {

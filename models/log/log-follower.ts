@@ -11,7 +11,7 @@ import { flush } from './log-leader.ts';
 import { epochAt, epochEnd, lastEpoch } from './log-record.ts';
 import { truncate, writeRecord } from './log-storage.ts';
 import type { Fetched, LogBrokerProtocol } from './log-protocol.ts';
-import { playsIn, watermarkOf, type BrokerContext, type BrokerSettings, type Replica } from './replica-state.ts';
+import { hasRole, watermarkOf, type BrokerContext, type BrokerSettings, type Replica } from './replica-state.ts';
 import type { NodeRef } from '../../sim/index.ts';
 
 /** The time beyond `fetchWait` after which a follower retries its fetch. */
@@ -20,7 +20,7 @@ const GRACE = ms(300);
 /** Replicates from the leader of an epoch until a later epoch begins. */
 export function* following(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   let aligned = false;
-  const follows = (): boolean => playsIn(ctx.state, partition, 'follower', epoch);
+  const follows = (): boolean => hasRole(ctx.state, partition, 'follower', epoch);
   while (follows()) {
     try {
       if (!aligned) {
@@ -50,7 +50,7 @@ function* align(partition: string, leaderEpoch: number, settings: BrokerSettings
     const request = { partition, leaderEpoch, epoch };
     const theirs = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { deadline: settings.requestTimeout });
     const done = ctx.update((state) => {
-      if (!playsIn(state, partition, 'follower', leaderEpoch)) return true;
+      if (!hasRole(state, partition, 'follower', leaderEpoch)) return true;
       const replica = state.replicas[partition] as Replica;
       const own = epochEnd(replica.log, theirs.epoch);
       truncate(replica, Math.min(own.endOffset, theirs.endOffset), ctx);
@@ -66,7 +66,7 @@ function* fetchOnce(partition: string, leaderEpoch: number, settings: BrokerSett
   const request = { partition, leaderEpoch, offset, broker: ctx.self.id, brokerEpoch };
   const deadline = settings.fetchWait + GRACE;
   const fetched = yield* ctx.call(leaderOf(partition, settings, ctx), 'fetchReplica', request, { deadline });
-  if (!playsIn(ctx.state, partition, 'follower', leaderEpoch)) return;
+  if (!hasRole(ctx.state, partition, 'follower', leaderEpoch)) return;
   ctx.update((state) => take(state.replicas[partition] as Replica, fetched, ctx));
   if (fetched.records.length > 0) yield* flush(partition, settings, ctx);
 }

@@ -10,7 +10,7 @@ import { isAborted, knownEnd, lastStableOffset } from './partition-transactions.
 import { knownOffset, noteSequence } from './producer-sequences.ts';
 import {
   appendedTo,
-  playsIn,
+  hasRole,
   syncedUpTo,
   watermarkOf,
   type BrokerContext,
@@ -28,7 +28,7 @@ function led(state: LogBrokerState, partition: string): { readonly replica: Repl
   if (
     replica === undefined ||
     replica.metadata === null ||
-    !playsIn(state, partition, 'leader', replica.metadata.leaderEpoch)
+    !hasRole(state, partition, 'leader', replica.metadata.leaderEpoch)
   )
     throw reject('not-leader', `this broker does not lead ${partition}`);
   return { replica, epoch: replica.metadata.leaderEpoch };
@@ -69,7 +69,7 @@ function append(
 export function* confirm(partition: string, epoch: number, settings: BrokerSettings, ctx: BrokerContext): Flow {
   yield* flush(partition, settings, ctx);
   ctx.update((state) => {
-    if (playsIn(state, partition, 'leader', epoch)) advance(state.replicas[partition] as Replica, settings, ctx);
+    if (hasRole(state, partition, 'leader', epoch)) advance(state.replicas[partition] as Replica, settings, ctx);
   });
 }
 
@@ -93,7 +93,7 @@ function* replicated(
   const deadline = ctx.clock.monotonic + requestTimeout;
   for (;;) {
     // The outcome is indefinite: the next leader may or may not have the record.
-    if (!playsIn(ctx.state, partition, 'leader', epoch))
+    if (!hasRole(ctx.state, partition, 'leader', epoch))
       throw reject('not-leader', `${partition} has another leader now`, undefined, false);
     if ((ctx.state.replicas[partition] as Replica).highWatermark > offset) return;
     if (!(yield* woken(watermarkOf(partition), deadline, ctx)))

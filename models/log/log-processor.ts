@@ -25,8 +25,8 @@ import {
 } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import { nextLife } from '../base/next-incarnation.ts';
-import { belonging, committed, owns, type MemberSettings } from './group-member.ts';
-import { DEADLINE, IdempotentWriter, insist, type NewMessage } from './idempotent-writer.ts';
+import { runMember, committed, owns, type MemberSettings } from './group-member.ts';
+import { ATTEMPT_TIMEOUT, IdempotentWriter, retryUntilFinal, type NewMessage } from './idempotent-writer.ts';
 import type { LogRecord } from './log-record.ts';
 import { LogTransaction, newInstance } from './log-transaction.ts';
 import { GROUP_MEMBER_OPTIONS, memberSettings, type GroupMemberOptions } from './member-options.ts';
@@ -114,7 +114,7 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
         const task = { partition, generation, settings, ctx };
         return insistent(task, () => (transactions === undefined ? apart(task) : together(task, transactions)));
       };
-      ctx.spawn(belonging(settings, reading, ctx));
+      ctx.spawn(runMember(settings, reading, ctx));
     },
   });
 }
@@ -206,7 +206,10 @@ function* together(task: Task, transactions: TransactionCoordinatorRef): Flow {
 function* placed({ partition, settings, ctx }: Task): Flow {
   const { coordinator, group } = settings;
   const request = { group, partitions: [partition] };
-  const known = yield* insist(() => ctx.call(coordinator, 'committed', request, { deadline: DEADLINE }), ctx);
+  const known = yield* retryUntilFinal(
+    () => ctx.call(coordinator, 'committed', request, { deadline: ATTEMPT_TIMEOUT }),
+    ctx,
+  );
   const cursor = cursorAt(known.offsets[partition] ?? 0, known.epochs[partition] ?? 0, settings);
   ctx.update((state) => void (state.partitions[partition] = cursor));
 }

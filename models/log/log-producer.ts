@@ -38,14 +38,14 @@ import type { LogMessage } from './log-record.ts';
 import {
   askForLeaders,
   findLeader,
-  nobodyKnown,
+  emptyLeaderCache,
   RETRY_BACKOFF,
   type Brokers,
-  type KnowsLeaders,
+  type LeaderCache,
 } from './partition-leaders.ts';
-import { MOST_UNDER_WAY, newLane, settle, startOver, takeNext, type Lane } from './producer-queues.ts';
+import { MAX_IN_FLIGHT, newLane, settle, startOver, takeNext, type Lane } from './producer-queues.ts';
 
-export interface LogProducerState extends KnowsLeaders {
+export interface LogProducerState extends LeaderCache {
   /** The id of this producer until its next crash. */
   session: string;
   published: number;
@@ -146,7 +146,7 @@ export function logProducer(options: LogProducerOptions): Actor<LogProducerState
     session,
     published: 0,
     acknowledged: 0,
-    ...nobodyKnown(),
+    ...emptyLeaderCache(),
     lanes: byName(Object.fromEntries(partitions.map((partition) => [partition, newLane(session)]))),
   });
 
@@ -169,8 +169,8 @@ function settingsOf(options: LogProducerOptions): Settings {
   const maxInFlight = wholeNumber(options.maxInFlight ?? 1, 'logProducer.maxInFlight');
   if (idempotent && acks !== 'all')
     throw new ConfigError('logProducer.idempotent', idempotent, `false with acks ${acks}`);
-  if (idempotent && maxInFlight > MOST_UNDER_WAY)
-    throw new ConfigError('logProducer.maxInFlight', maxInFlight, `at most ${MOST_UNDER_WAY} when idempotent`);
+  if (idempotent && maxInFlight > MAX_IN_FLIGHT)
+    throw new ConfigError('logProducer.maxInFlight', maxInFlight, `at most ${MAX_IN_FLIGHT} when idempotent`);
   wholeNumber(partitions.length, 'logProducer.partitions.length');
   if (!Array.isArray(partitions)) throw new ConfigError('logProducer.partitions', partitions, 'a list of names');
   const every = compile(options.every ?? exponential({ mean: ms(50) }), 'logProducer.every');

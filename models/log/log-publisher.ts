@@ -11,7 +11,7 @@ import { murmur3 } from '../hashing/murmur3.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { IdempotentWriter } from './idempotent-writer.ts';
-import { nobodyKnown, type Brokers, type KnowsLeaders } from './partition-leaders.ts';
+import { emptyLeaderCache, type Brokers, type LeaderCache } from './partition-leaders.ts';
 
 export interface LogPublisherOptions {
   readonly brokers: Brokers;
@@ -37,19 +37,19 @@ const OPTIONS: OptionFields<LogPublisherOptions> = {
  *
  * @throws ConfigError if an option is invalid.
  */
-export function logPublisher(options: LogPublisherOptions): Actor<KnowsLeaders, ComponentProtocol> {
+export function logPublisher(options: LogPublisherOptions): Actor<LeaderCache, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'logPublisher');
   const { brokers, partitions } = options;
   for (const field of ['brokers', 'partitions'] as const)
     if (options[field].length === 0) throw new ConfigError(`logPublisher.${field}`, options[field], 'at least one');
   const timeout = parsePeriod(options.deliveryTimeout ?? '3s', 'logPublisher.deliveryTimeout');
-  function* givesUp(partition: string, ctx: Context<KnowsLeaders>): Flow {
+  function* givesUp(partition: string, ctx: Context<LeaderCache>): Flow {
     yield* ctx.sleep(timeout);
     throw reject('delivery-timeout', `${partition} has not acknowledged the message`, undefined, false);
   }
-  return defineActor<KnowsLeaders, ComponentProtocol>({
+  return defineActor<LeaderCache, ComponentProtocol>({
     role: 'publisher',
-    init: nobodyKnown,
+    init: emptyLeaderCache,
     flows: {
       *ask(asked, ctx) {
         if (asked.op === 'read') return { by: ctx.self.id };

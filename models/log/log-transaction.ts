@@ -7,8 +7,8 @@
 import type { Context, Flow, MessageOf, Op, Payload, Reply } from '../../sim/index.ts';
 import type { CoordinatorRef } from './group-coordinator.ts';
 import type { Offsets } from './group-state.ts';
-import { DEADLINE, IdempotentWriter, insist, type NewMessage } from './idempotent-writer.ts';
-import type { Brokers, KnowsLeaders } from './partition-leaders.ts';
+import { ATTEMPT_TIMEOUT, IdempotentWriter, retryUntilFinal, type NewMessage } from './idempotent-writer.ts';
+import type { Brokers, LeaderCache } from './partition-leaders.ts';
 import { nameOf, type TransactionName, type TransactionOutcome } from './partition-transactions.ts';
 import type { TransactionCoordinatorProtocol, TransactionCoordinatorRef } from './transaction-coordinator.ts';
 
@@ -27,12 +27,12 @@ export function* newInstance(
   ctx: Pick<Context, 'sleep' | 'call'>,
 ): Flow<TransactionName> {
   const ask = (): Op<{ readonly epoch: number }> =>
-    ctx.call(transactions, 'initProducer', { transactionalId }, { deadline: DEADLINE });
-  const { epoch } = yield* insist(ask, ctx);
+    ctx.call(transactions, 'initProducer', { transactionalId }, { deadline: ATTEMPT_TIMEOUT });
+  const { epoch } = yield* retryUntilFinal(ask, ctx);
   return { transactionalId, epoch };
 }
 
-export class LogTransaction<S extends KnowsLeaders> {
+export class LogTransaction<S extends LeaderCache> {
   readonly #name: TransactionName;
   readonly #transactions: TransactionCoordinatorRef;
   readonly #writer: IdempotentWriter<S>;
@@ -62,7 +62,10 @@ export class LogTransaction<S extends KnowsLeaders> {
   *commitOffsets(request: { readonly group: string } & Offsets, coordinator: CoordinatorRef): Flow {
     yield* this.#ask('addToTransaction', { ...this.#name, groups: [request.group] });
     const all = { ...request, transaction: this.#name };
-    yield* insist(() => this.#ctx.call(coordinator, 'commitInTransaction', all, { deadline: DEADLINE }), this.#ctx);
+    yield* retryUntilFinal(
+      () => this.#ctx.call(coordinator, 'commitInTransaction', all, { deadline: ATTEMPT_TIMEOUT }),
+      this.#ctx,
+    );
   }
 
   /**
@@ -78,6 +81,9 @@ export class LogTransaction<S extends KnowsLeaders> {
     message: M,
     request: Payload<TransactionCoordinatorProtocol, M>,
   ): Flow<Reply<TransactionCoordinatorProtocol, M>> {
-    return insist(() => this.#ctx.call(this.#transactions, message, request, { deadline: DEADLINE }), this.#ctx);
+    return retryUntilFinal(
+      () => this.#ctx.call(this.#transactions, message, request, { deadline: ATTEMPT_TIMEOUT }),
+      this.#ctx,
+    );
   }
 }

@@ -11,13 +11,13 @@ export interface PartitionLeader {
 /** The leader of each partition. */
 export type PartitionLeaders = Record<string, PartitionLeader>;
 
-export interface KnowsLeaders {
+export interface LeaderCache {
   leaders: PartitionLeaders;
   /** The time of the last metadata request, on the client's monotonic clock. */
   askedAt: number;
 }
 
-export const nobodyKnown = (): KnowsLeaders => ({ leaders: {}, askedAt: 0 });
+export const emptyLeaderCache = (): LeaderCache => ({ leaders: {}, askedAt: 0 });
 
 export type Brokers = readonly NodeRef<LogBrokerProtocol>[];
 
@@ -37,7 +37,7 @@ function leaderIn(
  * Returns the leader of a partition, and requests metadata if it is not cached. Returns undefined if the broker knows
  * no leader either.
  */
-export function* findLeader<S extends KnowsLeaders>(
+export function* findLeader<S extends LeaderCache>(
   partition: string,
   brokers: Brokers,
   ctx: Context<S>,
@@ -55,12 +55,12 @@ export function* findLeader<S extends KnowsLeaders>(
 const METADATA_MAX_AGE = s(1);
 
 /** Refreshes the metadata if it is stale (Kafka's `metadata.max.age.ms`). */
-export function* refreshLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Context<S>): Flow {
+export function* refreshLeaders<S extends LeaderCache>(brokers: Brokers, ctx: Context<S>): Flow {
   if (ctx.clock.monotonic - ctx.state.askedAt > METADATA_MAX_AGE) yield* askForLeaders(brokers, ctx);
 }
 
 /** Requests metadata from a random broker, and keeps any newer entries. */
-export function* askForLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Context<S>): Flow {
+export function* askForLeaders<S extends LeaderCache>(brokers: Brokers, ctx: Context<S>): Flow {
   yield* askBroker(ctx.random.pick(brokers), ctx);
 }
 
@@ -68,11 +68,11 @@ export function* askForLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Co
  * Requests metadata from every broker. Use it after a long timeout, where one dead or deposed broker would cost that
  * time again.
  */
-export function* askAllForLeaders<S extends KnowsLeaders>(brokers: Brokers, ctx: Context<S>): Flow {
+export function* askAllForLeaders<S extends LeaderCache>(brokers: Brokers, ctx: Context<S>): Flow {
   for (const broker of brokers) yield* askBroker(broker, ctx);
 }
 
-function* askBroker<S extends KnowsLeaders>(broker: NodeRef<LogBrokerProtocol>, ctx: Context<S>): Flow {
+function* askBroker<S extends LeaderCache>(broker: NodeRef<LogBrokerProtocol>, ctx: Context<S>): Flow {
   ctx.update((state) => void (state.askedAt = ctx.clock.monotonic));
   try {
     const answer = yield* ctx.call(broker, 'metadata', undefined, { deadline: ms(200) });

@@ -6,13 +6,13 @@ import type { LogMessage, LogRecord } from './log-record.ts';
 import {
   askForLeaders,
   findLeader,
-  nobodyKnown,
+  emptyLeaderCache,
   refreshLeaders,
   RETRY_BACKOFF,
   type Brokers,
-  type KnowsLeaders,
+  type LeaderCache,
 } from './partition-leaders.ts';
-import { commonEnd, heardOf, type ReadPosition } from './read-position.ts';
+import { commonEnd, knownEpoch, type ReadPosition } from './read-position.ts';
 
 export interface PartitionCursor extends ReadPosition {
   /** The next offset to process. All lower offsets are done. */
@@ -28,7 +28,7 @@ export interface PartitionCursor extends ReadPosition {
   busySince: number | null;
 }
 
-export interface LogConsumerState extends KnowsLeaders {
+export interface LogConsumerState extends LeaderCache {
   /** The member id of this consumer until its next crash. */
   session: string;
   /** The member's generation, or 0 before it has joined. */
@@ -48,7 +48,7 @@ export interface LogConsumerState extends KnowsLeaders {
 /** Returns the state of a member that has not joined yet. */
 export const newMember = (session: string): LogConsumerState => ({
   session,
-  ...nobodyKnown(),
+  ...emptyLeaderCache(),
   generation: 0,
   revoked: false,
   partitions: byName(),
@@ -83,7 +83,7 @@ export interface Batch {
 const NOTHING: Batch = { records: [], passed: [] };
 
 export type ConsumerContext = Context<LogConsumerState>;
-export const PATIENCE = ms(500);
+export const REQUEST_TIMEOUT = ms(500);
 
 /** Returns the cursor of a partition whose reader is still running. */
 export const cursorIn = ({ partitions }: LogConsumerState, partition: string): PartitionCursor =>
@@ -98,7 +98,7 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
       const cursor = cursorIn(ctx.state, partition);
       // Without a start offset, fetch beyond the end: the error reports the end offset.
       const offset = cursor.placed ? cursor.processed : Number.MAX_SAFE_INTEGER;
-      const leaderEpoch = heardOf(ctx.state, partition, cursor);
+      const leaderEpoch = knownEpoch(ctx.state, partition, cursor);
       const request = {
         partition,
         offset,
@@ -106,7 +106,9 @@ export function* poll(partition: string, settings: ReaderSettings, ctx: Consumer
         leaderEpoch,
         ...(isolation === 'committed' && { isolation }),
       };
-      const { records, aborted = [] } = yield* ctx.call(from, 'fetch', request, { deadline: fetchWait + PATIENCE });
+      const { records, aborted = [] } = yield* ctx.call(from, 'fetch', request, {
+        deadline: fetchWait + REQUEST_TIMEOUT,
+      });
       ctx.update((state) => void (cursorIn(state, partition).validIn = leaderEpoch));
       // A follower with no new records may be lagging, so go back to the leader.
       if (records.length === 0) {

@@ -41,7 +41,7 @@ export const newLane = (session: string): Lane => ({
  * The maximum span from the oldest to the newest message in flight. The leader remembers no more sequence numbers than
  * this.
  */
-export const MOST_UNDER_WAY = REMEMBERED_SEQUENCES;
+export const MAX_IN_FLIGHT = REMEMBERED_SEQUENCES;
 
 /**
  * Starts over with a new producer id (KIP-360). This is needed when the leader reports a sequence gap although nothing
@@ -76,7 +76,7 @@ export function takeNext(lane: Lane, session: string, idempotent: boolean, now: 
   }
   const [oldest = lane.taken] = lane.underWay;
   // The leader could no longer deduplicate the oldest message in flight.
-  if (idempotent && lane.taken - oldest >= MOST_UNDER_WAY) return undefined;
+  if (idempotent && lane.taken - oldest >= MAX_IN_FLIGHT) return undefined;
   const next = lane.waiting.shift();
   if (next === undefined) return undefined;
   const order = lane.taken++;

@@ -7,7 +7,7 @@
  * therefore asks the leader where the epoch of its last record ends, and rewinds if that is before its own position.
  */
 import { ms, type Context, type Flow } from '../../sim/index.ts';
-import { findLeader, type Brokers, type KnowsLeaders } from './partition-leaders.ts';
+import { findLeader, type Brokers, type LeaderCache } from './partition-leaders.ts';
 
 export interface ReadPosition {
   /** The leader epoch of the last record read, or 0 if none was read. */
@@ -16,10 +16,10 @@ export interface ReadPosition {
   validIn: number;
 }
 
-const PATIENCE = ms(500);
+const REQUEST_TIMEOUT = ms(500);
 
 /** Returns the highest leader epoch that the reader knows, which it sends with each fetch. */
-export const heardOf = ({ leaders }: KnowsLeaders, partition: string, { validIn }: ReadPosition): number =>
+export const knownEpoch = ({ leaders }: LeaderCache, partition: string, { validIn }: ReadPosition): number =>
   Math.max(validIn, leaders[partition]?.leaderEpoch ?? 0);
 
 /** The end of the log prefix that the reader shares with the leader of epoch `validIn`. */
@@ -32,18 +32,18 @@ export interface CommonEnd extends ReadPosition {
  * undefined if there is no leader.
  * @throws CallError if the request fails.
  */
-export function* commonEnd<S extends KnowsLeaders>(
+export function* commonEnd<S extends LeaderCache>(
   partition: string,
   position: ReadPosition,
   brokers: Brokers,
   ctx: Context<S>,
 ): Flow<CommonEnd | 'known' | undefined> {
   const { epoch } = position;
-  if (epoch === 0 || heardOf(ctx.state, partition, position) <= position.validIn) return 'known';
+  if (epoch === 0 || knownEpoch(ctx.state, partition, position) <= position.validIn) return 'known';
   const leader = yield* findLeader(partition, brokers, ctx);
   if (leader === undefined) return undefined;
   const { leaderEpoch = 0 } = ctx.state.leaders[partition] ?? {};
   const request = { partition, leaderEpoch, epoch };
-  const end = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { deadline: PATIENCE });
+  const end = yield* ctx.call(leader, 'offsetForLeaderEpoch', request, { deadline: REQUEST_TIMEOUT });
   return { offset: end.endOffset, epoch: end.epoch, validIn: leaderEpoch };
 }

@@ -96,7 +96,7 @@ export const appendedTo = (partition: string): string => `appended/${partition}`
 export const watermarkOf = (partition: string): string => `watermark/${partition}`;
 
 /** Returns whether the broker still has this role in this epoch. */
-export function playsIn(
+export function hasRole(
   { replicas, broken }: LogBrokerState,
   partition: string,
   role: 'leader' | 'follower',

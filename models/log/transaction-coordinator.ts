@@ -82,7 +82,7 @@ const TRANSACTION_COORDINATOR_OPTIONS: OptionFields<TransactionCoordinatorOption
 };
 
 /** The time that a request waits for the previous transaction to end. */
-const END_PATIENCE = ms(500);
+const END_WAIT = ms(500);
 
 /**
  * Creates a Kafka-style transaction coordinator that commits writes to several partitions atomically and fences zombie
@@ -160,7 +160,7 @@ function* initProducer(
 
 /** Waits until a transaction that is ending has all its markers. */
 function* ended(id: string, ctx: TransactionContext): Flow {
-  if (isEnding(ctx.state, id)) yield* signalWithin(endOf(id), END_PATIENCE, ctx);
+  if (isEnding(ctx.state, id)) yield* signalWithin(endOf(id), END_WAIT, ctx);
   if (idIn(ctx.state, id).phase !== 'none')
     throw reject('concurrent-transactions', `a transaction of ${id} has not ended yet`);
 }

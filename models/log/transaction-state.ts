@@ -2,7 +2,7 @@
 import { byName, reject, type Context, type DiskView, type Flow } from '../../sim/index.ts';
 import { LogFile } from '../storage/log-file.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
-import { nobodyKnown, type KnowsLeaders } from './partition-leaders.ts';
+import { emptyLeaderCache, type LeaderCache } from './partition-leaders.ts';
 import type { TransactionOutcome } from './partition-transactions.ts';
 
 export interface TransactionalId {
@@ -25,7 +25,7 @@ export interface TransactionalId {
   begunAt: number;
 }
 
-export interface TransactionCoordinatorState extends KnowsLeaders {
+export interface TransactionCoordinatorState extends LeaderCache {
   ids: Record<string, TransactionalId>;
   /** Whether an fsync has failed. The coordinator then rejects requests until it restarts. */
   broken: boolean;
@@ -38,7 +38,11 @@ type TransactionRecord = { readonly id: string } & Omit<TransactionalId, 'begunA
 
 const LOG = new LogFile<TransactionRecord>('transactions');
 
-export const noTransactions = (): TransactionCoordinatorState => ({ ...nobodyKnown(), ids: byName(), broken: false });
+export const noTransactions = (): TransactionCoordinatorState => ({
+  ...emptyLeaderCache(),
+  ids: byName(),
+  broken: false,
+});
 
 const UNUSED: TransactionalId = { epoch: 0, phase: 'none', partitions: [], groups: [], before: 'none', begunAt: 0 };
 

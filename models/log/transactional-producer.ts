@@ -28,10 +28,10 @@ import {
 } from '../../sim/index.ts';
 import { nextLife } from '../base/next-incarnation.ts';
 import { LogTransaction, newInstance, type TransactionParties } from './log-transaction.ts';
-import { nobodyKnown, type KnowsLeaders } from './partition-leaders.ts';
+import { emptyLeaderCache, type LeaderCache } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';
 
-export interface TransactionalProducerState extends KnowsLeaders {
+export interface TransactionalProducerState extends LeaderCache {
   /** The id of this producer until its next crash. */
   session: string;
   published: number;
@@ -103,7 +103,7 @@ export function transactionalProducer(
   checkOptions(options, TRANSACTIONAL_PRODUCER_OPTIONS, 'transactionalProducer');
   const settings = settingsOf(options);
   const stateOf = (session: string): TransactionalProducerState => ({
-    ...nobodyKnown(),
+    ...emptyLeaderCache(),
     session,
     published: 0,
     committed: 0,

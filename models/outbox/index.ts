@@ -13,9 +13,9 @@
  */
 export {
   outboxService,
-  type Announcing,
-  type AnnouncingServerOptions,
-  type AnnouncingServerState,
+  type PublishMode,
+  type OutboxServiceOptions,
+  type OutboxServiceState,
 } from './outbox-service.ts';
 export { inboxWorker, type InboxWorkerOptions, type InboxWorkerState } from './inbox-worker.ts';
 export type { OutboxEvent } from './outbox-event.ts';

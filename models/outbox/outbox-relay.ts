@@ -152,7 +152,7 @@ class Relay {
   }
 
   private *send(events: readonly OutboxEvent[], ctx: RelayContext): Flow {
-    yield* ctx.all(byThing(events).map((those) => this.publishInTurn(those, ctx)));
+    yield* ctx.all(byAggregate(events).map((those) => this.publishInTurn(those, ctx)));
     if (events.length === 0) return;
     yield* this.transaction(function* (transaction) {
       for (const { id } of events) yield* transaction.execute({ op: 'delete', key: `${OUTBOX}${id}` });
@@ -189,7 +189,7 @@ class Relay {
 }
 
 /** Groups events by aggregate, because only the events of one aggregate must stay in order. */
-function byThing(events: readonly OutboxEvent[]): readonly (readonly OutboxEvent[])[] {
+function byAggregate(events: readonly OutboxEvent[]): readonly (readonly OutboxEvent[])[] {
   const things = new Map<string, OutboxEvent[]>();
   for (const event of events) {
     const those = things.get(event.aggregateid);

@@ -38,16 +38,16 @@ import type { QueueProtocol } from '../queue/work-queue.ts';
 import { ownName } from '../replication/ask-group.ts';
 import { OUTBOX, type OutboxEvent } from './outbox-event.ts';
 
-export type Announcing = 'outbox' | 'after-commit' | 'before-commit';
+export type PublishMode = 'outbox' | 'after-commit' | 'before-commit';
 
-export interface AnnouncingServerOptions {
+export interface OutboxServiceOptions {
   /** The service's database. */
   readonly store: DatabaseNodes;
   /**
    * When and how events are published.
    * @defaultValue `'outbox'`
    */
-  readonly announce?: Announcing;
+  readonly announce?: PublishMode;
   /**
    * The queue for dual writes. It is required with `after-commit` and `before-commit`, and not allowed with `outbox`,
    * where a relay publishes.
@@ -80,7 +80,7 @@ export interface AnnouncingServerOptions {
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<AnnouncingServerOptions> = {
+const OPTIONS: OptionFields<OutboxServiceOptions> = {
   store: 'a transactionalStore node',
   announce: true,
   queue: true,
@@ -91,7 +91,7 @@ const OPTIONS: OptionFields<AnnouncingServerOptions> = {
   role: true,
 };
 
-export interface AnnouncingServerState extends DatabaseClientState {
+export interface OutboxServiceState extends DatabaseClientState {
   /** The number of requests in progress. */
   busy: number;
 }
@@ -99,7 +99,7 @@ export interface AnnouncingServerState extends DatabaseClientState {
 /** The maximum number of attempts if the store aborts a transaction. */
 const ATTEMPTS = 5;
 
-type ServerContext = Context<AnnouncingServerState>;
+type ServerContext = Context<OutboxServiceState>;
 
 /**
  * Creates a service that stores each request in its database and publishes an event for it, through a transactional
@@ -109,7 +109,7 @@ type ServerContext = Context<AnnouncingServerState>;
  *
  * @throws ConfigError if an option is invalid.
  */
-export function outboxService(options: AnnouncingServerOptions): Actor<AnnouncingServerState, ComponentProtocol> {
+export function outboxService(options: OutboxServiceOptions): Actor<OutboxServiceState, ComponentProtocol> {
   checkOptions(options, OPTIONS, 'outboxService');
   const announce = options.announce ?? 'outbox';
   oneOf(announce, ['outbox', 'after-commit', 'before-commit'], 'outboxService.announce');
@@ -121,8 +121,8 @@ export function outboxService(options: AnnouncingServerOptions): Actor<Announcin
         ? 'no queue, because a relay publishes the events of an outbox'
         : `a queue, because publish is '${announce}'`,
     );
-  const server = new Announcer(options, announce);
-  return defineActor<AnnouncingServerState, ComponentProtocol>({
+  const server = new Service(options, announce);
+  return defineActor<OutboxServiceState, ComponentProtocol>({
     role: options.role ?? 'server',
     init: () => ({ busy: 0 }),
     flows: { ask: (asked, ctx) => server.serve(asked, ctx) },
@@ -130,16 +130,16 @@ export function outboxService(options: AnnouncingServerOptions): Actor<Announcin
 }
 
 /** The behaviour of the service. It holds only options, no state. */
-class Announcer {
-  private readonly options: AnnouncingServerOptions;
-  private readonly announce: Announcing;
+class Service {
+  private readonly options: OutboxServiceOptions;
+  private readonly announce: PublishMode;
   private readonly store: DatabaseClient;
   private readonly service: Sampler;
   private readonly maxInFlight: number;
   private readonly deadline: Micros;
   private readonly entity: string;
 
-  constructor(options: AnnouncingServerOptions, announce: Announcing) {
+  constructor(options: OutboxServiceOptions, announce: PublishMode) {
     this.options = options;
     this.store = new DatabaseClient(options.store, 'outboxService.store');
     this.announce = announce;

@@ -416,7 +416,7 @@ function nextPlace(state: QueueState, maxAttempts: number, prefers: readonly str
   for (;;) {
     const at = mostPreferred(state.ready, prefers) ?? firstFree(state);
     const next = state.ready[at];
-    if (next === undefined || next.attempts < maxAttempts || !setAside(state, copyOf(next), ctx)) return at;
+    if (next === undefined || next.attempts < maxAttempts || !deadLetter(state, copyOf(next), ctx)) return at;
     state.ready.splice(at, 1);
     ctx.gauge('waiting', state.ready.length);
     delete state.lapsed[next.id];
@@ -509,7 +509,7 @@ function redeliver(state: QueueState, ctx: QueueContext): void {
  * Moves a message to the dead-letter queue. Returns false if the disk is full, and the message is then delivered once
  * more.
  */
-function setAside(state: QueueState, message: QueuedMessage, ctx: QueueContext): boolean {
+function deadLetter(state: QueueState, message: QueuedMessage, ctx: QueueContext): boolean {
   try {
     journal(state, { event: 'dead', id: message.id }, ctx);
   } catch (error) {

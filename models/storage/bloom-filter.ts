@@ -46,7 +46,7 @@ export function bloomFilter(keys: readonly string[], options: BloomFilterOptions
   checkOptions(options, BLOOM_FILTER_OPTIONS, 'bloomFilter');
   const { bitsPerKey = 10 } = options;
   numberWithin(bitsPerKey, 'bloomFilter.bitsPerKey', { above: 0, most: 1_000 });
-  const { hashes = bestHashes(bitsPerKey) } = options;
+  const { hashes = optimalHashCount(bitsPerKey) } = options;
   wholeNumber(hashes, 'bloomFilter.hashes', { most: 100 });
   const size = Math.max(1, Math.ceil(keys.length * bitsPerKey));
   const words = Array.from({ length: Math.ceil(size / 32) }, () => 0);
@@ -64,7 +64,7 @@ export function mayContain({ size, hashes, words }: BloomFilter, key: string): b
 }
 
 /** Returns the number of hash functions that minimises a Bloom filter's false positive rate: (m/n) ln 2, rounded. */
-export const bestHashes = (bitsPerKey: number): number => Math.max(1, Math.round(bitsPerKey * maths.LN2));
+export const optimalHashCount = (bitsPerKey: number): number => Math.max(1, Math.round(bitsPerKey * maths.LN2));
 
 /** Returns the theoretical false positive rate of a Bloom filter: (1 − e^(−kn/m))^k. */
 export const falsePositiveRate = (bitsPerKey: number, hashes: number): number =>

@@ -15,7 +15,7 @@
  * @module orrery/models/storage
  */
 export {
-  bestHashes,
+  optimalHashCount,
   bloomFilter,
   falsePositiveRate,
   mayContain,
@@ -36,3 +36,4 @@ export {
   type SortedTable,
 } from './sorted-table.ts';
 export { syncOrStop } from '../base/sync-or-stop.ts';
+export * from './deprecated.ts';

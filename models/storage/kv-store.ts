@@ -34,7 +34,7 @@ import {
 } from '../../sim/index.ts';
 import type { Actor, Context, DiskView, Distribution, Flow, Sampler } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { isNew, memoryFrom, noteAsked, recordOf, type Memory, type MemoryRecord } from './request-memory.ts';
+import { isNew, memoryFrom, rememberRequest, recordOf, type Memory, type MemoryRecord } from './request-memory.ts';
 import type { KvFound, KvProtocol, KvValue } from './kv-protocol.ts';
 
 export interface KvStoreOptions {
@@ -237,7 +237,7 @@ class KvTable {
 /** Remembers the idempotency key and fencing token of a record that was just written or replayed. */
 function remember(state: Pick<KvStoreState, 'memory'>, record: LogRecord): void {
   if (record.operation === undefined && record.token === undefined) return;
-  noteAsked((state.memory ??= memoryFrom()), record);
+  rememberRequest((state.memory ??= memoryFrom()), record);
 }
 
 const logName = (generation: number): string => `log-${generation % 2}`;

@@ -19,7 +19,7 @@ export interface MemoryRecord {
 }
 
 /** The number of idempotency keys to remember. This is enough because retries arrive within seconds. */
-const MOST = 10_000;
+const MAX_KEYS = 10_000;
 
 export const memoryFrom = ({ operations, tokens }: MemoryRecord = { operations: [], tokens: [] }): Memory => ({
   operations: new Set(operations),
@@ -32,13 +32,13 @@ export const recordOf = ({ operations, tokens }: Memory): MemoryRecord => ({
   tokens: [...tokens],
 });
 
-export function noteAsked(
+export function rememberRequest(
   memory: Memory,
   { key, operation, token }: { readonly key: string; readonly operation?: string; readonly token?: number },
 ): void {
   if (operation !== undefined) {
     memory.operations.add(operation);
-    if (memory.operations.size > MOST) memory.operations.delete(memory.operations.values().next().value as string);
+    if (memory.operations.size > MAX_KEYS) memory.operations.delete(memory.operations.values().next().value as string);
   }
   if (token === undefined) return;
   const highest = memory.tokens.get(key) ?? 0;

@@ -59,10 +59,10 @@ export function eventPattern(options: EventPatternOptions): EventPattern {
   return { steps, within: parsePeriod(within, 'eventPattern.within') };
 }
 
-export const nothingBegun = (): PatternState => ({ watermark: 0, waiting: new Map(), begun: new Map() });
+export const emptyPatternState = (): PatternState => ({ watermark: 0, waiting: new Map(), begun: new Map() });
 
 /** Buffers an event for pattern matching. Returns false if the event is older than the watermark and was dropped. */
-export function takeForPattern(state: PatternState, event: TimedEvent): boolean {
+export function addToPattern(state: PatternState, event: TimedEvent): boolean {
   if (event.time < state.watermark) return false;
   const waiting = state.waiting.get(event.key);
   if (waiting === undefined) state.waiting.set(event.key, [event]);

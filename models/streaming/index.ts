@@ -24,12 +24,12 @@ export {
 } from './windowing.ts';
 export {
   advanceWatermark,
-  noWindows,
-  takeEvent,
+  emptyWindows,
+  addToWindows,
   type Aggregate,
   type KeyedWindows,
-  type Taken,
-  type WindowAnswer,
+  type WindowUpdate,
+  type WindowOutput,
   type WindowRule,
 } from './keyed-windows.ts';
 export { windowResults, type WindowResult } from './window-results.ts';
@@ -52,8 +52,8 @@ export type {
 export {
   eventPattern,
   matchPattern,
-  nothingBegun,
-  takeForPattern,
+  emptyPatternState,
+  addToPattern,
   type EventPattern,
   type EventPatternOptions,
   type PatternMatch,
@@ -61,3 +61,4 @@ export {
   type PatternStep,
 } from './event-pattern.ts';
 export { windowsAddUp, type WindowsAddUpOptions } from './windows-add-up.ts';
+export * from './deprecated.ts';

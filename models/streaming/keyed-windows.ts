@@ -23,7 +23,7 @@ export interface WindowRule {
   readonly lateness: Micros;
 }
 
-export interface WindowAnswer extends TimeWindow {
+export interface WindowOutput extends TimeWindow {
   readonly key: string;
   /** The aggregate. It is absent in a pure retraction, when a session has merged into a longer one. */
   readonly value?: number;
@@ -45,12 +45,12 @@ export interface KeyedWindows {
  * The effect of one event: updates to results that were already emitted, and the windows for which the event was too
  * late.
  */
-export interface Taken {
-  readonly answers: readonly WindowAnswer[];
+export interface WindowUpdate {
+  readonly answers: readonly WindowOutput[];
   readonly missed: readonly TimeWindow[];
 }
 
-export const noWindows = (): KeyedWindows => ({ watermark: 0, open: new Map() });
+export const emptyWindows = (): KeyedWindows => ({ watermark: 0, open: new Map() });
 
 const MERGES: Readonly<Record<Aggregate, (a: number, b: number) => number>> = {
   count: (a, b) => a + b,
@@ -59,10 +59,10 @@ const MERGES: Readonly<Record<Aggregate, (a: number, b: number) => number>> = {
   max: Math.max,
 };
 
-export function takeEvent(rule: WindowRule, state: KeyedWindows, event: TimedEvent): Taken {
+export function addToWindows(rule: WindowRule, state: KeyedWindows, event: TimedEvent): WindowUpdate {
   const { windowing, aggregate, lateness } = rule;
   const oldest = state.watermark - lateness;
-  const answers: WindowAnswer[] = [];
+  const answers: WindowOutput[] = [];
   const missed: TimeWindow[] = [];
   for (const { start, end } of windowsAt(windowing, event.time)) {
     if (windowing.merges ? event.time < oldest : end <= oldest) {
@@ -80,10 +80,10 @@ export function takeEvent(rule: WindowRule, state: KeyedWindows, event: TimedEve
  * Advances the watermark, returns the results of the windows that fire, and discards windows that can no longer change.
  * A lower watermark is ignored.
  */
-export function advanceWatermark({ lateness }: WindowRule, state: KeyedWindows, watermark: Micros): WindowAnswer[] {
+export function advanceWatermark({ lateness }: WindowRule, state: KeyedWindows, watermark: Micros): WindowOutput[] {
   if (watermark <= state.watermark) return [];
   state.watermark = watermark;
-  const answers: WindowAnswer[] = [];
+  const answers: WindowOutput[] = [];
   for (const [key, windows] of state.open) {
     for (const window of windows)
       if (window.answered === undefined && window.end <= watermark) answers.push(answer(key, window));
@@ -94,7 +94,7 @@ export function advanceWatermark({ lateness }: WindowRule, state: KeyedWindows, 
   return answers;
 }
 
-function answer(key: string, window: OpenWindow): WindowAnswer {
+function answer(key: string, window: OpenWindow): WindowOutput {
   const { start, end, value, answered } = window;
   window.answered = value;
   return { key, start, end, value, ...(answered === undefined ? {} : { before: answered }) };
@@ -108,7 +108,7 @@ function join(
   state: KeyedWindows,
   key: string,
   part: OpenWindow,
-  answers: WindowAnswer[],
+  answers: WindowOutput[],
 ): OpenWindow {
   const windows = state.open.get(key) ?? [];
   const belongs = ({ start, end }: OpenWindow): boolean =>

@@ -8,7 +8,7 @@
 import { checkOptions, copyOf, defineActor, wholeNumber } from '../../sim/index.ts';
 import type { Actor, OptionFields } from '../../sim/index.ts';
 import { Journal, type JournalledState } from '../storage/journal.ts';
-import type { WindowAnswer } from './keyed-windows.ts';
+import type { WindowOutput } from './keyed-windows.ts';
 import type { WindowDelivery, MissedEvent, ResultSinkProtocol } from './stream-protocol.ts';
 import type { WindowResult } from './window-results.ts';
 
@@ -96,7 +96,7 @@ function enter(state: ResultSinkState, { answers, missed }: WindowDelivery): voi
   state.missed.push(...missed);
 }
 
-function count(rows: Map<string, ResultRow>, { key, start, end, value, before }: WindowAnswer): void {
+function count(rows: Map<string, ResultRow>, { key, start, end, value, before }: WindowOutput): void {
   const name = `${key} ${start}–${end}`;
   const row = rows.get(name) ?? { key, start, end, value: 0, answers: 0 };
   row.value += (value ?? 0) - (before ?? 0);

@@ -1,7 +1,7 @@
 /** The messages between the sources, workers and sink of a stream. */
 import type { Micros } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import type { WindowAnswer } from './keyed-windows.ts';
+import type { WindowOutput } from './keyed-windows.ts';
 import type { TimedEvent } from './timed-event.ts';
 
 /**
@@ -40,7 +40,7 @@ export interface WindowDelivery {
    * crash.
    */
   readonly life?: string;
-  readonly answers: readonly WindowAnswer[];
+  readonly answers: readonly WindowOutput[];
   readonly missed: readonly MissedEvent[];
 }
 

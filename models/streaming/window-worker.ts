@@ -40,15 +40,21 @@ import type {
 } from '../../sim/index.ts';
 import { fnv1a } from '../hashing/fnv1a.ts';
 import { nextLife } from '../base/next-incarnation.ts';
-import { matchPattern, nothingBegun, takeForPattern, type EventPattern, type PatternState } from './event-pattern.ts';
+import {
+  matchPattern,
+  emptyPatternState,
+  addToPattern,
+  type EventPattern,
+  type PatternState,
+} from './event-pattern.ts';
 import {
   advanceWatermark,
-  noWindows,
-  takeEvent,
+  emptyWindows,
+  addToWindows,
   type Aggregate,
   type KeyedWindows,
-  type Taken,
-  type WindowAnswer,
+  type WindowUpdate,
+  type WindowOutput,
   type WindowRule,
 } from './keyed-windows.ts';
 import type { EventSourceProtocol, MissedEvent, ResultSinkProtocol, StreamEntry } from './stream-protocol.ts';
@@ -134,7 +140,7 @@ export interface WindowWorkerState {
   /** The number of the last checkpoint taken. */
   checkpoint: number;
   /** The results that have not been delivered to the sink yet. */
-  answers: WindowAnswer[];
+  answers: WindowOutput[];
   missed: MissedEvent[];
 }
 
@@ -167,9 +173,9 @@ export function windowWorker(options: WindowWorkerOptions): Actor<WindowWorkerSt
 /** The processing of events and watermarks: window aggregation or pattern matching. */
 interface StreamOperator {
   fresh(): Pick<WindowWorkerState, 'matching'>;
-  take(state: WindowWorkerState, event: TimedEvent): Taken;
+  take(state: WindowWorkerState, event: TimedEvent): WindowUpdate;
   /** Advances the watermark and returns the results that are now due. */
-  advance(state: WindowWorkerState, watermark: Micros): readonly WindowAnswer[];
+  advance(state: WindowWorkerState, watermark: Micros): readonly WindowOutput[];
 }
 
 function windowOperator({ windowing, aggregate = 'sum', lateness = 0 }: WindowWorkerOptions): StreamOperator {
@@ -183,15 +189,15 @@ function windowOperator({ windowing, aggregate = 'sum', lateness = 0 }: WindowWo
   const rule: WindowRule = { windowing, aggregate, lateness: parseDuration(lateness, 'windowWorker.lateness') };
   return {
     fresh: () => ({}),
-    take: ({ windows }, event) => takeEvent(rule, windows, event),
+    take: ({ windows }, event) => addToWindows(rule, windows, event),
     advance: ({ windows }, watermark) => advanceWatermark(rule, windows, watermark),
   };
 }
 
 const patternOperator = (pattern: EventPattern): StreamOperator => ({
-  fresh: () => ({ matching: nothingBegun() }),
+  fresh: () => ({ matching: emptyPatternState() }),
   take({ matching }, event) {
-    const isInTime = takeForPattern(matching as PatternState, event);
+    const isInTime = addToPattern(matching as PatternState, event);
     return { answers: [], missed: isInTime ? [] : [{ start: event.time, end: event.time }] };
   },
   advance: ({ matching }, watermark) =>
@@ -228,7 +234,7 @@ class Worker {
 
   fresh(): WindowWorkerState {
     const inputs = this.options.sources.map(() => ({ position: 0, watermark: 0, barrier: 0 }));
-    return { inputs, windows: noWindows(), ...this.operator.fresh(), checkpoint: 0, answers: [], missed: [] };
+    return { inputs, windows: emptyWindows(), ...this.operator.fresh(), checkpoint: 0, answers: [], missed: [] };
   }
 
   recovered({ disk }: WorkerContext): WindowWorkerState {

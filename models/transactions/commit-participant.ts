@@ -51,7 +51,7 @@ export function commitParticipant<P>(options: CommitParticipantOptions<P>, field
  * Starts resolving each transaction that has been in doubt for `patience`, and immediately each one that was recovered
  * after a crash.
  */
-export function pursue(
+export function resolveInDoubt(
   state: CommitParticipantState,
   patience: Micros,
   ctx: ParticipantContext,

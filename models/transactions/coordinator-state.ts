@@ -16,7 +16,7 @@ import {
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
 import type { AccountChange, CommitOutcome } from './commit-protocol.ts';
-import { noteLately, type Lately } from './recent-transactions.ts';
+import { recordRecent, type RecentTransaction } from './recent-transactions.ts';
 import { DECISIONS } from './participant-state.ts';
 
 export interface Coordination {
@@ -41,7 +41,7 @@ export interface CommitCoordinatorState {
    * those aborted or presumed aborted since the last start.
    */
   outcomes: Map<string, { readonly outcome: CommitOutcome; readonly participants: readonly string[] }>;
-  lately: Lately[];
+  lately: RecentTransaction[];
   /** Whether an fsync has failed. The coordinator then rejects requests until it restarts. */
   broken: boolean;
 }
@@ -121,7 +121,7 @@ export function keepOutcome(
 ): void {
   state.transactions.delete(id);
   state.outcomes.set(id, { outcome, participants: copyOf(participants) });
-  noteLately(state.lately, id, at);
+  recordRecent(state.lately, id, at);
 }
 
 export const coordinatorPhase = ({ broken, epoch }: CommitCoordinatorState): string =>

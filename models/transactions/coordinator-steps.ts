@@ -30,7 +30,7 @@ export function* allVoteYes(
 }
 
 /** Sends one abort message to each participant, and rejects the client's request. */
-export function refuse(id: string, asked: readonly NodeRef<VoterProtocol>[], ctx: CoordinatorContext): never {
+export function abortAndReject(id: string, asked: readonly NodeRef<VoterProtocol>[], ctx: CoordinatorContext): never {
   for (const ref of asked) ctx.send(ref, 'abort', { id });
   throw reject('aborted', `${id} was aborted`);
 }

@@ -16,7 +16,7 @@ import {
   byName,
 } from '../../sim/index.ts';
 import { apply, lock, obstacle, unlock, type AccountTable } from './account-table.ts';
-import { noteLately, type Lately } from './recent-transactions.ts';
+import { recordRecent, type RecentTransaction } from './recent-transactions.ts';
 import type { AccountChange, CommitOutcome, Proposal } from './commit-protocol.ts';
 
 /** The stage of a transaction. In the stages that end in `ing`, the log record is written but not durable yet. */
@@ -42,7 +42,7 @@ export interface CommitParticipantState extends AccountTable {
   pending: Map<string, Pending>;
   /** The outcomes of all transactions that have ended here. */
   outcomes: Map<string, CommitOutcome>;
-  lately: Lately[];
+  lately: RecentTransaction[];
   /** The decisions that this participant made as the backup coordinator of three-phase commit. */
   decided: Map<string, { readonly outcome: CommitOutcome; readonly participants: readonly string[] }>;
   /** The number of times that no reachable node knew an outcome. */
@@ -93,13 +93,13 @@ export function phaseOf({ broken, pending }: CommitParticipantState): string {
   return phase;
 }
 
-export const mustWork = ({ broken }: CommitParticipantState): void => {
+export const rejectIfBroken = ({ broken }: CommitParticipantState): void => {
   if (broken) throw reject('disk-failed', 'its disk has failed', undefined, false);
 };
 
 /** Decides the vote. For a yes, it locks the accounts, logs the prepare record and returns true. */
 export function admit(state: CommitParticipantState, proposal: Proposal, ctx: ParticipantContext): boolean {
-  mustWork(state);
+  rejectIfBroken(state);
   const { id, coordinator, participants, changes } = proposal;
   if (state.outcomes.has(id)) return state.outcomes.get(id) === 'committed';
   const known = state.pending.get(id);
@@ -144,7 +144,7 @@ export function finish(state: CommitParticipantState, id: string, outcome: Commi
 
 export function noteOutcome(state: CommitParticipantState, id: string, outcome: CommitOutcome, at: number): void {
   state.outcomes.set(id, outcome);
-  noteLately(state.lately, id, at);
+  recordRecent(state.lately, id, at);
 }
 
 /** Recovers the state from the log. Prepared transactions keep their locks. */

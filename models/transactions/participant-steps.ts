@@ -8,7 +8,7 @@ import type { CommitOutcome, Proposal } from './commit-protocol.ts';
 import {
   admit,
   finish,
-  mustWork,
+  rejectIfBroken,
   noteOutcome,
   PARTICIPANT_LOG,
   reached,
@@ -38,7 +38,7 @@ export function* vote(proposal: Proposal, ctx: ParticipantContext): Flow<'yes' |
  */
 export function* conclude(id: string, outcome: CommitOutcome, ctx: ParticipantContext, forAll = false): Flow {
   const ends = ctx.update((state) => {
-    mustWork(state);
+    rejectIfBroken(state);
     const own = state.pending.get(id);
     if (own === undefined) return false;
     const stage = outcome === 'committed' ? 'committing' : 'aborting';
@@ -58,9 +58,9 @@ export function* conclude(id: string, outcome: CommitOutcome, ctx: ParticipantCo
 }
 
 /** Returns the local outcome. A transaction without a vote is aborted permanently, so that no yes vote can follow. */
-export function* refuseForEver(id: string, ctx: ParticipantContext): Flow<CommitOutcome> {
+export function* outcomeOrAbort(id: string, ctx: ParticipantContext): Flow<CommitOutcome> {
   ctx.update((state) => {
-    mustWork(state);
+    rejectIfBroken(state);
     if (state.outcomes.has(id)) return;
     ctx.disk.append(PARTICIPANT_LOG, { event: 'aborted', id } satisfies ParticipantRecord);
     noteOutcome(state, id, 'aborted', ctx.clock.monotonic);

@@ -3,7 +3,7 @@
  * so that a check sees every one.
  */
 
-export interface Lately {
+export interface RecentTransaction {
   readonly id: string;
   /** The time at which the transaction ended, on the node's monotonic clock. */
   readonly at: number;
@@ -11,7 +11,7 @@ export interface Lately {
 
 const FEW = 2;
 
-export function noteLately(lately: Lately[], id: string, at: number): void {
+export function recordRecent(lately: RecentTransaction[], id: string, at: number): void {
   lately.push({ id, at });
   while (lately.length > FEW && lately[0]?.at !== at) lately.shift();
 }

@@ -41,7 +41,7 @@ import {
   type CommitCoordinatorState,
   type CoordinatorContext,
 } from './coordinator-state.ts';
-import { allVoteYes, refsOf, refuse } from './coordinator-steps.ts';
+import { allVoteYes, refsOf, abortAndReject } from './coordinator-steps.ts';
 
 export interface ThreePhaseCoordinatorOptions {
   readonly participants: readonly NodeRef<ThreePhaseProtocol>[];
@@ -112,7 +112,7 @@ function* transact(
   const asked = refsOf(participants, all);
   if (!(yield* allVoteYes(begun, changes, asked, deadline, ctx))) {
     yield* decide(begun, 'aborted', ctx);
-    return refuse(id, asked, ctx);
+    return abortAndReject(id, asked, ctx);
   }
   ctx.update((state) => {
     const own = state.transactions.get(id);

@@ -34,20 +34,20 @@ import {
   COMMIT_PARTICIPANT_OPTIONS,
   commitParticipant,
   othersOf,
-  pursue,
+  resolveInDoubt,
   type CommitParticipantOptions,
 } from './commit-participant.ts';
 import {
   block,
   DECISIONS,
-  mustWork,
+  rejectIfBroken,
   PARTICIPANT_LOG,
   reached,
   type CommitParticipantState,
   type ParticipantContext,
   type ParticipantRecord,
 } from './participant-state.ts';
-import { conclude, refuseForEver, stopParticipant, vote } from './participant-steps.ts';
+import { conclude, outcomeOrAbort, stopParticipant, vote } from './participant-steps.ts';
 
 export interface ThreePhaseParticipantOptions extends CommitParticipantOptions<ThreePhaseProtocol> {
   /**
@@ -111,7 +111,7 @@ export function threePhaseParticipant(
     timers: {
       silence(state, ctx) {
         ctx.setTimer('silence', Math.floor(timeout / 2));
-        pursue(state, timeout, ctx, (id) => terminate(id, settings, ctx));
+        resolveInDoubt(state, timeout, ctx, (id) => terminate(id, settings, ctx));
       },
     },
   });
@@ -119,7 +119,7 @@ export function threePhaseParticipant(
 
 function* precommit(id: string, ctx: ParticipantContext): Flow {
   ctx.update((state) => {
-    mustWork(state);
+    rejectIfBroken(state);
     const own = state.pending.get(id);
     if (own?.stage !== 'prepared') return;
     ctx.disk.append(PARTICIPANT_LOG, { event: 'precommitted', id } satisfies ParticipantRecord);
@@ -130,13 +130,13 @@ function* precommit(id: string, ctx: ParticipantContext): Flow {
 }
 
 function* stateOf(id: string, ctx: ParticipantContext): Flow<Standing> {
-  mustWork(ctx.state);
+  rejectIfBroken(ctx.state);
   const own = ctx.state.pending.get(id);
   if (own !== undefined) {
     const { stage, recovered } = own;
     return { knows: stage === 'precommitted' ? 'precommitted' : 'uncertain', recovered };
   }
-  return { knows: yield* refuseForEver(id, ctx), recovered: false };
+  return { knows: yield* outcomeOrAbort(id, ctx), recovered: false };
 }
 
 interface Answer {

@@ -41,7 +41,7 @@ import {
   type CommitCoordinatorState,
   type CoordinatorContext,
 } from './coordinator-state.ts';
-import { allVoteYes, refsOf, refuse } from './coordinator-steps.ts';
+import { allVoteYes, refsOf, abortAndReject } from './coordinator-steps.ts';
 
 export interface TwoPhaseCoordinatorOptions {
   readonly participants: readonly NodeRef<ParticipantProtocol>[];
@@ -128,7 +128,7 @@ function* transact(
   const asked = refsOf(participants, all);
   if (!(yield* allVoteYes(begun, changes, asked, deadline, ctx)) || !(yield* decideToCommit(begun, forced, ctx))) {
     ctx.update((state) => keepOutcome(state, id, 'aborted', participants, ctx.clock.monotonic));
-    return refuse(id, asked, ctx);
+    return abortAndReject(id, asked, ctx);
   }
   ctx.spawn(spread(id, asked, deadline, ctx));
   return { id };

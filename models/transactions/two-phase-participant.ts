@@ -30,11 +30,11 @@ import {
   COMMIT_PARTICIPANT_OPTIONS,
   commitParticipant,
   othersOf,
-  pursue,
+  resolveInDoubt,
   type CommitParticipantOptions,
 } from './commit-participant.ts';
-import { block, mustWork, type CommitParticipantState, type ParticipantContext } from './participant-state.ts';
-import { conclude, refuseForEver, vote } from './participant-steps.ts';
+import { block, rejectIfBroken, type CommitParticipantState, type ParticipantContext } from './participant-state.ts';
+import { conclude, outcomeOrAbort, vote } from './participant-steps.ts';
 
 export interface TwoPhaseParticipantOptions extends CommitParticipantOptions<ParticipantProtocol> {
   /**
@@ -84,16 +84,16 @@ export function twoPhaseParticipant(
       commit: ({ id }, ctx) => conclude(id, 'committed', ctx),
       abort: ({ id }, ctx) => conclude(id, 'aborted', ctx),
       *outcomeOf({ id }, ctx) {
-        mustWork(ctx.state);
+        rejectIfBroken(ctx.state);
         if (ctx.state.pending.has(id)) return 'uncertain';
         if (!ctx.state.outcomes.has(id)) ctx.note(`aborts ${id}, which it has not voted on`);
-        return yield* refuseForEver(id, ctx);
+        return yield* outcomeOrAbort(id, ctx);
       },
     },
     timers: {
       'in-doubt'(state, ctx) {
         ctx.setTimer('in-doubt', settings.askAfter);
-        pursue(state, settings.askAfter, ctx, (id) => resolve(id, settings, ctx));
+        resolveInDoubt(state, settings.askAfter, ctx, (id) => resolve(id, settings, ctx));
       },
     },
   });

@@ -12,7 +12,7 @@ import {
   transact,
   transactionalStore,
   workQueue,
-  type Announcing,
+  type PublishMode,
   type ComponentProtocol,
   type OutboxRelayOptions,
   type TransactionalStoreProtocol,
@@ -34,7 +34,7 @@ export interface BilledOrdersOptions {
   readonly duration: Micros;
   /** The number of orders per second. */
   readonly rate: number;
-  readonly announce: Announcing;
+  readonly announce: PublishMode;
   readonly reads?: NonNullable<OutboxRelayOptions['reads']>;
   /** Whether the billing service deduplicates events with an inbox. */
   readonly inbox?: boolean;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   dynamicTargets,
-  falseReadsEven,
-  falseReadsShared,
+  falsePositivesUniform,
+  falsePositivesOptimal,
   levelSpace,
   lsm,
-  sharedBits,
+  optimalBitsPerKey,
   staticTargets,
   type LsmOptions,
 } from '../../../models/index.ts';
@@ -94,8 +94,8 @@ describe('[G2c] reads in vain that filters are expected to leave', () => {
     [10, 4, 10, 0.0328, 0.0117],
     [4, 6, 5, 0.543, 0.191],
   ])('T = %d, %d levels, %d bits a key', (ratio, levels, bits, even, shared) => {
-    expect(Math.abs(falseReadsEven(levels, bits) / even - 1)).toBeLessThan(0.05);
-    expect(Math.abs(falseReadsShared(ratio, bits) / shared - 1)).toBeLessThan(0.05);
+    expect(Math.abs(falsePositivesUniform(levels, bits) / even - 1)).toBeLessThan(0.05);
+    expect(Math.abs(falsePositivesOptimal(ratio, bits) / shared - 1)).toBeLessThan(0.05);
   });
 
   test.each(['tiered', 'levelled', 'lazy-levelled'] as const)(
@@ -122,7 +122,7 @@ describe('[G2c] reads in vain that filters are expected to leave', () => {
   test('bits that are shared out are as many as those that are not', () => {
     for (const perKey of [0.5, 2, 10]) {
       const sizes = [3, 0, 40, 500, 6_000];
-      const bits = sharedBits(sizes, perKey).reduce((sum, each, i) => sum + each * (sizes[i] as number), 0);
+      const bits = optimalBitsPerKey(sizes, perKey).reduce((sum, each, i) => sum + each * (sizes[i] as number), 0);
       expect(bits).toBeCloseTo(perKey * 6_543, 6);
     }
   });

@@ -1,6 +1,6 @@
 /** Storage engines against published figures, and their crash law for many sequences. */
 import { describe, test } from '@jest/globals';
-import { bloomFilter, mayContain, sharedBits } from '../../../models/index.ts';
+import { bloomFilter, mayContain, optimalBitsPerKey } from '../../../models/index.ts';
 import { judge } from '../oracle-table.ts';
 import { crashLaw } from './crash-property.ts';
 import { ALL_ENGINES } from './engines.ts';
@@ -25,7 +25,7 @@ describe('[G2c] reads in vain of an absent key, 10 seeds of 20,000 keys', () => 
     const sizes = Array.from({ length: levels }, (_, i) => 20 * ratio ** i);
     const seeds = Array.from({ length: 10 }, (_, seed) => seed);
     const same = sizes.map(() => perKey);
-    const best = sharedBits(sizes, perKey);
+    const best = optimalBitsPerKey(sizes, perKey);
     judge([
       {
         name: `[G2c] T ${ratio}, even`,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { counterIncrease, counterRate, downsampled, type Sample } from '../../../models/index.ts';
+import { counterIncrease, counterRate, downsample, type Sample } from '../../../models/index.ts';
 
 const MINUTE = 60_000;
 
@@ -47,10 +47,10 @@ test('a long range as one summary a step, without those that are empty', () => {
     [100, 7],
     [350, 1],
   ];
-  expect(downsampled(samples, 100)).toEqual([
+  expect(downsample(samples, 100)).toEqual([
     { from: 0, count: 2, sum: 2, min: -2, max: 4, last: -2 },
     { from: 100, count: 1, sum: 7, min: 7, max: 7, last: 7 },
     { from: 300, count: 1, sum: 1, min: 1, max: 1, last: 1 },
   ]);
-  expect(() => downsampled(samples, 0)).toThrow(/downsampled\.step/);
+  expect(() => downsample(samples, 0)).toThrow(/downsampled\.step/);
 });

@@ -12,19 +12,23 @@ import {
   type ProjectionState,
 } from '../../../models/index.ts';
 import {
-  follows,
-  giveUpGaps,
+  advancePosition,
+  dropOldGaps,
   hasFollowed,
-  type Followed,
+  type SubscriptionPosition,
 } from '../../../models/event-sourcing/subscription-position.ts';
 import { drive } from '../../support/bare-world.ts';
 import { codeOr, linesOf, storeBench, type Asking, type Store } from './store-bench.ts';
 
 describe('[C5b] gaps in the global order', () => {
-  const followed = (positions: readonly (readonly [number, number])[], maxGapOffset = 10_000): Followed => {
-    const state: Followed = { position: 0, gaps: new Map() };
+  const followed = (positions: readonly (readonly [number, number])[], maxGapOffset = 10_000): SubscriptionPosition => {
+    const state: SubscriptionPosition = { position: 0, gaps: new Map() };
     for (const [position, at] of positions)
-      follows(state, { id: `${position}`, type: 'happened', stream: 's', version: 0, position, at }, maxGapOffset);
+      advancePosition(
+        state,
+        { id: `${position}`, type: 'happened', stream: 's', version: 0, position, at },
+        maxGapOffset,
+      );
     return state;
   };
 
@@ -38,7 +42,7 @@ describe('[C5b] gaps in the global order', () => {
 
   test('are given up when the event behind them is too old', () => {
     const state = followed([[2, 10], [4, 20]]); // prettier-ignore
-    giveUpGaps(state, 20);
+    dropOldGaps(state, 20);
     expect([...state.gaps.keys()]).toEqual([3]);
   });
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { askAllForLeaders, nobodyKnown } from '../../../models/log/partition-leaders.ts';
+import { askAllForLeaders, emptyLeaderCache } from '../../../models/log/partition-leaders.ts';
 import { defineActor, s, World } from '../../../sim/index.ts';
 import { crash } from '../../../sim/world/lifecycle.ts';
 import { drive } from '../../support/bare-world.ts';
@@ -26,7 +26,7 @@ test.each([
     learnt = ctx.state.leaders['bills-0']?.leader;
   }
   const start = (_state, ctx) => ctx.spawn(asking(ctx));
-  world.node('writer', { actor: defineActor({ role: 'writer', init: nobodyKnown, start }) });
+  world.node('writer', { actor: defineActor({ role: 'writer', init: emptyLeaderCache, start }) });
   drive(world, s(0.5));
   crash(world, world.named('gone'));
   drive(world, s(2));

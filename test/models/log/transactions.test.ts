@@ -26,7 +26,7 @@ import {
   type TransactionCoordinatorState,
 } from '../../../models/index.ts';
 import { LogTransaction, newInstance } from '../../../models/log/log-transaction.ts';
-import { nobodyKnown, type KnowsLeaders } from '../../../models/log/partition-leaders.ts';
+import { emptyLeaderCache, type LeaderCache } from '../../../models/log/partition-leaders.ts';
 import { isAborted, lastStableOffset, noteTransaction } from '../../../models/log/partition-transactions.ts';
 import { emptyReplica } from '../../../models/log/replica-state.ts';
 import { crash, pause, restart, resume } from '../../../sim/world/lifecycle.ts';
@@ -74,10 +74,10 @@ const consuming = (
   });
 
 /** What a client has done, by its own steps. */
-function client(world: World, name: string, body: (ctx: Context<KnowsLeaders>) => Flow): void {
-  const actor = defineActor<KnowsLeaders, object>({
+function client(world: World, name: string, body: (ctx: Context<LeaderCache>) => Flow): void {
+  const actor = defineActor<LeaderCache, object>({
     role: 'client',
-    init: nobodyKnown,
+    init: emptyLeaderCache,
     start: (_state, ctx) => ctx.spawn(body(ctx)),
   });
   world.node(name, { actor });

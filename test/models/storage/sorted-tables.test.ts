@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError } from '../../../sim/index.ts';
 import {
-  bestHashes,
+  optimalHashCount,
   bloomFilter,
   lookUp,
   mayContain,
@@ -37,7 +37,7 @@ describe('a Bloom filter', () => {
     [16, 11],
     [0.1, 1],
   ])('of %d bits for each key is best with %d hashes', (bitsPerKey, hashes) => {
-    expect(bestHashes(bitsPerKey)).toBe(hashes);
+    expect(optimalHashCount(bitsPerKey)).toBe(hashes);
   });
 
   test.each([{ bitsPerKey: 0 }, { bitsPerKey: NaN }, { hashes: 0 }, { hashes: 1.5 }])('refuses %j', (options) => {

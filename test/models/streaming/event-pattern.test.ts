@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { eventPattern, matchPattern, nothingBegun, takeForPattern } from '../../../models/index.ts';
+import { eventPattern, matchPattern, emptyPatternState, addToPattern } from '../../../models/index.ts';
 
 const event = (id, time, value, key = 'ann') => ({ id: `${id}`, key, time, value });
 const idsOf = (matches) =>
@@ -36,13 +36,13 @@ test('matches are those that somebody finds who has seen all events in time, wha
   );
   fc.assert(
     fc.property(fc.constantFrom(smallThenLarge, rising), steps, (pattern, given) => {
-      const state = nothingBegun();
+      const state = emptyPatternState();
       const inTime = [];
       const matches = [];
       given.forEach((step, id) => {
         if ('watermark' in step) return void matches.push(...matchPattern(pattern, state, step.watermark));
         const came = event(id, step.time, step.value, step.key);
-        if (takeForPattern(state, came)) inTime.push(came);
+        if (addToPattern(state, came)) inTime.push(came);
       });
       matches.push(...matchPattern(pattern, state, 1_000));
       expect(idsOf(matches)).toEqual(idsOf(found(pattern, inTime)));
@@ -52,27 +52,27 @@ test('matches are those that somebody finds who has seen all events in time, wha
 });
 
 test('a small payment and then a large one are found although the large one arrives first', () => {
-  const state = nothingBegun();
-  takeForPattern(state, event('large', 12, 9));
-  takeForPattern(state, event('other', 8, 5));
-  takeForPattern(state, event('small', 5, 1));
+  const state = emptyPatternState();
+  addToPattern(state, event('large', 12, 9));
+  addToPattern(state, event('other', 8, 5));
+  addToPattern(state, event('small', 5, 1));
   expect(matchPattern(smallThenLarge, state, 12)).toEqual([]);
   expect(idsOf(matchPattern(smallThenLarge, state, 13))).toEqual(['ann: small large']);
 });
 
 test('the last event comes at most so long after the first', () => {
   const matches = [15, 16].map((time) => {
-    const state = nothingBegun();
-    for (const one of [event('small', 5, 1), event('large', time, 9)]) takeForPattern(state, one);
+    const state = emptyPatternState();
+    for (const one of [event('small', 5, 1), event('large', time, 9)]) addToPattern(state, one);
     return matchPattern(smallThenLarge, state, 100).length;
   });
   expect(matches).toEqual([1, 0]);
 });
 
 test('an event that is older than the watermark is missed', () => {
-  const state = nothingBegun();
+  const state = emptyPatternState();
   matchPattern(smallThenLarge, state, 10);
-  expect([takeForPattern(state, event(1, 9, 1)), takeForPattern(state, event(2, 10, 1))]).toEqual([false, true]);
+  expect([addToPattern(state, event(1, 9, 1)), addToPattern(state, event(2, 10, 1))]).toEqual([false, true]);
 });
 
 test('a pattern without steps is refused', () => {

@@ -6,13 +6,13 @@ import {
   eventPattern,
   eventSource,
   matchPattern,
-  nothingBegun,
+  emptyPatternState,
   openLoop,
   recordedEvents,
   resultSink,
   sessionWindows,
   slidingWindows,
-  takeForPattern,
+  addToPattern,
   tumblingWindows,
   windowResults,
   windowWorker,
@@ -167,8 +167,8 @@ test('a pattern is found once each time, whoever crashes', () => {
     faults: [...diesOften('w1'), ...diesOften('sink')],
     worker: { windowing: undefined, pattern },
   });
-  const all = nothingBegun();
-  for (const event of [...eventsOf(end.s1), ...eventsOf(end.s2)]) takeForPattern(all, event);
+  const all = emptyPatternState();
+  for (const event of [...eventsOf(end.s1), ...eventsOf(end.s2)]) addToPattern(all, event);
   const matches = matchPattern(pattern, all, s(1_000)).map(
     ({ key, events }) => `${key} ${events[0].time}–${events.at(-1).time}`,
   );

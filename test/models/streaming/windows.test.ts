@@ -2,10 +2,10 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
   advanceWatermark,
-  noWindows,
+  emptyWindows,
   sessionWindows,
   slidingWindows,
-  takeEvent,
+  addToWindows,
   tumblingWindows,
   windowResults,
   windowsAt,
@@ -53,7 +53,7 @@ const steps = fc.array(
 test('each window’s last answer is what all events make that were not too late for it, whatever their order', () => {
   fc.assert(
     fc.property(rules, steps, (rule, given) => {
-      const state = noWindows();
+      const state = emptyWindows();
       const { rows, read } = reader();
       const events = [];
       const missed = new Set();
@@ -61,7 +61,7 @@ test('each window’s last answer is what all events make that were not too late
         if ('watermark' in step) return void read(advanceWatermark(rule, state, step.watermark));
         const came = event(id, step.time, step.value, step.key);
         events.push(came);
-        const taken = takeEvent(rule, state, came);
+        const taken = addToWindows(rule, state, came);
         read(taken.answers);
         for (const { start } of taken.missed) missed.add(`${id} ${start}`);
       });
@@ -76,9 +76,9 @@ test('each window’s last answer is what all events make that were not too late
 test('an event is missed by no window that the watermark has not passed by more than the lateness', () => {
   fc.assert(
     fc.property(rules, fc.nat(60), fc.nat(60), (rule, watermark, time) => {
-      const state = noWindows();
+      const state = emptyWindows();
       advanceWatermark(rule, state, watermark);
-      const { missed } = takeEvent(rule, state, event(1, time));
+      const { missed } = addToWindows(rule, state, event(1, time));
       if (time + rule.lateness >= watermark) expect(missed).toEqual([]);
       for (const { end } of missed)
         if (!rule.windowing.merges) expect(end + rule.lateness).toBeLessThanOrEqual(watermark);
@@ -102,10 +102,10 @@ describe('an event belongs', () => {
 
 test('an event between two sessions joins them, and withdraws their answers', () => {
   const rule = { windowing: sessionWindows(10), aggregate: 'count', lateness: 100 } as const;
-  const state = noWindows();
-  for (const time of [0, 15]) takeEvent(rule, state, event(time, time));
+  const state = emptyWindows();
+  for (const time of [0, 15]) addToWindows(rule, state, event(time, time));
   expect(advanceWatermark(rule, state, 30)).toHaveLength(2);
-  expect(takeEvent(rule, state, event(8, 8)).answers).toEqual([
+  expect(addToWindows(rule, state, event(8, 8)).answers).toEqual([
     { key: 'ann', start: 0, end: 10, before: 1 },
     { key: 'ann', start: 15, end: 25, before: 1 },
     { key: 'ann', start: 0, end: 25, value: 3 },
@@ -119,8 +119,8 @@ test('windows that would leave out events are refused', () => {
 
 test('an event of a session that is forgotten opens no second one', () => {
   const rule = { windowing: sessionWindows(10), aggregate: 'count', lateness: 0 } as const;
-  const state = noWindows();
-  takeEvent(rule, state, event(0, 0));
+  const state = emptyWindows();
+  addToWindows(rule, state, event(0, 0));
   advanceWatermark(rule, state, 10);
-  expect(takeEvent(rule, state, event(5, 5))).toEqual({ answers: [], missed: [{ start: 5, end: 15 }] });
+  expect(addToWindows(rule, state, event(5, 5))).toEqual({ answers: [], missed: [{ start: 5, end: 15 }] });
 });
