@@ -1,4 +1,4 @@
-/** One command line from its words to its exit code, which is the class of what happened (exit-codes.ts). */
+/** Parses a command line, runs the command and returns its exit code (host/exit-codes.ts). */
 import yargs from 'yargs';
 import { VERSION } from '../sim/run/version.ts';
 import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
@@ -27,7 +27,7 @@ export async function main(argv: readonly string[], terminal?: Terminal): Promis
   }
 }
 
-/** `orrery` alone asks for help, and `orrery help run` for that of `run`. */
+/** Rewrites `orrery` to `orrery help`, and `orrery help run` to `orrery run --help`. */
 function withHelpAsked(argv: readonly string[]): readonly string[] {
   if (argv.length === 0) return ['help'];
   const [first, second = 'help'] = argv;
@@ -36,7 +36,7 @@ function withHelpAsked(argv: readonly string[]): readonly string[] {
   return commandIn([second]) === undefined ? [second] : [second, '--help'];
 }
 
-/** With what the project's configuration says, where the command has a use for it. */
+/** Builds the command's context. Loads the project's configuration only if the command uses it. */
 async function callOf(argv: readonly string[], terminal: Terminal): Promise<Call> {
   const command = commandIn(argv);
   const known = command === undefined ? [] : optionsOf(command).map(({ name }) => name);
@@ -55,19 +55,21 @@ async function execute(argv: readonly string[], terminal: Terminal): Promise<Exi
   const call = await callOf(argv, terminal);
   const parser = commonOptions(withoutHelpAhead(yargs([...argv])))
     .scriptName('orrery')
-    // Complaints are told in English (usage-text.ts), so the rest is in English too.
+    // commands/usage-errors.ts matches yargs' English messages.
     .locale('en')
-    .usage('$0 <command>\n\nA deterministic simulator of distributed systems: one clock, one seed, faults as data.');
+    .usage(
+      '$0 <command>\n\nA deterministic simulator for testing distributed systems. It injects faults, checks your guarantees and shrinks each failure to a minimal reproduction.',
+    );
   for (const command of COMMANDS) {
     command.addTo(parser, call, (code) => {
       exitCode = code;
     });
   }
   parser
-    .command('help [command]', 'this help, or that of a command', {}, () => {
+    .command('help [command]', 'Show this help, or the help of a command', {}, () => {
       parser.showHelp((text) => terminal.out(text));
     })
-    .demandCommand(1, 'name a command')
+    .demandCommand(1, 'a command is required')
     .strict()
     .check((given, options) => refuseRepeated(given, options) && refuseMisread(given, options, argv), true)
     .version(VERSION)

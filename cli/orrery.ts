@@ -1,17 +1,17 @@
 #!/usr/bin/env node
-/** The command line. Trivial flags are answered before yargs is loaded (it costs about 100 ms). */
+/** The `orrery` executable. It handles `--version` before loading yargs, which takes about 100 ms. */
 import { VERSION } from '../sim/run/version.ts';
 import { keepCompiled, optimiseLater } from './host/v8-settings.ts';
 import { restartWhenNeeded } from './host/node-flags.ts';
 import { oldBuildWarning } from './host/stale-build.ts';
 
-// A reader that goes away, as `head` does, or a terminal that is closed changes neither the verdict nor what is written.
+// A closed pipe, as with `head`, or a closed terminal must not change the exit code or the files written.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
   });
 
-/** Ends the process when all is written, whatever a scenario file has left running. */
+/** Flushes the output and exits, even if a scenario file has left something running. */
 async function end(code: number): Promise<never> {
   for (const stream of [process.stdout, process.stderr])
     await new Promise<void>((written) => void stream.write('', () => written()));
@@ -25,7 +25,7 @@ if (first === '--version' || first === '-V') {
   optimiseLater();
   keepCompiled();
   const warning = oldBuildWarning();
-  // Scripts for completion take every line as a word to offer.
+  // Completion scripts would treat the warning as a candidate.
   if (warning !== undefined && first !== '--get-yargs-completions') process.stderr.write(`${warning}\n`);
   restartWhenNeeded();
   const { main } = await import('./main.ts');

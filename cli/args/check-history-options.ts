@@ -9,27 +9,27 @@ export const checkHistoryOptions = <T>(command: Argv<T>) =>
       type: 'string',
       array: true,
       demandOption: true,
-      describe: 'files, folders, or - for standard input',
+      describe: 'History files, folders of them, or - for stdin',
     })
     .option('model', {
       alias: 'm',
       type: 'string',
       requiresArg: true,
-      describe: `${MODEL_NAMES.join(' | ')}. Default: the object whose operations these are, where they tell`,
+      describe: `Consistency model or data type: ${MODEL_NAMES.join(' | ')}. Default: inferred from the operations`,
     })
     .option('format', {
       type: 'string',
       requiresArg: true,
-      describe: `${HISTORY_FORMATS.join(' | ')}. Default: found out from the first line`,
+      describe: `File format: ${HISTORY_FORMATS.join(' | ')}. Default: detected from the first line`,
     })
     .option('initial', {
       type: 'string',
       requiresArg: true,
-      describe: 'the objects’ value at first, as JSON. Default: null, "", 0 or []',
+      describe: 'Initial value of each object, as JSON. Default: null, "", 0 or []',
     })
     .option('budget', {
       type: 'number',
       requiresArg: true,
-      describe: 'search steps before the answer is undecided. Default 2,000,000',
+      describe: 'Maximum search steps before the verdict is undecided. Default: 2,000,000',
     })
-    .option('json', { type: 'boolean', default: false, describe: 'one JSON document on stdout' });
+    .option('json', { type: 'boolean', default: false, describe: 'Print the result as JSON' });

@@ -1,9 +1,10 @@
-/** The scripts that make a shell ask `orrery` what can stand where the cursor is. completion.ts answers. */
+/** Shell completion scripts. They call `orrery` for the candidates, which commands/completion.ts computes. */
 import { ConfigError } from '../../sim/base/errors.ts';
 
 /**
- * Bash splits words at `=`, and replaces only what is after it. It finds files by itself where nothing else fits; beside names
- * they have to be added. Nothing here is newer than Bash 3.2, which macOS has; `compopt` is, and is not missed there.
+ * Bash splits words at `=` and replaces only the text after it. It completes file names itself only if there is no
+ * other candidate, so the script adds them otherwise. The script works with Bash 3.2, which macOS ships; `compopt` is
+ * newer, but optional.
  */
 const BASH = `###-begin-orrery-completions-###
 # Installation: orrery completion bash >> ~/.bashrc
@@ -76,7 +77,10 @@ complete -c orrery -f -a '(__orrery_completions)'`;
 const SCRIPTS: Readonly<Record<string, string>> = { bash: BASH, zsh: ZSH, fish: FISH };
 export const SHELLS = Object.keys(SCRIPTS);
 
-/** For the shell that is named, or else the one that the environment tells of. Throws ConfigError. */
+/**
+ * Returns the script for the named shell, or for the shell detected from the environment.
+ * @throws ConfigError if the shell is not supported.
+ */
 export function completionScript(shell: string | undefined, env: NodeJS.ProcessEnv): string {
   const used = `${env['SHELL'] ?? ''} ${env['ZSH_NAME'] ?? ''}`;
   const name = shell ?? ['zsh', 'fish'].find((one) => used.includes(one)) ?? 'bash';

@@ -1,4 +1,7 @@
-/** The options of `orrery estimate`: those of one item; a file can have several, and the parts of a system. */
+/**
+ * The options of `orrery estimate`. They describe one data item; a file can describe several items and the components
+ * of a system.
+ */
 import type { Argv } from 'yargs';
 
 export interface EstimateArguments {
@@ -26,20 +29,27 @@ const number = (describe: string) => ({ type: 'number', requiresArg: true, descr
 
 export const estimateOptions = <T>(command: Argv<T>) =>
   command
-    .positional('file', { type: 'string', describe: 'assumptions (.yaml, .json); options go before what it says' })
-    .option('users', text('users a month, such as 300M'))
-    .option('active', text('share of them that comes each day, such as 50%'))
-    .option('writes', text('what each active user writes a day, such as 2, or all together, such as 500/min'))
-    .option('reads', text('what they read, in the same way'))
-    .option('size', text('of one that is written, such as 140B'))
-    .option('keep', text('how long it is kept. Default 5 years'))
-    .option('growth', text('more written each year, such as 30%'))
-    .option('cache', text('share of a day’s reads that is to be in memory'))
-    .option('server', text('requests that one server bears, such as 1k/s'))
-    .option('peak', number('by which the busiest hour exceeds the mean. Default 2'))
-    .option('replicas', number('copies of everything. Default 3'))
-    .option('measure', text('run the parts of the file for so long, such as 100years, and say how available they were'))
-    .option('seed', text('from which their failures derive. Default estimate'))
-    .option('design', { type: 'boolean', default: false, describe: 'print a design to run: one server at the peak' })
-    .option('latencies', { type: 'boolean', default: false, describe: 'list what memory, disks and networks take' })
-    .option('json', { type: 'boolean', default: false, describe: 'as JSON' });
+    .positional('file', { type: 'string', describe: 'Assumptions file (.yaml or .json); options override it' })
+    .option('users', text('Monthly active users, such as 300M'))
+    .option('active', text('Share of users active each day, such as 50%'))
+    .option('writes', text('Writes per active user per day, such as 2, or a total rate, such as 500/min'))
+    .option('reads', text('Reads per active user per day, or a total rate'))
+    .option('size', text('Size of one written item, such as 140B'))
+    .option('keep', text('Retention period. Default: 5 years'))
+    .option('growth', text('Annual growth in writes, such as 30%'))
+    .option('cache', text('Share of one day’s reads to cache in memory'))
+    .option('server', text('Throughput of one server, such as 1k/s'))
+    .option('peak', number('Ratio of peak to mean load. Default: 2'))
+    .option('replicas', number('Replication factor. Default: 3'))
+    .option(
+      'measure',
+      text('Simulate the file’s components for this long, such as 100years, and report their availability'),
+    )
+    .option('seed', text('Random seed for --measure. Default: estimate'))
+    .option('design', { type: 'boolean', default: false, describe: 'Print a YAML design of one server at peak load' })
+    .option('latencies', {
+      type: 'boolean',
+      default: false,
+      describe: 'List typical memory, disk and network latencies',
+    })
+    .option('json', { type: 'boolean', default: false, describe: 'Print the result as JSON' });

@@ -4,7 +4,7 @@ import { FAULTS, PARAM, SCENARIO, words } from './shared-options.ts';
 
 export const EXPERIMENT_REPORTERS = ['table', 'json', 'csv', 'html'] as const;
 
-/** Where results go. */
+/** The options that choose the output formats and files. */
 export interface OutletArguments {
   readonly reporter?: readonly string[] | undefined;
   readonly json: boolean;
@@ -45,22 +45,24 @@ export const outletOptions = <T>(command: Argv<T>) =>
   command
     .option('reporter', {
       alias: 'r',
-      ...words(`${EXPERIMENT_REPORTERS.join(' | ')}, repeatable; name=path writes to a file. Default table`),
+      ...words(
+        `Output format: ${EXPERIMENT_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable. Default: table`,
+      ),
     })
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'one JSON document on stdout: the same as --reporter json',
+      describe: 'Print the result as JSON (same as --reporter json)',
     })
     .option('out', {
       alias: 'o',
       type: 'string',
       requiresArg: true,
       default: 'orrery-report',
-      describe: 'folder for pages',
+      describe: 'Folder for HTML reports',
     });
 
-const FIGURE = 'a figure, repeatable: goodput, ok, latency.p99, */attempts, database/cpu.queue.max, …';
+const FIGURE = 'Metric to report, such as goodput, ok, latency.p99, */attempts or database/cpu.queue.max. Repeatable';
 
 const shared = <T>(command: Argv<T>) =>
   outletOptions(
@@ -68,7 +70,7 @@ const shared = <T>(command: Argv<T>) =>
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: 'replication k has the seed <seed>/<k>, everywhere the same. Default: drawn, and printed',
+        describe: 'Random seed. Replication k of every configuration uses <seed>/<k>. Default: random, and printed',
       })
       .option('param', PARAM)
       .option('faults', FAULTS)
@@ -76,13 +78,13 @@ const shared = <T>(command: Argv<T>) =>
         alias: 'n',
         type: 'number',
         requiresArg: true,
-        describe: 'independent runs of each place. Default: 5; capacity uses up to 80 close to a limit',
+        describe: 'Independent runs per configuration. Default: 5; capacity uses up to 80 near the limit',
       })
       .option('warm-up', {
         type: 'string',
         requiresArg: true,
         default: '0s',
-        describe: 'figures of operations leave out what begins before this',
+        describe: 'Exclude operations that start before this time from the metrics',
       }),
   );
 
@@ -91,7 +93,9 @@ export const sweepOptions = <T>(command: Argv<T>) =>
     .positional('scenario', SCENARIO)
     .option('grid', {
       alias: 'g',
-      ...words('name=v1,v2,… or name=from..to:step (1..5:1, 50/s..90/s:10/s), repeatable: every combination is run'),
+      ...words(
+        'Parameter values: name=v1,v2,… or name=from..to:step (1..5:1, 50/s..90/s:10/s). Repeatable; every combination runs',
+      ),
     })
     .option('figure', { alias: 'f', ...words(FIGURE) });
 
@@ -101,9 +105,12 @@ export const compareOptions = <T>(command: Argv<T>) =>
     .positional('second', {
       type: 'string',
       demandOption: true,
-      describe: 'another, or the same one with other parameters (--with)',
+      describe: 'Second scenario, or the first one again with other parameters (see --with)',
     })
-    .option('with', words('name=value for the second alone, repeatable; --param is for both'))
+    .option(
+      'with',
+      words('Set a parameter of the second scenario only: name=value. Repeatable; --param applies to both'),
+    )
     .option('figure', { alias: 'f', ...words(FIGURE) });
 
 export const capacityOptions = <T>(command: Argv<T>) =>
@@ -114,25 +121,25 @@ export const capacityOptions = <T>(command: Argv<T>) =>
       demandOption: true,
       requiresArg: true,
       describe:
-        'the parameter that is the load: a number, or a rate, count or duration in a design, such as users.rate',
+        'Parameter that sets the load: a number, or a rate, count or duration in a YAML design, such as users.rate',
     })
     .option('slo', {
-      ...words('what has to hold, repeatable: "latency.p99 <= 50ms", "ok >= 0.999"'),
+      ...words('Service level objective, such as "latency.p99 <= 50ms" or "ok >= 0.999". Repeatable'),
       demandOption: true,
     })
     .option('from', {
       type: 'string',
       requiresArg: true,
-      describe: 'lowest load to try, such as 20/s. Default: the parameter’s minimum, or found by halving',
+      describe: 'Lowest load to try, such as 20/s. Default: the parameter’s minimum, or found by halving',
     })
     .option('to', {
       type: 'string',
       requiresArg: true,
-      describe: 'highest load to try. Default: the parameter’s maximum, or found by doubling',
+      describe: 'Highest load to try. Default: the parameter’s maximum, or found by doubling',
     })
     .option('precision', {
       type: 'number',
       requiresArg: true,
       default: 0.02,
-      describe: 'share of itself to which the answer is known',
+      describe: 'Relative precision of the result',
     });

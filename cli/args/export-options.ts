@@ -20,22 +20,26 @@ export const exportOptions = <T>(command: Argv<T>) =>
     .positional('what', {
       type: 'string',
       demandOption: true,
-      describe: 'name or path of a scenario, or a repro file (.json) or report page (.html)',
+      describe: 'Scenario name or file, repro file (.json) or HTML report (.html)',
     })
     .option('format', {
       choices: EXPORT_FORMATS,
       demandOption: true,
       requiresArg: true,
       describe:
-        'perfetto: Chrome’s trace events, for ui.perfetto.dev · shiviz: a log with vector clocks · otlp: OpenTelemetry spans as JSON · csv: measurements',
+        'perfetto: Chrome trace events for ui.perfetto.dev; shiviz: a log with vector clocks; otlp: OpenTelemetry spans as JSON; csv: metrics',
     })
-    .option('seed', { type: 'string', requiresArg: true, describe: 'of a scenario. Default: its own' })
+    .option('seed', { type: 'string', requiresArg: true, describe: 'Random seed. Default: the scenario’s seed' })
     .option('param', PARAM)
     .option('faults', FAULTS)
     .option('from', {
       type: 'string',
       requiresArg: true,
-      describe: 'record from this instant, such as 4.5s. Default: 0s',
+      describe: 'Start of the recorded window, such as 4.5s. Default: 0s',
     })
-    .option('to', { type: 'string', requiresArg: true, describe: 'record until this instant. Default: the end' })
-    .option('file', { type: 'string', requiresArg: true, describe: 'where to write. Default: stdout' });
+    .option('to', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'End of the recorded window. Default: the end of the run',
+    })
+    .option('file', { type: 'string', requiresArg: true, describe: 'Output file. Default: stdout' });

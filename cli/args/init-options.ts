@@ -6,15 +6,15 @@ export const RUNNERS = ['node', 'vitest', 'jest'] as const;
 
 export const initOptions = <T>(command: Argv<T>) =>
   command
-    .positional('folder', { type: 'string', default: '.', describe: 'where to; made if it is not there' })
+    .positional('folder', { type: 'string', default: '.', describe: 'Project folder, created if it does not exist' })
     .option('ci', {
       choices: RECIPES,
       default: 'github' as const satisfies (typeof RECIPES)[number],
       requiresArg: true,
-      describe: 'whose recipe for continuous integration',
+      describe: 'CI system to write a workflow for',
     })
     .option('test', {
       choices: RUNNERS,
       requiresArg: true,
-      describe: 'what runs the test. Default: what the project has, or else node',
+      describe: 'Test runner to write a test for. Default: the project’s runner, or node',
     });

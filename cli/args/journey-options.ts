@@ -17,20 +17,20 @@ export const journeyOptions = <T>(command: Argv<T>) =>
       .positional('designs', {
         type: 'string',
         array: true,
-        describe: 'YAML documents, one for each step. Default: from one server to millions of users',
+        describe: 'YAML designs, one for each step. Default: the bundled journey from one server to millions of users',
       })
-      .option('seed', { type: 'string', requiresArg: true, default: 'journey', describe: 'of every run' })
+      .option('seed', { type: 'string', requiresArg: true, default: 'journey', describe: 'Random seed for every run' })
       .option('param', PARAM)
       .option('crowd', {
         type: 'number',
         requiresArg: true,
         default: 5,
-        describe: 'how many times the load comes at once, as one of the faults',
+        describe: 'Load multiplier of the traffic spike, which is one of the faults',
       })
       .option('jobs', {
         alias: 'j',
         type: 'number',
         requiresArg: true,
-        describe: 'threads. Default: one for each core',
+        describe: 'Number of worker threads. Default: one per core',
       }),
   );

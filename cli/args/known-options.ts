@@ -1,26 +1,26 @@
-/** The options of a command, as the parser itself has them. */
+/** Reads the options of a command back from the yargs parser. */
 import yargs, { type Argv } from 'yargs';
 
 export interface KnownOption {
-  /** Without dashes. */
+  /** The name, without dashes. */
   readonly name: string;
   readonly aliases: readonly string[];
   readonly isFlag: boolean;
-  /** A flag that is on unless `--no-<name>` is given. */
+  /** Whether it is a flag that is on unless `--no-<name>` is given. */
   readonly isOn: boolean;
   readonly isRepeatable: boolean;
-  /** The only values that it takes; absent: any. */
+  /** The allowed values, if they are restricted. */
   readonly choices?: readonly string[];
 }
 
-/** Options that every command has, beside `--help` and `--version`. */
+/** Adds the options that every command has, besides `--help` and `--version`. */
 export const commonOptions = <T>(parser: Argv<T>) =>
   parser.alias('help', 'h').option('color', {
     type: 'boolean',
-    describe: 'colours, also where the output is no terminal; --no-color: none',
+    describe: 'Force coloured output; --no-color disables it',
   });
 
-/** Without a command: what can stand before one. */
+/** Returns the options of a command, or the global options if none is given. */
 export function optionsOf(command?: { readonly options: (parser: Argv) => unknown }): readonly KnownOption[] {
   const parser = commonOptions(yargs([]));
   command?.options(parser);
@@ -39,13 +39,16 @@ export function optionsOf(command?: { readonly options: (parser: Argv) => unknow
     }));
 }
 
-/** yargs lays out a command's help before it runs it, to show after a failure, and we never do. */
+/**
+ * Stops yargs from formatting a command's help before each run. yargs caches it to show after a failure, which orrery
+ * never does.
+ */
 export function withoutHelpAhead<T>(parser: Argv<T>): Argv<T> {
   (parser as unknown as Inside).getInternalMethods().getUsageInstance().cacheHelpMessage = () => undefined;
   return parser;
 }
 
-/** What yargs has, and its types leave out. */
+/** The yargs internals that its type declarations omit. */
 interface Inside {
   getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
   getGroups(): Readonly<Record<string, readonly string[]>>;

@@ -1,9 +1,12 @@
-/** Options for which yargs has a value that nobody typed. */
+/** Rejects option values that yargs produces from invalid input. */
 import { ConfigError } from '../../sim/base/errors.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { checkOptionLimit } from './option-limits.ts';
 
-/** For yargs' `check`: it makes NaN of what is no number, and `false` of `--no-seed`. Throws ConfigError or Exit. */
+/**
+ * A yargs `check`. yargs parses a non-numeric value as NaN, and `--no-seed` as `false`.
+ * @throws ConfigError or Exit in these cases.
+ */
 export function refuseMisread(
   given: Readonly<Record<string, unknown>>,
   options: unknown,
@@ -15,12 +18,12 @@ export function refuseMisread(
     if (numbers.includes(name) && Number.isNaN(value))
       throw new ConfigError(`--${name}`, typedFor([name, ...(alias[name] ?? [])], argv), 'a number');
     checkOptionLimit(name, value);
-    if (value === false && !flags.includes(name)) throw new Exit(ExitCode.usage, `there is no option --no-${name}`);
+    if (value === false && !flags.includes(name)) throw new Exit(ExitCode.usage, `unknown option --no-${name}`);
   }
   return true;
 }
 
-/** The word that was given to an option: after it, or after its `=`. */
+/** Returns the text given for an option, either as the next argument or after `=`. */
 function typedFor(names: readonly string[], argv: readonly string[]): string | undefined {
   for (const [i, word] of argv.entries()) {
     for (const name of names) {
@@ -32,7 +35,7 @@ function typedFor(names: readonly string[], argv: readonly string[]): string | u
   return undefined;
 }
 
-/** What yargs, against its types, hands to a check. */
+/** The object that yargs passes to a check. Its type declarations describe something else. */
 interface YargsOptions {
   readonly key: Readonly<Record<string, unknown>>;
   readonly number: readonly string[];

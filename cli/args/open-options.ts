@@ -7,7 +7,12 @@ export const openOptions = <T>(command: Argv<T>) =>
       type: 'string',
       array: true,
       demandOption: true,
-      describe: 'YAML documents; the page opens with the first and has the others in a list',
+      describe: 'YAML designs. The workbench opens the first and lists the others',
     })
-    .option('out', { type: 'string', requiresArg: true, default: 'orrery-report', describe: 'folder of the page' })
-    .option('browser', { type: 'boolean', default: false, describe: 'open the page in your browser' });
+    .option('out', {
+      type: 'string',
+      requiresArg: true,
+      default: 'orrery-report',
+      describe: 'Folder for the HTML file',
+    })
+    .option('browser', { type: 'boolean', default: false, describe: 'Open the workbench in your browser' });

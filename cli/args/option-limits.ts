@@ -9,7 +9,10 @@ const LIMITS: Readonly<Record<string, () => number>> = {
   depth: () => 1_000_000,
 };
 
-/** Throws ConfigError naming `field` if the option has a limit and the value exceeds it. */
+/**
+ * Checks a value against the option's limit, if it has one.
+ * @throws ConfigError naming `field` if the value exceeds the limit.
+ */
 export function checkOptionLimit(option: string, value: unknown, field = `--${option}`): void {
   const limit = LIMITS[option]?.();
   if (limit !== undefined && typeof value === 'number' && value > limit)

@@ -2,7 +2,7 @@
 import type { Argv } from 'yargs';
 import type { ExhaustiveOptions, OrderRules, PctOptions, RandomOrderOptions } from '../../sim/index.ts';
 
-/** How an exploration of orders decides. */
+/** The strategy that an order search uses to choose the next event. */
 export type StrategyChoice =
   | { readonly kind: 'random'; readonly options: RandomOrderOptions }
   | { readonly kind: 'pct'; readonly options: PctOptions }
@@ -29,37 +29,37 @@ export const orderOptions = <T>(command: Argv<T>) =>
       choices: ['random', 'pct', 'exhaustive'] as const,
       requiresArg: true,
       describe:
-        'search orders of arrivals and timers instead of faults: any at random, few changes of priority, or every one within the bounds',
+        'Search message and timer orders instead of fault schedules: random, pct (probabilistic concurrency testing) or exhaustive',
     })
     .option('runs', {
       type: 'number',
       requiresArg: true,
-      describe: 'how many orders. Default 1000, exhaustive 100000',
+      describe: 'Number of orders to run. Default: 1000; 100000 for exhaustive',
     })
     .option('depth', {
       type: 'number',
       requiresArg: true,
-      describe: 'pct: how many events must be out of order for the bugs that are looked for. Default 3',
+      describe: 'For pct: the bug depth, which is the number of events that must be out of order. Default: 3',
     })
     .option('deviations', {
       type: 'number',
       requiresArg: true,
-      describe: 'exhaustive: most decisions of a run against the ordinary course. Default: any number',
+      describe: 'For exhaustive: maximum deviations from the default order in one run. Default: no limit',
     })
     .option('prune', {
       type: 'boolean',
       default: true,
-      describe: 'exhaustive: explore what follows from equal states once; --no-prune explores it each time',
+      describe: 'For exhaustive: skip states that were already explored; --no-prune disables this',
     })
     .option('liveness', {
       type: 'boolean',
       default: false,
-      describe: 'judge progress too, such as goodput that returns. Default: only safety',
+      describe: 'Evaluate liveness checks, such as recovery of goodput, as well as safety checks',
     })
     .option('faults', {
       type: 'string',
       requiresArg: true,
-      describe: 'fault schedule of every run: a JSON file, or JSON that begins with [. Default: the scenario’s own',
+      describe: 'Fault schedule for every run: a JSON file, or an inline JSON array. Default: the scenario’s faults',
     })
     .group(
       [
@@ -79,23 +79,28 @@ export const orderOptions = <T>(command: Argv<T>) =>
       'Orders:',
     );
 
-/** Which orders there are. */
+/** Adds the options that bound the set of orders. */
 const boundOptions = <T>(command: Argv<T>) =>
   command
     .option('choices', {
       type: 'number',
       requiresArg: true,
-      describe: 'most decisions of a run; after them it goes on as usual. Default 1000',
+      describe: 'Maximum scheduling decisions per run; later events use the default order. Default: 1000',
     })
-    .option('drops', { type: 'number', requiresArg: true, describe: 'most datagrams lost in a run. Default 0' })
-    .option('duplicates', { type: 'number', requiresArg: true, describe: 'most datagrams doubled in a run. Default 0' })
+    .option('drops', { type: 'number', requiresArg: true, describe: 'Maximum datagrams dropped per run. Default: 0' })
+    .option('duplicates', {
+      type: 'number',
+      requiresArg: true,
+      describe: 'Maximum datagrams duplicated per run. Default: 0',
+    })
     .option('timers', {
       choices: ['clock', 'node', 'any'] as const,
       requiresArg: true,
-      describe: 'clock: each when due; node: nodes may be late; any: a node’s own in any order too. Default clock',
+      describe:
+        'When timers fire. clock: when due; node: a node may be late; any: also in any order within a node. Default: clock',
     })
     .option('latency', {
       type: 'string',
       requiresArg: true,
-      describe: 'how long a message may be in flight, such as 1ms..50ms, or 1ms.. for no upper bound. Default 0ms..',
+      describe: 'Bounds on message latency, such as 1ms..50ms, or 1ms.. for no upper bound. Default: 0ms..',
     });

@@ -1,8 +1,8 @@
-/** `--faults`: a file, or the faults themselves, as failure messages of tests print them. */
+/** Parses `--faults`: the path of a JSON file, or inline JSON as test failure messages print it. */
 import { ConfigError, parseSchedule, type FaultSchedule } from '../../sim/index.ts';
 import { parseJson, readJson } from '../host/files.ts';
 
-/** Throws ConfigError. */
+/** @throws ConfigError if the schedule cannot be read or is invalid. */
 export function readFaults(word: string): FaultSchedule {
   if (word.trimStart().startsWith('[')) return parseSchedule(parseJson(word, word, '--faults'));
   const json = readJson(word, '--faults');

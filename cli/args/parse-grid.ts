@@ -1,8 +1,11 @@
-/** Reads `--grid name=v1,v2` and `--grid name=from..to:step`. Throws ConfigError. */
+/** Parses `--grid name=v1,v2` and `--grid name=from..to:step`. */
 import { byName, ConfigError, findParam, type Param, type ParamSpecs } from '../../sim/index.ts';
 import { expandRange } from './parse-range.ts';
 
-/** `specs`: the scenario's parameters, which decide whether a comma is part of a value. */
+/**
+ * Returns the values by parameter name. The scenario's parameters, `specs`, decide whether a comma is part of a value.
+ * @throws ConfigError if an argument is invalid.
+ */
 export function readGridWords(
   words: readonly string[],
   specs?: ParamSpecs,
@@ -12,11 +15,11 @@ export function readGridWords(
     const at = word.indexOf('=');
     if (at < 1) throw new ConfigError('--grid', word, 'name=v1,v2,… or name=from..to:step');
     const [name, text] = [word.slice(0, at), word.slice(at + 1)];
-    if (Object.hasOwn(grid, name)) throw new ConfigError('--grid', word, `${name} once`);
+    if (Object.hasOwn(grid, name)) throw new ConfigError('--grid', word, `${name} only once`);
     const param = specs && findParam(specs, name, text, `grid.${name}`).param;
     const items = text.includes('|') ? text.split('|') : rejoined(splitAtCommas(text), param);
     const values = items.map((item) => item.trim());
-    if (values.includes('')) throw new ConfigError('--grid', word, 'values between the commas');
+    if (values.includes('')) throw new ConfigError('--grid', word, 'a value between each pair of commas');
     grid[name] = values.flatMap((value) => expandRange(value, word) ?? [value]);
   }
   return grid;

@@ -1,11 +1,14 @@
-/** What the options of `orrery search --order` say: a strategy, and which orders there are. */
+/** Parses the options of `orrery search --order` into a strategy and its bounds. */
 import { ConfigError, orderRules, parseDuration, type OrderOptions, type OrderRules } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { StrategyChoice } from './order-options.ts';
 import type { OrderArguments } from './order-options.ts';
 import { wholeNumber } from './parse-values.ts';
 
-/** Ends the command for an option that means nothing to this strategy. */
+/**
+ * Returns the strategy.
+ * @throws Exit if an option does not apply to it.
+ */
 export function strategyFrom(order: StrategyChoice['kind'], args: OrderArguments): StrategyChoice {
   const { runs, depth, deviations, prune } = args;
   if (order !== 'pct') need('--depth', depth, '--order pct');
@@ -44,21 +47,21 @@ export function rulesFrom({ choices, drops, duplicates, timers, latency }: Order
 function latencyFrom(word: string): NonNullable<OrderOptions['latency']> {
   const [, least = '', most = ''] = /^(.*?)\.\.(.*)$/.exec(word) ?? [];
   if (least === '' && most === '')
-    throw new ConfigError('--latency', word, 'the least and the most, such as 1ms..50ms or 1ms..');
+    throw new ConfigError('--latency', word, 'a minimum and a maximum, such as 1ms..50ms or 1ms..');
   const bounds = {
     ...(least === '' ? {} : { atLeast: parseDuration(least, '--latency') }),
     ...(most === '' ? {} : { atMost: parseDuration(most, '--latency') }),
   };
   if ((bounds.atMost ?? Infinity) >= (bounds.atLeast ?? 0)) return bounds;
-  throw new ConfigError('--latency', word, 'the most not to be below the least');
+  throw new ConfigError('--latency', word, 'a maximum that is not below the minimum');
 }
 
-/** Ends the command when an option was given that means nothing without `other`. */
+/** Exits with a usage error if an option that requires `other` was given. */
 function need(option: string, value: unknown, other: string): void {
   if (value !== undefined) throw new Exit(ExitCode.usage, `${option} needs ${other}`);
 }
 
-/** Options of orders where no order is asked for. */
+/** Rejects the options of an order search when `--order` is not given. */
 export function refuseOrderOptions({ prune, liveness, ...given }: OrderArguments): void {
   const names = [
     'runs',

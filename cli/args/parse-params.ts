@@ -1,4 +1,7 @@
-/** Reads `--param name=value` words. Throws ConfigError. */
+/**
+ * Parses `--param name=value` arguments.
+ * @throws ConfigError if one is malformed or repeats a name.
+ */
 import { byName, ConfigError } from '../../sim/index.ts';
 
 export function readParamWords(words: readonly string[]): Readonly<Record<string, unknown>> {
@@ -7,7 +10,7 @@ export function readParamWords(words: readonly string[]): Readonly<Record<string
     const at = word.indexOf('=');
     if (at < 1) throw new ConfigError('--param', word, 'name=value');
     const name = word.slice(0, at);
-    if (Object.hasOwn(params, name)) throw new ConfigError('--param', word, `${name} once`);
+    if (Object.hasOwn(params, name)) throw new ConfigError('--param', word, `${name} only once`);
     params[name] = word.slice(at + 1);
   }
   return params;

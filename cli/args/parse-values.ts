@@ -1,4 +1,4 @@
-/** Words of `orrery search` that both of its kinds read. Each throws ConfigError for what it cannot read. */
+/** Parsers for argument values that several commands share. Each throws ConfigError for an invalid value. */
 import { ConfigError, parseDuration } from '../../sim/index.ts';
 import { nameOnCommandLine } from '../load/command-text.ts';
 import { resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
@@ -11,27 +11,27 @@ export async function oneScenario(word: string): Promise<LoadedScenario> {
   throw new ConfigError('scenario', word, `one scenario, not ${names.length}: ${names.join(', ')}`);
 }
 
-/** The seed given, or else a new one. */
+/** Returns the given seed, or a random one. */
 export function seedFrom(given: string | undefined): string {
-  if (given === '') throw new ConfigError('--seed', given, 'a non-empty text');
+  if (given === '') throw new ConfigError('--seed', given, 'a non-empty string');
   return given ?? crypto.randomUUID().slice(0, 8);
 }
 
-/** `2m` in ms of host time. */
+/** Parses `--time` into milliseconds of wall-clock time. */
 export const timeFrom = (word: string | undefined): number | undefined =>
   word === undefined ? undefined : hostTime('--time', word);
 
-/** The same of any option. */
+/** Parses a duration such as `2m` into milliseconds of wall-clock time. */
 export function hostTime(option: string, word: string): number {
   const time = parseDuration(word, option) / 1_000;
   if (time > 0 && time < LONGEST) return time;
-  throw new ConfigError(option, word, 'longer than nothing, and at most 24 days');
+  throw new ConfigError(option, word, 'a duration above 0 and at most 24 days');
 }
 
-/** What a timer of the host can wait, ms. */
+/** The longest delay that `setTimeout` supports, in milliseconds. */
 const LONGEST = 2 ** 31;
 
-/** Runs spent on minimising one failure; 0: none is minimised. */
+/** Returns the number of runs to spend on shrinking one failure, or 0 if shrinking is off. */
 export function minimiseRunsFrom({
   minimise,
   budget,
@@ -46,5 +46,5 @@ export function minimiseRunsFrom({
 export function wholeNumber(option: string, value: number, least = 1): number {
   if (Number.isSafeInteger(value) && value >= least) return value;
   const most = value > Number.MAX_SAFE_INTEGER ? ` and at most ${Number.MAX_SAFE_INTEGER}` : '';
-  throw new ConfigError(option, value, `a whole number of at least ${least}${most}`);
+  throw new ConfigError(option, value, `an integer of at least ${least}${most}`);
 }

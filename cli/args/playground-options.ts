@@ -6,15 +6,15 @@ export const playgroundOptions = <T>(command: Argv<T>) =>
     .positional('folder', {
       type: 'string',
       default: 'orrery-playground',
-      describe: 'where to; made if it is not there',
+      describe: 'Output folder, created if it does not exist',
     })
     .option('from', {
       type: 'string',
       requiresArg: true,
-      describe: 'folder of designs (YAML documents). Default: those that come with orrery',
+      describe: 'Folder of YAML designs. Default: the bundled examples',
     })
     .option('scenarios', {
       type: 'boolean',
       default: true,
-      describe: 'with a page for each bundled scenario, which takes a minute; --no-scenarios leaves them out',
+      describe: 'Include an HTML report of each bundled scenario (takes about a minute); --no-scenarios skips them',
     });

@@ -1,21 +1,24 @@
-/** Options that were given more often than they can be. */
+/** Rejects repeats of options that take a single value. */
 import { ConfigError } from '../../sim/base/errors.ts';
 
-/** For yargs' `check`: it makes a list of an option that is repeated, whether or not anybody expects one. Throws ConfigError. */
+/**
+ * A yargs `check`. yargs turns any repeated option into an array, even if it is not declared as one.
+ * @throws ConfigError for such an option.
+ */
 export function refuseRepeated(given: Readonly<Record<string, unknown>>, options: unknown): true {
   const { array: lists, key: names } = options as YargsOptions;
   for (const name of [...Object.keys(names), ...Object.keys(given)]) {
     const value = given[name];
     if (name !== '_' && Array.isArray(value) && !lists.includes(name))
-      throw new ConfigError(`--${name}`, value, 'one value: it was given several times');
+      throw new ConfigError(`--${name}`, value, 'one value, but the option was repeated');
   }
   return true;
 }
 
-/** What yargs, against its types, hands to a check. */
+/** The object that yargs passes to a check. Its type declarations describe something else. */
 interface YargsOptions {
-  /** Names and aliases of what may be repeated. */
+  /** The names and aliases of repeatable options. */
   readonly array: readonly string[];
-  /** By the names under which options were declared. */
+  /** The options, by declared name. */
   readonly key: Readonly<Record<string, unknown>>;
 }

@@ -4,7 +4,7 @@ import { FAULTS, limitOption, PAGES, PARAM } from './shared-options.ts';
 
 export const REPORTERS = ['list', 'json', 'junit', 'html', 'github', 'silent'] as const;
 
-/** Options that `run` and `replay` share. */
+/** Adds the output options that `run` and `replay` share. */
 const outputs = <T>(command: Argv<T>) =>
   command
     .option('reporter', {
@@ -13,23 +13,24 @@ const outputs = <T>(command: Argv<T>) =>
       array: true,
       nargs: 1,
       requiresArg: true,
-      describe: `${REPORTERS.join(' | ')}, repeatable; name=path writes to a file (html: a folder). Default list`,
+      describe: `Output format: ${REPORTERS.join(' | ')}. Use name=path to write a file (a folder for html). Repeatable. Default: list`,
     })
     .option('json', {
       type: 'boolean',
       default: false,
-      describe: 'one JSON document on stdout: the same as --reporter json',
+      describe: 'Print the result as JSON (same as --reporter json)',
     })
     .option('summary', {
       type: 'boolean',
-      describe: 'print latency, errors, utilisation and every check; --no-summary: do not. Default: for a single run',
+      describe:
+        'Print latency, errors, utilisation and every check; --no-summary disables this. Default: on for a single run',
     })
     .option('out', {
       alias: 'o',
       type: 'string',
       requiresArg: true,
       default: 'orrery-report',
-      describe: 'folder for pages and repro files',
+      describe: 'Folder for HTML reports and repro files',
     })
     .option('pages', PAGES);
 
@@ -39,14 +40,14 @@ export const runOptions = <T>(command: Argv<T>) =>
       type: 'string',
       array: true,
       default: [] as string[],
-      defaultDescription: 'those of your project, or else every bundled one',
-      describe: 'names, patterns, or paths of .ts or .js files (file.ts#name: one of those in a file)',
+      defaultDescription: 'your project’s scenarios, or all bundled ones',
+      describe: 'Scenario names, patterns or files (.yaml, .ts, .js). file.ts#name selects one scenario in a file',
     }),
   )
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: 'everything drawn derives from it. Default: each scenario’s own',
+      describe: 'Random seed. Default: each scenario’s seed',
     })
     .option('param', PARAM)
     .option('faults', FAULTS)
@@ -55,13 +56,13 @@ export const runOptions = <T>(command: Argv<T>) =>
       alias: 'j',
       type: 'number',
       requiresArg: true,
-      describe: 'threads for several scenarios; what comes out does not depend on it. Default: one for each core',
+      describe: 'Number of worker threads. Results do not depend on it. Default: one per core',
     })
     .option('watch', {
       alias: 'w',
       type: 'boolean',
       default: false,
-      describe: 'run again what a change of your files touches, until Ctrl-C',
+      describe: 'Rerun the affected scenarios when files change, until Ctrl-C',
     });
 
 export const replayOptions = <T>(command: Argv<T>) =>
@@ -69,13 +70,13 @@ export const replayOptions = <T>(command: Argv<T>) =>
     command.positional('file', {
       type: 'string',
       demandOption: true,
-      describe: 'path, or last for the latest in --out',
+      describe: 'Repro file, HTML report, or "last" for the latest repro in --out',
     }),
   )
     .option('scenario', {
       type: 'string',
       requiresArg: true,
       describe:
-        'file that holds the scenario, or name of a bundled one. Default: where the repro says, seen from itself or from here',
+        'Scenario file or bundled scenario name. Default: the path in the repro, relative to the repro or the current folder',
     })
     .option('limit', limitOption('10m'));

@@ -34,92 +34,91 @@ export const searchOptions = <T>(command: Argv<T>) =>
       array: true,
       nargs: 1,
       requiresArg: true,
-      describe: `what the nemesis may do, repeatable, taken in turn: ${PROFILE_NAMES.join(', ')}. Default: those that the scenario claims to withstand`,
+      describe: `Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns. Default: the profiles that the scenario claims to withstand`,
     })
     .option('param', PARAM)
-    .option('bail', { type: 'boolean', default: false, describe: 'end with the first failure' })
+    .option('bail', { type: 'boolean', default: false, describe: 'Stop at the first failure' })
     .option('minimise', {
       type: 'boolean',
       default: true,
-      describe: 'make each distinct failure small; --no-minimise shows one of each property as it was drawn',
+      describe: 'Shrink each distinct failure; --no-shrink reports one unshrunk failure per check',
     })
     .option('budget', {
       type: 'number',
       requiresArg: true,
       default: 300,
-      describe: 'runs spent on minimising one failure',
+      describe: 'Maximum runs spent on shrinking one failure',
     })
     .option('futures', {
       type: 'number',
       requiresArg: true,
       default: 0,
       describe:
-        'for each failure, when it became inevitable: so many runs for each of 9 instants after which all is drawn again',
+        'Find when each failure became inevitable: rerun it this many times with new randomness from each of 9 points in time',
     })
     .option('check-determinism', {
       type: 'boolean',
       default: false,
-      describe: 'repeat 5 of the schedules in a fresh worker and compare event by event',
+      describe: 'Repeat 5 of the schedules in a fresh worker and compare them event by event',
     })
     .option('out', {
       alias: 'o',
       type: 'string',
       requiresArg: true,
       default: 'orrery-report',
-      describe: 'folder for the search file, pages and repro files',
+      describe: 'Folder for the search file, HTML reports and repro files',
     })
     .option('pages', PAGES)
-    .option('json', { type: 'boolean', default: false, describe: 'the search file on stdout' });
+    .option('json', { type: 'boolean', default: false, describe: 'Print the search file as JSON' });
 
-/** The usage text has groups in the order in which they are first named: what every search has comes before orders. */
+/** Help lists groups in order of first mention. Naming the general group here puts it before the order options. */
 const scenarioFirst = <T>(command: Argv<T>) =>
   command
     .positional('scenario', {
       type: 'string',
       demandOption: true,
-      describe:
-        'name of a bundled scenario, or path of a file that holds one (.ts, .js, .yaml) (file.ts#name: one of many)',
+      describe: 'Scenario name or file (.yaml, .ts, .js). file.ts#name selects one scenario in a file',
     })
     .group([], 'Options:');
 
-/** How much is searched, and by how many. */
+/** Adds the options that size the search and distribute it. */
 const amountOptions = <T>(command: Argv<T>) =>
   command
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: 'everything drawn derives from it. Default: a new one, printed first',
+      describe: 'Random seed. Default: random, and printed first',
     })
     .option('schedules', {
       alias: 'seeds',
       type: 'number',
       requiresArg: true,
-      describe: 'how many schedules, each with a seed of its own. Default 1000; with --time: no end',
+      describe: 'Number of fault schedules, each with its own seed. Default: 1000; no limit with --time',
     })
     .option('time', {
       type: 'string',
       requiresArg: true,
       describe:
-        'draw nothing new after so much time, such as 2m; what was found is still made small. Default: no limit',
+        'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk. Default: no limit',
     })
     .option('jobs', {
       alias: 'j',
       type: 'number',
       requiresArg: true,
-      describe: 'worker threads; what is found does not depend on it. Default: one for each core',
+      describe: 'Number of worker threads. Results do not depend on it. Default: one per core',
     })
     .option('fleet', {
       type: 'boolean',
       default: false,
       describe:
-        'run the schedules on all machines where orrery worker runs; --jobs: threads of theirs that it keeps busy, about',
+        'Distribute the search to machines that run orrery worker. --jobs then limits roughly how many of their threads it uses',
     })
     .option('limit', limitOption('1m'))
     .option('shard', {
       type: 'string',
       requiresArg: true,
       default: '1/1',
-      describe: 'i/n: only every nth schedule, from the ith on; orrery merge puts shards together',
+      describe: 'Run shard i of n: every nth schedule, starting at the ith. Combine the shards with orrery merge',
     });
 
 export const mergeOptions = <T>(command: Argv<T>) =>
@@ -128,19 +127,19 @@ export const mergeOptions = <T>(command: Argv<T>) =>
       type: 'string',
       array: true,
       demandOption: true,
-      describe: 'search files of shards of one search',
+      describe: 'Search files written by the shards of one search',
     })
     .option('out', {
       alias: 'o',
       type: 'string',
       requiresArg: true,
       describe:
-        'the merged search file; repros and pages go beside it. Default orrery-report/<scenario>-<seed>.search.json',
+        'Merged search file. Repros and HTML reports are written next to it. Default: orrery-report/<scenario>-<seed>.search.json',
     })
     .option('scenario', {
       type: 'string',
       requiresArg: true,
-      describe: 'file that holds the scenario, or name of a bundled one. Default: where the search files say',
+      describe: 'Scenario file or bundled scenario name. Default: the path in the search files',
     })
     .option('pages', PAGES)
-    .option('json', { type: 'boolean', default: false, describe: 'the merged search file on stdout' });
+    .option('json', { type: 'boolean', default: false, describe: 'Print the merged search file as JSON' });

@@ -1,22 +1,26 @@
-/** Options that several commands have. */
+/** Options that several commands share. */
 import type { Options } from 'yargs';
 
-/** A word that can be given several times: `-p a=1 -p b=2`. */
+/** Declares a repeatable string option, such as `-p a=1 -p b=2`. */
 export const words = (describe: string) =>
   ({ type: 'string', array: true, nargs: 1, requiresArg: true, describe }) as const satisfies Options;
 
 export const PARAM = {
   alias: 'p',
-  ...words('name=value, repeatable; durations such as 250ms; any field of a YAML design, such as api.copies=3'),
+  ...words(
+    'Set a parameter or any field of a YAML design: name=value, such as timeout=250ms or api.instances=3. Repeatable',
+  ),
 } as const;
 
 export const FAULTS = {
   type: 'string',
   requiresArg: true,
-  describe: 'fault schedule that replaces the scenario’s own: a JSON file, or JSON that begins with [',
+  describe: 'Fault schedule that replaces the scenario’s faults: a JSON file, or an inline JSON array',
 } as const satisfies Options;
 
-/** What pages of runs carry. */
+/**
+ * The content of a run's HTML report: the recorded trace, or only the inputs from which the browser repeats the run.
+ */
 export type PageKind = 'recorded' | 'seed' | 'quick';
 
 export const PAGES = {
@@ -24,26 +28,26 @@ export const PAGES = {
   default: 'recorded' as const satisfies PageKind,
   requiresArg: true,
   describe:
-    'what pages carry: the recorded trace; or only what decides the run, which the page runs when it is opened: as small as can be (seed), or written at once (quick)',
+    'Content of HTML reports. recorded: the full trace; seed: only the inputs, rerun in the browser; quick: like seed, but faster to write',
 } as const satisfies Options;
 
-/** Host time of one run. */
+/** Declares the wall-clock timeout of one run. */
 export const limitOption = (usual: string) =>
   ({
     type: 'string',
     requiresArg: true,
     default: usual,
-    describe: 'host time that one run may take: code that never returns costs its own run only',
+    describe: 'Wall-clock time limit for one run. An infinite loop fails only that run',
   }) as const satisfies Options;
 
 export const SCENARIO = {
   type: 'string',
   demandOption: true,
-  describe: 'name of a bundled scenario, or path of a file that holds one (.ts, .js, .yaml)',
+  describe: 'Scenario name or file (.yaml, .ts, .js)',
 } as const satisfies Options;
 
 export const BUNDLED = {
   type: 'boolean',
   default: false,
-  describe: 'scenarios that come with orrery, not those of your project',
+  describe: 'Use the bundled scenarios instead of your project’s',
 } as const satisfies Options;

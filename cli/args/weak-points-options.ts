@@ -20,21 +20,36 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
   outletOptions(
     command
       .positional('scenario', SCENARIO)
-      .option('seed', { type: 'string', requiresArg: true, describe: 'of every run. Default: the scenario’s own' })
+      .option('seed', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Random seed for every run. Default: the scenario’s seed',
+      })
       .option('param', PARAM)
       .option('at', {
         type: 'string',
         requiresArg: true,
-        describe: 'when it strikes. Default: after a quarter of the run',
+        describe: 'Time at which each fault starts. Default: a quarter of the way through the run',
       })
-      .option('for', { type: 'string', requiresArg: true, describe: 'for how long. Default: two fifths of the run' })
-      .option('pairs', { type: 'boolean', default: true, describe: 'strike each pair, too' })
-      .option('shared', words('name=node,node, repeatable: something that these nodes share, such as a certificate'))
-      .option('clients', words('a client group whose requests count, repeatable. Default: each group separately'))
+      .option('for', {
+        type: 'string',
+        requiresArg: true,
+        describe: 'Duration of each fault. Default: two fifths of the run',
+      })
+      .option('pairs', {
+        type: 'boolean',
+        default: true,
+        describe: 'Also fail each pair of components; --no-pairs skips this',
+      })
+      .option(
+        'shared',
+        words('Shared dependency, such as a certificate, whose nodes fail together: name=node,node. Repeatable'),
+      )
+      .option('clients', words('Client group whose requests count. Repeatable. Default: each group separately'))
       .option('jobs', {
         alias: 'j',
         type: 'number',
         requiresArg: true,
-        describe: 'threads. Default: one for each core',
+        describe: 'Number of worker threads. Default: one per core',
       }),
   );

@@ -6,11 +6,11 @@ export const workerOptions = <T>(command: Argv<T>) =>
     .positional('scenarios', {
       type: 'string',
       array: true,
-      describe: 'scenarios whose searches it takes part in. Default: those of your project, and the bundled ones',
+      describe: 'Scenarios whose searches to join. Default: your project’s and the bundled scenarios',
     })
     .option('jobs', {
       alias: 'j',
       type: 'number',
       requiresArg: true,
-      describe: 'worker threads. Default: one for each core',
+      describe: 'Number of worker threads. Default: one per core',
     });

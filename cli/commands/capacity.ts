@@ -1,4 +1,6 @@
-/** `orrery capacity`: the highest load that meets the objectives. Exit code 1 when not even the least does. */
+/**
+ * `orrery capacity`: finds the highest load that meets the SLOs. Exits with code 1 if even the lowest load misses them.
+ */
 import { capacity, parseObjective, type Capacity, type Probe } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { capacityPage, capacityText, experimentCsv } from '../../reports/index.ts';
@@ -11,7 +13,10 @@ import type { Terminal } from '../host/terminal.ts';
 import type { CapacityArguments } from '../args/experiment-options.ts';
 import { oneScenario } from '../args/parse-values.ts';
 
-/** Without `--replications`: the most runs of a load whose result is close to a limit. */
+/**
+ * The maximum number of runs for a load whose result is close to an SLO's limit. It applies unless `--replications` is
+ * given.
+ */
 const MAX_REPLICATIONS = 80;
 
 export async function findCapacity(
@@ -34,8 +39,8 @@ export async function findCapacity(
     ...(to === undefined ? {} : { to }),
   };
   const { seed, replications = 0 } = options;
-  const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} close to a limit` : '';
-  terminal.err(`seed ${seed} · ${scenario.name} · ${replications} runs a probe${more}`);
+  const more = isAdaptive ? `, up to ${MAX_REPLICATIONS} near the limit` : '';
+  terminal.err(`seed ${seed} · ${scenario.name} · ${replications} runs per load${more}`);
   const probes: Probe[] = [];
   const search = capacity(scenario, options);
   const answer: Capacity = await inOwnTurn(() => {

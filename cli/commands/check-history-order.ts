@@ -6,7 +6,7 @@ import type { Operation } from '../../sim/history/operation.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
 import { isSessionModel, type Judgement } from '../load/history-models.ts';
 
-/** For models that require real-time order: the strongest model that requires only session order. */
+/** Maps each model that requires real-time order to the strongest model that requires only session order. */
 const WITHOUT_REAL_TIME: Readonly<Record<string, string>> = {
   register: 'sequential',
   'strict-serializable': 'strong-session-serializable',
@@ -20,7 +20,7 @@ const needsSessions = (model: string): boolean => isSessionModel(model) || model
 const needsRealTime = (model: string): boolean =>
   !needsSessions(model) && ![...ORDERLESS_LEVELS, 'snapshot-isolation', 'serializable'].includes(model);
 
-/** The model to infer instead of `model`, if the history does not record the order that `model` requires. */
+/** Returns the model to infer instead of `model` if the history does not record the order that `model` requires. */
 export function strongestDecidable(model: string, { isCompletionsOnly, isAnonymous }: RecordedHistory): string {
   if (isCompletionsOnly !== true) return model;
   if (isAnonymous === true) return model === 'strict-serializable' ? 'serializable' : model;

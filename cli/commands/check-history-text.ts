@@ -1,4 +1,6 @@
-/** A recorded history's verdict for people: the sentence, the operations that contradict each other, and why they do. */
+/**
+ * Formats the verdict on a recorded history: the message, the conflicting operations and the reasons for the conflict.
+ */
 import type { ChalkInstance } from 'chalk';
 import { canonicalJson } from '../../sim/base/json.ts';
 import type { Witness } from '../../sim/check/core/verdict.ts';
@@ -11,13 +13,13 @@ export interface JudgedHistory {
   readonly file: string;
   readonly format: HistoryFormat;
   readonly model: string;
-  /** Nobody named the model: the format and the operations told. */
+  /** Whether the model was inferred from the format and the operations. */
   readonly inferred: boolean;
   readonly history: RecordedHistory;
   readonly result: Judgement;
 }
 
-/** Operations and reasons that are printed; the JSON has all. */
+/** The maximum number of operations, and of reasons, to print. The JSON output has all of them. */
 const MOST_SHOWN = 40;
 
 const MARKS = { held: '✓', violated: '✗', undecided: '?' } as const;
@@ -40,7 +42,7 @@ export interface Tally {
   readonly held: number;
   readonly violated: number;
   readonly undecided: number;
-  /** Files that are no history. */
+  /** The number of files that could not be read as a history. */
   readonly unreadable: number;
 }
 
@@ -50,7 +52,7 @@ export function tallyOf(judged: readonly JudgedHistory[], unreadable: number): T
   return { histories: judged.length, ...count, unreadable };
 }
 
-/** One line over all files. */
+/** Returns the summary line for all files. */
 export function summaryText({ histories, held, violated, undecided, unreadable }: Tally, paint: ChalkInstance): string {
   const noun = histories === 1 ? 'history' : 'histories';
   const rest = [
@@ -65,7 +67,7 @@ function witnessRows(witness: Witness, { operations, lines }: RecordedHistory): 
   const mandatory = new Set(witness.mandatory ?? witness.operations);
   const rows = witness.operations.map((id) => {
     const operation = operations[id] as Operation;
-    const sure = mandatory.has(id) || operation.outcome === 'fail' ? '' : '  (not needed to have happened)';
+    const sure = mandatory.has(id) || operation.outcome === 'fail' ? '' : '  (may not have taken effect)';
     return `${`#${id}`.padEnd(5)} line ${String(lines[id]).padEnd(5)} ${describe(operation)}${sure}`;
   });
   const reasons = (witness.edges ?? []).map(({ before, after, reason }) => `#${before} before #${after}: ${reason}`);
@@ -74,7 +76,7 @@ function witnessRows(witness: Witness, { operations, lines }: RecordedHistory): 
 
 function shortened(rows: readonly string[], what: string): string[] {
   const left = rows.length - MOST_SHOWN;
-  return left <= 0 ? [...rows] : [...rows.slice(0, MOST_SHOWN), `… and ${left} more ${what}: --json has all`];
+  return left <= 0 ? [...rows] : [...rows.slice(0, MOST_SHOWN), `… and ${left} more ${what}; use --json to see all`];
 }
 
 function describe({ client, f, key, input, output, outcome }: Operation): string {

@@ -1,4 +1,4 @@
-/** `orrery check-history`: holds recorded histories, from wherever they come, against what an object or a store promises. */
+/** `orrery check-history`: checks recorded histories from any source against a consistency model. */
 import { Chalk } from 'chalk';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
@@ -24,11 +24,11 @@ import { impliedInitial, retypedValue } from '../load/implied-values.ts';
 import { checkWithKnownOrder, strongestDecidable } from './check-history-order.ts';
 
 export interface CheckHistoryArguments {
-  /** Paths of files and folders, or `-`. */
+  /** Paths of files and folders, or `-` for stdin. */
   readonly files: readonly string[];
   readonly model?: string | undefined;
   readonly format?: string | undefined;
-  /** JSON. */
+  /** The initial value, as JSON. */
   readonly initial?: string | undefined;
   readonly budget?: number | undefined;
   readonly json: boolean;
@@ -47,7 +47,7 @@ export async function checkHistories(args: CheckHistoryArguments, terminal: Term
     try {
       one = await judge(file, format, args.model, settings);
     } catch (error) {
-      // With several files the others are still judged; a single bad one is reported as what it is.
+      // With several files, the others are still checked. With a single file, the error ends the command.
       if (files.length === 1 || !(error instanceof ConfigError || error instanceof SimulationError)) throw error;
       terminal.err(`orrery: ${error.message}`);
       unreadable++;
@@ -61,14 +61,14 @@ export async function checkHistories(args: CheckHistoryArguments, terminal: Term
     terminal.out(JSON.stringify({ schemaVersion: 1, summary: tally, histories: judged.map(jsonOf) }, null, 2));
   else if (files.length > 1) terminal.out(summaryText(tally, paint));
   if (unreadable > 0) return ExitCode.usage;
-  // Undecided counts for less than violated: some answer is known.
+  // A violation takes precedence over an undecided verdict.
   if (tally.violated > 0) return ExitCode.violated;
   return tally.undecided > 0 ? ExitCode.undecided : ExitCode.asExpected;
 }
 
 function settingsOf({ budget, initial }: CheckHistoryArguments): Settings {
   if (budget !== undefined && (!Number.isSafeInteger(budget) || budget < 1))
-    throw new ConfigError('--budget', budget, 'a whole number of search steps, at least 1');
+    throw new ConfigError('--budget', budget, 'an integer of at least 1');
   const steps = budget === undefined ? {} : { budget };
   if (initial === undefined) return steps;
   try {
@@ -118,7 +118,7 @@ async function judge(
 /** Checks the history with the chosen model. */
 type Check = (settings: Settings) => Promise<Judgement>;
 
-/** Models name operations; the reader of a file needs the line. */
+/** Runs `decide`. Model errors name an operation id, so this adds the operation's file and line. */
 function decidedAt(name: string, { lines }: RecordedHistory, decide: () => Judgement): Judgement {
   try {
     return decide();
@@ -130,7 +130,7 @@ function decidedAt(name: string, { lines }: RecordedHistory, decide: () => Judge
   }
 }
 
-/** A violation that may be there because of how the file was understood says so. */
+/** Adds a hint to a violation that may be caused by how the file was interpreted. */
 async function withReasonsTold(
   found: Judgement,
   model: string,
@@ -141,10 +141,13 @@ async function withReasonsTold(
   const retyped = retypedValue(operations);
   if (retyped === undefined) return withInitialTold(found, model, settings, operations, check);
   const [read, written] = [retyped.read, retyped.written].map(canonicalJson);
-  return { ...found, message: `${found.message}. ${read} was read where ${written} was written: a text is no number` };
+  return {
+    ...found,
+    message: `${found.message}. ${read} was read where ${written} was written; a string does not equal a number`,
+  };
 }
 
-/** A violation that is there because the model's own first value was assumed says so, and how to give another. */
+/** Adds a hint about `--initial` to a violation that is caused by the model's default initial value. */
 async function withInitialTold(
   found: Judgement,
   model: string,
@@ -165,11 +168,14 @@ async function withInitialTold(
   if (implied.isCertain ? other.message === found.message : other.status !== 'held') return found;
   const value = canonicalJson(implied.value);
   const option = `--initial ${typeof implied.value === 'number' ? value : `'${value}'`}`;
-  const message = `${found.message}. The first value was taken to be ${assumedInitial(model)}; if it was ${value}, as the reads suggest, say ${option}`;
+  const message = `${found.message}. The initial value was assumed to be ${assumedInitial(model)}; if it was ${value}, as the reads suggest, pass ${option}`;
   return { ...found, message };
 }
 
-/** An operation that the model does not have is most likely the wrong model; silence would look like a good answer. */
+/**
+ * Rejects an operation that the model does not define. The model is probably wrong, and ignoring the operation would
+ * look like a pass.
+ */
 function verifyNames(
   { operations, lines }: RecordedHistory,
   { operations: known }: HistoryModel,
@@ -178,7 +184,7 @@ function verifyNames(
 ): void {
   const stranger = operations.find(({ f }) => !known.includes(f));
   if (stranger === undefined) return;
-  const expected = `one of ${known.join(', ')}, which the model ${model} has`;
+  const expected = `one of ${known.join(', ')} (the operations of the model ${model})`;
   throw new ConfigError(`${file}:${lines[stranger.id]}: f`, stranger.f, expected);
 }
 

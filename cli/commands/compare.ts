@@ -1,4 +1,4 @@
-/** `orrery compare`: two designs under the same draws. */
+/** `orrery compare`: compares two designs, using common random numbers. */
 import { compareDesigns } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { comparisonPage, comparisonText, experimentCsv } from '../../reports/index.ts';

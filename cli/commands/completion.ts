@@ -1,8 +1,9 @@
 /**
- * What can stand where the cursor is, for the scripts of completion-scripts.ts.
+ * Computes completion candidates for the scripts in args/completion-scripts.ts.
  *
- * Scripts ask with `orrery --get-yargs-completions orrery run --se`: the words up to the cursor, the last of them unfinished.
- * The answer is a word a line. An empty line first says that a file can stand there too; which ones there are, the shell knows.
+ * A script calls `orrery --get-yargs-completions orrery run --se` with the words up to the cursor; the last word is
+ * incomplete. The output has one candidate per line. An empty first line means that file names are valid too, which the
+ * shell completes itself.
  */
 import { basename } from 'node:path';
 import { bundledList } from '../load/bundled-list.ts';
@@ -10,12 +11,14 @@ import { COMMANDS, commandIn, type Command } from './registry.ts';
 import { optionsOf, type KnownOption } from '../args/known-options.ts';
 import type { ListedParam, ListedScenario } from '../load/scenario-list.ts';
 
-/** The first word of a question; the name is that of yargs' own scripts, which ask the same way. */
+/** The first argument of a completion request. The scripts that yargs generates use the same one. */
 export const ASKS_COMPLETION = '--get-yargs-completions';
 
 const FILES = '';
 
-/** Answers with nothing where anything goes wrong: an error would end up in the middle of what somebody types. */
+/**
+ * Returns the candidates. Returns none on any error, because a message would appear in the middle of the user's input.
+ */
 export async function completions(words: readonly string[]): Promise<readonly string[]> {
   try {
     const typed = /^orrery(\.js)?$/.test(basename(words[0] ?? '')) ? words.slice(1) : words;
@@ -50,7 +53,7 @@ const optionNamed = (word: string, options: readonly KnownOption[]): KnownOption
     [name, ...aliases].some((one) => word === `${one.length === 1 ? '-' : '--'}${one}`),
   );
 
-/** Those that can still be given. */
+/** Returns the options that are repeatable or not yet given. */
 function optionWords(options: readonly KnownOption[], before: readonly string[]): string[] {
   const given = new Set(before.map((word) => optionNamed(word.replace(/=.*/s, ''), options)));
   return options
@@ -68,13 +71,13 @@ async function wordsAfter(
     const previous = optionNamed(before[i - 1] ?? '', options);
     return !word.startsWith('-') && (previous === undefined || previous.isFlag);
   });
-  // The command itself is one of those that are taken.
+  // `taken` includes the command name.
   if (taken.length > places.length && !places.at(-1)?.includes('..')) return optionWords(options, before);
   if (command.takes === 'scenarios') return [FILES, ...(await scenarioNames())];
   return command.name === 'completion' ? (command.takes ?? []) : [FILES, ...(command.takes ?? [])];
 }
 
-/** What an option can be given; where nothing is known of that, perhaps a file. */
+/** Returns the known values of an option. Falls back to file names. */
 async function valuesOf(
   { name, choices }: KnownOption,
   command: Command | undefined,
@@ -89,7 +92,7 @@ async function valuesOf(
   return [FILES];
 }
 
-/** `name=`, and after it the values of flags and choices. */
+/** Completes `name=`, and then the values of boolean and choice parameters. */
 function paramWords(params: readonly ListedParam[], current: string): string[] {
   const [, given] = /^([^=]*)=/.exec(current) ?? [];
   const param = params.find(({ name }) => name === given);
@@ -98,7 +101,7 @@ function paramWords(params: readonly ListedParam[], current: string): string[] {
   return values.map((value) => `${param.name}=${String(value)}`);
 }
 
-/** Of the first bundled scenario among the words. A user's own file is not run only because a key was pressed. */
+/** Returns the parameters of the first bundled scenario named in `words`. Completion never executes a user's file. */
 async function paramsOf(words: readonly string[]): Promise<readonly ListedParam[]> {
   return (await bundledScenarios()).find(({ name }) => words.includes(name))?.params ?? [];
 }

@@ -1,4 +1,7 @@
-/** `orrery explain`, a document as TypeScript, and `orrery import`, a first document out of what people have. */
+/**
+ * `orrery explain` converts a YAML design to TypeScript, and `orrery import` converts a Docker Compose file to a YAML
+ * design.
+ */
 import { designToTypeScript, designFromCompose } from '../../design/index.ts';
 import { ConfigError } from '../../sim/index.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -12,7 +15,7 @@ export async function explainDocument(
   terminal: Terminal,
 ): Promise<ExitCode> {
   if (!isDocument(document))
-    throw new ConfigError('design', document, 'a document (.yaml): other scenarios are code already');
+    throw new ConfigError('design', document, 'a YAML design (.yaml); other scenarios are already code');
   terminal.out(designToTypeScript(await readDesign(document), readParamWords(param)).trimEnd());
   return ExitCode.asExpected;
 }

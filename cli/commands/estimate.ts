@@ -1,4 +1,4 @@
-/** `orrery estimate`: assumptions in, numbers out, each with its formula. */
+/** `orrery estimate`: back-of-the-envelope calculations, each shown with its formula. */
 import { ConfigError } from '../../sim/index.ts';
 import { estimate, estimatedDesign, usualLatencies, type EstimateOptions } from '../../models/index.ts';
 import { dataOfYaml } from '../../models/base/yaml-data.ts';
@@ -19,7 +19,7 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
   );
   const item = Object.fromEntries(Object.entries({ writes, reads, size }).filter(([, value]) => value !== undefined));
   if (Object.keys(item).length > 0 && writes === undefined)
-    throw new ConfigError('--writes', writes, 'what is written, such as 2 or 500/min');
+    throw new ConfigError('--writes', writes, 'the number or rate of writes, such as 2 or 500/min');
   const read = file === undefined ? {} : assumptionsIn(file);
   const items = writes === undefined ? {} : { items: [...[read.items ?? []].flat(), { writes, ...item }] };
   const assumptions = { ...read, ...given, ...items };
@@ -28,7 +28,7 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
     throw new Exit(ExitCode.usage, 'estimate needs a file, or assumptions such as --users 1M --writes 2');
   if (args.design) {
     if (json || args.latencies || measure !== undefined)
-      throw new Exit(ExitCode.usage, '--design prints a document alone: leave out --json, --latencies and --measure');
+      throw new Exit(ExitCode.usage, '--design cannot be combined with --json, --latencies or --measure');
     terminal.out(estimatedDesign(assumptions));
     return ExitCode.asExpected;
   }
@@ -40,5 +40,5 @@ export function estimateLoad(args: EstimateArguments, terminal: Terminal): ExitC
 function assumptionsIn(file: string): EstimateOptions {
   const value = dataOfYaml(readText(file, 'estimate'), file, { allowsUnknownTags: true });
   if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as EstimateOptions;
-  throw new ConfigError('estimate', file, 'assumptions by name: users, items, keep, parts');
+  throw new ConfigError('estimate', file, 'a mapping of assumptions, such as users, items and keep');
 }

@@ -1,4 +1,4 @@
-/** `orrery export`: a run in the format of another tool. */
+/** `orrery export`: writes a run in another tool's format. */
 import {
   ConfigError,
   parseDuration,
@@ -34,7 +34,9 @@ export async function exportRun(args: ExportArguments, terminal: Terminal): Prom
     ? await runOfRepro(args, readRepro(args.what), record, terminal)
     : await runOfScenario(args, record);
   if (result.trace !== undefined && result.trace.omitted > 0) {
-    terminal.err(`warning: ${result.trace.omitted} events did not fit: choose a window with --from and --to`);
+    terminal.err(
+      `warning: ${result.trace.omitted} events did not fit in the trace; choose a window with --from and --to`,
+    );
   }
   const text = DOCUMENTS[args.format](result);
   if (args.file === undefined) terminal.out(text.trimEnd());
@@ -45,19 +47,20 @@ export async function exportRun(args: ExportArguments, terminal: Terminal): Prom
   return ExitCode.asExpected;
 }
 
-/** Measurements need no trace. */
+/** Returns the trace options. CSV contains only metrics and needs no trace. */
 function recordingOf({ format, from, to }: ExportArguments): TraceOptions | undefined {
   if (format === 'csv') return undefined;
   const at = (word: string | undefined, option: string): number | undefined =>
     word === undefined ? undefined : parseDuration(word, option);
   const [begin, end] = [at(from, '--from'), at(to, '--to')];
-  if (begin !== undefined && end !== undefined && begin >= end) throw new ConfigError('--to', to, 'later than --from');
+  if (begin !== undefined && end !== undefined && begin >= end)
+    throw new ConfigError('--to', to, 'a time later than --from');
   return { ...(begin === undefined ? {} : { from: begin }), ...(end === undefined ? {} : { to: end }) };
 }
 
 async function runOfScenario(args: ExportArguments, record: TraceOptions | undefined): Promise<RunResult> {
   const { scenario } = await oneScenario(args.what);
-  if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty text');
+  if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty string');
   return inOwnTurn(() =>
     run(scenario, {
       seed: args.seed ?? scenario.seed,
@@ -76,7 +79,7 @@ async function runOfRepro(
 ): Promise<RunResult> {
   for (const [option, given] of Object.entries({ seed, param, faults })) {
     if (given !== undefined)
-      throw new ConfigError(`--${option}`, given, 'a scenario to go with it: a repro has its own');
+      throw new ConfigError(`--${option}`, given, 'this option only with a scenario; a repro stores its own value');
   }
   const { scenario } = await scenarioFrom(repro, what, undefined, terminal);
   return inOwnTurn(() =>

@@ -1,4 +1,7 @@
-/** `orrery init`: a first design with all that is around it, in a new folder or in a project. It changes no file that is there. */
+/**
+ * `orrery init`: adds a starter design, a test and project settings to a new or existing folder. It never overwrites a
+ * file.
+ */
 import { existsSync, lstatSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
@@ -32,16 +35,16 @@ export function initProject({ folder, ci, test }: InitArguments, terminal: Termi
       written.push(shown);
     }
   }
-  for (const path of written) terminal.out(`wrote       ${path}`);
-  for (const path of left) terminal.out(`left alone  ${path}`);
+  for (const path of written) terminal.out(`created  ${path}`);
+  for (const path of left) terminal.out(`skipped  ${path} (already exists)`);
   const { root, place } = plan.recipe;
   if (ci !== 'none' && root !== place)
-    terminal.out(`The recipe works at the root of your repository: move it to ${quoted(relative('.', root))}`);
+    terminal.out(`The CI workflow only runs from the repository root. Move it to ${quoted(relative('.', root))}`);
   terminal.out(['', 'Next:', ...nextCommands(plan).map((command) => `  ${command}`)].join('\n'));
   return ExitCode.asExpected;
 }
 
-/** Also a link that leads nowhere is a file of somebody's. */
+/** A dangling symbolic link also counts as an existing file. */
 const isThere = (path: string): boolean => existsSync(path) || lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 
 type File = readonly [path: string, text: string];

@@ -1,4 +1,4 @@
-/** `orrery journey`: the designs that a system grows through, under one load and the same faults. */
+/** `orrery journey`: compares the successive designs of a growing system under the same load and faults. */
 import { readdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -66,7 +66,7 @@ async function tasksOf({ designs = [], seed, crowd, param = [] }: JourneyArgumen
   const tasks: StepTask[] = [];
   const unknown = new Map<string, ConfigError>();
   for (const path of paths) {
-    if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML document: its name ends in .yaml or .yml');
+    if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
     const design = await readDesign(path);
     const specs = paramsOf(design);
     // A parameter applies to the steps that have its field.
@@ -93,7 +93,7 @@ function unknownParam(specs: ParamSpecs, name: string, value: unknown): ConfigEr
   }
 }
 
-/** Fails before any step runs. */
+/** Validates the parameters, so that the command fails before any step runs. */
 function checkParams(specs: ParamSpecs, params: StepTask['params'], path: string): void {
   try {
     readParams(specs, params);

@@ -1,4 +1,4 @@
-/** `orrery merge`: makes one search out of its shards. */
+/** `orrery merge`: combines the shards of a search. */
 import { dirname, join } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { Exit, type ExitCode } from '../host/exit-codes.ts';
@@ -20,13 +20,13 @@ import { SmallFiles } from '../search/result-files.ts';
 import type { Terminal } from '../host/terminal.ts';
 import type { PageKind } from '../args/shared-options.ts';
 
-/** Host time that one run may take, ms. */
+/** The wall-clock timeout of one run, in milliseconds. */
 const LIMIT_MS = 60_000;
 
 export interface MergeArguments {
   readonly files: readonly string[];
   readonly out?: string | undefined;
-  /** A file or a name in place of what the search files say. */
+  /** A scenario file or name that overrides the one in the search files. */
   readonly scenario?: string | undefined;
   readonly pages: PageKind;
   readonly json: boolean;
@@ -43,7 +43,7 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
   const merged = await asOneSearch(joined, one, dirname(target), terminal);
   const of = merged.parts[0]?.of ?? 1;
   if (merged.parts.length < of)
-    terminal.err(`${merged.parts.length} of ${of} shards: what the others found is not here`);
+    terminal.err(`only ${merged.parts.length} of ${of} shards were merged; findings of the others are missing`);
   await deliverSearch(
     merged,
     { files: new SmallFiles(target, one), one, pages: args.pages, json: args.json },
@@ -52,7 +52,10 @@ export async function mergeSearches(args: MergeArguments, terminal: Terminal): P
   return searchExitCode(merged);
 }
 
-/** With the findings that one search would have; where that cannot be known, with the smallest examples of the shards. */
+/**
+ * Returns the file with the findings that an unsharded search would report. If those cannot be determined, keeps the
+ * shards' smallest examples.
+ */
 async function asOneSearch(
   joined: SearchFile,
   one: LoadedScenario | undefined,
@@ -68,16 +71,20 @@ async function asOneSearch(
     lookInto: investigator && ((wanted) => investigator.lookInto(wanted)),
   }).finally(() => investigator?.end());
   const more = investigator?.count ?? 0;
-  if (found === undefined) terminal.err('without the scenario the examples may be others than those of one search');
+  if (found === undefined)
+    terminal.err('the scenario is not available, so the examples may differ from those of an unsharded search');
   if (more > 0)
-    terminal.err(`looked into ${more} more ${more === 1 ? 'failure' : 'failures'}, as one search would have`);
+    terminal.err(`investigated ${more} more ${more === 1 ? 'failure' : 'failures'} to match an unsharded search`);
   const source = one === undefined ? {} : sourceFor(one, folder);
   const whole = withRepros({ ...file, ...found }, (repro) => ('file' in repro ? repro : { ...repro, ...source }));
   const isWhole = file.parts.length === file.parts[0]?.of;
   return isWhole ? whole : { ...whole, record };
 }
 
-/** Shards may come from other machines, where the scenario's file lies elsewhere: then there are no pages. */
+/**
+ * Loads the scenario. Shards may come from machines where its file has another path; then this returns undefined and no
+ * HTML reports are written.
+ */
 async function sourceOf(
   merged: SearchFile,
   path: string,
@@ -88,7 +95,7 @@ async function sourceOf(
     return await scenarioFrom(merged, path, instead, terminal);
   } catch (error) {
     if (instead !== undefined || !(error instanceof ConfigError || error instanceof Exit)) throw error;
-    terminal.err(`no pages: ${error.message}`);
+    terminal.err(`no HTML reports: ${error.message}`);
     return undefined;
   }
 }

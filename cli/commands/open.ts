@@ -1,4 +1,4 @@
-/** `orrery open`: a design as a page in which it is drawn, changed and broken. */
+/** `orrery open`: writes the workbench, an HTML page for viewing, editing and running a design and injecting faults. */
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -19,13 +19,13 @@ interface OpenArguments {
 
 export async function openDesigns({ designs, out, browser }: OpenArguments, terminal: Terminal): Promise<ExitCode> {
   for (const path of designs) {
-    if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML document: its name ends in .yaml or .yml');
+    if (!isDocument(path)) throw new ConfigError('design', path, 'a YAML design (.yaml or .yml)');
   }
   const documents = designs.map(readNamed);
   for (const { file, name, text } of documents) {
     const { problems } = parseDesign(text, name);
     if (problems.length > 0)
-      terminal.err(`warning: ${file} has ${counted(problems.length, 'problem')}: the page shows where`);
+      terminal.err(`warning: ${file} has ${counted(problems.length, 'problem')}; the workbench shows where`);
   }
   const page = resolve(out, `${documents[0]?.name ?? 'design'}.html`);
   writeWhole(page, workbenchOf(documents));
@@ -34,7 +34,7 @@ export async function openDesigns({ designs, out, browser }: OpenArguments, term
   return ExitCode.asExpected;
 }
 
-/** What opens a file in the reader's own browser. */
+/** The command that opens a file in the default browser, by platform. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
   darwin: ['open'],
   win32: ['explorer.exe'],
@@ -49,7 +49,7 @@ function show(page: string, terminal: Terminal): Promise<void> {
       done();
     });
     opener.on('error', ({ message }) => {
-      terminal.err(`warning: no browser was opened (${message}): open the page yourself`);
+      terminal.err(`warning: could not start a browser (${message}); open the file manually`);
       done();
     });
   });

@@ -1,4 +1,7 @@
-/** `orrery playground`: the workbench with many designs, and the pages of all bundled scenarios, as a folder for any static host. */
+/**
+ * `orrery playground`: writes a static site with the workbench, a set of designs and the reports of all bundled
+ * scenarios.
+ */
 import { readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
@@ -33,11 +36,11 @@ function documentsIn(folder: string): readonly string[] {
   try {
     names = readdirSync(folder);
   } catch {
-    throw new ConfigError('--from', folder, 'a folder that can be read');
+    throw new ConfigError('--from', folder, 'a readable folder');
   }
   const found = names.filter(isDocument).toSorted();
   if (found.length === 0)
-    throw new ConfigError('--from', folder, 'a folder with designs: files that end in .yaml or .yml');
+    throw new ConfigError('--from', folder, 'a folder that contains YAML designs (.yaml or .yml)');
   return found.map((name) => join(folder, name));
 }
 

@@ -1,4 +1,4 @@
-/** Every command: how it is written, its options, and what it does. A command's code is loaded when it is given. */
+/** The definition of every command: its syntax, options and handler. A command's code is loaded only when it runs. */
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';
 import { checkHistoryOptions } from '../args/check-history-options.ts';
@@ -20,32 +20,32 @@ import { ExitCode } from '../host/exit-codes.ts';
 import type { Configuration } from '../project/configuration.ts';
 import type { Terminal } from '../host/terminal.ts';
 
-/** What a command is called with, beside its arguments. */
+/** The context that a command receives besides its parsed arguments. */
 export interface Call {
-  /** The words as they were typed. */
+  /** The raw command-line arguments. */
   readonly argv: readonly string[];
   readonly terminal: Terminal;
-  /** That of the project which it is called in. */
+  /** The configuration of the enclosing project. */
   readonly configuration?: Configuration | undefined;
-  /** What the configuration gives for options that are not typed. */
+  /** The option defaults that the configuration provides. */
   readonly defaults?: Readonly<Record<string, unknown>>;
 }
 
 interface Form {
-  /** Its name, and the words after it: `run [scenarios..]`. */
+  /** The command name and its positional arguments, such as `run [scenarios..]`. */
   readonly usage: string;
   readonly describe: string;
-  /** What the words after it can be, as far as that is known: bundled scenarios, or the words of a list. */
+  /** Completion candidates for the positional arguments: the bundled scenarios, or a fixed list. */
   readonly takes?: 'scenarios' | readonly string[];
-  /** What can be given to options that yargs has no `choices` for. */
+  /** Completion candidates for options that have no yargs `choices`. */
   readonly values?: Readonly<Record<string, readonly string[]>>;
 }
 
 export interface Command extends Form {
   readonly name: string;
-  /** Declares its options alone. */
+  /** Declares the command's options without registering the command. */
   readonly options: (parser: Argv) => Argv<unknown>;
-  /** Makes the parser run it; `done` is told how it ended. */
+  /** Registers the command with the parser. `done` receives its exit code. */
   addTo(parser: Argv, call: Call, done: (code: ExitCode) => void): void;
 }
 
@@ -63,7 +63,7 @@ const command = <T>(
   },
 });
 
-/** One that takes names of scenarios: the project's own go first. */
+/** Defines a command that takes scenario names. The project's scenarios take precedence over bundled ones. */
 const ofScenarios = <T>(
   form: Omit<Form, 'takes'>,
   options: (parser: Argv) => Argv<T>,
@@ -83,7 +83,7 @@ const RUNS: readonly Command[] = [
   command(
     {
       usage: 'list [words..]',
-      describe: 'the scenarios of your project, or else the bundled ones: name, question, parameters',
+      describe: 'List or search your project’s scenarios, or the bundled ones',
     },
     (parser) =>
       parser
@@ -94,15 +94,14 @@ const RUNS: readonly Command[] = [
           defaultDescription: 'all scenarios',
           describe: 'Words to search for in names, tags and questions',
         })
-        .option('json', { type: 'boolean', default: false, describe: 'as JSON' })
+        .option('json', { type: 'boolean', default: false, describe: 'Print the list as JSON' })
         .option('bundled', BUNDLED),
     async (args, call) => (await import('./list.ts')).listScenarios(args, call),
   ),
   ofScenarios(
     {
       usage: 'run [scenarios..]',
-      describe:
-        'run scenarios by name, pattern (*) or path; without one those of your project, or else all bundled ones',
+      describe: 'Run scenarios and evaluate their checks',
       values: { reporter: REPORTERS },
     },
     runOptions,
@@ -111,8 +110,7 @@ const RUNS: readonly Command[] = [
   command(
     {
       usage: 'replay <file>',
-      describe:
-        'run a repro again (a repro file, or a report page that holds one; `last` for the latest) and say whether it is identical',
+      describe: 'Replay a repro file or HTML report, and verify that the run is identical',
       takes: ['last'],
       values: { reporter: REPORTERS },
     },
@@ -122,7 +120,7 @@ const RUNS: readonly Command[] = [
   ofScenarios(
     {
       usage: 'export <what>',
-      describe: 'a run for another tool: Perfetto, ShiViz, OpenTelemetry, CSV',
+      describe: 'Export a run for Perfetto, ShiViz or OpenTelemetry, or as CSV',
     },
     exportOptions,
     async (args, { terminal }) => (await import('./export.ts')).exportRun(args, terminal),
@@ -133,7 +131,7 @@ const SEARCHES: readonly Command[] = [
   ofScenarios(
     {
       usage: 'search <scenario>',
-      describe: 'draw fault schedules, or orders of events, until one breaks a scenario, and make it small',
+      describe: 'Search random fault schedules or event orders for failures, and shrink them',
       values: { profile: PROFILE_NAMES },
     },
     searchOptions,
@@ -142,7 +140,7 @@ const SEARCHES: readonly Command[] = [
   ofScenarios(
     {
       usage: 'worker [scenarios..]',
-      describe: 'lend this machine to searches that others have begun with --fleet, until Ctrl-C',
+      describe: 'Run a worker for distributed searches (search --fleet), until Ctrl-C',
     },
     workerOptions,
     async (args, { terminal }) => (await import('./worker.ts')).workForFleet(args, terminal),
@@ -150,7 +148,7 @@ const SEARCHES: readonly Command[] = [
   command(
     {
       usage: 'merge <files..>',
-      describe: 'one report out of the shards of a search',
+      describe: 'Merge the shards of a search into one report',
     },
     mergeOptions,
     async (args, { terminal }) => (await import('./merge.ts')).mergeSearches(args, terminal),
@@ -161,7 +159,7 @@ const EXPERIMENTS: readonly Command[] = [
   ofScenarios(
     {
       usage: 'sweep <scenario>',
-      describe: 'run every combination of parameters, with confidence intervals',
+      describe: 'Run a parameter sweep, with confidence intervals',
       values: { reporter: EXPERIMENT_REPORTERS },
     },
     sweepOptions,
@@ -170,7 +168,7 @@ const EXPERIMENTS: readonly Command[] = [
   ofScenarios(
     {
       usage: 'compare <first> <second>',
-      describe: 'two designs under the same draws: what differs beyond chance',
+      describe: 'Compare two designs and report statistically significant differences',
       values: { reporter: EXPERIMENT_REPORTERS },
     },
     compareOptions,
@@ -179,7 +177,7 @@ const EXPERIMENTS: readonly Command[] = [
   ofScenarios(
     {
       usage: 'capacity <scenario>',
-      describe: 'the highest load that meets service level objectives',
+      describe: 'Find the highest load that meets your SLOs',
       values: { reporter: EXPERIMENT_REPORTERS },
     },
     capacityOptions,
@@ -188,7 +186,7 @@ const EXPERIMENTS: readonly Command[] = [
   ofScenarios(
     {
       usage: 'weak-points <scenario>',
-      describe: 'strike each part, and each pair: what takes the service down, and what merely hurts',
+      describe: 'Find single points of failure by failing each component and each pair',
       values: { reporter: EXPERIMENT_REPORTERS },
     },
     weakPointsOptions,
@@ -199,8 +197,7 @@ const EXPERIMENTS: readonly Command[] = [
 const JOURNEY = command(
   {
     usage: 'journey [designs..]',
-    describe:
-      'the designs that a system grows through: what each survives, costs and bears. Default: from one server on',
+    describe: 'Compare the availability, cost and capacity of a growing system’s designs',
     values: { reporter: EXPERIMENT_REPORTERS },
   },
   journeyOptions,
@@ -210,7 +207,7 @@ const JOURNEY = command(
 const ESTIMATE = command(
   {
     usage: 'estimate [file]',
-    describe: 'what so many users come to in requests, bytes and machines, and how available parts are together',
+    describe: 'Estimate request rate, storage, server count and availability',
   },
   estimateOptions,
   async (args, { terminal }) => (await import('./estimate.ts')).estimateLoad(args, terminal),
@@ -219,12 +216,13 @@ const ESTIMATE = command(
 const CHECK_HISTORY = command(
   {
     usage: 'check-history <files..>',
-    describe: 'hold recorded histories (JSON lines, Jepsen’s EDN, Porcupine’s logs) against what their objects promise',
+    describe:
+      'Check recorded histories (JSON Lines, Jepsen EDN, Porcupine) for linearizability and other consistency models',
     values: { model: MODEL_NAMES, format: HISTORY_FORMATS },
   },
   checkHistoryOptions,
   async (args, { argv, terminal }) => {
-    // yargs leaves a lone - out of a list of files.
+    // yargs drops a lone `-` from a list of files.
     const files = argv.includes('-') ? [...args.files, '-'] : args.files;
     return (await import('./check-history.ts')).checkHistories({ ...args, files }, terminal);
   },
@@ -233,7 +231,7 @@ const CHECK_HISTORY = command(
 const INIT = command(
   {
     usage: 'init [folder]',
-    describe: 'a project of your own: a first design, its test, a recipe for CI. No file that is there is changed',
+    describe: 'Create a starter design, a test and a CI workflow. Existing files are kept',
   },
   initOptions,
   async (args, { terminal }) => (await import('./init.ts')).initProject(args, terminal),
@@ -243,20 +241,20 @@ const DOCUMENTS: readonly Command[] = [
   command(
     {
       usage: 'explain <document>',
-      describe: 'the scenario of a design in YAML as TypeScript, for who outgrows the document',
+      describe: 'Convert a YAML design to a TypeScript scenario',
     },
     (parser) =>
       parser
-        .positional('document', { type: 'string', demandOption: true, describe: 'a .yaml file' })
+        .positional('document', { type: 'string', demandOption: true, describe: 'YAML design to convert' })
         .option('param', PARAM),
     async (args, { terminal }) => (await import('./convert.ts')).explainDocument(args, terminal),
   ),
   command(
     {
       usage: 'import <file>',
-      describe: 'a first design out of a docker-compose file: orrery import compose.yaml > design.yaml',
+      describe: 'Convert a Docker Compose file to a YAML design',
     },
-    (parser) => parser.positional('file', { type: 'string', demandOption: true, describe: 'a docker-compose file' }),
+    (parser) => parser.positional('file', { type: 'string', demandOption: true, describe: 'Docker Compose file' }),
     async (args, { terminal }) => (await import('./convert.ts')).importCompose(args, terminal),
   ),
 ];
@@ -265,7 +263,7 @@ const WORKBENCH: readonly Command[] = [
   command(
     {
       usage: 'open <designs..>',
-      describe: 'a page in which a design (a YAML document) is drawn, changed, run and broken, without a network',
+      describe: 'Write the workbench: an offline HTML page to edit and run a YAML design and inject faults',
     },
     openOptions,
     async (args, { terminal }) => (await import('./open.ts')).openDesigns(args, terminal),
@@ -273,7 +271,7 @@ const WORKBENCH: readonly Command[] = [
   command(
     {
       usage: 'playground [folder]',
-      describe: 'the same page for many designs, and those of the bundled scenarios, as a folder for any static host',
+      describe: 'Write a static site with the workbench, example designs and reports of the bundled scenarios',
     },
     playgroundOptions,
     async (args, call) => (await import('./playground.ts')).writePlayground(args, call),
@@ -283,18 +281,21 @@ const WORKBENCH: readonly Command[] = [
 const COMPLETION = command(
   {
     usage: 'completion [shell]',
-    describe: 'a script that completes commands, scenarios and options: orrery completion >> ~/.bashrc',
+    describe: 'Print a shell completion script',
     takes: SHELLS,
   },
   (parser) =>
-    parser.positional('shell', { type: 'string', describe: `${SHELLS.join(' | ')}. Default: the one that you use` }),
+    parser.positional('shell', {
+      type: 'string',
+      describe: `Shell: ${SHELLS.join(' | ')}. Default: your current shell`,
+    }),
   ({ shell }, { terminal }) => {
     terminal.out(completionScript(shell, process.env));
     return ExitCode.asExpected;
   },
 );
 
-/** All but `help`, in the order of the usage text. */
+/** All commands except `help`, in the order in which help lists them. */
 export const COMMANDS: readonly Command[] = [
   INIT,
   ...WORKBENCH,
@@ -308,6 +309,6 @@ export const COMMANDS: readonly Command[] = [
   COMPLETION,
 ];
 
-/** The command that the words name: the first of them that is one, as yargs has it. */
+/** Returns the command named by the first argument that is a command name, as yargs does. */
 export const commandIn = (words: readonly string[]): Command | undefined =>
   words.flatMap((word) => COMMANDS.find(({ name }) => name === word) ?? [])[0];

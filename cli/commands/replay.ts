@@ -1,4 +1,4 @@
-/** `orrery replay`: runs a repro again and says what has become of it. */
+/** `orrery replay`: reruns a repro and reports whether the run is identical. */
 import { dirname, join, relative, resolve } from 'node:path';
 import { replay, type Repro } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
@@ -19,10 +19,10 @@ import type { PageKind } from '../args/shared-options.ts';
 
 export interface ReplayArguments extends ReporterArguments {
   readonly file: string;
-  /** A file or a name in place of what the repro says. */
+  /** A scenario file or name that overrides the one in the repro. */
   readonly scenario?: string | undefined;
   readonly pages: PageKind;
-  /** Host time that the run may take. */
+  /** The wall-clock timeout of the run. */
   readonly limit: string;
 }
 
@@ -35,7 +35,9 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   const { file } = one;
   if (args.scenario === undefined && repro.file !== undefined && file !== undefined)
     if (file !== resolve(dirname(path), repro.file))
-      terminal.err(printable(`scenario ${relative('.', file)}: ${repro.file}, seen from the repro, is not there`));
+      terminal.err(
+        printable(`using scenario ${relative('.', file)}, because ${repro.file} does not exist relative to the repro`),
+      );
   terminal.err(
     `seed ${repro.seed} · ${repro.scenario} · ${repro.schedule.length} ${repro.schedule.length === 1 ? 'fault' : 'faults'}`,
   );
@@ -68,7 +70,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
 
 type Uses = Repro['uses'];
 
-/** Names of what the run depends on that is not as it was; versions are told, digests are not. */
+/** Returns the names of the run's dependencies that have changed. Shows Node versions, but not digests. */
 function changedSince(before: Uses = {}, now: Uses = {}): readonly string[] {
   const names = [...new Set([...Object.keys(before), ...Object.keys(now)])].sort();
   return names

@@ -1,4 +1,4 @@
-/** `orrery run`: runs scenarios and says whether each gave the answer that it is expected to give. */
+/** `orrery run`: runs scenarios and reports whether each had its expected outcome. */
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { ConfigError, type RunResult } from '../../sim/index.ts';
@@ -38,7 +38,7 @@ export interface RunArguments extends ReporterArguments {
   readonly bundled: boolean;
 }
 
-/** What holds for every scenario, and each time that they run. */
+/** The settings that apply to every scenario and to every rerun in watch mode. */
 interface Settings {
   readonly args: RunArguments;
   readonly reporters: readonly Reporter[];
@@ -52,7 +52,7 @@ function settingsFrom(args: RunArguments): Settings {
   const jobs = wholeNumber('--jobs', args.jobs ?? availableParallelism());
   const limit = hostTime('--limit', args.limit);
   const faults = args.faults === undefined ? undefined : readFaults(args.faults);
-  if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty text');
+  if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty string');
   const pages = folderOf(reporters, args.out);
   const isBrief = reporters.every(({ name }) => name === 'list' || name === 'html' || name === 'silent');
   return {
@@ -80,17 +80,17 @@ export async function runScenarios(args: RunArguments, call: Call): Promise<Exit
   return runLoaded(loaded, settings, { terminal, of: `project ${project.root}` });
 }
 
-/** The project that the command is called in, if there is one. */
+/** Returns the enclosing project, if there is one. */
 function projectToRun({ terminal, configuration }: Call): Project | undefined {
   const project = projectAt(process.cwd(), configuration);
   if (project?.isCutShort)
     terminal.err(
-      `warning: ${project.root} has too many folders to look at all: name the scenarios in orrery.config.json`,
+      `warning: ${project.root} has too many folders to scan; list the scenario files in orrery.config.json`,
     );
   if (project?.files.length !== 0) return project;
   throw new Exit(
     ExitCode.nothingMatched,
-    `project ${project.root}: it has no scenarios yet. orrery init writes one, --bundled asks for those that come with orrery`,
+    `project ${project.root} has no scenarios. Create one with orrery init, or pass --bundled to run the bundled ones`,
   );
 }
 
@@ -134,16 +134,16 @@ async function runLoaded(
     terminal.err(`orrery: ${files.trouble}`);
     return ExitCode.usage;
   }
-  if (pages !== undefined) terminal.err(`pages ${join(pages, 'index.html')}`);
+  if (pages !== undefined) terminal.err(`HTML reports: ${join(pages, 'index.html')}`);
   return exitCodeOf(entries);
 }
 
 const seedText = (given: string | undefined, loaded: readonly LoadedScenario[]): string => {
   const seeds = new Set(loaded.map(({ scenario }) => given ?? scenario.seed));
-  return seeds.size === 1 ? ([...seeds][0] as string) : 'of each scenario: its own, printed with its result';
+  return seeds.size === 1 ? ([...seeds][0] as string) : 'per scenario (printed with each result)';
 };
 
-/** The worst of what happened. */
+/** Returns the exit code of the most severe outcome. */
 function exitCodeOf(entries: readonly ReportEntry[]): ExitCode {
   let code: ExitCode = ExitCode.asExpected;
   for (const entry of entries) {

@@ -1,4 +1,4 @@
-/** `orrery search --order`: explores orders of arrivals and timers, with the same actors, under one schedule of faults. */
+/** `orrery search --order`: explores the orders of message arrivals and timers under one fault schedule. */
 import { dirname, join } from 'node:path';
 import { Chalk } from 'chalk';
 import { readParams, type OrderFinding } from '../../sim/index.ts';
@@ -44,7 +44,7 @@ export async function searchTheOrders(
   }
 }
 
-/** Writes the files and prints the findings, which it does even where the files cannot be written. */
+/** Writes the files and prints the findings. The findings are printed even if writing fails. */
 async function deliver(
   file: OrderFile,
   path: string,
@@ -63,7 +63,7 @@ async function deliver(
     throw error;
   }
   print(entry);
-  terminal.err(`orders ${path}`);
+  terminal.err(`search file: ${path}`);
 }
 
 const paintOf = ({ colour }: Terminal) => {
@@ -94,19 +94,19 @@ async function planOf(args: SearchArguments, order: StrategyChoice['kind']): Pro
   };
 }
 
-/** With orders the faults are given, and one worker explores. */
+/** Rejects the options of a fault search. An order search has fixed faults and uses one worker. */
 function refuseWhatDrawsFaults({ profile, schedules, shard, jobs, checkDeterminism, futures }: SearchArguments): void {
   const given: readonly (readonly [option: string, isGiven: boolean, instead?: string])[] = [
-    ['--profile', profile !== undefined, '--faults gives the faults'],
-    ['--schedules', schedules !== undefined, '--runs says how many orders'],
+    ['--profile', profile !== undefined, 'use --faults to set the faults'],
+    ['--schedules', schedules !== undefined, 'use --runs to set the number of orders'],
     ['--shard', shard !== '1/1'],
-    ['--jobs', jobs !== undefined && jobs !== 1, 'one worker explores'],
+    ['--jobs', jobs !== undefined && jobs !== 1, 'an order search uses one worker'],
     ['--check-determinism', checkDeterminism],
     ['--futures', futures !== 0],
   ];
   for (const [option, isGiven, instead] of given) {
     const hint = instead === undefined ? '' : `: ${instead}`;
-    if (isGiven) throw new Exit(ExitCode.usage, `${option} does not go with --order${hint}`);
+    if (isGiven) throw new Exit(ExitCode.usage, `${option} cannot be combined with --order${hint}`);
   }
 }
 

@@ -1,4 +1,4 @@
-/** `orrery search`: draws fault schedules until one breaks the scenario, and makes it small. */
+/** `orrery search`: generates random fault schedules to find failures, and shrinks each failure. */
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import {
@@ -34,10 +34,7 @@ const DEFAULT_SCHEDULES = 1_000;
 
 export async function searchScenario(args: SearchArguments, terminal: Terminal): Promise<ExitCode> {
   if (args.order !== undefined && args.fleet)
-    throw new Exit(
-      ExitCode.usage,
-      '--fleet is for fault schedules, and orders are searched on one machine: without --order',
-    );
+    throw new Exit(ExitCode.usage, '--fleet cannot be combined with --order: an order search runs on one machine');
   if (args.order !== undefined) return searchTheOrders(args, args.order, terminal);
   refuseOrderOptions(args);
   const local = planOf(args, await oneScenario(args.scenario));
@@ -55,9 +52,9 @@ export async function searchScenario(args: SearchArguments, terminal: Terminal):
   const search: SearchRun = new SearchRun(plan, observer);
   try {
     if (!search.hasTargets)
-      throw new Exit(ExitCode.nothingMatched, `no fault of ${namesOf(plan)} can strike ${args.scenario}`);
+      throw new Exit(ExitCode.nothingMatched, `no fault in the profile ${namesOf(plan)} applies to ${args.scenario}`);
     const { determinism, broken } = await searchThrough(search, args, terminal);
-    // Others may have a use for the workers while the pages are written.
+    // Release the workers first, so that other searches can use them while the reports are written.
     await search.end();
     const isOver = broken === undefined && !search.interrupted;
     const file = fileOf(search, plan, args.out, { determinism, isOver });
@@ -71,24 +68,24 @@ export async function searchScenario(args: SearchArguments, terminal: Terminal):
   }
 }
 
-/** Loaded for those who have one. */
+/** Opens the fleet. Its code is loaded on demand. */
 async function fleetFor({ one }: SearchPlan, journalPath: string, most = Infinity, { err }: Terminal): Promise<Fleet> {
   const { openFleet } = await import('../fleet/open-fleet.ts');
   return openFleet({ one, journalPath, most, tell: err });
 }
 
-/** Writes what has been found so far. Should that fail, the end of the search tells it. */
+/** Saves the findings so far. A failed write is only a warning here; the final write reports it as an error. */
 function keep(search: SearchRun, plan: SearchPlan, files: SmallFiles, terminal: Terminal): void {
   try {
     files.write(fileOf(search, plan, dirname(files.path), { isOver: false }));
   } catch (error) {
-    terminal.err(`not kept yet: ${(error as Error).message}`);
+    terminal.err(`warning: could not save intermediate results: ${(error as Error).message}`);
   }
 }
 
 interface Outcome {
   readonly determinism?: DeterminismReport | undefined;
-  /** What ended it early: what was found before is worth no less. */
+  /** The error that ended the search early. Earlier findings are still valid. */
   readonly broken?: { readonly error: unknown };
 }
 
@@ -104,7 +101,9 @@ async function searchThrough(
       terminal.err('repeating some of the schedules in a fresh worker');
       const report = await checkSample(search);
       for (const one of report?.reached ?? [])
-        terminal.err(`warning: a program reaches the host, and no event waits for that: ${one}`);
+        terminal.err(
+          `warning: a program accesses the host outside the simulation, and no event waits for the result: ${one}`,
+        );
       return report;
     });
     return { determinism };
@@ -119,7 +118,8 @@ function planOf(args: SearchArguments, one: LoadedScenario): SearchPlan {
   const shard = shardOf(args.shard);
   const params = readParams(one.scenario.params, readParamWords(args.param ?? []));
   const limit = hostTime('--limit', args.limit);
-  // The first to build the scenario's world; it ends whenever it did once.
+  // This is the first call that builds the scenario's world, so it needs the timeout. If it terminates once, it always
+  // does.
   const claimed = within(limit, () => nemesisOf(one.scenario, params).profiles, one.scenario.name);
   return {
     one,
@@ -142,7 +142,7 @@ function schedulesFrom({ schedules, time }: SearchArguments): number {
   return schedules === Infinity ? schedules : wholeNumber('--schedules', schedules);
 }
 
-/** No more workers than there are schedules: to start one takes longer than most schedules. */
+/** Uses at most one worker per schedule, because starting a worker takes longer than most schedules. */
 const jobsFrom = (given: number | undefined, schedules: number): number =>
   Math.max(1, Math.min(schedules, wholeNumber('--jobs', given ?? availableParallelism())));
 
@@ -153,11 +153,15 @@ function profilesOf(
 ): readonly NemesisProfile[] {
   if (names !== undefined) {
     const twice = names.find((name, i) => names.indexOf(name) < i);
-    if (twice !== undefined) throw new ConfigError('--profile', twice, 'each profile once');
+    if (twice !== undefined) throw new ConfigError('--profile', twice, 'each profile only once');
     return names.map((name) => profileNamed(name, '--profile'));
   }
   if (claimed.length > 0) return claimed;
-  throw new ConfigError('--profile', undefined, `a profile: ${scenario.name} claims to withstand none`);
+  throw new ConfigError(
+    '--profile',
+    undefined,
+    `a profile name, because ${scenario.name} does not claim to withstand any`,
+  );
 }
 
 function shardOf(word: string): Shard {
@@ -177,12 +181,12 @@ function openingLine(plan: SearchPlan, isForFleet: boolean): string {
     namesOf(plan),
     ...(schedules === Infinity ? [] : [`${schedules} ${schedules === 1 ? 'schedule' : 'schedules'}`]),
     ...(shard.of === 1 ? [] : [`shard ${shard.number}/${shard.of}`]),
-    isForFleet ? 'a fleet' : `${jobs} ${jobs === 1 ? 'worker' : 'workers'}`,
+    isForFleet ? 'fleet' : `${jobs} ${jobs === 1 ? 'worker' : 'workers'}`,
   ];
   return parts.join(' · ');
 }
 
-/** Shards of one search have one name, and files of their own. */
+/** Returns the base file name. The shards of a search share its name, with a suffix for each shard. */
 function fileName(plan: SearchPlan): string {
   const { number, of } = plan.shard;
   return `${searchName(plan)}${of === 1 ? '' : `-${number}of${of}`}`;

@@ -1,4 +1,4 @@
-/** `orrery sweep`: every combination of parameters, replicated with the same seeds. */
+/** `orrery sweep`: runs every combination of parameter values, each with the same set of seeds. */
 import { sweepPoints, sweep, type SweepPoint } from '../../sim/index.ts';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { experimentCsv, sweepPage, sweepText } from '../../reports/index.ts';
@@ -27,7 +27,9 @@ export async function sweepScenario(
   };
   const { seed, replications = 0 } = options;
   const count = sweepPoints(scenario, options).length;
-  terminal.err(`seed ${seed} · ${scenario.name} · ${count} ${count === 1 ? 'place' : 'places'} × ${replications}`);
+  terminal.err(
+    `seed ${seed} · ${scenario.name} · ${count} ${count === 1 ? 'configuration' : 'configurations'} × ${replications}`,
+  );
   const places: SweepPoint[] = [];
   await inOwnTurn(() => {
     for (const place of sweep(scenario, options)) {

@@ -1,4 +1,4 @@
-/** What is wrong with a command line: yargs' complaint, short and about what was typed. */
+/** Rewrites yargs' usage errors as short messages about what the user typed. */
 import { nearest } from '../../sim/base/nearest.ts';
 import { COMMANDS, commandIn, type Command } from './registry.ts';
 import { optionsOf } from '../args/known-options.ts';
@@ -8,7 +8,7 @@ interface Typed {
   readonly command: Command | undefined;
 }
 
-/** By the beginnings of what yargs says in English; `rest` is what follows. */
+/** Message builders, keyed by the prefix of yargs' English message. `rest` is the text after the prefix. */
 const COMPLAINTS: readonly (readonly [RegExp, (rest: string, typed: Typed) => string])[] = [
   [/^Unknown (?:argument|command)s?: /, (rest, typed) => unknownText(rest.split(', ')[0] ?? '', typed)],
   [/^Not enough arguments following: /, (name) => `${dashed(name)} needs a value`],
@@ -31,7 +31,7 @@ export function usageText(message: string, argv: readonly string[]): string {
     const [, name = '', given, choices = ''] = choice;
     return `${dashed(name)}: got ${given}, expected one of ${choices.split('\n')[0]?.replaceAll('"', '')}`;
   }
-  const help = `(orrery ${command === undefined ? 'help' : `${command.name} --help`} says more)`;
+  const help = `(see orrery ${command === undefined ? 'help' : `${command.name} --help`})`;
   for (const [beginning, told] of COMPLAINTS) {
     const [found] = beginning.exec(message) ?? [];
     if (found !== undefined) return `${told(message.slice(found.length), { argv, command })} ${help}`;
@@ -39,13 +39,14 @@ export function usageText(message: string, argv: readonly string[]): string {
   return `${message.replace(/\s*\n\s*/g, ' ')} ${help}`;
 }
 
-/** An option, a command or a word that is not expected; with the one that was probably meant. */
+/** Describes an unknown option, command or extra argument, and suggests the nearest known name. */
 function unknownText(name: string, { argv, command }: Typed): string {
   const isWord = argv.includes(name);
-  if (isWord && command !== undefined) return `${JSON.stringify(name)} is one word too many: orrery ${command.usage}`;
+  if (isWord && command !== undefined)
+    return `unexpected argument ${JSON.stringify(name)}. Usage: orrery ${command.usage}`;
   if (isWord) {
     const meant = nearest(name, ['help', ...COMMANDS.map((one) => one.name)]);
-    return `there is no command ${JSON.stringify(name)}${meant === undefined ? '' : `. Did you mean ${meant}?`}`;
+    return `unknown command ${JSON.stringify(name)}${meant === undefined ? '' : `. Did you mean ${meant}?`}`;
   }
   const names = optionsOf(command).flatMap((option) => [option.name, ...option.aliases, `no-${option.name}`]);
   const meant = name.length === 1 ? undefined : nearest(name, names);

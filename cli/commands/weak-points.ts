@@ -1,4 +1,7 @@
-/** `orrery weak-points`: what goes when a part does. Exit code 1 when one part, or one zone, takes the service down alone. */
+/**
+ * `orrery weak-points`: measures the impact of each component's failure. Exits with code 1 if a component or a zone is
+ * a single point of failure.
+ */
 import { availableParallelism } from 'node:os';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import {
@@ -43,9 +46,9 @@ export async function findWeakPoints(
   const without = await inOwnTurn(() => baselineRun(scenario, options));
   const { seed } = without;
   const [at, length] = [without.at, without.for].map((time) => durationText(time));
-  terminal.err(`seed ${seed} · ${scenario.name} · each blow from ${at} on for ${length}`);
+  terminal.err(`seed ${seed} · ${scenario.name} · each fault starts at ${at} and lasts ${length}`);
   if (without.violated.length > 0)
-    terminal.err(`violated without any blow, and so laid to none: ${without.violated.join(', ')}`);
+    terminal.err(`violated even without faults, and therefore ignored: ${without.violated.join(', ')}`);
   const pool = new StrikingPool(one, without, jobs);
   const damages: FaultImpact[] = [];
   const strikeAll = async (blows: readonly InjectedFault[]): Promise<void> => {
@@ -53,7 +56,7 @@ export async function findWeakPoints(
     await Promise.all(
       blows.map(async (blow) => {
         damages.push(await pool.strike(blow));
-        terminal.live?.(`  ${damages.length} of ${total} blows`);
+        terminal.live?.(`  ${damages.length} of ${total} faults`);
       }),
     );
   };
@@ -64,7 +67,7 @@ export async function findWeakPoints(
     await pool.end();
     terminal.live?.('');
   }
-  // In an order that does not depend on who was faster.
+  // Sort so that the order does not depend on which worker finished first.
   const textOf = ({ kind, nodes, shared }: FaultImpact): string => JSON.stringify([nodes, shared, kind]);
   damages.sort((a, b) => bySeverity(a, b) || (textOf(a) < textOf(b) ? -1 : 1));
   const head = {
@@ -94,7 +97,7 @@ export async function findWeakPoints(
   return damages.some(isSinglePointOfFailure) ? ExitCode.violated : ExitCode.asExpected;
 }
 
-/** `certificate=lb1,lb2`. */
+/** Parses `--shared` arguments such as `certificate=lb1,lb2`. */
 function sharedIn(words: readonly string[]): Readonly<Record<string, readonly string[]>> {
   const shared = new Map<string, readonly string[]>();
   for (const word of words) {

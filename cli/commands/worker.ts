@@ -1,4 +1,4 @@
-/** `orrery worker`: threads of this machine for searches that others have begun with `--fleet`. */
+/** `orrery worker`: offers this machine's threads to searches started with `--fleet`. */
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -16,13 +16,13 @@ export interface WorkerArguments {
   readonly jobs?: number | undefined;
 }
 
-/** Host time for taking leave, ms: without a broker nobody hears it. */
+/** The timeout for a graceful shutdown, in milliseconds. The shutdown cannot complete while the broker is down. */
 const LEAVE_MS = 5_000;
 
 export async function workForFleet({ scenarios = [], jobs }: WorkerArguments, terminal: Terminal): Promise<ExitCode> {
   const threads = wholeNumber('--jobs', jobs ?? availableParallelism(), 1);
   const address = fleetAddress(process.env);
-  // What cannot be loaded is told now, and not when somebody searches it.
+  // Report scenarios that fail to load now, rather than when a search requests them.
   if (scenarios.length > 0) await resolveScenarios(scenarios);
   const broker = await openBroker(address, terminal.err);
   const name = randomBytes(4).toString('hex');
@@ -34,14 +34,14 @@ export async function workForFleet({ scenarios = [], jobs }: WorkerArguments, te
     find: (scenario) => find(scenario, scenarios),
     tell: terminal.err,
   });
-  terminal.err(`worker ${name} · ${threads} ${threads === 1 ? 'thread' : 'threads'} · looks for searches`);
+  terminal.err(`worker ${name} · ${threads} ${threads === 1 ? 'thread' : 'threads'} · waiting for searches`);
   await untilSignal();
-  terminal.err('leaves: what it was at goes to other workers');
+  terminal.err('shutting down; unfinished tasks go to other workers');
   await Promise.race([member.leave().catch(() => undefined), new Promise((done) => setTimeout(done, LEAVE_MS))]);
   return ExitCode.asExpected;
 }
 
-/** As it is on the disk now. */
+/** Loads the current version of a scenario from disk. */
 async function find(name: string, words: readonly string[]): Promise<LoadedScenario | undefined> {
   try {
     const loaded = await resolveScenarios(words.length === 0 ? [name] : words);

@@ -1,4 +1,4 @@
-/** A thread of `orrery journey`: one step after the other. Started by the pool. */
+/** The worker thread of `orrery journey`. The pool starts it and gives it one step at a time. */
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { machinesOf, scenarioOf, type Design, type ComponentMachines } from '../../design/index.ts';
 import { ConfigError, measureAvailability, SimulationError, type DataCentre, type Scenario } from '../../sim/index.ts';
@@ -9,7 +9,7 @@ import { loadFile } from '../load/load-scenario.ts';
 
 export interface StepTask {
   readonly design: Design;
-  /** Its file, for parts of the user's own. */
+  /** The design's file, needed to load custom components. */
   readonly path: string;
   readonly text: string;
   readonly params: Readonly<Record<string, unknown>>;
@@ -17,10 +17,10 @@ export interface StepTask {
   readonly crowd: number;
 }
 
-/** What the user's design got wrong is an answer. */
+/** The result of a step. An error in the user's design is returned, not thrown. */
 export type StepDone = JourneyStep | { readonly refused: string };
 
-/** What a fault costs besides answers, and whether somebody is told of it. */
+/** Counters reported for each fault besides failed requests: lost sessions and raised alerts. */
 const COUNTERS = ['logged-out', 'alerts'];
 
 export default async function measure({ design, path, text, params, seed, crowd }: StepTask): Promise<StepDone> {
@@ -52,7 +52,7 @@ export default async function measure({ design, path, text, params, seed, crowd 
   }
 }
 
-/** Machines that are in one place. What never fails is somebody else's, and elsewhere. */
+/** Groups machines by zone. Components that never fail count as external services and belong to no site. */
 function sitesOf(machines: readonly ComponentMachines[]): readonly DataCentre[] {
   const sites = new Map<string, string[]>();
   for (const { nodes, zones, up } of machines) {

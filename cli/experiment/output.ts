@@ -1,4 +1,4 @@
-/** Where the results of an experiment go: `table`, `json`, `csv` to stdout or a file, `html` to a file. */
+/** Writes experiment results: `table`, `json` and `csv` to stdout or a file, and `html` to a file. */
 import { join } from 'node:path';
 import { ConfigError, nearest } from '../../sim/index.ts';
 import { EXPERIMENT_REPORTERS as FORMATS, type OutletArguments } from '../args/experiment-options.ts';
@@ -9,11 +9,14 @@ type Format = (typeof FORMATS)[number];
 
 export interface Outlet {
   readonly format: Format;
-  /** Absent: stdout. */
+  /** The output file. If absent, the output goes to stdout. */
   readonly path?: string;
 }
 
-/** Reads `--reporter name[=path]` and `--json`. Throws ConfigError. */
+/**
+ * Parses `--reporter name[=path]` and `--json`.
+ * @throws ConfigError if a reporter is invalid.
+ */
 export function outletsOf({ reporter, json, out }: OutletArguments, pageName: string): readonly Outlet[] {
   const chosen = [...(reporter ?? (json ? [] : ['table'])), ...(json ? ['json'] : [])].map((word): Outlet => {
     const [name = '', ...rest] = word.split('=');
@@ -28,11 +31,12 @@ export function outletsOf({ reporter, json, out }: OutletArguments, pageName: st
     return path === '' ? { format: name as Format } : { format: name as Format, path };
   });
   const onStdout = chosen.filter(({ path }) => path === undefined).map(({ format }) => format);
-  if (onStdout.length > 1) throw new ConfigError('--reporter', onStdout, 'one on stdout: give the others a path');
+  if (onStdout.length > 1)
+    throw new ConfigError('--reporter', onStdout, 'at most one reporter on stdout; give the others a path');
   return chosen;
 }
 
-/** Writes each document that was asked for; only those are made. */
+/** Renders and writes only the requested formats. */
 export function deliver(
   outlets: readonly Outlet[],
   documents: Readonly<Record<Format, () => string>>,
@@ -48,6 +52,6 @@ export function deliver(
   }
 }
 
-/** JSON has no infinities: what is not known is null. */
+/** Serialises a result. JSON has no infinities, so unknown values become null. */
 export const experimentJson = (kind: string, value: object): string =>
   JSON.stringify({ schemaVersion: 1, kind, ...value }, null, 2);

@@ -1,11 +1,11 @@
-/** What the three experiments share: how often, with which seeds, under which faults. */
+/** The settings that `sweep`, `compare` and `capacity` share: replications, seeds and faults. */
 import type { ReplicationOptions } from '../../sim/index.ts';
 import type { ExperimentArguments } from '../args/experiment-options.ts';
 import { seedFrom } from '../args/parse-values.ts';
 import { quoted } from '../load/command-text.ts';
 import { readFaults } from '../args/parse-faults.ts';
 
-/** Throws ConfigError. */
+/** @throws ConfigError if the seed or the faults are invalid. */
 export function replicationOptions(args: ExperimentArguments): ReplicationOptions {
   return {
     seed: seedFrom(args.seed),
@@ -15,7 +15,7 @@ export function replicationOptions(args: ExperimentArguments): ReplicationOption
   };
 }
 
-/** The command as it was given, with the seed that was used. */
+/** Returns the command line as typed, with the seed added if it was generated. */
 export function commandText(argv: readonly string[], seed: string): string {
   const hasSeed = argv.some((word) => word === '--seed' || word.startsWith('--seed='));
   return ['orrery', ...argv, ...(hasSeed ? [] : ['--seed', seed])].map(quoted).join(' ');

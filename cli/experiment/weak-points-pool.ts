@@ -1,4 +1,4 @@
-/** The threads of `orrery weak-points`. */
+/** The thread pool of `orrery weak-points`. */
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
 import type { InjectedFault, FaultImpact, BaselineRun } from '../../sim/index.ts';
@@ -27,7 +27,10 @@ export class StrikingPool {
     });
   }
 
-  /** Throws Exit when the user's code breaks under the blow. */
+  /**
+   * Measures the impact of one fault.
+   * @throws Exit if the user's code throws under the fault.
+   */
   async strike(blow: InjectedFault): Promise<FaultImpact> {
     const struck = (await this.pool.run(blow)) as Struck;
     if ('refused' in struck)

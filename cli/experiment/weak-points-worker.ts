@@ -1,4 +1,4 @@
-/** A thread of `orrery weak-points`: one blow after the other. Started by the pool. */
+/** The worker thread of `orrery weak-points`. The pool starts it and gives it one fault at a time. */
 import { Tinypool } from 'tinypool';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import {
@@ -17,12 +17,12 @@ export interface WeakPointsSetting extends ScenarioSource {
   readonly without: BaselineRun;
 }
 
-/** What the user's code got wrong under a blow is an answer. */
+/** The result for one fault. An error in the user's code is returned, not thrown. */
 export type Struck = FaultImpact | { readonly refused: string };
 
 const setting = Tinypool.workerData as WeakPointsSetting;
 const scenario = scenarioOfThread(setting);
-// A failure is reported by the task that needs it.
+// A load failure is reported by the first task that awaits the scenario.
 scenario.catch(() => undefined);
 
 export default async function strike(blow: InjectedFault): Promise<Struck> {

@@ -1,6 +1,6 @@
 /**
- * Where a fleet's broker is and what opens it, from the environment. Nothing of it is ever shown: what is wrong with a variable is said without its value,
- * and errors of a connection are told by their codes (trouble.ts).
+ * Reads the broker's address and credentials from the environment. They are never printed: messages about a variable
+ * omit its value, and connection errors are reported by code (broker-errors.ts).
  */
 import { isIP } from 'node:net';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -24,7 +24,7 @@ export interface PostgresAddress {
 
 export interface FleetAddress {
   readonly place: RedisAddress | PostgresAddress;
-  /** Signs what the members of the fleet tell each other. */
+  /** The key that signs messages between fleet members. */
   readonly secret: string;
 }
 
@@ -32,15 +32,15 @@ const FORMS = 'redis://host:6379, rediss://host:6380 (TLS) or postgres://user@ho
 
 const REDIS_PORT = 6379;
 
-/** Throws Exit. */
+/** @throws Exit if the address is missing or invalid. */
 export function fleetAddress(env: NodeJS.ProcessEnv): FleetAddress {
   const { ORRERY_FLEET_URL: given, ORRERY_FLEET_PASSWORD: password, ORRERY_FLEET_SECRET: secret } = env;
   if (given === undefined || given === '')
-    throw new Exit(ExitCode.usage, `a fleet needs the address of its broker: set ORRERY_FLEET_URL, such as ${FORMS}`);
+    throw new Exit(ExitCode.usage, `no broker is configured for the fleet. Set ORRERY_FLEET_URL, such as ${FORMS}`);
   const url = URL.canParse(given) ? new URL(given) : undefined;
   const kind = KINDS[url?.protocol ?? ''];
   if (url === undefined || kind === undefined || url.hostname === '')
-    throw new Exit(ExitCode.usage, `ORRERY_FLEET_URL is no address of a broker, such as ${FORMS}`);
+    throw new Exit(ExitCode.usage, `ORRERY_FLEET_URL is not a broker address. Expected ${FORMS}`);
   if (password !== undefined) url.password = encodeURIComponent(password);
   return {
     place: kind === 'postgres' ? { kind, connectionString: url.href } : redisAt(url),
@@ -58,10 +58,7 @@ const KINDS: Readonly<Record<string, 'redis' | 'postgres'>> = {
 function redisAt({ protocol, hostname, port, username, password, pathname, searchParams }: URL): RedisAddress {
   const [, db] = /^\/?(\d*)$/.exec(pathname) ?? [];
   if (db === undefined)
-    throw new Exit(
-      ExitCode.usage,
-      'ORRERY_FLEET_URL: after the host of a Redis comes the number of its database, if anything',
-    );
+    throw new Exit(ExitCode.usage, 'ORRERY_FLEET_URL: the path of a Redis address must be a database number, or empty');
   if (searchParams.has('db'))
     throw new Exit(
       ExitCode.usage,

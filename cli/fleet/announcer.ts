@@ -1,9 +1,12 @@
-/** Keeps a search known among the workers of a fleet, also to a broker that has lost all it knew. */
+/**
+ * Announces a search to the fleet's workers with a heartbeat. It announces the search again if the broker loses its
+ * data.
+ */
 import type { Broker } from './broker.ts';
 import { placeOf, type Announcement } from './messages.ts';
 import type { Seal } from './signature.ts';
 
-/** Host time between two signs of life, ms. */
+/** The heartbeat interval, in milliseconds. */
 const BEAT_MS = 2_000;
 
 /** Returns the id of a search, which is also the job id of its announcement. BullMQ rejects a job id that is an integer, hence the letter. */
@@ -40,7 +43,7 @@ export class Announcer {
       if (known === undefined) await this.searches.add('search', parcel, { jobId: this.search });
       else await known.updateData(parcel);
     } catch {
-      // Trouble of the broker is told where its connections are made; the next beat comes anyway.
+      // The connection's error handler reports broker errors. The next heartbeat retries.
     } finally {
       this.isBusy = false;
     }

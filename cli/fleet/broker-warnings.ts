@@ -1,9 +1,9 @@
-/** Trouble with the broker, told once as long as it stays the same. */
+/** Prints broker errors, and suppresses consecutive duplicates. */
 import { setTimeout as wait } from 'node:timers/promises';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import { troubleIn } from './broker-errors.ts';
 
-/** What tells its errors. */
+/** An emitter of error events. */
 export interface Heard {
   on(event: 'error', listener: (error: Error) => void): unknown;
 }
@@ -13,13 +13,13 @@ interface Opened extends Heard {
   close(): Promise<void>;
 }
 
-/** Host time between two attempts to open a connection that does not try again by itself, ms. */
+/** The retry interval for a connection that does not reconnect by itself, in milliseconds. */
 const AGAIN_MS = 2_000;
 
 export class Complaints {
   private readonly tell: (line: string) => void;
   private told = '';
-  /** There while the first connection is being opened. */
+  /** Rejects the pending first connection. It is set only while that connection is being opened. */
   private refuse: ((error: Exit) => void) | undefined;
 
   constructor(tell: (line: string) => void) {
@@ -31,12 +31,15 @@ export class Complaints {
     if (trouble === undefined) return;
     const { text, isFinal } = trouble;
     if (isFinal && this.refuse !== undefined)
-      return this.refuse(new Exit(ExitCode.usage, `the broker cannot be used: ${text}`));
-    if (text !== this.told) this.tell(`no broker: ${text}; trying again`);
+      return this.refuse(new Exit(ExitCode.usage, `cannot use the broker: ${text}`));
+    if (text !== this.told) this.tell(`broker unavailable: ${text}; retrying`);
     this.told = text;
   }
 
-  /** Opens until it is ready. Throws Exit for trouble that does not go away. */
+  /**
+   * Retries `open` until the connection is ready.
+   * @throws Exit on a permanent error.
+   */
   async untilReady<T extends Opened>(open: () => T): Promise<T> {
     const refused = new Promise<never>((_, refuse) => {
       this.refuse = refuse;

@@ -1,4 +1,4 @@
-/** The broker of a fleet, Redis or PostgreSQL, through BullMQ: queues that survive those who use them. */
+/** The fleet's message broker: durable BullMQ queues on Redis or PostgreSQL. */
 import type * as Bullmq from 'bullmq';
 import type { Processor, Queue, QueueEvents, Worker, WorkerOptions } from 'bullmq';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -6,18 +6,18 @@ import type { FleetAddress, RedisAddress } from './address.ts';
 import { Complaints, type Heard } from './broker-warnings.ts';
 import { isSelectError } from './broker-errors.ts';
 
-/** What travels: sealed text (seal.ts). */
+/** The payload of a job: a signed message (signature.ts). */
 export interface Parcel {
   readonly sealed: string;
-  /** Of an announcement: grows as long as somebody stands behind it. */
+  /** The heartbeat counter of an announcement. It increases while the coordinator is alive. */
   readonly beat?: number;
 }
 
 export interface Broker {
-  /** Where the members of a fleet look for searches: one job each, which nobody takes. */
+  /** The queue in which workers discover searches. Each search is one job that is never consumed. */
   readonly searches: Queue<Parcel, string>;
   queue(name: string): Queue<Parcel, string>;
-  /** All that has happened in a queue since it is there, and what happens. */
+  /** Subscribes to all past and future events of a queue. */
   events(name: string): QueueEvents;
   worker(
     name: string,
@@ -26,12 +26,18 @@ export interface Broker {
   ): Worker<Parcel, string>;
 }
 
-/** Events that a queue keeps for those who were away for a moment. Every fourth has the answer to a whole task, so they are most of what the broker holds. */
+/**
+ * The number of events that a queue retains for briefly disconnected listeners. Every fourth event holds the result of
+ * a whole task, so events take most of the broker's memory.
+ */
 const EVENTS = 500;
 
 const RETRY_MS = 2_000;
 
-/** Users of a fleet install these; nobody else needs them. Throws Exit. */
+/**
+ * Loads the optional peer dependencies that a fleet needs.
+ * @throws Exit if they are not installed.
+ */
 async function packagesFor(kind: 'redis' | 'postgres'): Promise<typeof Bullmq> {
   const driver = kind === 'redis' ? 'ioredis' : 'pg';
   try {
@@ -69,13 +75,16 @@ async function requireSelectedDatabase({ RedisConnection, createIORedisClient }:
   };
 }
 
-/** Waits until the broker answers. Throws Exit when it never will. */
+/**
+ * Waits until the broker responds.
+ * @throws Exit on a permanent error.
+ */
 export async function openBroker({ place }: FleetAddress, tell: (line: string) => void): Promise<Broker> {
   const bullmq = await packagesFor(place.kind);
   if (place.kind === 'redis') await requireSelectedDatabase(bullmq);
   const { withBackend, createPostgresBackend, createRedisBackend } = bullmq;
   const redis = withBackend(createRedisBackend);
-  // Both have the same classes; only what a connection is described by differs.
+  // Both backends have the same classes and differ only in their connection options.
   const classes = place.kind === 'redis' ? redis : (withBackend(createPostgresBackend) as unknown as typeof redis);
   const connection = connectionTo(place);
   const complaints = new Complaints(tell);

@@ -1,4 +1,7 @@
-/** Which code decides a run. Members of a fleet compare it, since none of it travels: equal code gives equal runs. */
+/**
+ * Digests of the code that determines a run. Code is never sent over the network, so fleet members compare digests to
+ * ensure identical runs.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -7,12 +10,12 @@ import { inPackage } from '../host/package-paths.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 
 export interface Code {
-  /** The user's file with all that it imports; '' for a bundled scenario. */
+  /** The digest of the user's file and its imports, or '' for a bundled scenario. */
   readonly scenario: string;
   readonly engine: string;
-  /** The lock file, or the versions that are installed. */
+  /** The digest of the lock file, or of the installed versions. */
   readonly packages: string;
-  /** Major version: errors of the engine's language have other words in another one. */
+  /** The major version of V8. The wording of JavaScript errors differs between major versions. */
   readonly v8: string;
 }
 
@@ -30,17 +33,17 @@ export const codeOf = ({ code = '' }: LoadedScenario): Code => ({
   v8: process.versions.v8.replace(/\..*/, ''),
 });
 
-/** What differs, in words. */
+/** Returns a description of each digest that differs. */
 export const differences = (one: Code, other: Code): readonly string[] =>
   (Object.keys(PARTS) as (keyof Code)[]).filter((part) => one[part] !== other[part]).map((part) => PARTS[part]);
 
 const digestOf = (parts: readonly string[]): string =>
   createHash('sha256').update(parts.join('\n')).digest('hex').slice(0, 16);
 
-/** Rooms of the build that a worker's modules lie in. */
+/** The build folders that contain a worker's modules. */
 const ROOMS = ['sim', 'models', 'scenarios', 'cli', 'chunks'];
 
-/** Of what lies on the disk now: threads begin with that. */
+/** Returns the digest of the build that is on disk now, which is what new threads load. */
 export function engineDigest(): string {
   return digestOf(
     ROOMS.flatMap((room) => {
@@ -60,7 +63,7 @@ const manifestAt = (path: string): Manifest => JSON.parse(readFileSync(path, 'ut
 
 function packagesDigest(): string {
   const lock = inPackage('package-lock.json');
-  // As data: a checkout may have changed the ends of lines.
+  // Digest the parsed JSON, because a checkout may have changed the line endings.
   if (existsSync(lock)) return digestOf([JSON.stringify(JSON.parse(readFileSync(lock, 'utf8')))]);
   const own = inPackage('package.json');
   const { dependencies = {} } = manifestAt(own);

@@ -1,4 +1,4 @@
-/** A worker of a fleet: looks which searches there are, and takes part in those whose code it has. */
+/** A fleet worker. It polls for searches and joins those for which it has the same code. */
 import { dirname, join } from 'node:path';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Broker, Parcel } from './broker.ts';
@@ -10,32 +10,35 @@ import type { Seal } from './signature.ts';
 export interface FleetMemberOptions {
   readonly broker: Broker;
   readonly seal: Seal;
-  /** Name of this worker in the fleet. */
+  /** The name of this worker in the fleet. */
   readonly name: string;
   readonly threads: number;
-  /** The scenario with this name, from this machine; undefined: it has none. */
+  /** Loads the named scenario on this machine. Returns undefined if there is none. */
   readonly find: (scenario: string) => Promise<LoadedScenario | undefined>;
   readonly tell: (line: string) => void;
 }
 
-/** Host time between two looks, ms. Everything else is counted in looks: while the broker is away, nobody looks. */
+/** The polling interval, in milliseconds. The other timeouts count polls, so they pause while the broker is down. */
 const LOOK_MS = 1_000;
-/** A search that is not announced any more is over; a broker that has forgotten it is told soon. */
+/**
+ * A search is over once its announcement is missing for this many polls. If the broker only lost it, it is announced
+ * again sooner.
+ */
 const GONE = 4;
-/** Nobody stands behind an announcement that has not changed for so long. */
+/** The coordinator is presumed dead once its heartbeat has not changed for this many polls. */
 const SILENT = 20;
-/** Then it is cleared away, for a coordinator that has died. */
+/** A dead coordinator's announcement and queue are deleted after this many polls. */
 const DEAD = 600;
 
-/** Searches that are looked at, at most. */
+/** The maximum number of announcements to read in one poll. */
 const MOST = 1_000;
 
 interface Known {
   beat: number;
-  /** Looks since the beat has changed, and since it was there at all. */
+  /** The polls since the heartbeat last changed. `gone` counts the polls since the announcement was last seen. */
   silent: number;
   gone: number;
-  /** What it is a search of. */
+  /** The name of the scenario being searched. */
   scenario: string;
   part?: Participation | undefined;
 }
@@ -45,7 +48,7 @@ export class FleetMember {
   private readonly searches = new Map<string, Known>();
   private readonly timer: NodeJS.Timeout;
   private isLooking = false;
-  /** What this process runs itself, whatever is built while it lives. */
+  /** The digest of the build that this process loaded. A later rebuild does not change it. */
   private readonly engine = engineDigest();
 
   constructor(options: FleetMemberOptions) {
@@ -69,7 +72,7 @@ export class FleetMember {
       for (const [search, known] of this.searches) await this.judge(search, known);
       this.share();
     } catch {
-      // Trouble of the broker is told where its connections are made; the next look comes anyway.
+      // The connection's error handler reports broker errors. The next poll retries.
     } finally {
       this.isLooking = false;
     }
@@ -86,22 +89,24 @@ export class FleetMember {
     if (isNew || isBack) known.part = await this.join(search, sealed, known);
   }
 
-  /** Undefined: it takes no part. */
+  /** Joins a search. Returns undefined if this worker cannot join it. */
   private async join(search: string, sealed: string, known: Known): Promise<Participation | undefined> {
     const { broker, seal, name, threads, find, tell } = this.options;
     const announcement = readAnnouncement(seal.open(placeOf(search), sealed));
     if (announcement === undefined) {
-      tell('takes no part in a search: it is signed with another secret (ORRERY_FLEET_SECRET, or else the password)');
+      tell(
+        'skipping a search: it is signed with a different secret (ORRERY_FLEET_SECRET, or the password if that is unset)',
+      );
       return undefined;
     }
     const { code, setting, way } = announcement;
     const one = await find(setting.scenario);
-    const why = one === undefined ? 'it has no such scenario' : this.objection(code, codeOf(one));
+    const why = one === undefined ? 'this worker has no such scenario' : this.objection(code, codeOf(one));
     if (one === undefined || why !== undefined) {
-      tell(`takes no part in a search of ${setting.scenario}: ${why}`);
+      tell(`skipping the search of ${setting.scenario}: ${why}`);
       return undefined;
     }
-    tell(`takes part in a search of ${setting.scenario}, seed ${setting.seed}`);
+    tell(`joined the search of ${setting.scenario}, seed ${setting.seed}`);
     known.scenario = setting.scenario;
     const source =
       one.bundle === undefined || one.file === undefined
@@ -111,14 +116,14 @@ export class FleetMember {
     return new Participation({ broker, seal, search, worker: name, setting: whole, threads });
   }
 
-  /** Undefined: the code is the same. */
+  /** Returns the reason not to join, or undefined if the code is identical. */
   private objection(wanted: Code, own: Code): string | undefined {
-    if (own.engine !== this.engine) return 'orrery has been built anew since this worker began; start it again';
+    if (own.engine !== this.engine) return 'orrery was rebuilt after this worker started; restart the worker';
     const other = differences(wanted, own);
-    return other.length === 0 ? undefined : `another ${other.join(', another ')}`;
+    return other.length === 0 ? undefined : `different ${other.join(', different ')}`;
   }
 
-  /** Leaves searches that are over, and those whose coordinator has died. */
+  /** Leaves a search that is over or whose coordinator has died. */
   private async judge(search: string, known: Known): Promise<void> {
     const { searches, queue } = this.options.broker;
     const isOver = known.gone >= GONE;
@@ -126,7 +131,7 @@ export class FleetMember {
       const { part, scenario } = known;
       known.part = undefined;
       if (part !== undefined)
-        this.options.tell(`the search of ${scenario} ${isOver ? 'is over' : 'gives no sign of life'}`);
+        this.options.tell(`the search of ${scenario} ${isOver ? 'is over' : 'has stopped sending heartbeats'}`);
       await part?.leave();
     }
     if (isOver) this.searches.delete(search);
@@ -137,7 +142,7 @@ export class FleetMember {
     await left.close();
   }
 
-  /** Searches that run at once have equal parts of the threads. */
+  /** Divides the threads equally among concurrent searches. */
   private share(): void {
     const parts = [...this.searches.values()].flatMap(({ part }) => part ?? []);
     const threads = Math.max(1, Math.floor(this.options.threads / parts.length));

@@ -1,6 +1,6 @@
 /**
- * Stands where the threads of this process stand, and gives their tasks to a fleet. What has to be done once the user has interrupted the search is done here:
- * nobody may want to wait for a fleet, or for a broker that is not there.
+ * Implements `Workers` by sending tasks to a fleet instead of local threads. After the user interrupts the search, the
+ * remaining work runs locally, so that shutdown never waits for the fleet or an unavailable broker.
  */
 import { Exit, ExitCode } from '../host/exit-codes.ts';
 import type { Repeated } from '../search/double-run.ts';
@@ -19,34 +19,34 @@ export interface FleetWorkersOptions {
   readonly tasks: TaskQueue;
   readonly announcer: Announcer;
   readonly recollection: Recollection;
-  /** Threads of the fleet that the search may keep busy, about. */
+  /** The approximate maximum number of fleet threads that the search may use. */
   readonly most: number;
   readonly tell: (line: string) => void;
 }
 
-/** Host time without any answer after which the user is told how to get workers, ms. */
+/** If no result has arrived after this many milliseconds, a hint explains how to start workers. */
 const LONELY_MS = 5_000;
 
-/** Host time that the broker has to take leave, ms. */
+/** The timeout for disconnecting from the broker, in milliseconds. */
 const LEAVE_MS = 2_000;
 
 export class FleetWorkers implements Workers {
-  /** A task costs the coordinator milliseconds, whatever it holds. */
+  /** Batches are large because each task costs the coordinator a few milliseconds regardless of its size. */
   readonly portion = { time: 1_000, schedules: 512 };
   private readonly options: FleetWorkersOptions;
   private readonly stopFlag: Int32Array;
   private readonly members = new Members();
-  /** Told whenever the stop flag has changed. */
+  /** Listeners that are called whenever the stop flag changes. */
   private readonly waiting = new Set<() => void>();
   private readonly lonely: NodeJS.Timeout;
-  /** A thread of this process, once the search has been interrupted. */
+  /** A local thread, started only after the search is interrupted. */
   private own: SearchPool | undefined;
 
   constructor(options: FleetWorkersOptions) {
     this.options = options;
     this.stopFlag = new Int32Array(options.setting.stop);
     this.lonely = setTimeout(
-      () => options.tell('no worker has answered yet: on any machine with the same code, orrery worker joins in'),
+      () => options.tell('no worker has responded yet; run orrery worker on any machine with the same code'),
       LONELY_MS,
     );
   }
@@ -126,7 +126,7 @@ export class FleetWorkers implements Workers {
     }
   }
 
-  /** One of them has killed whole workers, which cannot say which. */
+  /** Runs the schedules separately to find out which of them crashed the worker processes. */
   private async oneByOne(indices: readonly number[], patience: Patience): Promise<Schedules> {
     const done: Schedules[] = [];
     for (const [i, index] of indices.entries()) {
@@ -144,7 +144,10 @@ export class FleetWorkers implements Workers {
     return this.own;
   }
 
-  /** `instead` says what to do without the fleet at this stop, if not to wait for it. T is what the task's kind has for an answer. */
+  /**
+   * Sends a task and returns its result, of type T. When the stop level changes, `instead` returns a local substitute
+   * for the result, or undefined to keep waiting.
+   */
   private async ask<T>(task: FleetTask, instead: (stop: number) => T | Promise<T> | undefined): Promise<T> {
     const known = this.options.recollection.doneOf(task);
     if (known !== undefined) return known as T;
@@ -182,7 +185,7 @@ export class FleetWorkers implements Workers {
       case 'refused':
         throw new Exit(ExitCode.usage, result.why);
       case 'failed':
-        throw new Error(`a worker of the fleet failed: ${result.why}`);
+        throw new Error(`a fleet worker failed: ${result.why}`);
       default:
         recollection.keep(task, entry);
         return result.done;

@@ -1,10 +1,11 @@
 /**
- * The answers that a coordinator has got, on its disk: started again, it asks only for the others. Answers stand there sealed as they came, one a line. In
- * memory are the places of those that an earlier start has left; nobody asks for the others again.
+ * The coordinator's on-disk journal of results, which lets a restarted search resume. Each line holds one signed result
+ * as it was received. Only the results of earlier runs are indexed in memory, because the current run never requests a
+ * result twice.
  */
 import { closeSync, ftruncateSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
 
-/** An answer as it came, and the place that its seal is for. */
+/** A signed result as it was received, and the context that its signature covers. */
 export interface Entry {
   readonly place: string;
   readonly sealed: string;
@@ -12,7 +13,7 @@ export interface Entry {
 
 interface Line {
   readonly begin: number;
-  /** After its end of line. */
+  /** The offset after the newline. */
   readonly end: number;
   readonly bytes: Buffer;
 }
@@ -24,11 +25,11 @@ const TAB = '\t';
 export class Journal {
   private readonly path: string;
   private readonly file: number;
-  /** By what was asked for: where its line begins and ends. */
+  /** The byte range of each result's line, by key. */
   private readonly places = new Map<string, readonly [begin: number, end: number]>();
   private end = 0;
 
-  /** `title` says what the answers depend on. Under another one they are thrown away. */
+  /** `title` identifies the inputs that the results depend on. A journal with a different title is discarded. */
   constructor(path: string, title: string) {
     this.path = path;
     this.file = openSync(path, 'a+');
@@ -38,17 +39,17 @@ export class Journal {
       if (begin > 0) for (const key of JSON.parse(keys) as string[]) this.places.set(key, [begin, end]);
       this.end = end;
     }
-    // The last line may have been cut off in the middle.
+    // The last line may be incomplete after a crash.
     ftruncateSync(this.file, this.end);
     if (this.end === 0) this.write(title);
   }
 
-  /** Schedules and other things whose answers an earlier start has left. */
+  /** The number of schedules and other tasks with a result from an earlier run. */
   get size(): number {
     return this.places.size;
   }
 
-  /** The answer that holds what `key` stands for, if an earlier start has left it. */
+  /** Returns the result that an earlier run stored for `key`, if any. */
   find(key: string): Entry | undefined {
     const [begin, end] = this.places.get(key) ?? [0, 0];
     if (end === 0) return undefined;
@@ -66,7 +67,7 @@ export class Journal {
     closeSync(this.file);
   }
 
-  /** Nobody will go on from here. */
+  /** Deletes the journal once the search no longer needs to resume. */
   remove(): void {
     rmSync(this.path, { force: true });
   }

@@ -1,9 +1,9 @@
-/** Who works in a fleet, as its answers tell: workers come and go without a word. */
+/** Tracks the fleet's active workers from their results. Workers join and leave without notice. */
 
-/** Host time without an answer after which a worker counts no more, ms. */
+/** A worker counts as gone after this many milliseconds without a result. */
 const SILENT_MS = 60_000;
 
-/** Threads that a fleet is taken to have as long as nobody has answered. */
+/** The number of threads assumed until the first result arrives. */
 const FIRST_GUESS = 4;
 
 interface Member {
@@ -14,13 +14,13 @@ interface Member {
 export class Members {
   private readonly members = new Map<string, Member>();
 
-  /** Threads of all of them. */
+  /** The total number of threads of all workers. */
   get threads(): number {
     if (this.members.size === 0) return FIRST_GUESS;
     return [...this.members.values()].reduce((sum, { threads }) => sum + threads, 0);
   }
 
-  /** Takes note of an answer. True: this worker is a new one. */
+  /** Records a result from a worker. Returns true if the worker is new. */
   hear(worker: string, threads: number): boolean {
     const isNew = !this.members.has(worker);
     const now = performance.now();

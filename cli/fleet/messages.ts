@@ -1,4 +1,4 @@
-/** What the members of a fleet tell each other. What arrives is looked at before it is believed, and then used as it came. */
+/** The messages between fleet members. Incoming messages are validated and then used unchanged. */
 import * as v from 'valibot';
 import { parseRepro, parseSchedule } from '../../sim/index.ts';
 import { recordOf } from '../../sim/base/record-schema.ts';
@@ -7,18 +7,21 @@ import { count, coverage, divergence, finding, schedule } from '../search/search
 import type { Inquiry, Investigation, Schedules, SearchSetting } from '../search/search-task.ts';
 import type { Code } from './code-digest.ts';
 
-/** The queue of a search. */
+/** Returns the name of a search's task queue. */
 export const queueOf = (search: string): string => `orrery-search-${search}`;
 
-/** What a seal is for: the search itself, one of its tasks, or the answer to it. */
+/** Returns the context that a signature covers: the search itself, one of its tasks, or that task's result. */
 export const placeOf = (search: string, task = '', direction: 'task' | 'answer' | 'search' = 'search'): string =>
   [search, task, direction].join(' ');
 
-/** A search that wants workers. */
+/** Advertises a search to workers. */
 export interface Announcement {
   readonly code: Code;
   readonly setting: Omit<SearchSetting, 'source' | 'stop' | 'base'>;
-  /** From the folder of the scenario's file to the one that the search was begun in: errors name their places from there. */
+  /**
+   * The path from the scenario file's folder to the coordinator's working directory. Error locations are relative to
+   * that directory.
+   */
   readonly way: string;
 }
 
@@ -27,20 +30,20 @@ export type FleetTask =
   | { readonly kind: 'investigate'; readonly inquiry: Inquiry; readonly patience: number }
   | { readonly kind: 'repeat'; readonly index: number };
 
-/** What becomes of a task. */
+/** The result of a task. */
 export type Result =
   | { readonly kind: 'schedules'; readonly done: Schedules }
   | { readonly kind: 'investigate'; readonly done: Investigation }
   | { readonly kind: 'repeat'; readonly done: Repeated }
-  /** It has cost its thread: a LostWorker. */
+  /** The task killed its thread (see LostWorker). */
   | { readonly kind: 'lost'; readonly why: string; readonly begun: number }
-  /** The scenario or the setting makes no sense. */
+  /** The scenario or the search settings are invalid. */
   | { readonly kind: 'refused'; readonly why: string }
-  /** A fault of orrery. */
+  /** An internal error in orrery. */
   | { readonly kind: 'failed'; readonly why: string };
 
 export interface Answer {
-  /** Who has worked, and on how many threads. */
+  /** The worker's name. `threads` is its number of threads. */
   readonly worker: string;
   readonly threads: number;
   readonly result: Result;
@@ -110,7 +113,10 @@ const answer = v.strictObject({
   ]),
 });
 
-/** The value itself: what a parser makes of it has its fields in another order, and reports would show that. */
+/**
+ * Validates a value and returns the original. The parser's copy has a different field order, which would show in
+ * reports.
+ */
 const asItCame =
   <T>(schema: v.GenericSchema) =>
   (value: unknown): T | undefined =>
@@ -121,7 +127,7 @@ export const readTask = asItCame<FleetTask>(task);
 
 const readAnyAnswer = asItCame<Answer>(answer);
 
-/** An answer to this task of a search with this seed; undefined: to another one, or to none. */
+/** Returns the response if it is valid and matches this task and search seed, and undefined otherwise. */
 export function readAnswer(value: unknown, asked: FleetTask, seed: string): Answer | undefined {
   const read = readAnyAnswer(value);
   if (read === undefined) return undefined;
@@ -142,7 +148,10 @@ function isAnswered(result: Result, asked: FleetTask, seed: string): boolean {
   }
 }
 
-/** One outcome for each schedule, in their order. Throws ConfigError for faults that are none. */
+/**
+ * Returns whether there is one outcome per schedule, in order.
+ * @throws ConfigError if a fault schedule is invalid.
+ */
 function isWhole({ outcomes }: Schedules, indices: readonly number[], seed: string): boolean {
   return (
     outcomes.length === indices.length &&

@@ -1,4 +1,4 @@
-/** The coordinator's side of a fleet: what `orrery search --fleet` puts in the place of its threads. */
+/** The coordinator's side of a fleet, which `orrery search --fleet` uses instead of local threads. */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, relative, sep } from 'node:path';
@@ -17,22 +17,25 @@ import { TaskQueue } from './task-queue.ts';
 
 export interface FleetPlan {
   readonly one: LoadedScenario;
-  /** Where the answers are kept until the search is over. */
+  /** The file that stores results until the search is over. */
   readonly journalPath: string;
-  /** Threads of the fleet that the search may keep busy, about. */
+  /** The approximate maximum number of fleet threads that the search may use. */
   readonly most: number;
   readonly tell: (line: string) => void;
 }
 
 export interface Fleet {
   workersFor(setting: SearchSetting): Workers;
-  /** The search is over and its report written: nobody will go on with it. */
+  /** Deletes the journal. Called when the search is complete and its report is written. */
   forget(): void;
 }
 
 const posix = (path: string): string => path.split(sep).join('/');
 
-/** Throws Exit. */
+/**
+ * Connects to the broker.
+ * @throws Exit if the broker is not configured or cannot be used.
+ */
 export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Promise<Fleet> {
   const address = fleetAddress(process.env);
   const seal = new Seal(address.secret);
@@ -46,8 +49,9 @@ export async function openFleet({ one, journalPath, most, tell }: FleetPlan): Pr
       const search = searchIdFrom(randomBytes(6));
       const isAgain = existsSync(journalPath);
       journal = new Journal(journalPath, JSON.stringify({ code, setting }));
-      if (isAgain && journal.size > 0) tell(`goes on with what ${journalPath} holds`);
-      if (isAgain && journal.size === 0) tell(`${journalPath} was of other code: begins anew`);
+      if (isAgain && journal.size > 0) tell(`resuming from ${journalPath}`);
+      if (isAgain && journal.size === 0)
+        tell(`${journalPath} was written for different code; starting from the beginning`);
       return new FleetWorkers({
         setting: whole,
         tasks: new TaskQueue({ broker, seal, search, seed: setting.seed, tell }),

@@ -1,4 +1,4 @@
-/** A worker's part in one search: takes its tasks, does them with threads of this process, and answers. */
+/** A worker's involvement in one search: it takes tasks, runs them on local threads and returns the results. */
 import type { Worker } from 'bullmq';
 import { Exit } from '../host/exit-codes.ts';
 import { SearchPool } from '../search/search-pool.ts';
@@ -11,25 +11,25 @@ import type { Seal } from './signature.ts';
 export interface ParticipationOptions {
   readonly broker: Broker;
   readonly seal: Seal;
-  /** Name of the search, and of this worker, among the members of the fleet. */
+  /** The id of the search in the fleet. `worker` is the id of this worker. */
   readonly search: string;
   readonly worker: string;
   readonly setting: SearchSetting;
   readonly threads: number;
 }
 
-/** After so long without a sign of life a worker's task goes to another one, ms. */
+/** A task is reassigned if its worker does not renew the lock for this many milliseconds. */
 const LOCK_MS = 6_000;
 
-/** Workers that may die of one task. */
+/** The maximum number of workers that one task may crash. */
 const DEATHS = 10;
 
-/** Seconds that a worker waits in one go for a task. */
+/** The long-polling timeout for tasks, in seconds. */
 const WAIT_S = 2;
 
 interface Threads {
   readonly pool: SearchPool;
-  /** Tasks that they are at. */
+  /** The number of tasks in progress. */
   busy: number;
 }
 
@@ -52,7 +52,7 @@ export class Participation {
     });
   }
 
-  /** Has so many threads from now on; what is under way ends on the old ones. */
+  /** Changes the number of threads. Tasks in progress finish on the old threads. */
   resize(threads: number): void {
     if (this.threads.pool.size === threads) return;
     const old = this.threads;
@@ -61,10 +61,10 @@ export class Participation {
     this.endIfIdle(old);
   }
 
-  /** What is under way goes back, for others to do. */
+  /** Stops working on the search and returns unfinished tasks to the queue. */
   async leave(): Promise<void> {
     this.isLeaving = true;
-    // First of all it takes nothing new, or what it gives back could come to it again.
+    // Stop taking tasks first, or this worker could receive the tasks that it returns.
     const closed = this.worker.close();
     await this.threads.pool.end();
     await closed;
@@ -81,7 +81,7 @@ export class Participation {
   private async answer(id: string, { sealed }: Parcel): Promise<string> {
     const { seal, search, worker } = this.options;
     const task = readTask(seal.open(placeOf(search, id, 'task'), sealed));
-    // No answer that anybody believes: who has asked asks again.
+    // The coordinator rejects an empty response and sends the task again.
     if (task === undefined) return '';
     const { threads } = this;
     threads.busy++;
@@ -98,7 +98,7 @@ export class Participation {
     try {
       return await resultOf(task, pool);
     } catch (error) {
-      // The broker gives the task to another worker.
+      // The broker reassigns the task to another worker.
       if (this.isLeaving) throw new Error(HANDED_BACK, { cause: error });
       if (error instanceof LostWorker) return { kind: 'lost', why: error.message, begun: error.begun };
       return { kind: error instanceof Exit ? 'refused' : 'failed', why: (error as Error).message };

@@ -1,4 +1,4 @@
-/** What a coordinator that is started again need not ask a second time. */
+/** Caches results in the journal, so that a restarted coordinator does not repeat finished tasks. */
 import type { SearchOutcome } from '../../sim/index.ts';
 import type { Entry, Journal } from './journal.ts';
 import type { Answer, FleetTask, Result } from './messages.ts';
@@ -6,11 +6,11 @@ import type { Seal } from './signature.ts';
 
 export interface Remembered {
   readonly outcome: SearchOutcome;
-  /** Host time of its run, ms, about. */
+  /** The approximate wall-clock time of the run, in milliseconds. */
   readonly took: number;
 }
 
-/** By what an answer can be found again: schedules may be asked for in other portions. */
+/** Returns the cache keys of a task. Each schedule has its own key, because batches may differ after a restart. */
 function keysOf(task: FleetTask): readonly string[] {
   if (task.kind === 'schedules') return task.indices.map(String);
   if (task.kind === 'repeat') return [`repeat ${task.index}`];
@@ -22,7 +22,7 @@ export class Recollection {
   private readonly seal: Seal;
   private readonly tell: (line: string) => void;
   private journal: Journal | undefined;
-  /** The answer that was read last: the next schedule is often in it, too. */
+  /** The most recently read result, which often contains the next schedule too. */
   private last: { readonly sealed: string; readonly result: Result | undefined } | undefined;
 
   constructor(journal: Journal, seal: Seal, tell: (line: string) => void) {
@@ -43,19 +43,19 @@ export class Recollection {
     return known;
   }
 
-  /** Of any task but schedules. */
+  /** Returns the cached result of a task other than a batch of schedules. */
   doneOf(task: FleetTask): unknown {
     if (task.kind === 'schedules') return undefined;
     const result = this.resultFor(keysOf(task)[0] as string);
     return result !== undefined && 'done' in result ? result.done : undefined;
   }
 
-  /** Without the journal a search is worth as much. */
+  /** Records a result so that the search can resume. If the write fails, warns and continues without the journal. */
   keep(task: FleetTask, entry: Entry): void {
     try {
       this.journal?.keep(keysOf(task), entry);
     } catch (error) {
-      this.tell(`the answers of the fleet are no longer kept for another start: ${(error as Error).message}`);
+      this.tell(`warning: cannot write the journal, so this search cannot be resumed: ${(error as Error).message}`);
       this.journal = undefined;
     }
   }
@@ -63,7 +63,7 @@ export class Recollection {
   private resultFor(key: string): Result | undefined {
     const entry = this.journal?.find(key);
     if (entry === undefined) return undefined;
-    // Undefined under another secret, or when the disk has damaged it.
+    // The result is undefined if the secret has changed or the line is corrupt.
     if (this.last?.sealed !== entry.sealed)
       this.last = {
         sealed: entry.sealed,

@@ -1,11 +1,12 @@
 /**
- * What the members of a fleet send each other: compressed JSON with a signature, which holds for one place only (a task's answer is none to another one).
- * Whoever may write to the broker but does not know the fleet's secret can neither give tasks nor answer them.
+ * Encodes fleet messages as compressed JSON with an HMAC signature. A signature is bound to one context, so a result
+ * cannot be replayed for another task. A client with write access to the broker but without the secret can neither
+ * submit tasks nor forge results.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
-/** Bytes that a text may unpack to. */
+/** The maximum size of a decompressed message, in bytes. */
 const LARGEST = 2 ** 29;
 
 export class Seal {
@@ -20,7 +21,10 @@ export class Seal {
     return `${this.signature(place, text)}.${text}`;
   }
 
-  /** Undefined: it was not closed with this secret for this place, or has been damaged since. */
+  /**
+   * Verifies and decodes a message. Returns undefined if it is corrupt, or was signed with another secret or for
+   * another context.
+   */
   open(place: string, sealed: unknown): unknown {
     if (typeof sealed !== 'string') return undefined;
     const end = sealed.indexOf('.');

@@ -1,6 +1,6 @@
 /**
- * The tasks of one search and their answers, as its coordinator sees them. Whatever is not answered is asked again, so a broker may forget everything, and an answer
- * that is not believed costs only time.
+ * The coordinator's queue of tasks for one search. Tasks without a valid result are sent again, so the search survives
+ * the broker losing its data, and an invalid result only costs time.
  */
 import type { Queue, QueueEvents } from 'bullmq';
 import type { Broker, Parcel } from './broker.ts';
@@ -13,14 +13,14 @@ export interface Received {
   readonly entry: Entry;
 }
 
-/** Every worker that had the task has died. */
+/** Thrown when a task has crashed every worker that ran it. */
 export class DeadlyTask extends Error {}
 
-/** Somebody waits for its answer. */
+/** A task whose result is pending. */
 interface Open {
   readonly task: FleetTask;
   readonly asked: number;
-  /** Answers that were not believed. */
+  /** The number of invalid results received. */
   readonly refused: number;
   readonly settle: (received: Received) => void;
   readonly fail: (error: Error) => void;
@@ -29,23 +29,25 @@ interface Open {
 export interface TaskQueueOptions {
   readonly broker: Broker;
   readonly seal: Seal;
-  /** Name of the search among the members of the fleet. */
+  /** The id of the search in the fleet. */
   readonly search: string;
-  /** Seed of the search. */
+  /** The seed of the search. */
   readonly seed: string;
   readonly tell: (line: string) => void;
 }
 
-/** Host time between two looks for answers whose events were lost, ms. */
+/** The interval for polling results whose events were lost, in milliseconds. */
 const LOOK_MS = 2_000;
 
-/** Answers to one task that may be refused before the search gives up. */
+/** The number of invalid results for one task after which the search fails. */
 const REFUSALS = 10;
 
-/** Finished jobs that the broker keeps, for a coordinator that was away. */
+/** The number of finished jobs that the broker retains for a disconnected coordinator. */
 const KEPT = { count: 100 };
 
-/** Times that the broker requeues a task that a leaving worker hands back. After that the coordinator sends it again. */
+/**
+ * How often the broker requeues a task that workers hand back on shutdown. After that, the coordinator sends it again.
+ */
 const ATTEMPTS = 50;
 
 export class TaskQueue {
@@ -67,7 +69,10 @@ export class TaskQueue {
     this.timer = setInterval(() => void this.look(), LOOK_MS);
   }
 
-  /** The answer. `dropped` ends the wait for it: then it never comes. Throws DeadlyTask. */
+  /**
+   * Sends a task and returns its result. If `dropped` aborts, the promise never settles.
+   * @throws DeadlyTask if the task crashes every worker.
+   */
   ask(task: FleetTask, dropped: AbortSignal): Promise<Received> {
     return new Promise((settle, fail) => {
       const id = this.send({ task, asked: performance.now(), refused: 0, settle, fail });
@@ -89,14 +94,14 @@ export class TaskQueue {
     return id;
   }
 
-  /** A second time with the same id is none, as long as the broker knows the first. */
+  /** Enqueues a task. This is idempotent while the broker still has a job with the same id. */
   private add(id: string, { task }: Open): void {
     const { seal, search } = this.options;
     const sealed = seal.close(placeOf(search, id, 'task'), task);
-    // The end of a search waits for investigations, so they go first.
+    // Investigations go first, because the search cannot end without them.
     const lifo = task.kind !== 'schedules';
     const options = { jobId: id, lifo, attempts: ATTEMPTS, removeOnComplete: KEPT, removeOnFail: KEPT };
-    // Trouble of the broker is told where its connections are made, and what is lost is sent again.
+    // The connection's error handler reports broker errors. Lost tasks are sent again.
     this.queue.add(task.kind, { sealed }, options).catch(() => undefined);
   }
 
@@ -113,13 +118,16 @@ export class TaskQueue {
     this.open.delete(id);
     if (answer !== undefined) return one.settle({ answer, entry: { place, sealed: sealed as string } });
     const refused = one.refused + 1;
-    if (refused >= REFUSALS) return one.fail(new Error(`${refused} answers to one task of the fleet were refused`));
-    tell('refused an answer that was forged or damaged, and asked again');
+    if (refused >= REFUSALS) return one.fail(new Error(`the fleet returned ${refused} invalid results for one task`));
+    tell('rejected a forged or corrupt result and sent the task again');
     this.queue.remove(id).catch(() => undefined);
     this.send({ ...one, refused });
   }
 
-  /** The broker has given up on the task. That is a finding only if its workers died, not if they shut down in order. */
+  /**
+   * Handles a task that the broker has given up on. This is a finding only if its workers crashed, not if they shut
+   * down gracefully.
+   */
   private fail(id: string, reason: string): void {
     const one = this.open.get(id);
     if (one === undefined) return;
@@ -128,7 +136,7 @@ export class TaskQueue {
     else one.fail(new DeadlyTask('ended the process of every worker that ran it'));
   }
 
-  /** An event may be lost with the connection, and a task with the broker. */
+  /** Polls overdue tasks. A dropped connection can lose an event, and a broker restart can lose a task. */
   private async look(): Promise<void> {
     if (this.isLooking) return;
     this.isLooking = true;
@@ -137,7 +145,7 @@ export class TaskQueue {
     try {
       await Promise.all(late.map(([id, one]) => this.lookFor(id, one)));
     } catch {
-      // The next look comes anyway.
+      // The next poll retries.
     } finally {
       this.isLooking = false;
     }
@@ -148,7 +156,7 @@ export class TaskQueue {
     if (!this.open.has(id)) return;
     if (job === undefined) return this.add(id, one);
     if (job.finishedOn === undefined) return;
-    // Only the state tells the outcome: a job that completed keeps the `failedReason` of an earlier attempt.
+    // Only the state shows the outcome: a completed job keeps the `failedReason` of an earlier attempt.
     const state = await job.getState();
     if (state === 'completed') this.take(id, job.returnvalue);
     else if (state === 'failed') this.fail(id, job.failedReason);

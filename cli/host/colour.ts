@@ -1,4 +1,7 @@
-/** Whether an output gets colours: what the command line says, then FORCE_COLOR, then NO_COLOR (no-color.org), then the terminal. */
+/**
+ * Decides whether to colour an output. The precedence is: flags, FORCE_COLOR, NO_COLOR (no-color.org), then whether it
+ * is a terminal.
+ */
 export function takesColour(isTerminal: boolean, env: NodeJS.ProcessEnv, argv: readonly string[] = []): boolean {
   const flag = argv.findLast((word) => word === '--color' || word === '--no-color');
   if (flag !== undefined) return flag === '--color';

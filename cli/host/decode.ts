@@ -1,12 +1,12 @@
 /**
- * Text out of bytes, for every file that is read: UTF-8, with or without a byte order mark, and UTF-16, as Windows writes it. Bytes
- * that are neither are refused: replaced by U+FFFD, different words would become the same.
+ * Decodes input files as UTF-8, with or without a byte order mark, or as UTF-16, which Windows tools write. Invalid
+ * bytes are an error, because replacing them with U+FFFD would make different strings equal.
  */
 import { ConfigError } from '../../sim/base/errors.ts';
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
-/** The encoding by the first bytes: a mark, or the zeros that UTF-16 has in every other place where the text is ASCII. */
+/** Detects the encoding from a byte order mark, or from the alternating zero bytes of ASCII text in UTF-16. */
 function encodingOf([a, b, c, d]: Uint8Array): Encoding {
   if (a === 0xff && b === 0xfe) return 'utf-16le';
   if (a === 0xfe && b === 0xff) return 'utf-16be';
@@ -14,13 +14,13 @@ function encodingOf([a, b, c, d]: Uint8Array): Encoding {
   return a === 0 && b !== 0 && c === 0 && d !== 0 ? 'utf-16be' : 'utf-8';
 }
 
-/** Decodes the portions of one text. A byte order mark is dropped. Throws ConfigError that names the line. */
+/** Decodes a text in chunks and drops its byte order mark. Invalid bytes cause a ConfigError that names the line. */
 export class TextDecoding {
   private readonly path: string;
   private readonly what: string;
   private decoder: InstanceType<typeof TextDecoder> | undefined;
   private encoding: Encoding = 'utf-8';
-  /** Of UTF-8, for the message. */
+  /** The current line number, for error messages. It is only counted for UTF-8. */
   private lines = 1;
 
   constructor(path: string, what: string) {
@@ -28,7 +28,7 @@ export class TextDecoding {
     this.what = what;
   }
 
-  /** `isLast`: nothing follows, so that half a character is an error. */
+  /** Decodes the next chunk. If `isLast` is true, an incomplete character is an error. */
   text(bytes: Uint8Array, isLast: boolean): string {
     if (this.decoder === undefined) {
       this.encoding = encodingOf(bytes);
@@ -44,14 +44,14 @@ export class TextDecoding {
   }
 
   private error(bytes: Uint8Array): ConfigError {
-    if (this.encoding !== 'utf-8') return new ConfigError(this.what, this.path, 'whole characters of UTF-16');
+    if (this.encoding !== 'utf-8') return new ConfigError(this.what, this.path, 'valid UTF-16');
     const line = this.lines + linesBeforeBadByte(bytes);
-    const way = 'save it as UTF-8, or convert it: iconv -f windows-1252 -t utf-8, with the code page that it is in';
-    return new ConfigError(this.what, this.path, `text in UTF-8 or UTF-16, and line ${line} is in neither: ${way}`);
+    const way = 'Save it as UTF-8, or convert it from its code page, for example with iconv -f windows-1252 -t utf-8';
+    return new ConfigError(this.what, this.path, `UTF-8 or UTF-16 text, but line ${line} is neither. ${way}`);
   }
 }
 
-/** Ends of lines before the first byte that is no UTF-8. The first bytes may be the end of a character that began before. */
+/** Counts the newlines before the first invalid UTF-8 byte. The chunk may start in the middle of a character. */
 function linesBeforeBadByte(bytes: Uint8Array): number {
   const begin = Math.max(
     0,
@@ -61,6 +61,9 @@ function linesBeforeBadByte(bytes: Uint8Array): number {
   return readable.split('\n').length - 1;
 }
 
-/** The text of a whole file. Throws ConfigError. */
+/**
+ * Decodes a whole file.
+ * @throws ConfigError if the bytes are not valid text.
+ */
 export const decoded = (bytes: Uint8Array, path: string, what: string): string =>
   new TextDecoding(path, what).text(bytes, true);

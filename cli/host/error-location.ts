@@ -1,11 +1,11 @@
-/** Where in the user's own code an error came from. */
+/** Finds the location of an error in the user's code. */
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { inPackage } from './package-paths.ts';
 
 const OWN = inPackage('dist');
 
-/** `mine.ts:12` of the first frame that is neither Orrery's nor Node's; undefined when there is none. */
+/** Returns the location, such as `mine.ts:12`, of the first stack frame outside Orrery and Node, if there is one. */
 function placeOf(error: unknown, base: string): string | undefined {
   const cause = error instanceof Error ? (error.cause ?? error) : error;
   if (!(cause instanceof Error) || cause.stack === undefined) return undefined;
@@ -19,7 +19,7 @@ function placeOf(error: unknown, base: string): string | undefined {
   return undefined;
 }
 
-/** The error's message, with the place where the user's code threw it, seen from the folder `base`. */
+/** Returns the error's message, prefixed with its location in the user's code, relative to the folder `base`. */
 export function messageOf(error: Error, base = '.'): string {
   const place = error.cause === undefined ? undefined : placeOf(error, base);
   return place === undefined ? error.message : `${place}: ${error.message}`;

@@ -1,8 +1,8 @@
-/** The exit code is the class of what happened. */
+/** The exit codes. Each identifies a class of outcome. */
 export const ExitCode = {
   asExpected: 0,
   violated: 1,
-  /** Wrong usage, configuration, scenario, fault or repro file. */
+  /** Invalid usage, configuration, scenario, fault or repro file. */
   usage: 2,
   undecided: 3,
   nothingMatched: 4,
@@ -13,7 +13,7 @@ export const ExitCode = {
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
-/** Stops a command with an exit code and one line for people. */
+/** Ends a command with an exit code and an error message. */
 export class Exit extends Error {
   readonly code: ExitCode;
 

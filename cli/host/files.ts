@@ -1,4 +1,4 @@
-/** Files: read with clear errors, written whole or not at all. */
+/** Reads files with clear error messages, and writes them atomically. */
 import { appendFileSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { ConfigError } from '../../sim/base/errors.ts';
@@ -8,12 +8,15 @@ const reasonOf = (error: unknown): string => {
   const code = (error as NodeJS.ErrnoException).code;
   if (code === 'ENOENT') return 'no such file';
   if (code === 'EISDIR') return 'it is a folder';
-  if (code === 'ENOTDIR' || code === 'EEXIST') return 'a file stands where a folder is needed';
+  if (code === 'ENOTDIR' || code === 'EEXIST') return 'a part of the path is a file, not a folder';
   if (code === 'EACCES') return 'permission denied';
   return (error as Error).message;
 };
 
-/** The text of a file, whatever its encoding. Throws ConfigError when it cannot be read, or is no text. */
+/**
+ * Reads a text file in any supported encoding.
+ * @throws ConfigError if it is unreadable or not text.
+ */
 export function readText(path: string, what: string): string {
   let bytes: Uint8Array;
   try {
@@ -24,16 +27,19 @@ export function readText(path: string, what: string): string {
   return decoded(bytes, path, what);
 }
 
-/** The error for a file that cannot be read. */
+/** Returns the error for an unreadable file. */
 export const unreadable = (path: string, what: string, error: unknown): ConfigError =>
   new ConfigError(what, path, `a readable file (${reasonOf(error)})`);
 
-/** A file's JSON. Throws ConfigError when it cannot be read or is not JSON. */
+/**
+ * Reads a JSON file.
+ * @throws ConfigError if it is unreadable or not JSON.
+ */
 export function readJson(path: string, what: string): unknown {
   return parseJson(readText(path, what), path, what);
 }
 
-/** Code that validates, copies or prints a value is recursive. */
+/** Nesting is limited because the code that validates, copies or prints a value is recursive. */
 const MAX_JSON_DEPTH = 200;
 
 export function parseJson(text: string, path: string, what: string): unknown {
@@ -53,7 +59,7 @@ const isDeeperThan = (value: unknown, levels: number): boolean =>
   value !== null &&
   (levels === 0 || Object.values(value).some((item) => isDeeperThan(item, levels - 1)));
 
-/** Writes a file through a temporary one beside it: readers see the old file or the new one, never half of it. */
+/** Writes a file atomically by renaming a temporary file, so that readers never see partial content. */
 export function writeWhole(path: string, text: string | readonly (string | Uint8Array)[]): void {
   const temporary = join(dirname(path), `.${basename(path)}.${crypto.randomUUID()}`);
   let begun = false;
@@ -65,11 +71,14 @@ export function writeWhole(path: string, text: string | readonly (string | Uint8
     renameSync(temporary, path);
   } catch (error) {
     if (begun) rmSync(temporary, { force: true });
-    throw new ConfigError('output', path, `a place that can be written (${reasonOf(error)})`);
+    throw new ConfigError('output', path, `a writable path (${reasonOf(error)})`);
   }
 }
 
-/** Makes a folder, if need be, and a file in it for a moment. Throws ConfigError when either cannot be. */
+/**
+ * Creates the folder if necessary, and tests it by writing a temporary file.
+ * @throws ConfigError if either step fails.
+ */
 export function checkWritable(folder: string, option: string): void {
   const probe = join(folder, `.${crypto.randomUUID()}`);
   try {
@@ -77,11 +86,14 @@ export function checkWritable(folder: string, option: string): void {
     writeFileSync(probe, '');
     rmSync(probe);
   } catch (error) {
-    throw new ConfigError(option, folder, `a folder that can be written (${reasonOf(error)})`);
+    throw new ConfigError(option, folder, `a writable folder (${reasonOf(error)})`);
   }
 }
 
-/** With those above it. Node's own way to do so never returns in a folder that takes no others, such as /proc. */
+/**
+ * Creates a folder and its parents. Node's recursive `mkdirSync` hangs in folders that cannot have subfolders, such as
+ * /proc.
+ */
 function makeFolder(path: string): void {
   if (isFolder(path)) return;
   const above = dirname(path);
@@ -89,7 +101,7 @@ function makeFolder(path: string): void {
   try {
     mkdirSync(path);
   } catch (error) {
-    // Another process may have been faster.
+    // Another process may have just created it.
     if (!isFolder(path)) throw error;
   }
 }

@@ -1,6 +1,7 @@
 /**
- * What of the host a scenario must not use while its own code is at work: what ends the process would take other scenarios and the reports
- * with it, and the host's timers go off when the run is long over. Either is an error of the scenario, told with its line.
+ * Blocks the host APIs that scenario code must not call. Exiting the process would lose the other scenarios and the
+ * reports, and host timers would fire after the run has ended. Each call is reported as a scenario error with its
+ * source line.
  */
 import { SimulationError } from '../../sim/index.ts';
 
@@ -19,10 +20,10 @@ const ENDS: readonly Replaced[] = ['exit', 'abort'].map((name) => ({
 const TIMERS: readonly Replaced[] = ['setTimeout', 'setInterval', 'setImmediate'].map((name) => ({
   owner: globalThis,
   name,
-  why: 'would go off when the run is over: an actor has ctx.setTimer and ctx.sleep',
+  why: 'would fire after the run has ended; in an actor, use ctx.setTimer or ctx.sleep',
 }));
 
-/** Does `work`, in which the process cannot be ended and no timer of the host be set. */
+/** Runs `work` with `process.exit`, `process.abort` and the host's timers blocked. */
 export function awayFromTheHost<T>(work: () => T): T {
   const restore = replace([...ENDS, ...TIMERS]);
   try {
@@ -32,7 +33,7 @@ export function awayFromTheHost<T>(work: () => T): T {
   }
 }
 
-/** Does `load`, in which the process cannot be ended. */
+/** Runs `load` with `process.exit` and `process.abort` blocked. */
 export async function withoutExit<T>(load: () => Promise<T>): Promise<T> {
   const restore = replace(ENDS);
   try {
@@ -42,12 +43,12 @@ export async function withoutExit<T>(load: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Does `work`, and waits for what its promises come to: one that is rejected, and that nobody awaits, would end the process. */
+/** Runs `work` and captures the first unhandled promise rejection, which would otherwise end the process. */
 export async function withStrays<T>(work: () => T): Promise<{ readonly result: T; readonly stray?: SimulationError }> {
   let stray: SimulationError | undefined;
   const keep = (cause: unknown): void => {
     const what = cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);
-    stray ??= new SimulationError('exception', `a promise that nobody awaits was rejected with ${what}`, { cause });
+    stray ??= new SimulationError('exception', `unhandled promise rejection: ${what}`, { cause });
   };
   process.on('unhandledRejection', keep);
   try {

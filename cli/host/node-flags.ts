@@ -1,27 +1,33 @@
 /**
- * Scenarios with programs (orrery/programs) need a process that was started with flags of Node. Nobody has to know them: when such a scenario
- * is loaded, the command begins again in a process that has them.
+ * Scenarios that use orrery/programs need certain Node flags. When such a scenario is loaded, the command restarts
+ * itself with those flags, so users do not have to pass them.
  */
 
 let restarts = false;
 
-/** For the command's own process: whoever calls it from another program keeps that program. */
+/** Enables restarts. Only the `orrery` executable does this; a program that calls `main` is never restarted. */
 export const restartWhenNeeded = (): void => void (restarts = true);
 
 const NOTICES = 'ORRERY_PRINTED_NOTICES';
 const notices: string[] = [];
 
-/** Records a notice that precedes the loading of a scenario. Returns false if the command printed it before it restarted itself. */
+/**
+ * Records a notice that is printed before a scenario loads. Returns false if the command already printed it before
+ * restarting.
+ */
 export function isNewNotice(line: string): boolean {
   if (!restarts) return true;
   notices.push(line);
   return !(process.env[NOTICES] ?? '').split('\n').includes(line);
 }
 
-/** Before a scenario with programs is loaded. Does not return when the command goes on elsewhere. */
+/**
+ * Restarts the command with the Node flags if they are missing, and then never returns. Call it before loading a
+ * scenario that has programs.
+ */
 export async function wantNodeFlags(): Promise<void> {
   if (!restarts) return;
-  // Every command loads this file, and that one brings the whole engine.
+  // Imported lazily: every command loads this file, and that module pulls in the whole engine.
   const { hasInternals, NODE_FLAGS } = await import('../../programs/node/internals.ts');
   if (hasInternals()) return;
   const { spawn } = await import('node:child_process');
@@ -30,7 +36,7 @@ export async function wantNodeFlags(): Promise<void> {
     stdio: 'inherit',
     env: { ...process.env, [NOTICES]: notices.join('\n') },
   });
-  // Ctrl-C reaches both, and the child says what it has done until then.
+  // Ctrl-C reaches both processes. The child handles it and reports its partial results.
   process.on('SIGINT', () => undefined);
   for (const signal of ['SIGTERM', 'SIGHUP'] as const) process.on(signal, () => child.kill(signal));
   const code = await new Promise<number>((resolve, reject) => {

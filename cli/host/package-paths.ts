@@ -1,4 +1,4 @@
-/** Files of this package by their path from its root, wherever the build has put the module that asks. */
+/** Resolves paths from the package root, wherever the build has placed the calling module. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,17 +17,17 @@ const ROOT = rootAbove(fileURLToPath(import.meta.url));
 
 export const inPackage = (path: string): string => join(ROOT, path);
 
-/** What the file of a bundled scenario can be called: of those that are there, the first holds it. */
+/** Returns the candidate file names of a bundled scenario, longest first. The first one that exists defines it. */
 export function scenarioStems(name: string): readonly string[] {
   const words = name.split('-');
   return words.map((_, i) => words.slice(0, words.length - i).join('-'));
 }
 
-/** The file that holds a bundled scenario. */
+/** Returns the source file of a bundled scenario. */
 export function scenarioFile(name: string): string {
   const file = scenarioStems(name)
     .map((stem) => inPackage(`scenarios/${stem}.ts`))
     .find((path) => existsSync(path));
-  if (file === undefined) throw new Error(`orrery: no file in ${inPackage('scenarios')} holds ${name}`);
+  if (file === undefined) throw new Error(`orrery: no file in ${inPackage('scenarios')} defines ${name}`);
   return file;
 }

@@ -1,4 +1,4 @@
-/** What ends a command, on stderr, and the exit code that it is. */
+/** Prints the error that ended a command to stderr, and returns its exit code. */
 import { Chalk } from 'chalk';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { messageOf } from './error-location.ts';

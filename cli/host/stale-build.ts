@@ -1,14 +1,14 @@
-/** Says when a checkout's sources have changed since what runs was built of them. An installed package has no sources to edit. */
+/** Warns when a checkout's sources have changed since the last build. It does nothing in an installed package. */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { inPackage } from './package-paths.ts';
 
-/** What benchmarks and builds are made of changes nothing that a command does. */
+/** The sources that affect commands. Benchmarks and build scripts do not. */
 const RUNS = /^(sim|models|design|compat|scenarios|reports|programs|cli)\/.*\.(ts|css)$/;
 
 /**
- * The sources that differ from what was built, by their paths from the root. A new file counts when one of those that were there uses it, so
- * that no folder has to be read, which would take twice as long.
+ * Returns the sources that differ from the build, relative to the root. A new file is only noticed through the existing
+ * file that imports it, because listing the folders would take twice as long.
  */
 export function changedSources(root = inPackage('.')): readonly string[] {
   const stamp = join(root, 'dist/build.json');
@@ -18,21 +18,24 @@ export function changedSources(root = inPackage('.')): readonly string[] {
   return Object.keys(digests).filter((file) => {
     if (!RUNS.test(file)) return false;
     const changed = statSync(`${root}/${file}`, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
-    // A file can be written again as it was.
+    // A file may have been rewritten with the same content.
     return changed > built && digests[file] !== digestOf(`${root}/${file}`);
   });
 }
 
-/** As scripts/sources.mjs makes them. Most commands need no hash, and loading crypto takes 10 ms. */
+/**
+ * Computes a digest as scripts/sources.mjs does. Loads crypto lazily, because that takes 10 ms and most commands do not
+ * need it.
+ */
 const digestOf = (file: string): string | undefined =>
   existsSync(file)
     ? process.getBuiltinModule('node:crypto').createHash('sha256').update(readFileSync(file)).digest('hex').slice(0, 16)
     : undefined;
 
-/** One line for stderr; undefined when the build is up to date. */
+/** Returns a warning for stderr, or undefined if the build is up to date. */
 export function oldBuildWarning(): string | undefined {
   const [first, ...others] = changedSources();
   if (first === undefined) return undefined;
   const more = others.length === 0 ? '' : ` and ${others.length} more`;
-  return `warning: ${first}${more} changed after the last build, which is what runs: npm run build`;
+  return `warning: ${first}${more} changed after the last build; run npm run build to use the changes`;
 }

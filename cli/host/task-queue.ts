@@ -1,24 +1,28 @@
 /**
- * Which task a thread takes next. Tasks of one kin run the same code, which every thread that takes one of them has to optimise for itself:
- * so a thread keeps to its kins, as long as that does not keep the first answers waiting.
+ * Assigns tasks to threads by affinity. Tasks of one group (kin) run the same code, which V8 optimises separately in
+ * each thread. A thread therefore prefers the groups that it has already run, unless that would delay the earliest
+ * results.
  */
 
-/** How many waiting tasks a thread looks at. */
+/** The number of waiting tasks that a thread chooses from. */
 const AHEAD = 64;
 
 export class TaskQueue {
   readonly #kins: readonly string[];
   readonly #waiting: number[];
-  /** The threads that have run a kin. */
+  /** The threads that have run each group. */
   readonly #threads = new Map<string, Set<number>>();
 
-  /** The kin of each task. */
+  /** `kins` holds the group of each task. */
   constructor(kins: readonly string[]) {
     this.#kins = kins;
     this.#waiting = [...kins.keys()];
   }
 
-  /** The first of a kin that this thread has run, or none has; else the first of all. Undefined: none is left. */
+  /**
+   * Returns the first task whose group this thread has run or no thread has run, or else the first task. Returns
+   * undefined if none is left.
+   */
   take(thread: number): number | undefined {
     const kinOf = (task: number): string => this.#kins[task] as string;
     const place = this.#waiting

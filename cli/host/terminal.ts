@@ -1,23 +1,26 @@
-/** Where the command line writes: data to stdout, progress to stderr. */
+/** The output streams of the command line: data goes to stdout, and progress to stderr. */
 import { takesColour } from './colour.ts';
 import { harmless } from './sanitise.ts';
 
 export interface Terminal {
-  /** A line of data. */
+  /** Writes a line of data. */
   out(text: string): void;
-  /** Data without the end of a line, for what is too long for one text. Absent: it has to go into one. */
+  /**
+   * Writes data without a newline, for output that is too long for one string. If absent, the output must fit in one
+   * string.
+   */
   readonly part?: (text: string) => void;
-  /** A line of progress or of trouble. */
+  /** Writes a line of progress or an error message. */
   err(text: string): void;
-  /** A line in place of the one that it showed before; there only where stderr is a terminal. */
+  /** Replaces the current status line. It is only present if stderr is a terminal. */
   readonly live?: (text: string) => void;
-  /** Whether stdout takes colour. */
+  /** Whether stdout supports colour. */
   readonly colour: boolean;
-  /** Whether stderr does; absent: no. */
+  /** Whether stderr supports colour. Absent means false. */
   readonly errColour?: boolean;
 }
 
-/** What a terminal is made of: the process, or what a test puts in its place. */
+/** The streams and environment behind a terminal: the process, or a test double. */
 interface Host {
   readonly stdout: Output;
   readonly stderr: Output;
@@ -25,18 +28,18 @@ interface Host {
 }
 
 interface Output {
-  /** Node leaves it out where the output is a file or a pipe. */
+  /** Node omits this for files and pipes. */
   readonly isTTY?: boolean;
   write(text: string): unknown;
 }
 
-/** Back to the beginning of the line, and erases it. */
+/** Moves the cursor to the start of the line and erases the line. */
 const RENEW = '\r\u001b[2K';
 
 export function terminalOf({ stdout, stderr, env }: Host, argv: readonly string[]): Terminal {
   const colour = takesColour(stdout.isTTY === true, env, argv);
   const errColour = takesColour(stderr.isTTY === true, env, argv);
-  // What goes to a file or another program stays as it is.
+  // Output to a file or a pipe is not sanitised.
   const data = (text: string): void => void stdout.write(stdout.isTTY === true ? harmless(text, colour) : text);
   return {
     out: (text) => data(`${text}\n`),

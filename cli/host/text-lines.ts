@@ -1,4 +1,4 @@
-/** The lines of a file, or of standard input, in portions: however long it is, only one portion is in memory. */
+/** Streams the lines of a file or stdin in chunks, so that only one chunk is in memory at a time. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
@@ -8,12 +8,13 @@ import { unreadable } from './files.ts';
 const PORTION = 1 << 16;
 
 const LF = /\r?\n/;
-/** A CR at the end of a portion may be followed by an LF in the next one. */
+/** A CR at the end of a chunk may be followed by an LF in the next one. */
 const ANY_END = /\r?\n|\r(?!$)/;
 
 /**
- * `path`: `-` for standard input. What gzip packed is unpacked; a byte order mark and carriage returns are dropped.
- * Lines end with LF or CR LF; in a file without any LF in its first portion, also with CR. Throws ConfigError.
+ * Yields batches of lines from `path`, or from stdin for `-`. Decompresses gzip, and drops the byte order mark and
+ * carriage returns. Lines end with LF or CRLF, or also with CR if the first chunk has no LF.
+ * @throws ConfigError if the input is unreadable.
  */
 export async function* linesOf(path: string): AsyncGenerator<readonly string[]> {
   const decoding = new TextDecoding(path === '-' ? 'stdin' : path, 'history');
@@ -41,7 +42,7 @@ async function* unpacked(
     yield* portions;
     return;
   }
-  // Portions share one buffer, and the stream reads ahead.
+  // Copy each chunk, because chunks share one buffer and the stream reads ahead.
   const packed = async function* (): AsyncGenerator<Uint8Array> {
     yield first.value.slice();
     for await (const bytes of portions) yield bytes.slice();

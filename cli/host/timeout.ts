@@ -1,14 +1,17 @@
-/** A limit for code that does not return: the host stops it where it is, whatever it does. */
+/** A wall-clock timeout for synchronous code. It interrupts even an infinite loop. */
 import { Script } from 'node:vm';
 import { durationText, SimulationError } from '../../sim/index.ts';
 
-/** Only what a script does can be stopped, so a script does the work. */
+/** Node can only time out a `vm` script, so a script calls the function. */
 const WORK = Symbol.for('orrery.work');
 const script = new Script("globalThis[Symbol.for('orrery.work')]()");
-/** That of the script, which is another one where this module itself runs in a context of its own, as under Jest. */
+/** The script's global object. It differs from `globalThis` if this module runs in its own context, as under Jest. */
 const itsGlobal = new Script('globalThis').runInThisContext() as object;
 
-/** What `work` gives. Throws SimulationError when it takes longer than `limit`, ms of host time; `name`: whose run it is, where nobody else says so. */
+/**
+ * Runs `work` and returns its result. `name`, if given, prefixes the error message.
+ * @throws SimulationError if it takes longer than `limit` milliseconds of wall-clock time.
+ */
 export function within<T>(limit: number, work: () => T, name?: string): T {
   Reflect.set(itsGlobal, WORK, work);
   try {
@@ -17,7 +20,7 @@ export function within<T>(limit: number, work: () => T, name?: string): T {
     if ((error as NodeJS.ErrnoException | undefined)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
     const time = durationText(Math.ceil(limit) * 1_000);
     const who = name === undefined ? '' : `${name}: `;
-    throw new SimulationError('limit', `${who}the run did not end within ${time}; --limit gives it another time`);
+    throw new SimulationError('limit', `${who}the run did not end within ${time}; use --timeout to allow more time`);
   } finally {
     Reflect.deleteProperty(itsGlobal, WORK);
   }

@@ -1,10 +1,13 @@
-/** How V8 and Node run this process. Results do not depend on it. */
+/** V8 and Node tuning for this process. Results do not depend on it. */
 import * as nodeModule from 'node:module';
 import { setFlagsFromString } from 'node:v8';
 
 const [MAJOR = ''] = process.versions.v8.split('.');
 
-/** By V8's major version: 11 is Node 20's, 12 that of 22, 13 that of 24. One that does not know a flag says so on stderr, so others get none. */
+/**
+ * The flag for each major V8 version: 11 is Node 20, 12 is Node 22 and 13 is Node 24. Other versions get none, because
+ * V8 prints a warning for an unknown flag.
+ */
 const LATER: Readonly<Record<string, string>> = {
   11: '--interrupt-budget=300000',
   12: '--invocation-count-for-turbofan=9000',
@@ -12,11 +15,11 @@ const LATER: Readonly<Record<string, string>> = {
 };
 
 /**
- * For this thread and for all that it starts.
+ * Delays V8's optimising compiler in this thread and the threads that it starts.
  *
- * V8 optimises a function when it has run for a while. A command runs many scenarios for a fraction of a second each, and every scenario
- * shows the simulator's functions new types: much of what is optimised early is thrown away and made again. Waiting about three times as
- * long as usual saves a quarter of the processor time of short runs, and costs long ones a moment at their beginning.
+ * A command runs many scenarios for a fraction of a second each, and every scenario passes new types to the simulator's
+ * functions, so much of the code that is optimised early is deoptimised again. Waiting about three times as long as
+ * usual saves a quarter of the CPU time of short runs, and slightly slows the start of long ones.
  */
 export function optimiseLater(): void {
   const flag = LATER[MAJOR];
@@ -24,8 +27,8 @@ export function optimiseLater(): void {
 }
 
 /**
- * For a command that runs many different scenarios. Each new one has V8 optimise the simulator's functions again, and that takes the longer,
- * the more of what they call is copied into them. The versions of V8 above have both flags.
+ * Reduces inlining, for a command that runs many different scenarios. Each new scenario makes V8 optimise the
+ * simulator's functions again, which takes longer the more it inlines. All V8 versions listed above support both flags.
  */
 export function optimiseLightly(): void {
   if (LATER[MAJOR] === undefined) return;
@@ -33,7 +36,7 @@ export function optimiseLightly(): void {
   setFlagsFromString('--no-turbo-loop-peeling');
 }
 
-/** Modules that are loaded from now on are taken as compiled by an earlier process. Node has this since 22.1. */
+/** Enables Node's compile cache (Node 22.1 and later) for modules loaded from now on. */
 export function keepCompiled(): void {
   const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: () => unknown };
   enableCompileCache?.();

@@ -1,14 +1,14 @@
 /**
- * Workers that keep to their own threads: as many workers as cores, and no more work than workers can do.
+ * Disables V8's helper threads in workers, so that one worker per core does not oversubscribe the CPU.
  *
- * By default V8 gives every isolate helper threads, for optimising code and for scavenging. They are as busy as a quarter of the
- * worker that they help, and with a worker on every core they only take its time: measured on schedules of 5 ms, one worker with
- * helpers costs 5.9 ms of CPU a schedule, without them 5.5 ms. Both flags can be changed in a running process: the first counts for
- * isolates that begin later, the second at each scavenge. (Those of concurrent marking cannot: the process dies.)
+ * By default, each isolate has helper threads for optimisation and scavenging. They add about a quarter of a worker's
+ * load, and with a worker on every core they only compete with it. On 5 ms schedules, a worker uses 5.9 ms of CPU per
+ * schedule with helpers and 5.5 ms without. Both flags can be changed at run time: the first applies to new isolates
+ * and the second to each scavenge. Changing the flags for concurrent marking at run time crashes the process.
  */
 import { setFlagsFromString } from 'node:v8';
 
-/** For all workers that begin from now on. */
+/** Applies to all workers started from now on. */
 export function keepWorkersToTheirThreads(): void {
   setFlagsFromString('--no-concurrent-recompilation');
   setFlagsFromString('--no-parallel-scavenge');

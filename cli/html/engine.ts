@@ -1,7 +1,7 @@
 /**
- * The simulator and one scenario as a script that a page carries: the part that every scenario needs, made by the build
- * (scripts/build-page.mjs), and what this one needs besides, bundled here. A user's own scenario is taken from
- * the very code that was loaded and not from what its file has become since.
+ * Builds the scripts that let an HTML report rerun its scenario: the shared simulator core, which
+ * scripts/build-page.mjs builds, and the scenario's own code, which is bundled here. A user's scenario is taken from
+ * the code that was loaded, even if its file has changed since.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -11,32 +11,35 @@ import { bundleForPages } from './scenario-bundle.ts';
 import { singleModule } from '../load/single-scenario.ts';
 
 let shared: string | undefined;
-/** The part of the simulator that every page has, and that runs before a scenario's script. */
+/** Returns the simulator core that every report includes. It runs before the scenario's script. */
 export const sharedEngine = (): string => (shared ??= readFileSync(inPackage('dist/page/engine.js'), 'utf8'));
 
-/** A bundled scenario as it was built: that is what has run, and it is bundled in a third of the time that its sources take. */
+/**
+ * Prefers the built module of a bundled scenario: it is the code that ran, and it bundles in a third of the time of the
+ * sources.
+ */
 function fileOf({ scenario: { name } }: LoadedScenario): string {
   const built = singleModule(name);
   return built === undefined ? scenarioFile(name) : fileURLToPath(built);
 }
 
-/** A scenario with the script for its pages. */
+/** Returns the scenario with the script for its reports. */
 export async function withPageEngine(one: LoadedScenario): Promise<LoadedScenario> {
   const [equipped = one] = await withPageEngines([one]);
   return equipped;
 }
 
 /**
- * The scenarios with the script for their pages. Without one are those that reach for something which only Node has: their pages say
- * that they cannot run again.
+ * Returns the scenarios with the scripts for their reports. A scenario that uses Node-only APIs gets no script, and its
+ * report says that it cannot be rerun.
  */
 export async function withPageEngines(loaded: readonly LoadedScenario[]): Promise<LoadedScenario[]> {
-  // Designs that answer one question have one file, and one script.
+  // Variants of one scenario share a file, and therefore a script.
   const ours = [...new Set(loaded.filter(({ bundle }) => bundle === undefined).map(fileOf))];
   const own = [...new Set(loaded.flatMap(({ bundle }) => bundle ?? []))];
   const parts = new Map<string, string>();
   await Promise.all([
-    // In one go, which takes much less than one after the other.
+    // Bundling them together is much faster than bundling each one.
     bundleForPages(ours.map((file) => ({ file }))).then((scripts) =>
       scripts.forEach((script, i) => parts.set(ours[i] as string, script)),
     ),

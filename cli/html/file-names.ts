@@ -1,4 +1,4 @@
-/** Names of files for a run. */
+/** The names of the output files of runs and searches. */
 import {
   canonicalJson,
   orderRules,
@@ -10,10 +10,13 @@ import {
 } from '../../sim/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 
-/** A seed as part of a file name. */
+/** Makes a seed safe to use in a file name. */
 export const safe = (seed: string): string => seed.replace(/[^A-Za-z0-9._-]+/g, '_').slice(0, 40);
 
-/** `scenario-seed`; with parameters or faults of its own also what tells them apart, so that no run overwrites another. */
+/**
+ * Returns `scenario-seed`. A run with custom parameters or faults also gets a digest of them, so that runs do not
+ * overwrite each other.
+ */
 export function nameOfRun(result: RunResult, varied: boolean): string {
   const name = `${result.scenario}-${safe(result.seed)}`;
   return varied ? `${name}-${textDigest(canonicalJson([result.params, result.schedule])).slice(0, 6)}` : name;
@@ -22,8 +25,8 @@ export function nameOfRun(result: RunResult, varied: boolean): string {
 const digest = (value: unknown): string => textDigest(canonicalJson(value)).slice(0, 6);
 
 /**
- * Name of a search's files without their endings. `profiles`: where they are not those of the scenario; `changed`: parameters that are not as
- * by default. Another search has another name.
+ * Returns the base name of a search's files, which is different for different searches. `profiles` is empty if they are
+ * the scenario's defaults, and `changed` holds the non-default parameters.
  */
 export function nameOfSearch(
   scenario: string,
@@ -41,16 +44,16 @@ export function nameOfSearch(
   ].join('-');
 }
 
-/** Which orders are searched, and what is judged of them. */
+/** The settings that determine which orders are searched and which checks are evaluated. */
 export interface SearchedOrders {
   readonly strategy: StrategyChoice;
   readonly rules: OrderRules;
-  /** In place of the scenario's own. */
+  /** Faults that replace the scenario's own. */
   readonly faults?: FaultSchedule | undefined;
   readonly liveness: boolean;
 }
 
-/** The same for a search of orders, which is named after its strategy. How many runs it may make is no difference. */
+/** Returns the base name of an order search's files. It includes the strategy, but not the number of runs. */
 export function nameOfOrders(
   scenario: string,
   seed: string,

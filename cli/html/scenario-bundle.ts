@@ -1,11 +1,14 @@
-/** Bundles scenarios for pages, without the part of the simulator that all pages have: its modules are taken from there. */
+/**
+ * Bundles scenarios for HTML reports. The shared simulator core is left out, and its modules are imported from the
+ * report's copy.
+ */
 import { readFileSync } from 'node:fs';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { bundler } from '../load/bundler.ts';
 import { DOORS } from '../load/entry-points.ts';
 import { inPackage } from '../host/package-paths.ts';
 
-/** A scenario's module by its path, or by its code. */
+/** A scenario module, given by path or as code. */
 export interface PageScenario {
   readonly file?: string;
   readonly code?: string;
@@ -16,7 +19,7 @@ const FOR_BROWSERS = {
   outdir: inPackage('.'),
   bundle: true,
   write: false,
-  // Neutral: whatever reaches for a Node API fails to build.
+  // With the neutral platform, importing a Node API is a build error.
   platform: 'neutral',
   mainFields: ['module', 'main'],
   target: 'es2022',
@@ -26,7 +29,7 @@ const FOR_BROWSERS = {
   tsconfigRaw: { compilerOptions: { useDefineForClassFields: false, verbatimModuleSyntax: true } },
 } as const satisfies BuildOptions;
 
-/** One script for each. Rejects when one of them needs what no browser has. */
+/** Returns one script per scenario. Rejects if a scenario needs an API that browsers lack. */
 export async function bundleForPages(scenarios: readonly PageScenario[]): Promise<string[]> {
   if (scenarios.length === 0) return [];
   const { outputFiles } = await bundler().build({
@@ -39,7 +42,7 @@ export async function bundleForPages(scenarios: readonly PageScenario[]): Promis
   return outputFiles.map(({ text }) => text.trim());
 }
 
-/** The entry points: each hands its scenarios to the simulator that the page has. */
+/** Provides the entry points. Each one registers its scenarios with the report's simulator. */
 function scenariosToServe(scenarios: readonly PageScenario[]): Plugin {
   return {
     name: 'scenarios-to-serve',
@@ -61,7 +64,7 @@ self.orrery.serve(Object.values(scenario), self);`,
         path: inPackage(`dist/page/${path}.js`),
         sideEffects: false,
       }));
-      // A user's code was bundled with the doors outside, by the address under which this process has loaded them.
+      // A user's bundle imports orrery's entry points as externals, by the URLs from which this process loaded them.
       build.onResolve({ filter: /^file:/ }, ({ path }) => {
         const door = DOORS.find(({ url }) => url === path);
         return door === undefined ? undefined : { path: inPackage(door.source), sideEffects: false };
@@ -82,7 +85,10 @@ async function doorAsOneModule(): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
-/** Scenarios that the build has bundled name the engine's door in the build. They get it as one module: each script links all that it reaches. */
+/**
+ * Resolves the import of the built engine in prebuilt scenarios. They get it as a single module, because every script
+ * has to link each module that it reaches.
+ */
 const builtDoor: Plugin = {
   name: 'built-door',
   setup(build) {
@@ -93,7 +99,10 @@ const builtDoor: Plugin = {
 
 let offered: Readonly<Record<string, readonly string[]>> | undefined;
 
-/** The modules that the simulator in the page offers: loaded from there, name by name, so that what is not used can go. */
+/**
+ * Resolves the modules of the shared simulator core. Each export is imported separately, so that unused ones can be
+ * tree-shaken.
+ */
 function offeredModules(): Plugin {
   offered ??= JSON.parse(readFileSync(inPackage('dist/page/engine.json'), 'utf8')) as typeof offered & object;
   const byPath = new Map(Object.entries(offered).map(([path, names], i) => [inPackage(path), { i, names }]));

@@ -1,4 +1,4 @@
-/** Pages in which designs are read, changed and run. */
+/** Builds the workbench: an HTML page for viewing, editing and running designs. */
 import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -14,7 +14,7 @@ export const readNamed = (path: string): NamedDocument => ({
   text: readText(path, 'design'),
 });
 
-/** `links`: to pages beside it. */
+/** Returns the page's HTML. `links` point to neighbouring pages. */
 export function workbenchOf(documents: readonly NamedDocument[], links: WorkbenchOptions['links'] = []): string {
   const part = (name: string): string => readFileSync(join(inPackage('dist/page'), name), 'utf8').trim();
   const assets = {

@@ -1,4 +1,7 @@
-/** Pages: each run again on the recorded path, which must come to the same digest, and the index of a suite. */
+/**
+ * Writes HTML reports and the index of a suite. A run is repeated with tracing for its report, and must produce the
+ * same digest.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -44,10 +47,10 @@ import { sharedEngine } from './engine.ts';
 import { safe } from './file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
-/** Longer runs are recorded where they explain most, and the page says so. */
+/** A run with more events is traced only in its most relevant window, and the report says so. */
 const WHOLE_RUN_EVENTS = 250_000;
 const WINDOW_EVENTS = 100_000;
-/** Rows at most: an event has two or three. */
+/** The maximum number of trace rows. An event takes two or three. */
 const MOST_ROWS = 800_000;
 
 function assetsIn(folder: string): PageAssets {
@@ -63,20 +66,20 @@ let assets: PageAssets | undefined;
 const pageAssets = (): PageAssets => (assets ??= assetsIn(inPackage('dist/page')));
 
 let tables: string | undefined;
-/** For pages without script. */
+/** Returns the style sheet for reports without scripts. */
 export const pageStyle = (): Pick<PageAssets, 'style'> => ({
   style: (tables ??= readFileSync(inPackage('dist/page/tables.css'), 'utf8')),
 });
 
-/** Two in a hundred larger than at the highest level, in a sixth of the time. */
+/** Level 7 is 2% larger than level 9 and takes a sixth of the time. */
 const compress = (bytes: Uint8Array): Uint8Array => gzipSync(bytes, { level: 7 });
 
-/** All of it. */
+/** Records the whole run. */
 const WHOLE: TraceOptions = { maxRows: MOST_ROWS };
 
 /**
- * The run as its page needs it, at once: enough for scenarios whose digests on both paths are known to be equal. undefined: it is too long to be
- * recorded as a whole, and what is worth recording is known only when it has run.
+ * Runs a scenario once, with the recording that its report needs. This suffices if tracing is known not to change the
+ * digest. Returns undefined if the run is too long to record in full; the best window is only known after the run.
  */
 export function runForPage({ scenario }: LoadedScenario, options: RunOptions, kind: PageKind): RunResult | undefined {
   if (kind === 'quick') return run(scenario, { ...options, traffic: true });
@@ -84,7 +87,7 @@ export function runForPage({ scenario }: LoadedScenario, options: RunOptions, ki
   return result.engine.events <= WHOLE_RUN_EVENTS ? result : undefined;
 }
 
-/** What of a run is recorded for its page. */
+/** Returns the part of a run to record for its report. */
 function recordingOf(result: RunResult): TraceOptions {
   if (result.engine.events <= WHOLE_RUN_EVENTS) return WHOLE;
   const span = Math.max(s(1), Math.round((result.engine.reached * WINDOW_EVENTS) / result.engine.events));
@@ -92,31 +95,48 @@ function recordingOf(result: RunResult): TraceOptions {
 }
 
 interface Found {
-  /** Name of the check. */
+  /** The name of the check. */
   readonly property: string;
   readonly necessity?: readonly NecessityRow[];
   readonly inevitability?: Inevitability;
 }
 
 export interface PagePlace {
-  /** Name of the page's files. Default: scenario and seed. */
+  /**
+   * The base name of the report's files.
+   * @defaultValue The scenario and the seed.
+   */
   readonly name?: string;
-  /** Page that it belongs to, relative. Default index.html. */
+  /**
+   * The relative path of the index page that links to the report.
+   * @defaultValue `'index.html'`
+   */
   readonly index?: string;
-  /** What a search has found out about a failure. */
+  /** A search's analysis of the failure. */
   readonly found?: Found;
-  /** Default recorded. */
+  /**
+   * The content of the report.
+   * @defaultValue `'recorded'`
+   */
   readonly kind?: PageKind;
-  /** Where its files go. Default: to the disk. */
+  /**
+   * The function that writes each file.
+   * @defaultValue Writes to disk.
+   */
   readonly write?: typeof writeWhole;
-  /** The run as `runForPage` has made it. Default: it is run again. */
+  /**
+   * The result of `runForPage`.
+   * @defaultValue The run is repeated.
+   */
   readonly recorded?: RunResult;
 }
 
-/** Events that finding out what is needed may cost; beyond that the page does it. */
+/**
+ * The maximum number of events to spend on finding the necessary faults. Above it, the report does this in the browser.
+ */
 const NECESSITY_EVENTS = 150_000;
 
-/** What becomes of a failing run without each of its faults. */
+/** Reruns a failing run without each of its faults in turn, to find which are necessary. */
 function necessityOf({ scenario }: LoadedScenario, result: RunResult): readonly NecessityRow[] | undefined {
   const { verdict } = headline(result);
   const { seed, params, noise, streams, limited, owedFrom, order, schedule, engine } = result;
@@ -140,13 +160,16 @@ const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport } a
   unknown
 >;
 
-/** Writes the page of a run, with report.md and report.json beside it. Returns the page's name within `folder`. */
+/**
+ * Writes a run's HTML report, with Markdown and JSON versions next to it. Returns the report's file name within
+ * `folder`.
+ */
 export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, place: PagePlace = {}): string {
   const { result, replayCommand } = entry;
   const repro = reproOf(result, sourceFor(one, folder));
   const record = recordingOf(result);
   const script = one.pageScript;
-  // What no page can run has to be recorded.
+  // A scenario that cannot run in a browser needs a recorded trace.
   const kind = place.kind === 'quick' && script === undefined ? 'recorded' : (place.kind ?? 'recorded');
   const recorded =
     place.recorded ??
@@ -158,10 +181,11 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
       ...(kind === 'quick' ? { traffic: true } : { record }),
     });
   if (recorded.digest !== result.digest) {
-    const why = 'does an actor use Math.random, Date or state outside its own, or change what it received?';
+    const why =
+      'Check whether an actor uses Math.random, Date or state outside its own, or mutates a message that it received';
     throw new SimulationError(
       'determinism',
-      `${result.scenario} is not deterministic: two runs, ${result.digest} and ${recorded.digest}; ${why}`,
+      `${result.scenario} is not deterministic: two runs had the digests ${result.digest} and ${recorded.digest}. ${why}`,
     );
   }
   const { name = `${result.scenario}-${safe(result.seed)}`, index = 'index.html', write = writeWhole } = place;
@@ -169,7 +193,7 @@ export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, 
   const needed = found?.necessity ?? (kind === 'quick' ? undefined : necessityOf(one, result));
   const known = needed === undefined ? {} : { necessity: needed };
   if (kind === 'seed' && script === undefined) {
-    const expected = `recorded: ${result.scenario} reaches for something that only Node has, so no page can run it`;
+    const expected = `recorded, because ${result.scenario} uses Node-only APIs and cannot run in a browser`;
     throw new ConfigError('--pages', kind, expected);
   }
   const page = REPORTS[kind](recorded, {
@@ -193,13 +217,13 @@ export function writeSuite(folder: string, entries: readonly ReportEntry[], writ
   write(join(folder, 'index.html'), suiteIndex(entries, { assets: pageStyle() }));
 }
 
-/** Writes the page and the Markdown of a search. */
+/** Writes the HTML and Markdown reports of a search. */
 export function writeSearch(folder: string, name: string, entry: SearchEntry): void {
   writeWhole(join(folder, `${name}.html`), searchPage(entry, pageStyle()));
   writeWhole(join(folder, `${name}.md`), searchMarkdown(entry));
 }
 
-/** Writes the page and the Markdown of an exploration of orders. */
+/** Writes the HTML and Markdown reports of an order search. */
 export function writeOrders(folder: string, name: string, entry: OrderEntry): void {
   writeWhole(join(folder, `${name}.html`), orderPage(entry, pageStyle()));
   writeWhole(join(folder, `${name}.md`), orderMarkdown(entry));

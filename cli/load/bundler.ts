@@ -1,6 +1,6 @@
-/** esbuild, loaded by the first command that bundles something. */
+/** Loads esbuild on first use. */
 import { createRequire } from 'node:module';
 import type * as Esbuild from 'esbuild';
 
-/** Not by `import`, for which Node reads all of its code twice: once to find the names that it exports. */
+/** Uses `require`, because `import` makes Node parse the package a second time to find its export names. */
 export const bundler = (): typeof Esbuild => createRequire(import.meta.url)('esbuild') as typeof Esbuild;

@@ -1,4 +1,4 @@
-/** The command that runs something again, as it can be pasted into a shell. */
+/** Formats commands that repeat a run, ready to paste into a shell. */
 import { relative } from 'node:path';
 import { byName, durationText, type Scenario } from '../../sim/index.ts';
 import type { LoadedScenario } from './load-scenario.ts';
@@ -6,7 +6,7 @@ import type { LoadedScenario } from './load-scenario.ts';
 export const quoted = (word: string): string =>
   /^[A-Za-z0-9_./:=@%+,-][A-Za-z0-9_./:=@%+,#-]*$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
-/** How a command names it from here. */
+/** Returns the argument that selects this scenario from the current folder. */
 export function nameOnCommandLine({ scenario, file, isOneOfMany = false }: LoadedScenario): string {
   if (file === undefined) return scenario.name;
   return `${relative('.', file)}${isOneOfMany ? `#${scenario.name}` : ''}`;
@@ -17,7 +17,7 @@ export function commandFor(
   what: {
     readonly seed: string;
     readonly params: Readonly<Record<string, unknown>>;
-    /** A file with the faults, or JSON. */
+    /** The path of a fault file, or inline JSON. */
     readonly faults?: string;
   },
 ): string {
@@ -27,7 +27,7 @@ export function commandFor(
   return words.map(quoted).join(' ');
 }
 
-/** Parameters that are not as by default, as words of a command line. */
+/** Returns the non-default parameters, formatted as on the command line. */
 export function changedParams(
   { params: specs }: Scenario,
   params: Readonly<Record<string, unknown>>,

@@ -1,9 +1,9 @@
-/** A user's code in any encoding, for the bundler, which takes everything for UTF-8. */
+/** Decodes a user's source files for esbuild, which assumes UTF-8. */
 import { sep } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { readText } from '../host/files.ts';
 
-/** Reads it as it was meant, or refuses it by name. Packages are left to the bundler. */
+/** Reads a file in its detected encoding, or reports an error that names it. Files in packages are left to esbuild. */
 export const decodedText: Plugin = {
   name: 'orrery-decoded-text',
   setup(build) {

@@ -1,6 +1,7 @@
 /**
- * The package's doors as scenario files see them: imports of `orrery`, of its subpaths, and of the rooms of any copy of this package by a relative
- * path, as the bundled scenarios have them, all lead to the modules of the engine that runs. A second copy would run on its own.
+ * Resolves a scenario file's imports of the package's entry points. `orrery`, its subpaths, and relative paths into any
+ * copy of this package (as bundled scenarios use) all resolve to the running engine. A second copy of the engine would
+ * have separate state.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
@@ -10,9 +11,9 @@ import { nearest } from '../../sim/index.ts';
 import { inPackage } from '../host/package-paths.ts';
 
 export interface Door {
-  /** What users import. */
+  /** The specifier that users import. */
   readonly name: string;
-  /** The room's path in the package, without its extension. */
+  /** The module's path in the package, without its extension. */
   readonly room: string;
   /** The path of its source file in the package. */
   readonly source: string;
@@ -28,7 +29,7 @@ const door = (name: string, room: string, source = `${room}.ts`): Door => ({
 
 const models = readdirSync(inPackage('models')).filter((room) => existsSync(inPackage(`models/${room}/index.ts`)));
 
-/** The subpaths of `orrery/models` that offer exports which have moved since their release. */
+/** The subpaths of `orrery/models` that re-export names from other modules for compatibility. */
 const COMPATIBLE = ['applications', 'documents', 'parts'];
 
 export const DOORS: readonly Door[] = [
@@ -51,17 +52,20 @@ export const DOORS: readonly Door[] = [
 
 const PROGRAMS = DOORS.find(({ name }) => name === 'orrery/programs') as Door;
 
-/** Stands in a bundle for the folder of the scenario's file, so that the same code has the same digest in any folder. */
+/** A placeholder for the scenario file's folder, so that a bundle has the same digest in any folder. */
 const FOLDER = 'orrery-folder:';
 
-/** Whether a bundled scenario has programs. */
+/** Returns whether a scenario's bundle imports orrery/programs. */
 export const hasPrograms = (bundle: string): boolean => bundle.includes(PROGRAMS.url);
 
-/** The bundle of a file in `folder`, as it can be loaded. */
+/** Makes a bundle loadable by replacing the placeholder with `folder`. */
 export const inFolder = (bundle: string, folder: string): string =>
   bundle.replaceAll(`"${FOLDER}`, JSON.stringify(folder + sep).slice(0, -1));
 
-/** The door that a path would be in a copy of this package, among its sources or what was built of them, and where that copy would lie. */
+/**
+ * If the path looks like an entry point in the sources or the build of a copy of this package, returns that entry point
+ * and the copy's root.
+ */
 function doorAt(file: string): { readonly door: Door; readonly root: string } | undefined {
   const path = file
     .split(sep)
@@ -73,16 +77,19 @@ function doorAt(file: string): { readonly door: Door; readonly root: string } | 
 
 function isOrrery(root: string): boolean {
   try {
-    // By its command: a project in a folder called orrery has that name too.
+    // Test for the executable, because any project in a folder called orrery may have that package name.
     const { bin } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { bin?: { orrery?: unknown } };
     return bin?.orrery !== undefined;
   } catch {
-    // No package, or one that nobody can use.
+    // There is no valid package.json.
     return false;
   }
 }
 
-/** Says which door was probably meant, or which there are. What all of them begin with makes no two names similar. */
+/**
+ * Returns the message for an unknown subpath, with a suggestion or the list of subpaths. The common prefix is ignored
+ * when comparing names.
+ */
 function noDoor(path: string): string {
   const house = path.startsWith('orrery/models/') ? 'orrery/models/' : 'orrery';
   const names = DOORS.map(({ name }) => name).filter(
@@ -93,16 +100,16 @@ function noDoor(path: string): string {
     names.map((name) => name.slice(house.length)),
   );
   const hint = meant ? `did you mean ${house}${meant}?` : `import from ${names.join(', ')}`;
-  return `there is no ${path}: ${hint}`;
+  return `cannot resolve ${path}: ${hint}`;
 }
 
-/** `machines` as a file in `folder` has it: programs are named by their paths from there. */
+/** Returns a module whose `machines` resolves program paths relative to `folder`. */
 const programsSeenFrom = (folder: string): string => `
 export * from ${JSON.stringify(PROGRAMS.url)};
 import { machinesIn } from ${JSON.stringify(PROGRAMS.url)};
 export const machines = /* @__PURE__ */ machinesIn(${JSON.stringify(FOLDER + folder)});`;
 
-/** Leaves the doors outside of a bundle, by the address under which this process has loaded them. */
+/** Marks the entry points as external, with the URLs from which this process loaded them. */
 export const throughDoors: Plugin = {
   name: 'orrery-doors',
   setup(build) {
@@ -121,12 +128,13 @@ export const throughDoors: Plugin = {
       const found = doorAt(resolve(resolveDir, path));
       if (found === undefined) return undefined;
       if (isOrrery(found.root)) return { path: found.door.url, external: true };
-      // As in a bundled scenario that somebody has copied. A project may well have such folders of its own.
+      // This happens in a copied bundled scenario. A project may also have its own folders with these names, which
+      // resolve normally.
       const isLost = !existsSync(join(found.root, dirname(found.door.room))) && path.endsWith('/index.ts');
       return isLost
         ? {
             errors: [
-              { text: `there is no ${path}: outside of Orrery's own folders, import from '${found.door.name}'` },
+              { text: `cannot resolve ${path}: outside Orrery's source tree, import from '${found.door.name}'` },
             ],
           }
         : undefined;

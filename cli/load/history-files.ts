@@ -1,23 +1,26 @@
-/** The files that recorded histories are in: what was named, and what lies in folders. */
+/** Finds the history files among the given files and folders. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { ConfigError } from '../../sim/base/errors.ts';
 
-/** In folders, names that end otherwise are no histories. Each may be packed. */
+/** The extensions of history files in a folder. Each may be followed by `.gz`. */
 const ENDINGS = ['.jsonl', '.ndjson', '.json', '.edn', '.log', '.txt'];
 const HISTORY = new RegExp(`(?:${ENDINGS.join('|').replaceAll('.', String.raw`\.`)})(?:\\.gz)?$`);
 
-/** A run of Jepsen's keeps its history under each of these names, and beside it results, logs and the history of each key. */
+/** A Jepsen run stores its history under each of these names, next to results, logs and per-key histories. */
 const OF_A_RUN = ['history.edn', 'history.edn.gz', 'history.txt', 'history.txt.gz', 'jepsen.log'];
 const BESIDE_IT = ['results.edn', 'jepsen.log', 'test.jepsen', 'test.fressian', 'history.txt', 'timeline.html'];
 
-/** Files as they were named; for a folder all histories in it and below, by name. Throws ConfigError for one that has none. */
+/**
+ * Returns named files unchanged, and expands each folder recursively, sorted by name.
+ * @throws ConfigError if a folder contains no history.
+ */
 export function historyFiles(paths: readonly string[]): string[] {
   return paths.flatMap((path) => {
     if (path === '-' || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
     const found = below(path);
     if (found.length === 0)
-      throw new ConfigError('history', path, `a folder with files that end with ${ENDINGS.join(', ')}`);
+      throw new ConfigError('history', path, `a folder with files that end in ${ENDINGS.join(', ')}`);
     return found;
   });
 }

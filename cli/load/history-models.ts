@@ -1,4 +1,6 @@
-/** What recorded histories can be held against: by name, loaded when it is asked for, and found out from the operations. */
+/**
+ * The consistency models for recorded histories. They are loaded on demand by name, or inferred from the operations.
+ */
 import { ConfigError } from '../../sim/base/errors.ts';
 import { nearest } from '../../sim/base/nearest.ts';
 import { grouped } from '../../sim/check/consistency/group-by.ts';
@@ -10,21 +12,21 @@ import type { Operation } from '../../sim/history/operation.ts';
 
 export interface Settings {
   readonly budget?: number;
-  /** Absent: the model's own. */
+  /** The initial value. If absent, the model's default applies. */
   readonly initial?: unknown;
 }
 
 export interface Judgement {
   readonly status: Status;
   readonly message: string;
-  /** 0 when nothing was searched. */
+  /** The number of search steps, or 0 if no search was needed. */
   readonly steps: number;
   readonly key?: string;
   readonly witness?: Witness;
 }
 
 export interface HistoryModel {
-  /** The operations that it knows. */
+  /** The names of the operations that the model defines. */
   readonly operations: readonly string[];
   decide(operations: readonly Operation[]): Judgement;
 }
@@ -49,11 +51,14 @@ function withoutInitial({ initial, ...rest }: Settings): { budget?: number } {
   return rest;
 }
 
-/** Linearizability. A refused compare-and-set counts where the history says so: with the error `precondition-failed`. */
+/**
+ * The data types that are checked for linearizability. A failed compare-and-set counts as an observation if its error
+ * is `precondition-failed`.
+ */
 const OBJECTS: Readonly<Record<string, (of: typeof Specifications, settings: Settings) => Specification>> = {
   register: (of, settings) => of.register({ ...settings, failedCasObserves: true }),
-  'append-store': (of, settings) => of.appendStore(withInitial(settings, isSequence, 'a text or a list')),
-  counter: (of, settings) => of.counter(withInitial(settings, isNumber, 'a whole number')),
+  'append-store': (of, settings) => of.appendStore(withInitial(settings, isSequence, 'a string or a list')),
+  counter: (of, settings) => of.counter(withInitial(settings, isNumber, 'an integer')),
   'grow-only-set': (of, settings) => of.growOnlySet(withInitial(settings, isList, 'a list of elements')),
   'element-set': (of, settings) => of.elementSet(withoutInitial(settings)),
   'fifo-queue': (of, settings) => of.fifoQueue(withoutInitial(settings)),
@@ -64,11 +69,11 @@ const OBJECTS: Readonly<Record<string, (of: typeof Specifications, settings: Set
   'timestamp-oracle': (of, settings) => (withoutInitial(settings), of.timestampOracle()),
 };
 
-/** Weaker models of registers, by the names that they have in sim/check/consistency. */
+/** The weaker register models, mapped to their names in sim/check/consistency. */
 const CAUSAL = { causal: 'causal', 'causal-plus': 'causal+', 'causal-memory': 'causal memory', pram: 'pram' } as const;
 const GUARANTEES = ['read-your-writes', 'monotonic-reads', 'monotonic-writes', 'writes-follow-reads'] as const;
 
-/** Isolation levels of transactions. */
+/** The transaction isolation levels. */
 const ISOLATION = [
   'read-uncommitted',
   'read-committed',
@@ -91,18 +96,18 @@ export const MODEL_NAMES: readonly string[] = [
   ...ISOLATION,
 ];
 
-/** Whether a model only compares the order within each client's session, and never real time. */
+/** Returns whether a model uses only the order within each client's session, and never real time. */
 export const isSessionModel = (model: string): boolean =>
   !OBJECT_NAMES.includes(model) && !ISOLATION.some((level) => level === model);
 
-/** The first value that a model assumes, as JSON; undefined when it has none. */
+/** Returns the initial value that a model assumes, as JSON, or undefined if it has none. */
 export function assumedInitial(model: string): string | undefined {
   const own = { 'append-store': '""', counter: '0', 'grow-only-set': '[]' }[model];
   const isOfRegisters = ['register', 'sequential', ...ISOLATION].includes(model) || Object.hasOwn(CAUSAL, model);
   return own ?? (isOfRegisters ? 'null' : undefined);
 }
 
-/** Throws ConfigError for a name that no model has. */
+/** @throws ConfigError if no model has this name. */
 export function verifyModelName(name: string): void {
   if (MODEL_NAMES.includes(name)) return;
   const meant = nearest(name, MODEL_NAMES);
@@ -110,7 +115,10 @@ export function verifyModelName(name: string): void {
   throw new ConfigError('--model', name, `one of ${MODEL_NAMES.join(', ')}${hint}`);
 }
 
-/** `name`: one of MODEL_NAMES. Throws ConfigError for settings that the model does not have. */
+/**
+ * Loads the model `name`, which must be in MODEL_NAMES.
+ * @throws ConfigError if a setting does not apply to it.
+ */
 export async function historyModel(name: string, settings: Settings): Promise<HistoryModel> {
   const object = OBJECTS[name];
   if (object !== undefined) return object(await import('../../sim/check/specification.ts'), settings);
@@ -148,7 +156,7 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
   return {
     operations: ['txn'],
     decide(history) {
-      // Transactions that have a key are of as many databases.
+      // Transactions with different keys belong to independent databases.
       const parts = [...grouped(history, ({ key }) => key)].map(([key, part]) => ({ ...decide(part), key }));
       const [first] = parts;
       if (first === undefined || parts.length === 1) return first ?? decide(history);
@@ -162,16 +170,16 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
 type Spaced<T extends string> = T extends `${infer A}-${infer B}` ? `${A} ${Spaced<B>}` : T;
 const spaced = <T extends string>(name: T): Spaced<T> => name.replaceAll('-', ' ') as Spaced<T>;
 
-/** The model of a format, unless the history has operations that this model lacks. */
+/** The default model of each format. It applies unless the history has operations that the model lacks. */
 const MODEL_OF: Partial<Record<HistoryFormat, string>> = { etcd: 'register', kv: 'append-store' };
 
-/** What key-value stores call the operations of a register. */
+/** Maps key-value operation names to register operation names. */
 const SYNONYMS = new Map([
   ['get', 'read'],
   ['put', 'write'],
 ]);
 
-/** The operations by the names that the model has for them. */
+/** Renames the operations to the names that the model uses. */
 export function inWordsOf({ operations: known }: HistoryModel, operations: readonly Operation[]): readonly Operation[] {
   if (operations.every(({ f }) => known.includes(f) || !SYNONYMS.has(f))) return operations;
   return operations.map((operation) => {
@@ -180,7 +188,10 @@ export function inWordsOf({ operations: known }: HistoryModel, operations: reado
   });
 }
 
-/** Names of operations that only one object has, with all that it may have beside them. */
+/**
+ * The rules for inferring a model: at least one operation is in `any`, which is unique to the model, and all are in
+ * `all`.
+ */
 const TELLING: readonly { readonly model: string; readonly any: readonly string[]; readonly all: readonly string[] }[] =
   [
     { model: 'register', any: ['write', 'cas', 'put'], all: ['read', 'write', 'cas', 'get', 'put'] },
@@ -190,11 +201,14 @@ const TELLING: readonly { readonly model: string; readonly any: readonly string[
     { model: 'fenced-lock', any: ['use'], all: ['acquire', 'use'] },
     { model: 'unique-ids', any: ['generate'], all: ['generate'] },
     { model: 'timestamp-oracle', any: ['timestamp'], all: ['timestamp'] },
-    // The strongest, as with objects: the answer says which weaker ones are not refuted.
+    // Choose the strongest level, as for data types. The verdict lists the weaker levels that are not refuted.
     { model: 'strict-serializable', any: ['txn'], all: ['txn'] },
   ];
 
-/** The strongest model of the only thing whose history this can be. Throws ConfigError when it could be another's. */
+/**
+ * Infers the data type from the operations and returns its strongest model.
+ * @throws ConfigError if the operations are ambiguous.
+ */
 export function inferredModel(format: HistoryFormat, operations: readonly Operation[], file: string): string {
   const names = [...new Set(operations.map(({ f }) => f))];
   const known = MODEL_OF[format];
@@ -208,11 +222,11 @@ export function inferredModel(format: HistoryFormat, operations: readonly Operat
   throw new ConfigError(
     `${file}: --model`,
     undefined,
-    `one of ${MODEL_NAMES.join(', ')}: the operations ${names.slice(0, 8).join(', ')} do not tell which`,
+    `one of ${MODEL_NAMES.join(', ')}; it cannot be inferred from the operations ${names.slice(0, 8).join(', ')}`,
   );
 }
 
-/** `add` and `read` are a counter's when reads return numbers, and a set's when they return lists. */
+/** `add` and `read` indicate a counter if reads return numbers, and a set if they return lists. */
 function additive(names: readonly string[], operations: readonly Operation[]): string | undefined {
   if (!names.includes('add') || !names.every((f) => f === 'add' || f === 'read')) return undefined;
   const read = operations.find(({ f, output }) => f === 'read' && output !== undefined && output !== null);

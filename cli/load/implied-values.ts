@@ -1,4 +1,7 @@
-/** What a history implies about its values: an object that began with 0 would seem to have made it up, and so would one that says "1" for 1. */
+/**
+ * Detects two causes of false violations in a history: an undeclared initial value, such as 0, and a type mismatch,
+ * such as reading "1" after writing 1.
+ */
 import { canonicalJson } from '../../sim/base/json.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 
@@ -6,11 +9,11 @@ const READS = ['read', 'get'];
 
 export interface ImpliedInitial {
   readonly value: unknown;
-  /** It was read before any update; else it is only what nobody wrote. */
+  /** True if the value was read before any update. False if it is merely a value that was never written. */
   readonly isCertain: boolean;
 }
 
-/** Undefined when no value is implied, or several are. */
+/** Returns the initial value that the reads imply, or undefined if they imply none or several. */
 export function impliedInitial(recorded: readonly Operation[]): ImpliedInitial | undefined {
   const operations = stepsOfAll(recorded);
   const early = theOnly(observedBeforeUpdates(operations));
@@ -20,7 +23,10 @@ export function impliedInitial(recorded: readonly Operation[]): ImpliedInitial |
   return unwritten === undefined ? undefined : { value: unwritten.value, isCertain: false };
 }
 
-/** A value that was read as text and written as a number, or the other way round: these are two values, and most likely were meant to be one. */
+/**
+ * Finds a value that was written as a number and read as a string, or the reverse. They are different values, but were
+ * probably meant to be equal.
+ */
 export function retypedValue(
   recorded: readonly Operation[],
 ): { readonly read: unknown; readonly written: unknown } | undefined {
@@ -39,7 +45,7 @@ const isScalar = (value: unknown): boolean => typeof value === 'string' || typeo
 const stepsOfAll = (operations: readonly Operation[]): Operation[] =>
   operations.flatMap((operation) => (operation.f === 'txn' ? stepsOf(operation) : [operation]));
 
-/** What a transaction did to registers, as operations of theirs. */
+/** Returns a transaction's reads and writes as register operations. */
 function stepsOf(operation: Operation): Operation[] {
   const { input, output } = operation;
   return ((output ?? input) as [f: string, key: unknown, value: unknown][]).flatMap(([f, key, value]): Operation[] => {
@@ -59,7 +65,7 @@ function observedBeforeUpdates(operations: readonly Operation[]): unknown[] {
     .flatMap(observedBy);
 }
 
-/** null is what is assumed anyhow. */
+/** Returns the values that an operation observed. It omits null, which is the default initial value. */
 function observedBy({ f, input, output, outcome }: Operation): unknown[] {
   if (outcome !== 'ok') return [];
   const value = READS.includes(f) ? output : f === 'cas' && Array.isArray(input) ? input[0] : undefined;

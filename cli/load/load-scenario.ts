@@ -1,8 +1,9 @@
 /**
- * Scenarios by name or by path. Names of the user's project go before those of bundled scenarios, where a command asks for them.
+ * Loads scenarios by name or path. If the command enables it, the project's scenario names take precedence over bundled
+ * ones.
  *
- * A user's own file, TypeScript or JavaScript, is bundled and imported from a temporary place; `orrery` itself stays outside
- * the bundle and is this very instance, so that it works from any folder without an installation beside it.
+ * A user's TypeScript or JavaScript file is bundled and imported from a temporary folder. `orrery` stays external and
+ * resolves to this instance, so the file works in any folder without a local installation.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,50 +25,58 @@ import { terminalOf } from '../host/terminal.ts';
 
 export interface LoadedScenario {
   readonly scenario: Scenario;
-  /** Absolute path of the user's file; absent for a bundled scenario. */
+  /** The absolute path of the user's file. It is absent for a bundled scenario. */
   readonly file?: string;
-  /** That file as it was named. */
+  /** The path as the user typed it. */
   readonly given?: string;
-  /** The file holds others too: a command names this one `file#name`. */
+  /** Whether the file has several scenarios, so that commands refer to this one as `file#name`. */
   readonly isOneOfMany?: boolean;
-  /** Digest of the bundled code, the same in any folder. */
+  /** The digest of the bundled code. It is the same in any folder. */
   readonly code?: string;
-  /** The bundled code itself, for other threads: they must not see what the file has become since. */
+  /** The bundled code. Other threads load this, so that they do not see later edits of the file. */
   readonly bundle?: string;
-  /** Absolute paths of what the bundled code was made of. */
+  /** The absolute paths of the bundle's source files. */
   readonly inputs?: readonly string[];
-  /** What its pages need beside the part of the simulator that all have, where pages are to be written (page-engine.ts). */
+  /** The scenario's script for HTML reports (html/engine.ts). It is only set if reports are written. */
   readonly pageScript?: string;
 }
 
 const EXTENSIONS = ['.ts', '.mts', '.js', '.mjs'];
 
-/** The file that a word names, and which of its scenarios; undefined: the word is a name. */
+/** Parses `path` or `path#name`. Returns undefined if the argument is a scenario name. */
 export function placeIn(word: string): { readonly path: string; readonly name?: string } | undefined {
   const [, path = word, name] = existsSync(word) ? [] : (/^(.*)#([^#]*)$/.exec(word) ?? []);
   if (!EXTENSIONS.includes(extname(path)) && !isDocument(path) && !/[\\/]/.test(word)) return undefined;
   return name === undefined ? { path } : { path, name };
 }
 
-/** Loaded when a name asks for them: they and all models take longer to load than a run of a user's own file. */
+/**
+ * Loads the bundled scenarios on demand. With all their models, they take longer to load than a typical user's scenario
+ * takes to run.
+ */
 const bundledScenarios = async (): Promise<readonly Scenario[]> => (await import('../../scenarios/index.ts')).scenarios;
 
-/** Scenarios that go by their names before the bundled ones do. */
+/** The scenarios whose names take precedence over the bundled ones. */
 export interface OwnScenarios {
-  /** Asked when a name is looked for. Files that cannot be loaded are no reason to refuse the others. */
+  /** Called when a name is looked up. A file that fails to load does not block the others. */
   readonly load: () => Promise<{ readonly loaded: readonly LoadedScenario[]; readonly failures: readonly Error[] }>;
-  /** Tells what is hidden, or could not be looked at. */
+  /** Reports a shadowed name or a file that failed to load. */
   readonly tell: (line: string) => void;
 }
 
 const ownScenarios = new AsyncLocalStorage<OwnScenarios | undefined>();
 
-/** Does `work`, in which the names of these scenarios go before those of the bundled ones; undefined: only bundled ones have names. */
+/**
+ * Runs `work` with these scenarios taking precedence over the bundled ones. With undefined, names refer only to bundled
+ * scenarios.
+ */
 export const withOwnScenarios = <T>(own: OwnScenarios | undefined, work: () => T): T => ownScenarios.run(own, work);
 
-/** The scenarios that the words name: bundled names, `*` patterns, paths, `path#name` for one of a file's. No words: every bundled one. */
+/**
+ * Resolves names, `*` patterns, paths and `path#name` to scenarios. Without arguments, returns all bundled scenarios.
+ */
 export async function resolveScenarios(words: readonly string[]): Promise<LoadedScenario[]> {
-  // The registry holds none of its own: `scenarios/*.ts` means the files beside it.
+  // Skip the registry, which defines no scenario, so that `scenarios/*.ts` works.
   const named = words.filter((word) => resolve(word) !== inPackage('scenarios/index.ts'));
   if (named.length === 0) return (await bundledScenarios()).map((scenario) => ({ scenario }));
   const found: LoadedScenario[] = [];
@@ -79,7 +88,7 @@ export async function resolveScenarios(words: readonly string[]): Promise<Loaded
   return found;
 }
 
-/** A bundled scenario can have been loaded alone and with all others. */
+/** A bundled scenario may have been loaded twice: alone, and with all the others. */
 const isSame = (a: LoadedScenario, b: LoadedScenario): boolean =>
   a.scenario === b.scenario || (!a.bundle && !b.bundle && a.scenario.name === b.scenario.name);
 
@@ -90,18 +99,22 @@ async function byPath(word: string): Promise<LoadedScenario[]> {
   if (name === undefined) return loaded;
   const one = loaded.filter(({ scenario }) => scenario.name === name);
   if (one.length > 0) return one;
-  throw new ConfigError('scenario', word, `after # one of ${loaded.map(({ scenario }) => scenario.name).join(', ')}`);
+  throw new ConfigError(
+    'scenario',
+    word,
+    `a name after #, one of ${loaded.map(({ scenario }) => scenario.name).join(', ')}`,
+  );
 }
 
 /**
- * The bundled scenario with the name of a file that is not there, if there is one: a file can hold several, and one may have been moved
- * since its path was written down. Says so on stderr.
+ * Falls back to the bundled scenario named like a missing file, and reports that on stderr. A file can define several
+ * scenarios, and a scenario may have moved since its path was stored.
  */
 export async function bundledInstead(path: string): Promise<LoadedScenario | undefined> {
   const name = nameIn(path);
   const scenario = (await bundledScenarios()).find((one) => one.name === name);
   if (scenario === undefined) return undefined;
-  terminalOf(process, process.argv).err(`there is no file ${path}: this is the bundled scenario ${name}`);
+  terminalOf(process, process.argv).err(`${path} does not exist; using the bundled scenario ${name}`);
   return { scenario };
 }
 
@@ -115,7 +128,7 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
   const { loaded, failures } = (await own?.load()) ?? { loaded: [], failures: [] };
   const [mine, theirs] = [loaded, bundled].map((all) => all.filter(({ scenario }) => isNamed(scenario, word)));
   if (mine?.length) {
-    if (theirs?.length) own?.tell(`${word} names the project’s own here; --bundled asks for the bundled`);
+    if (theirs?.length) own?.tell(`using the project’s scenario ${word}; pass --bundled for the bundled one`);
     return mine;
   }
   const untold = failures.map(({ message }) => message);
@@ -124,8 +137,7 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
     return theirs;
   }
   if (untold.length > 0) throw new Exit(ExitCode.usage, untold.join('\n'));
-  if (word.includes('*'))
-    throw new Exit(ExitCode.nothingMatched, `no scenario matches ${word}; orrery list shows them`);
+  if (word.includes('*')) throw new Exit(ExitCode.nothingMatched, `no scenario matches ${word}; see orrery list`);
   const meant = nearest(
     word,
     [...loaded, ...bundled].map(({ scenario }) => scenario.name),
@@ -133,13 +145,13 @@ async function byName(word: string): Promise<readonly LoadedScenario[]> {
   if (existsSync(word))
     throw new Exit(
       ExitCode.usage,
-      `${word} is no scenario file: these end with ${[...EXTENSIONS, '.yaml'].join(', ')}`,
+      `${word} is not a scenario file; expected one of the extensions ${[...EXTENSIONS, '.yaml'].join(', ')}`,
     );
-  const hint = meant === undefined ? 'orrery list shows them; a file is named by its path' : `did you mean ${meant}?`;
-  throw new Exit(ExitCode.usage, `there is no scenario ${JSON.stringify(word)}: ${hint}`);
+  const hint = meant === undefined ? 'see orrery list, or give the path of a file' : `did you mean ${meant}?`;
+  throw new Exit(ExitCode.usage, `unknown scenario ${JSON.stringify(word)}: ${hint}`);
 }
 
-/** `*` stands for any letters. */
+/** `*` matches any characters. */
 function isNamed({ name }: Scenario, word: string): boolean {
   if (!word.includes('*')) return name === word;
   return new RegExp(`^${word.replace(/[.+?^${}()|[\]\\]/g, '\\$&').replaceAll('*', '.*')}$`).test(name);
@@ -149,17 +161,17 @@ function isNamed({ name }: Scenario, word: string): boolean {
 export async function loadFile(path: string): Promise<LoadedScenario[]> {
   const file = resolve(path);
   if (!existsSync(file)) throw new ConfigError('scenario file', path, 'an existing file');
-  // Told all at once, under the name that it was given; the bundler would tell it in its own way.
+  // Validate first, to report all problems under the path as typed. esbuild would use its own format.
   if (isDocument(file)) await readDesign(file, path);
   const { bundle, inputs } = await bundleOf(file);
   return (await loadBundle(bundle, path)).map((one) => ({ ...one, inputs }));
 }
 
-/** The default export of a user's file that holds no scenario. */
+/** Returns the default export of a user's file other than a scenario file. */
 export const importFile = async (path: string): Promise<unknown> =>
   importCode((await bundleOf(resolve(path))).bundle, path);
 
-/** Loads what `loadFile` has bundled. */
+/** Loads a bundle that `loadFile` has produced. */
 export async function loadBundle(bundle: string, path: string): Promise<LoadedScenario[]> {
   const file = resolve(path);
   const { createHash } = await import('node:crypto');
@@ -172,7 +184,7 @@ export async function loadBundle(bundle: string, path: string): Promise<LoadedSc
   return list.map((scenario) => ({ scenario: checkScenario(scenario, path), ...origin }));
 }
 
-/** Without the map, and without the place where this instance of Orrery lies. */
+/** Removes the source map and the location of this Orrery instance from a bundle. */
 function placeless(bundle: string): string {
   let text = bundle.replace(/\n\/\/# sourceMappingURL=.*\n?$/, '');
   for (const { name, url } of DOORS) text = text.replaceAll(JSON.stringify(url), JSON.stringify(name));
@@ -187,7 +199,11 @@ function checkScenario(value: unknown, path: string): Scenario {
     typeof scenario.build !== 'function' ||
     typeof scenario.checks !== 'function'
   ) {
-    throw new ConfigError(`${path}: default export`, value, 'a scenario made with defineScenario, or a list of them');
+    throw new ConfigError(
+      `${path}: default export`,
+      value,
+      'a scenario created with defineScenario, or a list of them',
+    );
   }
   return scenario as Scenario;
 }
@@ -196,7 +212,7 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
   const esbuild = bundler();
   try {
     const built = await esbuild.build({
-      // Names of files in the bundle are relative to it.
+      // File names in the bundle are relative to this folder.
       absWorkingDir: dirname(file),
       entryPoints: [file],
       bundle: true,
@@ -207,7 +223,7 @@ async function bundleOf(file: string): Promise<{ readonly bundle: string; readon
       mainFields: ['module', 'main'],
       target: 'node20',
       logLevel: 'silent',
-      // So that an error in the user's code names the user's own line.
+      // The source map lets errors point to the line in the user's file.
       sourcemap: 'inline',
       sourcesContent: false,
       outfile: join(dirname(file), 'scenario.mjs'),

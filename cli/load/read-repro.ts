@@ -1,22 +1,25 @@
-/** Repros, from where they lie. */
+/** Reads repros from files. */
 import { ConfigError, parseRepro, type Repro } from '../../sim/index.ts';
 import { parseJson, readText } from '../host/files.ts';
 
-/** A page carries its repro in a script element of this id. */
+/** An HTML report embeds its repro in a script element with this id. */
 const IN_PAGE = /<script[^>]*\bid="orrery-repro"[^>]*>([\s\S]*?)<\/script>/;
 
-/** Reads a repro from a repro file or out of a page. Throws ConfigError. */
+/**
+ * Reads a repro from a repro file or an HTML report.
+ * @throws ConfigError if the file contains none.
+ */
 export function readRepro(path: string): Repro {
   const text = readText(path, 'repro file');
   const page = IN_PAGE.exec(text);
   if (page === null && /^\s*</.test(text))
-    throw new ConfigError('repro file', path, 'a repro, or a page of orrery that holds one');
+    throw new ConfigError('repro file', path, 'a repro file, or an Orrery HTML report that contains one');
   const value = parseJson(page?.[1] ?? text, path, 'repro file');
   if (typeof value === 'object' && value !== null && 'findings' in value)
     throw new ConfigError(
       'repro file',
       path,
-      'the repro of one finding, as it lies beside this file of a whole search',
+      'the repro of one finding, but this is a search file; use a .repro.json file from the same folder',
     );
   return parseRepro(value, path);
 }

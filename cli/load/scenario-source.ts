@@ -1,6 +1,6 @@
 /**
- * Where the scenario of a repro lies. A repro says it relative to itself, so that both can move together, and also as it was named
- * when the run was made, so that the repro alone can move.
+ * Locates the scenario of a repro. A repro stores the path relative to itself, so that both files can move together,
+ * and also as the user typed it, so that the repro can move alone.
  */
 import { existsSync, statSync } from 'node:fs';
 import { dirname, relative, resolve, sep } from 'node:path';
@@ -21,7 +21,7 @@ import type { Terminal } from '../host/terminal.ts';
 
 const posix = (path: string): string => path.split(sep).join('/');
 
-/** The source as it stands in a file in `folder`; nothing for a bundled scenario. */
+/** Returns the source fields to store in a file in `folder`. They are empty for a bundled scenario. */
 export function sourceFor({ file, given, code }: LoadedScenario, folder: string): ReproSource {
   if (file === undefined) return {};
   return {
@@ -31,19 +31,20 @@ export function sourceFor({ file, given, code }: LoadedScenario, folder: string)
   };
 }
 
-/** What stood in a file in `from`, as it has to stand in one in `to`. */
+/** Adjusts the source path of a file that moves from the folder `from` to the folder `to`. */
 export function movedSource<T extends ReproSource>(source: T, from: string, to: string): T {
   return source.file === undefined ? source : { ...source, file: posix(relative(to, resolve(from, source.file))) };
 }
 
 export interface Sought extends ReproSource {
-  /** Name of the scenario. */
+  /** The name of the scenario. */
   readonly scenario: string;
 }
 
 /**
- * The scenario of a repro, or of a search file, at `path`. `instead`: a file or a bundled name in place of what it says. Loading a file
- * runs its code, so each file that the stored file selects is named on the terminal first. Throws ConfigError.
+ * Loads the scenario of the repro or search file at `path`. `instead` is a file or bundled name that overrides the
+ * stored one. Loading a file runs its code, so every file that the stored data selects is printed first.
+ * @throws ConfigError if the scenario is not found.
  */
 export async function scenarioFrom(
   sought: Sought,
@@ -66,16 +67,18 @@ export async function scenarioFrom(
     const loaded = await loadFile(relative('.', place));
     const one = loaded.find(({ scenario }) => scenario.name === sought.scenario);
     if (one !== undefined) return one;
-    others ??= `${relative('.', place)} holds ${loaded.map(({ scenario }) => scenario.name).join(', ')}`;
+    others ??= `${relative('.', place)} defines ${loaded.map(({ scenario }) => scenario.name).join(', ')}`;
   }
   const bundled = nameIn(sought.file) === sought.scenario ? await bundledInstead(sought.file) : undefined;
   if (bundled !== undefined) return bundled;
   const shown = places.map((place) => posix(relative('.', place))).join(', ');
-  const what = `a file that holds the scenario ${sought.scenario}: ${others ?? `there is none at ${shown}`}`;
-  throw new ConfigError(`${path}: file`, sought.file, `${what}; name it with --scenario`);
+  const what = `a file that defines the scenario ${sought.scenario}: ${others ?? `found none at ${shown}`}`;
+  throw new ConfigError(`${path}: file`, sought.file, `${what}; specify it with --scenario`);
 }
 
-/** Names the file that is about to run, and the custom components of a YAML design, which are its only code. */
+/**
+ * Prints the file that is about to run. For a YAML design, also prints its custom components, which are its only code.
+ */
 async function announce(file: string, storedFile: string, terminal: Terminal): Promise<void> {
   const tell = (code: string, source: string): void => {
     const line = printable(`running ${code} (named in ${source})`);
@@ -94,7 +97,10 @@ function named(loaded: readonly LoadedScenario[], name: string, field: string, v
   throw new ConfigError(field, value, `the scenario ${name}, not ${found}`);
 }
 
-/** Beside the repro; as it was named; by ever less of its path from here. Each once. */
+/**
+ * Returns the distinct candidate paths: relative to the repro, as originally typed, and each suffix of the path
+ * relative to the current folder.
+ */
 function placesOf({ file = '', given }: ReproSource, path: string): readonly string[] {
   const steps = file.split('/').filter((step) => step !== '..' && step !== '.');
   return [

@@ -1,12 +1,12 @@
-/** One bundled scenario without the others: the build has put each beside the models that it uses. */
+/** Loads one bundled scenario without the others. The build bundles each one with only the models that it uses. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Scenario } from '../../sim/index.ts';
 import { scenarioStems } from '../host/package-paths.ts';
 
-/** Beside what was built. Sources that run as they are have none. */
+/** The folder in the build. It does not exist when running from source. */
 const FOLDER = new URL('../scenarios/single/', import.meta.url);
 
-/** The built module that would hold a scenario of that name. Undefined: there is none, or nothing was built. */
+/** Returns the built module that would define the named scenario, or undefined if there is none. */
 export function singleModule(name: string): URL | undefined {
   if (!/^[a-z0-9-]+$/.test(name)) return undefined;
   return scenarioStems(name)
@@ -16,7 +16,10 @@ export function singleModule(name: string): URL | undefined {
 
 let mains: Readonly<Record<string, string>> | undefined;
 
-/** A word for the largest piece of the models that a scenario of that name uses. Undefined: there is none, or nothing was built. */
+/**
+ * Returns an id of the largest chunk of model code that the named scenario uses, or undefined if it has no built
+ * module.
+ */
 export function mainModels(name: string): string | undefined {
   const file = singleModule(name);
   if (file === undefined) return undefined;
@@ -24,7 +27,7 @@ export function mainModels(name: string): string | undefined {
   return mains[file.href.slice(FOLDER.href.length)];
 }
 
-/** Undefined: there is none of that name, or nothing was built. */
+/** Returns the named scenario, or undefined if it has no built module. */
 export async function singleScenario(name: string): Promise<Scenario | undefined> {
   const file = singleModule(name);
   if (file === undefined) return undefined;

@@ -1,6 +1,6 @@
 /**
- * Designs in YAML documents as modules: whoever bundles a scenario file, for this process, for other threads or for a page, gets a document in
- * the same way, also where a scenario file imports one.
+ * Loads YAML designs as modules. The same esbuild plugin serves this process, worker threads and HTML reports, and also
+ * scenario files that import a design.
  */
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, resolve } from 'node:path';
@@ -21,9 +21,12 @@ export const documentName = (path: string): string =>
     .replaceAll(/^-+|-+$/g, '')
     .slice(0, 60) || 'design';
 
-/** Throws Exit with everything that is wrong, each with its place. `given`: the path as it is named in messages. */
+/**
+ * Reads and validates a design. `given` is the path to show in messages.
+ * @throws Exit listing every problem with its location.
+ */
 export async function readDesign(path: string, given = path): Promise<Design> {
-  // Documents can name any model, and most commands have none to read.
+  // Imported lazily: a design can use any model, and most commands read no design.
   const { readDocument } = await import('../../design/index.ts');
   const { design, problems: invalid } = readDocument(readText(path, 'document'), documentName(path));
   const problems = invalid.length > 0 ? invalid : missingModules(design, dirname(path));
@@ -37,7 +40,10 @@ export async function readDesign(path: string, given = path): Promise<Design> {
 
 const EXTENSIONS = ['', '.ts', '.tsx', '.js', '.jsx'];
 
-/** Entries of `uses` whose file does not exist. As in an import, the extension may be left out, and `.js` may stand for `.ts`. */
+/**
+ * Returns a problem for each `uses` entry whose file does not exist. As in an import, the extension is optional and
+ * `.js` may mean `.ts`.
+ */
 function missingModules({ uses, places }: Design, folder: string): readonly Problem[] {
   return Object.entries(uses).flatMap(([name, file]) => {
     const files = [...EXTENSIONS.map((extension) => `${file}${extension}`), file.replace(/js(x?)$/, 'ts$1')];
@@ -47,7 +53,7 @@ function missingModules({ uses, places }: Design, folder: string): readonly Prob
   });
 }
 
-/** The document as a module whose default export is its scenario. */
+/** Returns the source of a module whose default export is the design's scenario. */
 function moduleOf(design: Design): string {
   const uses = Object.entries(design.uses);
   return [

@@ -1,4 +1,4 @@
-/** `orrery.config.*`: found in a folder or above it, read, and held to its fields. */
+/** Reads and validates `orrery.config.*`, which is found in the current folder or a parent. */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { checkOptions, ConfigError, oneOf, type OptionFields, type ProjectConfig } from '../../sim/index.ts';
@@ -20,16 +20,19 @@ const FIELDS: OptionFields<ProjectConfig> = {
 };
 
 export interface Configuration {
-  /** The folder that it is in: the project's. */
+  /** The folder that contains the file, which is the project root. */
   readonly root: string;
   readonly config: ProjectConfig;
 }
 
-/** Reads the one that is in a folder. Throws ConfigError for one that cannot be read. */
+/**
+ * Reads the configuration in `root`.
+ * @throws ConfigError if it is unreadable or invalid.
+ */
 export async function configurationIn(root: string): Promise<Configuration> {
   const there = CONFIGURATIONS.filter((name) => existsSync(join(root, name)));
   const [name = '', other] = there;
-  if (other !== undefined) throw new ConfigError('configuration', there, `one file in ${root}`);
+  if (other !== undefined) throw new ConfigError('configuration', there, `only one configuration file in ${root}`);
   const file = relative('.', join(root, name));
   const given = name.endsWith('.json') ? readJson(file, 'configuration') : await importFile(file);
   try {
@@ -37,7 +40,7 @@ export async function configurationIn(root: string): Promise<Configuration> {
   } catch (error) {
     if (error instanceof ConfigError) throw error;
     // A getter in the user's file threw.
-    throw new ConfigError('configuration', file, `fields that can be read (${String(error)})`);
+    throw new ConfigError('configuration', file, `readable fields (${String(error)})`);
   }
 }
 
@@ -47,11 +50,7 @@ function checked(given: unknown, where: string): ProjectConfig {
   const { scenarios, out, reporters, jobs, limit, pages } = config;
   const globs: unknown = typeof scenarios === 'string' ? [scenarios] : scenarios;
   if (globs !== undefined && !(isTexts(globs) && globs.some((glob) => !glob.startsWith('!'))))
-    throw new ConfigError(
-      `${where}.scenarios`,
-      scenarios,
-      'a pattern of files such as designs/*.ts, or a list of them',
-    );
+    throw new ConfigError(`${where}.scenarios`, scenarios, 'a glob such as designs/*.ts, or a list of globs');
   if (out !== undefined && !isTexts([out])) throw new ConfigError(`${where}.out`, out, 'a folder');
   if (reporters !== undefined) {
     if (!isTexts(reporters)) throw new ConfigError(`${where}.reporters`, reporters, 'a list of reporters');
@@ -69,7 +68,7 @@ function checked(given: unknown, where: string): ProjectConfig {
 const isTexts = (value: unknown): value is readonly string[] =>
   Array.isArray(value) && value.length > 0 && value.every((text) => typeof text === 'string' && text !== '');
 
-/** What it gives for the options of a command, by their names, where none are typed. */
+/** Returns the option defaults that the configuration provides for a command, by option name. */
 export function optionsFrom(
   { root, config }: Configuration,
   {
@@ -83,7 +82,7 @@ export function optionsFrom(
   const { out, reporters, jobs, limit, pages } = config;
   const ofRun = {
     limit,
-    // Who asks for JSON wants that document alone.
+    // `--json` replaces the configured reporters.
     ...(argv.includes('--json') ? {} : { reporter: reporters?.map(placed) }),
   };
   const given = { out: out === undefined ? out : from(out), jobs, pages, ...(command === 'run' ? ofRun : {}) };

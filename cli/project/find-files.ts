@@ -1,31 +1,31 @@
-/** Files of a project by patterns. What is installed, hidden or ignored by git is not looked at. */
+/** Finds a project's files by glob. It skips node_modules, hidden folders and files that git ignores. */
 import { readdirSync, statSync, type Dirent } from 'node:fs';
 import { join } from 'node:path';
 import picomatch from 'picomatch/posix.js';
 import { isIgnored, rulesAbove, rulesIn, type Rules } from './gitignore.ts';
 
 export interface Found {
-  /** Absolute paths, in the order of their names. */
+  /** The absolute paths, sorted. */
   readonly files: readonly string[];
-  /** The folders that were looked at. */
+  /** The folders that were scanned. */
   readonly folders: readonly string[];
-  /** There are more folders than are looked at: somebody stands in a home folder, or at the root of a disk. */
+  /** Whether the scan stopped at the folder limit, as it may in a home folder or at the root of a disk. */
   readonly isCutShort: boolean;
 }
 
-/** As many take some hundredths of a second, and hardly any project has more. */
+/** Scanning this many folders takes tens of milliseconds, and few projects have more. */
 const MOST_FOLDERS = 1_000;
 
-/** A folder that is to be looked at. */
+/** A folder waiting to be scanned. */
 interface Waiting {
   readonly folder: string;
-  /** Its path from the root, with a slash at the end; '' for the root. */
+  /** The path from the root with a trailing slash, or '' for the root. */
   readonly inside: string;
-  /** Of .gitignore, from above it. */
+  /** The .gitignore rules inherited from its parents. */
   readonly rules: Rules;
 }
 
-/** `!pattern` takes away what the others have found. */
+/** Returns the files below `root` that match the globs. A glob that starts with `!` excludes files. */
 export function findFiles(root: string, globs: readonly string[], most = MOST_FOLDERS): Found {
   const included = globs.filter((glob) => !glob.startsWith('!')).map(normalise);
   const excluded = globs.filter((glob) => glob.startsWith('!')).map((glob) => normalise(glob.slice(1)));
@@ -34,14 +34,14 @@ export function findFiles(root: string, globs: readonly string[], most = MOST_FO
   const files: string[] = [];
   const folders: string[] = [];
   const waiting: Waiting[] = [{ folder: root, inside: '', rules: rulesAbove(root) }];
-  // Near folders first: where the search is cut short, it has seen what is likeliest.
+  // Breadth-first, so that a truncated scan covers the most likely folders.
   for (let next = 0; next < waiting.length && folders.length < most; next++) {
     const { folder, inside: within, rules: above } = waiting[next] as Waiting;
     folders.push(folder);
     const entries = entriesOf(folder);
     const rules = entries.some(({ name }) => name === '.gitignore') ? rulesIn(folder, above) : above;
     for (const entry of entries) {
-      // Asked of few: most entries are files of other names.
+      // Computed lazily, because most entries do not match.
       const path = (): string => join(folder, entry.name);
       const inside = `${within}${entry.name}`;
       if (entry.isDirectory()) {
@@ -65,7 +65,7 @@ const matcherOf = (globs: readonly string[]): ((path: string) => boolean) =>
     { dot: true, posix: true, nonegate: true },
   );
 
-/** One lies in the other. */
+/** Returns whether one path contains the other. */
 const leadTo = (folder: string, place: string): boolean =>
   place === '' || `${folder}/`.startsWith(`${place}/`) || `${place}/`.startsWith(`${folder}/`);
 
@@ -73,7 +73,7 @@ function entriesOf(folder: string): readonly Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {
-    // Gone meanwhile, or not ours to read.
+    // The folder was deleted or is not readable.
     return [];
   }
 }

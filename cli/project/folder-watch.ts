@@ -1,18 +1,23 @@
-/** Tells that something has changed in a set of folders. What it is, whoever asks finds out: hosts disagree on what they say. */
+/**
+ * Watches folders for changes. It does not report what changed, because platforms differ in the events that they send.
+ */
 import { watch, type FSWatcher } from 'node:fs';
 
-/** An editor writes a file in several steps, and a checkout many files. */
+/** The debounce interval. An editor saves a file in several steps, and a checkout writes many files. */
 const SETTLING_MS = 100;
 
 export class FolderWatch {
   readonly #watchers = new Map<string, FSWatcher>();
-  /** Without a folder nothing would keep the process waiting. */
+  /** Keeps the process alive even if no folder is watched. */
   readonly #awake = setInterval(() => undefined, 2 ** 30);
   #changed = false;
   #timer: NodeJS.Timeout | undefined;
   #tell: () => void = () => undefined;
 
-  /** Folders, not files: an editor puts a new file in the place of the old one, which nobody would watch. Not what is below them. */
+  /**
+   * Watches exactly these folders, not recursively. Watching files would fail, because editors save by replacing the
+   * file.
+   */
   follow(folders: ReadonlySet<string>): void {
     for (const folder of this.#watchers.keys()) if (!folders.has(folder)) this.#leave(folder);
     for (const folder of folders) {
@@ -20,20 +25,20 @@ export class FolderWatch {
       try {
         const watcher = watch(folder, () => this.#notice());
         watcher.on('error', () => {
-          // The folder is gone, which is a change as well.
+          // The folder was deleted, which is also a change.
           this.#leave(folder);
           this.#notice();
         });
         this.#watchers.set(folder, watcher);
-        // What happened before it was watched has been told to nobody.
+        // Something may have changed before the watcher started.
         this.#notice();
       } catch {
-        // Gone already. The folder above it is watched.
+        // The folder is already gone. Its parent is watched.
       }
     }
   }
 
-  /** Ends when something has changed since the last time, and nothing more does. */
+  /** Resolves once something has changed since the previous call and the changes have settled. */
   async next(): Promise<void> {
     if (!this.#changed) await new Promise<void>((tell) => (this.#tell = tell));
     this.#changed = false;

@@ -1,4 +1,7 @@
-/** What `orrery init` writes and tells next, from what a folder has: its package, its test runner, its package manager, its repository. */
+/**
+ * Decides which files `orrery init` writes and which commands it suggests, based on the folder's package, test runner,
+ * package manager and repository.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
 import { quoted } from '../load/command-text.ts';
@@ -10,39 +13,39 @@ import type { Runner } from './templates/test.ts';
 export interface Plan {
   readonly folder: string;
   readonly runner: Runner;
-  /** In TypeScript, where the runner reads it by itself. */
+  /** Whether to write TypeScript, which requires a runner that supports it natively. */
   readonly typed: boolean;
-  /** Names of the files. */
+  /** The file names of the design and its test. */
   readonly design: string;
   readonly test: string;
-  /** What Jest runs the test in. */
+  /** The file name of the Jest test environment. */
   readonly environment: string;
   readonly package: PackagePlan;
   readonly recipe: RecipePlan;
-  /** Some `tsconfig.json` holds for the folder already. */
+  /** Whether a `tsconfig.json` already applies to the folder. */
   readonly hasCompiler: boolean;
 }
 
 interface PackagePlan {
-  /** Absolute path of its package.json. */
+  /** The absolute path of package.json. */
   readonly file: string;
   readonly isNew: boolean;
-  /** What npm test runs where that is for us to say. */
+  /** The `test` script, for a package that has none. */
   readonly script: string;
   readonly dependencies: Readonly<Record<string, string>>;
-  /** What has to be installed besides, as npm takes it. */
+  /** The packages that still have to be installed, as npm specifiers. */
   readonly missing: readonly string[];
-  /** `npm test` does nothing yet. */
+  /** Whether the package has no working `test` script. */
   readonly wantsScript: boolean;
   readonly tool: Tool;
 }
 
 interface RecipePlan {
-  /** Where a recipe is looked for. */
+  /** The folder in which the CI system looks for the workflow. */
   readonly root: string;
-  /** Where it is written: nothing is written beside the folders that the user has named or stands in. */
+  /** The folder in which the workflow is written. Nothing is written outside the current folder and the named one. */
   readonly place: string;
-  /** The design's folder, seen from the root. */
+  /** The design's folder, relative to the root. */
   readonly folder: string;
   readonly commands: readonly string[];
 }
@@ -96,7 +99,7 @@ const dependenciesOf = ({ dependencies, devDependencies }: PackageJson): Readonl
   ...devDependencies,
 });
 
-/** The nearest folder from this one upwards that has the file, within the repository. */
+/** Returns the nearest folder that contains the file, searching upwards within the repository. */
 function nearestWith(folder: string, name: string): string | undefined {
   const found = above(folder, [name, '.git']);
   return found !== undefined && existsSync(join(found, name)) ? found : undefined;
@@ -126,10 +129,10 @@ export function planFor(folder: string, asked?: Runner): Plan {
 
 const SCRIPTS: Readonly<Record<Runner, string>> = { node: 'node --test', vitest: 'vitest run', jest: 'jest' };
 
-/** Node 22.18 and later run TypeScript as it is. */
+/** Node 22.18 and later run TypeScript natively. */
 const NODE_READS_TYPES = Boolean((process.features as { readonly typescript?: unknown }).typescript);
 
-/** The design's file and the test's, so that each is read as the kind of module that it is. */
+/** Returns the file names of the design and the test, with extensions that select the right module format. */
 function namesFor(runner: Runner, typed: boolean, isModule: boolean): readonly [design: string, test: string] {
   const language = typed ? 'ts' : 'js';
   const extension = isModule || runner === 'vitest' ? language : `m${language}`;
@@ -142,7 +145,7 @@ function missingIn(
   { runner, typed, isNew }: { readonly runner: Runner; readonly typed: boolean; readonly isNew: boolean },
 ): readonly string[] {
   const wanted = {
-    // A new package.json names it already.
+    // A new package.json already lists orrery.
     ...(isNew ? {} : { orrery: originFor(folder) }),
     'fast-check': 'fast-check@4',
     ...(runner === 'node' ? {} : { [runner]: runner }),
@@ -154,10 +157,10 @@ function missingIn(
   );
 }
 
-/** With `/`, as it stands in files. */
+/** Converts a path to forward slashes, for use in generated files. */
 export const posix = (path: string): string => path.split(sep).join('/');
 
-/** What this very package was installed from, as a package.json in the folder has to name it. */
+/** Returns the specifier that this package was installed from, adjusted for a package.json in `folder`. */
 function originFor(folder: string): string {
   const here = resolve(inPackage('.'));
   for (let at = dirname(here); at !== dirname(at); at = dirname(at)) {
@@ -184,13 +187,13 @@ function recipeFor(plan: Begun): RecipePlan {
   };
 }
 
-/** Runs our test, and not all that a project has. */
+/** Returns the command that runs only the generated test. */
 function testCommand({ runner, test, package: { isNew, wantsScript, tool } }: Begun): string {
   if (isNew || wantsScript) return tool.test;
   return runner === 'node' ? `node --test ${test}` : `${tool.exec} ${SCRIPTS[runner]} ${test}`;
 }
 
-/** Three commands, for the folder that the user stands in. */
+/** Returns the three commands to suggest next, relative to the current folder. */
 export function nextCommands(plan: Plan): readonly string[] {
   const { folder, package: packaged } = plan;
   const { isNew, missing, wantsScript, script, tool } = packaged;

@@ -1,4 +1,4 @@
-/** The scenarios of a project. */
+/** Loads the scenarios of a project. */
 import { relative } from 'node:path';
 import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
 import type { Project } from './project.ts';
@@ -8,7 +8,7 @@ export interface Loaded {
   readonly failures: readonly Error[];
 }
 
-/** Loads all files of a project, also behind one that cannot be loaded. */
+/** Loads every file of a project, and collects errors instead of stopping at the first. */
 export async function loadProject({ files }: Project): Promise<Loaded> {
   const [loaded, failures]: [LoadedScenario[], Error[]] = [[], []];
   for (const file of files) {

@@ -1,4 +1,4 @@
-/** The project's scenarios by their names, for commands that take one. They are loaded when a name is looked for, and not before. */
+/** Makes the project's scenarios available by name to a command. They are loaded on the first lookup. */
 import type { Terminal } from '../host/terminal.ts';
 import { withOwnScenarios } from '../load/load-scenario.ts';
 import type { Configuration } from './configuration.ts';

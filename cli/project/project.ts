@@ -1,22 +1,22 @@
-/** The user's project: where it is, and which scenario files it has. */
+/** Finds the user's project and its scenario files. */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Configuration } from './configuration.ts';
 import { findFiles } from './find-files.ts';
 
-/** What scenario files are called that nobody has to name. */
+/** The default glob for scenario files. */
 const USUAL = ['**/*.orrery.{ts,mts,js,mjs,yaml,yml}'];
 
-/** Names of configurations. The nearest one, from a folder upwards, says what the project is. */
+/** The names of configuration files. The nearest one, searching upwards, defines the project. */
 export const CONFIGURATIONS = ['ts', 'js', 'mjs', 'json'].map((extension) => `orrery.config.${extension}`);
 
 export interface Project {
   readonly root: string;
-  /** What its scenario files are called. */
+  /** The globs that select its scenario files. */
   readonly patterns: readonly string[];
-  /** Absolute paths of those that there are. */
+  /** The absolute paths of the matching files. */
   readonly files: readonly string[];
-  /** Folders in which further ones would be found. */
+  /** The folders in which new scenario files would be found. */
   readonly folders: readonly string[];
   readonly isCutShort: boolean;
 }
@@ -27,10 +27,13 @@ const projectIn = (root: string, patterns: readonly string[]): Project => ({
   ...findFiles(root, patterns),
 });
 
-/** With the files that it has now. */
+/** Scans the project's files again. */
 export const lookAgain = ({ root, patterns }: Project): Project => projectIn(root, patterns);
 
-/** The project of a folder: that of its configuration, or else the nearest of these that has scenario files: the folder, its package, its repository. */
+/**
+ * Returns the project that the configuration defines. Without one, returns the first of the folder, its package and its
+ * repository that has scenario files.
+ */
 export function projectAt(folder: string, configuration?: Configuration): Project | undefined {
   if (configuration !== undefined) {
     const { root, config } = configuration;
@@ -44,7 +47,7 @@ export function projectAt(folder: string, configuration?: Configuration): Projec
   return undefined;
 }
 
-/** The nearest folder, from this one upwards, that holds one of the names. */
+/** Returns the nearest folder that contains one of the names, searching upwards from `folder`. */
 export function above(folder: string, names: readonly string[]): string | undefined {
   if (names.some((name) => existsSync(join(folder, name)))) return folder;
   return dirname(folder) === folder ? undefined : above(dirname(folder), names);

@@ -1,28 +1,28 @@
-/** Scenario files as they are now: one is loaded again when it, or anything that it imports, has other content. */
+/** Caches loaded scenario files. A file is reloaded when its content or that of any import changes. */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { loadFile, type LoadedScenario } from '../load/load-scenario.ts';
 
 export interface FreshFile {
-  /** The same objects as before where nothing has changed. */
+  /** The scenarios. They are the same objects as before if nothing has changed. */
   readonly loaded: readonly LoadedScenario[];
   readonly failure?: Error;
-  /** What has changed since the last time, absolute. */
+  /** The absolute paths that changed since the previous load. */
   readonly changed: readonly string[];
   readonly inputs: readonly string[];
 }
 
 interface Known extends FreshFile {
-  /** Content of the inputs when they were loaded. */
+  /** The digests of the inputs at load time. */
   readonly digests: ReadonlyMap<string, string>;
 }
 
-/** A clock of a file system may be so late, ms. */
+/** The tolerance for file system timestamps that lag behind the clock, in milliseconds. */
 const SLACK_MS = 20;
 const MOST_TRIES = 5;
 
-/** Of a file that was written while it was read. */
+/** The placeholder digest of a file that was modified while it was read. */
 const UNSURE = 'unsure';
 
 export class FreshFiles {
@@ -32,10 +32,10 @@ export class FreshFiles {
     const file = resolve(path);
     const known = this.#known.get(file);
     const changed = [...(known?.digests ?? [])].filter(([input, digest]) => digestOf(input) !== digest);
-    // What failed may do so for want of a file that nobody knows yet.
+    // Always retry a failed load: the cause may be a missing file that is not among the known inputs.
     if (known !== undefined && known.failure === undefined && changed.length === 0) return { ...known, changed: [] };
     let fresh = await this.#read(path, known);
-    // Half of a file is nothing to tell of. One that is always being written is taken as it is.
+    // Retry rather than report errors in a half-written file. A file that keeps changing is eventually used as it is.
     for (let tries = 1; tries < MOST_TRIES && [...fresh.digests.values()].includes(UNSURE); tries++) {
       await new Promise((rested) => setTimeout(rested, 2 * SLACK_MS));
       fresh = await this.#read(path, known);

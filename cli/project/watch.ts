@@ -1,4 +1,4 @@
-/** `orrery run --watch`: runs again what a change touches, until Ctrl-C. */
+/** `orrery run --watch`: reruns the scenarios that a file change affects, until Ctrl-C. */
 import { dirname, relative } from 'node:path';
 import { ConfigError } from '../../sim/index.ts';
 import { Exit, ExitCode } from '../host/exit-codes.ts';
@@ -10,36 +10,33 @@ import { FreshFiles } from './scenario-cache.ts';
 import { lookAgain, type Project } from './project.ts';
 
 export interface Watched {
-  /** As they were typed; none: the project's. */
+  /** The scenario arguments as typed. If empty, the whole project is watched. */
   readonly words: readonly string[];
   readonly project: Project | undefined;
-  /** `of`: what the first line says of them. */
+  /** Runs the scenarios. `of` is the heading of the first output line. */
   readonly run: (loaded: readonly LoadedScenario[], of?: string) => Promise<ExitCode>;
 }
 
-/** Scenarios to be run: those of a file, or those of its scenarios that are named. */
+/** A file to watch, optionally limited to some of its scenarios. */
 interface Target {
   readonly path: string;
   readonly names?: ReadonlySet<string>;
 }
 
-/** What came of a look at the files. */
+/** The result of checking the files for changes. */
 interface Look {
   readonly touched: readonly LoadedScenario[];
-  /** For people: `changed part.ts`. */
+  /** A description such as `changed shop.ts`. */
   readonly why: string;
-  /** Failures that have not been told yet. */
+  /** The load errors that have not been reported yet. */
   readonly failures: readonly Error[];
 }
 
-/** Ends with the exit code of what it told last; Ctrl-C in the middle of a run interrupts that run. */
+/** Returns the exit code of the last run or error. Ctrl-C during a run interrupts that run. */
 export async function watchScenarios(watched: Watched, terminal: Terminal): Promise<ExitCode> {
   const { words, project, run } = watched;
   if (words.length === 0 && project === undefined)
-    throw new Exit(
-      ExitCode.nothingMatched,
-      '--watch needs scenario files of your own, and there are none here: orrery init writes one',
-    );
+    throw new Exit(ExitCode.nothingMatched, '--watch found no scenario files here. Create one with orrery init');
   const files = new WatchedFiles(project ?? (await targetsOf(words)));
   const interruption = new Interruption();
   let code: ExitCode = ExitCode.asExpected;
@@ -57,7 +54,8 @@ export async function watchScenarios(watched: Watched, terminal: Terminal): Prom
         const ended = await interruption.leftAlone(() => run(touched, of).catch((error) => tellError(error, terminal)));
         if (failures.length === 0) code = ended;
       }
-      if (heading !== '' || touched.length + failures.length > 0) terminal.err('watching for changes · Ctrl-C ends');
+      if (heading !== '' || touched.length + failures.length > 0)
+        terminal.err('watching for changes · press Ctrl-C to stop');
       if (await interruption.before(files.change())) return code;
     }
   } finally {
@@ -66,7 +64,7 @@ export async function watchScenarios(watched: Watched, terminal: Terminal): Prom
   }
 }
 
-/** Names are looked up once; what they name is found again by its file. */
+/** Resolves each name to its file once. Later reloads use the file. */
 async function targetsOf(words: readonly string[]): Promise<readonly Target[]> {
   const targets: Target[] = [];
   for (const word of words) {
@@ -77,7 +75,7 @@ async function targetsOf(words: readonly string[]): Promise<readonly Target[]> {
     }
     for (const { scenario, given } of await resolveScenarios([word])) {
       if (given === undefined)
-        throw new ConfigError('--watch', word, 'a scenario of your own: that one comes with orrery');
+        throw new ConfigError('--watch', word, 'a scenario file or project scenario, not a bundled one');
       targets.push({ path: given, names: new Set([scenario.name]) });
     }
   }
@@ -130,7 +128,7 @@ class WatchedFiles {
     return { touched, failures: untold, why: [...this.#comings(targets), ...listed('changed', changed)].join(' · ') };
   }
 
-  /** Files that have come and gone since the last look. */
+  /** Describes the files that were added or removed since the last check. */
   #comings(targets: readonly Target[]): readonly string[] {
     const [before, now] = [this.#paths, new Set(targets.map(({ path }) => path))];
     this.#paths = now;
@@ -146,7 +144,7 @@ const listed = (what: string, paths: Iterable<string>): readonly string[] => {
   return names.length === 0 ? [] : [`${what} ${names.join(', ')}`];
 };
 
-/** Ctrl-C while nothing runs. */
+/** Handles Ctrl-C between runs. */
 class Interruption {
   #tell: () => void = () => undefined;
   readonly #asked = new Promise<boolean>((tell) => (this.#tell = () => tell(true)));
@@ -155,12 +153,15 @@ class Interruption {
     process.on('SIGINT', this.#tell);
   }
 
-  /** Whether it comes before this does. */
+  /** Resolves to true if Ctrl-C arrives before `other` resolves. */
   before(other: Promise<void>): Promise<boolean> {
     return Promise.race([this.#asked, other.then(() => false)]);
   }
 
-  /** Does `work`, which Ctrl-C ends as it would without a watch: a run can keep this thread busy, and then nobody listens. */
+  /**
+   * Runs `work` with the default Ctrl-C behaviour. A run can block this thread, which would keep a signal handler from
+   * running.
+   */
   async leftAlone<T>(work: () => Promise<T>): Promise<T> {
     this.close();
     try {

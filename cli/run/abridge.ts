@@ -1,10 +1,13 @@
-/** Entries without what only documents read. Nine tenths of a result are its operations, and a command keeps all entries until its end. */
+/**
+ * Drops the data that only the JSON and JUnit reporters need. Operations make up 90% of a result, and a command keeps
+ * all entries until it ends.
+ */
 import type { Operation } from '../../sim/index.ts';
 import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
 
 /**
- * What the list and the index of pages tell of the entry stays: everything of a run that is not as expected; of another its figures, and how
- * many operations it had.
+ * Keeps what the list reporter and the HTML index show: everything for a run with an unexpected outcome, and otherwise
+ * the summary metrics and the number of operations.
  */
 export function abridged(entry: ReportEntry): ReportEntry {
   if (isBroken(entry) || !entry.result.expectation.met) return entry;

@@ -1,4 +1,4 @@
-/** A thread that runs one scenario file again and again, for tests: see programs/run-file.ts. */
+/** A worker thread that runs one scenario file repeatedly, for tests. See programs/run-file.ts. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import type { FileAnswer, RunFileOptions } from '../../programs/run-file.ts';
@@ -7,7 +7,7 @@ import { messageOf } from '../host/error-location.ts';
 import { loadFile } from '../load/load-scenario.ts';
 
 const loading = loadFile(workerData as string);
-// Told by the run that needs it.
+// A load failure is reported by the first run that awaits it.
 loading.catch(() => undefined);
 
 async function answerTo({ scenario: name, seed, ...options }: RunFileOptions): Promise<FileAnswer> {

@@ -1,4 +1,7 @@
-/** What a run writes. A disk that is full takes the files, but not the verdicts: they come on the terminal, and then what could not be written. */
+/**
+ * Writes a run's files and collects write errors. If the disk is full, the verdicts are still printed, followed by the
+ * error.
+ */
 import { ConfigError } from '../../sim/index.ts';
 import { writeWhole } from '../host/files.ts';
 
@@ -16,7 +19,7 @@ export class RunFiles {
     }
   };
 
-  /** The first file that could not be written, and how many more; undefined: none. */
+  /** The first write error and the number of further ones, or undefined if there was none. */
   get trouble(): string | undefined {
     return this.#lost < 2 ? this.#first : `${this.#first} (and ${this.#lost - 1} more)`;
   }

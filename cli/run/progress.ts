@@ -1,13 +1,13 @@
-/** What `orrery run` says on stderr while it works: a line that is renewed on a terminal, else one every ten seconds. */
+/** The progress of `orrery run` on stderr: a live status line on a terminal, and otherwise a line every ten seconds. */
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 const QUIET_MS = 10_000;
 
 export interface RunProgress {
-  /** So many have been told; the next one is awaited. */
+  /** Shows that `done` scenarios have been reported. */
   show(done: number): void;
-  /** Makes room for other lines. */
+  /** Clears the status line before other output. */
   clear(): void;
 }
 

@@ -1,18 +1,27 @@
-/** The scripts for the pages of many scenarios, made while earlier ones run: all at once would keep the first of them waiting. */
+/**
+ * Bundles the report scripts of many scenarios while earlier ones run. Bundling all of them first would delay the first
+ * result.
+ */
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import { withPageEngines } from '../html/engine.ts';
 
-/** So many have theirs before the first one runs. The others' are made in one go: in portions of this size they take twice as long. */
+/**
+ * The number of scripts bundled before the first run. The rest are bundled together, because batches of this size take
+ * twice as long.
+ */
 const FIRST = 16;
 
-/** For the ith scenario: itself, with the script for its page. Those after the first ones are begun when one of these is there. */
+/**
+ * Returns a function that gives the ith scenario with its report script. The second batch starts when the first is
+ * ready.
+ */
 export function enginesAhead(loaded: readonly LoadedScenario[]): (i: number) => Promise<LoadedScenario> {
   const make = (part: readonly LoadedScenario[]): (() => Promise<readonly LoadedScenario[]>) => {
     let made: Promise<readonly LoadedScenario[]> | undefined;
     return () => {
       if (made !== undefined) return made;
       made = withPageEngines(part);
-      // Told to whoever asks for one of them.
+      // A failure is reported to the caller that awaits this batch.
       made.catch(() => undefined);
       return made;
     };

@@ -1,7 +1,10 @@
-/** Reporters: which ones, and where each writes. `list`, `json`, `junit`, `github` to stdout or to a file, `html` to a folder. */
+/**
+ * Selects and runs reporters. `list`, `json`, `junit` and `github` write to stdout or a file, and `html` writes to a
+ * folder.
+ */
 import { Chalk } from 'chalk';
 import { ConfigError, nearest } from '../../sim/index.ts';
-// Not through the door, which would have every run load what makes pages.
+// Imported directly, because the reports entry point would make every run load the HTML code.
 import { isBroken, type ReportEntry } from '../../reports/formats/entry.ts';
 import { githubReport } from '../../reports/formats/github.ts';
 import { jsonReportParts } from '../../reports/formats/json.ts';
@@ -17,9 +20,12 @@ export type ReporterName = (typeof REPORTERS)[number];
 
 export interface Reporter {
   readonly name: ReporterName;
-  /** A file, or the folder of the html reporter; absent: stdout. */
+  /** The output file, or the folder of the html reporter. If absent, the output goes to stdout. */
   readonly path?: string;
-  /** Whether the list reporter prints the summary of each run. Default: only if there is one run. */
+  /**
+   * Whether the list reporter prints the summary of each run.
+   * @defaultValue Only if there is one run.
+   */
   readonly summary?: boolean;
 }
 
@@ -30,7 +36,10 @@ export interface ReporterArguments {
   readonly summary?: boolean | undefined;
 }
 
-/** Reads `--reporter name[=path]`. Throws ConfigError for an unknown name. */
+/**
+ * Parses `--reporter name[=path]`.
+ * @throws ConfigError if a name is unknown.
+ */
 export function chosenReporters(args: ReporterArguments, underGithub: boolean): readonly Reporter[] {
   const words = args.reporter ?? (args.json ? [] : ['list']);
   const chosen = words.map((word): Reporter => {
@@ -56,7 +65,7 @@ export function chosenReporters(args: ReporterArguments, underGithub: boolean): 
     throw new ConfigError(
       '--reporter',
       onStdout.map(({ name }) => name),
-      'at most one document on stdout: give the others a path',
+      'at most one of json and junit on stdout; give the others a path',
     );
   return chosen;
 }
@@ -71,14 +80,14 @@ function paintFor(colour = false): Paint {
   return { good: green, bad: red, warn: yellow, dim, strong: bold };
 }
 
-/** True when stdout carries a document, so that lines for people go to stderr. */
+/** Returns whether stdout carries JSON or XML, in which case human-readable lines go to stderr. */
 const documentOnStdout = (reporters: readonly Reporter[]): boolean =>
   reporters.some(({ name, path }) => path === undefined && (name === 'json' || name === 'junit'));
 
-/** The number of warnings that are printed for a single run, and for each of many runs. */
+/** The number of warnings to print for a single run, and for each of several runs. */
 const MAX_WARNINGS = { single: 10, many: 2 };
 
-/** Reports one of `runs` runs as it ends: the lines of the list reporter, and the warnings on stderr. */
+/** Reports a finished run, out of `runs` in total: its list lines, and its warnings on stderr. */
 export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], terminal: Terminal, runs = 1): void {
   const list = reporters.find(({ name }) => name === 'list');
   if (list !== undefined && list.path === undefined) {
@@ -95,7 +104,7 @@ export function reportEntry(entry: ReportEntry, reporters: readonly Reporter[], 
   for (const line of lines) terminal.err(printable(`warning: ${runs === 1 ? '' : `${result.scenario}: `}${line}`));
 }
 
-/** Reports the whole: closing table and documents. */
+/** Writes the final summary and the reports that cover all runs. */
 export function reportAll(
   entries: readonly ReportEntry[],
   reporters: readonly Reporter[],
@@ -114,13 +123,13 @@ export function reportAll(
     } else if (text === undefined) continue;
     else if (path !== undefined) write(path, `${text}\n`);
     else if (text === '') continue;
-    // GitHub reads its commands from either stream.
+    // GitHub reads workflow commands from either stream.
     else if (name === 'github' && documentOnStdout(reporters)) terminal.err(text);
     else terminal.out(text);
   }
 }
 
-/** In one text where it fits: what reads the output line by line has it whole. */
+/** Writes the JSON in a single call if it fits, so that a line-based consumer receives it whole. */
 function deliverJson(
   parts: readonly string[],
   path: string | undefined,

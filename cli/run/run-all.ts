@@ -1,4 +1,4 @@
-/** Runs the scenarios of a command, on one thread or on many: what comes out is the same. */
+/** Runs a command's scenarios on one thread or several. The output is the same either way. */
 import type { ReportEntry } from '../../reports/index.ts';
 import { optimiseLightly } from '../host/v8-settings.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
@@ -7,23 +7,23 @@ import type { RunTask } from './run-task.ts';
 import type { ThreadAnswer } from './run-threads.ts';
 import { mainModels } from '../load/single-scenario.ts';
 
-/** What it takes to start threads, ms, and what a scenario takes at least that gets a page. */
+/** The time to start threads, in milliseconds. WITH_PAGE is the minimum time of a scenario with an HTML report. */
 const STARTING = 400;
 const WITH_PAGE = 200;
-/** From so many scenarios on, optimising code anew for each takes more than the best code saves. */
+/** From this many scenarios on, fully reoptimising the code for each one costs more time than it saves. */
 const MANY = 20;
 
 export interface Jobs {
-  /** Threads at most. */
+  /** The maximum number of threads. */
   readonly most: number;
-  /** Somebody asked for them: they need not pay. */
+  /** Whether the user passed `--jobs`. If so, threads are used even if they save no time. */
   readonly asked: boolean;
-  /** Ctrl-C while they run. Until then it ends the process as it does any other. */
+  /** Handles Ctrl-C while threads are running. Before that, Ctrl-C has its default behaviour. */
   readonly interrupt: () => void;
   readonly write: Write;
 }
 
-/** The entries in the order of the scenarios, each as soon as it is there and its files are written. */
+/** Yields the entries in scenario order, each as soon as it is ready and its files are written. */
 export async function* runAll(
   loaded: readonly LoadedScenario[],
   plan: RunPlan,
@@ -36,12 +36,12 @@ export async function* runAll(
       : (await import('./report-scripts.ts')).enginesAhead(loaded);
   let done = 0;
   let spent = 0;
-  /** How long a scenario takes is known when one has run. */
+  /** Estimates from the finished scenarios whether threads would save time. */
   const threadsPay = (): boolean => {
     const usual = done > 0 ? spent / done : plan.pages === undefined ? 0 : WITH_PAGE;
     return asked || (loaded.length - done) * usual > STARTING;
   };
-  // A user's own code may fill the memory or never return, which ends its thread: here it would end the command.
+  // User code always runs in a thread, so that running out of memory or looping forever ends only that thread.
   const isOwn = loaded.some(({ bundle }) => bundle !== undefined);
   while (!isOwn && done < loaded.length && (most === 1 || loaded.length - done === 1 || !threadsPay())) {
     const entry = await runForEntry(await ready(done++), plan, write);
@@ -74,7 +74,7 @@ function taskFor(one: LoadedScenario, loaded: readonly LoadedScenario[]): RunTas
   };
 }
 
-/** Prints and writes what the thread would have. */
+/** Prints the output and writes the files that the thread has captured. */
 async function entryFrom(answer: ThreadAnswer, one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
   if (answer === undefined) return runForEntry(one, plan, write);
   return unlessBroken(one, plan, () => {

@@ -1,4 +1,4 @@
-/** One scenario of `orrery run`: runs it, and writes its repro and its page. */
+/** Runs one scenario of `orrery run`, and writes its repro and HTML report. */
 import { join } from 'node:path';
 import {
   ConfigError,
@@ -25,29 +25,32 @@ import type * as Pages from '../html/write-reports.ts';
 import { nameOfRun } from '../html/file-names.ts';
 import { sourceFor } from '../load/scenario-source.ts';
 
-/** What all scenarios of a command have in common: plain data, so that it can cross threads. */
+/** The settings shared by all scenarios of a command. They are plain data, so that they can be sent to threads. */
 export interface RunPlan {
-  /** Absent: each scenario's own. */
+  /** The seed. If absent, each scenario uses its own. */
   readonly seed?: string | undefined;
   readonly params: Readonly<Record<string, unknown>>;
   readonly faults: readonly Fault[] | undefined;
-  /** Folder for pages; absent: none are written. */
+  /** The folder for HTML reports. If undefined, none are written. */
   readonly pages: string | undefined;
   readonly kind: PageKind;
   readonly out: string;
-  /** Host time that one run may take with its page, ms. */
+  /** The wall-clock timeout of one run including its report, in milliseconds. */
   readonly limit: number;
-  /** There is one scenario, and no report of it but a line: what breaks it is thrown, not told in an entry. */
+  /**
+   * Whether there is one scenario and only list output. If so, an error is thrown instead of being returned as an
+   * entry.
+   */
   readonly lone: boolean;
-  /** No reporter is asked for but the list and the pages, for which abridged entries do. */
+  /** Whether only the list and HTML reporters are active, for which abridged entries suffice. */
   readonly isBrief: boolean;
-  /** A reporter shows the summary of each run. */
+  /** Whether a reporter shows the summary of each run. */
   readonly summary: boolean;
 }
 
 export type Write = typeof writeWhole;
 
-/** `pages`: where they go and what makes them; undefined: none are written. */
+/** `pages` holds the report folder and the functions that write reports. If undefined, none are written. */
 function runOne(
   one: LoadedScenario,
   plan: RunPlan,
@@ -57,7 +60,8 @@ function runOne(
   const { params, faults, kind, out } = plan;
   const seed = seedOf(one, plan);
   const options: RunOptions = { seed, params, ...(faults === undefined ? {} : { faults, baseline: true }) };
-  // Tests hold the bundled ones to one digest, recorded or not; a user's own has to be run twice to know.
+  // Tests ensure that tracing does not change a bundled scenario's digest. A user's scenario must run twice to verify
+  // that.
   const recorded = one.bundle === undefined ? pages?.runForPage(one, options, kind) : undefined;
   // The summary and the warnings need the traffic between nodes. Counting it does not change the run.
   const counted = recorded ?? run(one.scenario, { ...options, traffic: true });
@@ -81,12 +85,12 @@ function runOne(
       };
 }
 
-/** As it would have come without a recording. */
+/** Returns the result as it would be without tracing. */
 const unrecorded = ({ trace: _trace, traffic: _traffic, ...result }: RunResult): RunResult => result;
 
 const seedOf = ({ scenario }: LoadedScenario, { seed }: Pick<RunPlan, 'seed'>): string => seed ?? scenario.seed;
 
-/** Runs it again, with the faults that were given in place of the scenario's own. */
+/** Returns the command that repeats the run, including any `--faults`. */
 const commandOf = (one: LoadedScenario, plan: RunPlan): string =>
   commandFor(one, {
     seed: seedOf(one, plan),
@@ -94,7 +98,10 @@ const commandOf = (one: LoadedScenario, plan: RunPlan): string =>
     ...(plan.faults === undefined ? {} : { faults: JSON.stringify(plan.faults) }),
   });
 
-/** Runs it so that the others run whatever becomes of it. Throws what is a fault of ours. */
+/**
+ * Runs a scenario and returns scenario errors as an entry, so that the other scenarios still run. Internal errors are
+ * thrown.
+ */
 export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Write): Promise<ReportEntry> {
   const pages =
     plan.pages === undefined ? undefined : { ...(await import('../html/write-reports.ts')), folder: plan.pages };
@@ -111,7 +118,7 @@ export async function runForEntry(one: LoadedScenario, plan: RunPlan, write: Wri
   return { ...(plan.isBrief ? abridged(entry) : entry), elapsedMs: performance.now() - began };
 }
 
-/** What `work` gives, or the entry that tells why it broke off. */
+/** Returns the result of `work`, or an entry that describes its error. */
 export function unlessBroken(one: LoadedScenario, plan: RunPlan, work: () => ReportEntry): ReportEntry {
   try {
     return work();

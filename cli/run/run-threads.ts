@@ -1,4 +1,4 @@
-/** Scenarios on threads of their own. */
+/** Runs scenarios on worker threads. */
 import { pathToFileURL } from 'node:url';
 import { Worker } from 'node:worker_threads';
 import { SimulationError } from '../../sim/index.ts';
@@ -10,7 +10,10 @@ import { TaskQueue } from '../host/task-queue.ts';
 
 const WORKER = pathToFileURL(inPackage('dist/cli/run/run-worker.js'));
 
-/** An error: the thread died of the scenario. Undefined: the main thread has to run it to find out. */
+/**
+ * An error means that the scenario failed or crashed the thread. Undefined means that the main thread must run the
+ * scenario itself.
+ */
 export type ThreadAnswer = RunAnswer | SimulationError | undefined;
 
 class Thread {
@@ -48,25 +51,25 @@ class Thread {
     return this.#worker.terminate();
   }
 
-  /** One that has never been ready is the host's fault, not the scenario's. */
+  /** If the thread died before it was ready, the host is at fault and not the scenario. */
   #die(why: string): void {
     this.#dead = true;
     this.#tell(
-      this.#ready ? new SimulationError('thread', `its thread died in the middle of the run: ${why}`) : undefined,
+      this.#ready ? new SimulationError('thread', `the worker thread died during the run: ${why}`) : undefined,
     );
   }
 }
 
 export interface Threads {
   readonly count: number;
-  /** For each task a word: those with the same one run much the same code. */
+  /** The affinity group of each task. Tasks in one group run mostly the same code. */
   readonly kins: readonly string[];
   readonly plan: RunPlan;
-  /** Asked for each task when a thread takes it. */
+  /** Builds a task when a thread takes it. */
   readonly taskOf: (i: number) => Promise<RunTask>;
 }
 
-/** The answers to the tasks in their order, each as soon as it and those before it are there. */
+/** Yields the results in task order, each as soon as it and all earlier ones are ready. */
 export async function* answersInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadAnswer> {
   keepWorkersToTheirThreads();
   const threads: Thread[] = [];
@@ -79,7 +82,7 @@ export async function* answersInOrder({ count, kins, plan, taskOf }: Threads): A
   const work = async (lane: number): Promise<void> => {
     let thread: Thread | undefined;
     for (let i = queue.take(lane); i !== undefined; i = queue.take(lane)) {
-      // Started before the task is there: both take a while.
+      // Start the thread before building the task, because both take time.
       if (thread === undefined || thread.isDead) threads.push((thread = new Thread(plan)));
       const own = thread;
       settle[i]?.(
@@ -92,7 +95,7 @@ export async function* answersInOrder({ count, kins, plan, taskOf }: Threads): A
   };
   for (let i = 0; i < Math.min(count, kins.length); i++) void work(i);
   try {
-    // An answer holds whole pages: none is kept.
+    // Results contain whole reports, so each one is released after use.
     while (answers.length > 0) yield await answers.shift();
   } finally {
     queue.clear();

@@ -1,6 +1,6 @@
 /**
- * A thread of `orrery run`: runs one scenario after the other. It writes and prints nothing itself but hands over what there is to write and
- * to print, so that files and lines come in the order of the list, and none is half written when the command is interrupted.
+ * The worker thread of `orrery run`, which runs one scenario at a time. It returns its files and output to the main
+ * thread instead of writing them. That keeps them in scenario order, and an interrupt leaves no partial file.
  */
 import { parentPort, workerData } from 'node:worker_threads';
 import { loadBundle, resolveScenarios, type LoadedScenario } from '../load/load-scenario.ts';
@@ -17,7 +17,9 @@ for (const stream of ['stdout', 'stderr'] as const)
     return true;
   };
 
-/** By the code of the user's file, which may hold many; by name for those that come with orrery. */
+/**
+ * The loaded scenarios, by the bundle of a user's file (which may define several) or by the name of a bundled scenario.
+ */
 const loaded = new Map<string, Promise<readonly LoadedScenario[]>>();
 
 async function load({ name, nth, source, pageScript }: RunTask): Promise<LoadedScenario | undefined> {
@@ -29,15 +31,15 @@ async function load({ name, nth, source, pageScript }: RunTask): Promise<LoadedS
   return one === undefined || pageScript === undefined ? one : { ...one, pageScript };
 }
 
-/** In memory of their own. */
+/** Returns the bytes in a separate buffer, which can be transferred. */
 const bytesOf = (part: string | Uint8Array): Uint8Array =>
   typeof part === 'string' ? new TextEncoder().encode(part) : new Uint8Array(part);
 
-/** Sends the answer; or nothing, when there is none that can cross threads: then the main thread finds out by itself. */
+/** Sends the result. If it cannot cross threads, sends undefined, and the main thread runs the scenario itself. */
 async function answer(task: RunTask): Promise<void> {
   try {
     const one = await load(task);
-    // What a file prints on loading has been printed by the main thread.
+    // The main thread has already printed the file's load-time output.
     printed = [];
     const files: [path: string, parts: Uint8Array[]][] = [];
     const write: Write = (path, text) => void files.push([path, [text].flat().map(bytesOf)]);
@@ -45,7 +47,7 @@ async function answer(task: RunTask): Promise<void> {
     const handedOver = files.flatMap(([, parts]) => parts.map(({ buffer }) => buffer as ArrayBuffer));
     parentPort?.postMessage(entry && ({ entry, files, printed } satisfies RunAnswer), handedOver);
   } catch (error) {
-    // Run again only to be told, it might take as long again.
+    // Send simulation errors, because rerunning on the main thread only to report them could take as long again.
     const isBroken = error instanceof SimulationError;
     parentPort?.postMessage(
       isBroken ? ({ rule: error.rule, message: messageOf(error) } satisfies RunBroken) : undefined,

@@ -1,22 +1,22 @@
 /**
- * The determinism guard: a sample of the schedules runs again, once in a worker that has run others before and once in a fresh one,
- * and the two are compared event by event.
+ * The determinism check. It reruns a sample of the schedules in a used worker and in a fresh one, and compares the runs
+ * event by event.
  */
 import type { Divergence } from '../../sim/index.ts';
 import type { Repeated } from './double-run.ts';
 import type { SearchRun } from './search-run.ts';
 
-/** Schedules in the sample, at most; the last one, which met the most worn worker, is among them. */
+/** The maximum sample size. The sample includes the last schedule, which ran in the most heavily used worker. */
 const SAMPLE = 5;
 
 export interface DeterminismReport {
   readonly checked: number;
   readonly diverged: readonly { readonly index: number; readonly divergence: Divergence }[];
-  /** What of the host the scenario's programs have reached, with the places; absent when there is nothing. */
+  /** The host APIs that the scenario's programs accessed, with source locations. It is absent if there were none. */
   readonly reached?: readonly string[];
 }
 
-/** Undefined: interrupted before anything was compared. */
+/** Returns undefined if the search is interrupted before any comparison. */
 export async function checkSample(search: SearchRun): Promise<DeterminismReport | undefined> {
   const { digests } = search;
   const count = Math.min(SAMPLE, digests.length);
@@ -37,6 +37,6 @@ export async function checkSample(search: SearchRun): Promise<DeterminismReport 
   return { checked, diverged, ...(reached.size === 0 ? {} : { reached: [...reached] }) };
 }
 
-/** What the search itself saw of the run, on the fast path, against the fresh worker. */
+/** Compares the digest of the search's untraced run with that of the fresh worker's run. */
 const compareDigests = (first: string, { digest: second }: Repeated): Divergence | undefined =>
   first === second ? undefined : { kind: 'outcome', part: 'digest', first, second };

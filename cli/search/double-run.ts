@@ -1,13 +1,13 @@
-/** One schedule run twice, and where the two runs part. */
+/** Compares two runs of one schedule and finds where they diverge. */
 import { firstDivergence, type Divergence } from '../../sim/index.ts';
 import type { Recording } from './search-task.ts';
 
 export interface Repeated {
-  /** Absent: the same run. */
+  /** The first difference. It is absent if the runs are identical. */
   readonly divergence?: Divergence;
-  /** That of the fresh worker's run; '' when it broke. */
+  /** The digest of the fresh worker's run, or '' if that run threw an error. */
   readonly digest: string;
-  /** What of the host the scenario's programs have reached, with the places; absent when there is nothing. */
+  /** The host APIs that the scenario's programs accessed, with source locations. It is absent if there were none. */
   readonly reached?: readonly string[];
 }
 

@@ -1,21 +1,21 @@
-/** Work that reports its progress and can be ended from outside. */
+/** Runs interruptible work with progress output and signal handling. */
 import { ExitCode } from '../host/exit-codes.ts';
 import type { Terminal } from '../host/terminal.ts';
 import { reportProgress, type InProgress } from './progress.ts';
 
 export interface Interruptible extends InProgress {
   readonly interrupted: boolean;
-  /** Ends what is under way as soon as possible; what was found until then is kept. */
+  /** Stops the work as soon as possible and keeps the findings so far. */
   interrupt(): void;
 }
 
-/** Ctrl-C; the end that a CI system or `timeout` asks for; a terminal that is closed. */
+/** The signals for Ctrl-C, for termination by a CI system or `timeout`, and for a closed terminal. */
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** `timeout`, npm and shells send one signal twice, to the process and to its group. */
+/** Signals this close together count as one: `timeout`, npm and shells signal both the process and its group. */
 const SAME_MS = 500;
 
-/** The first signal ends the search and keeps what was found; the second one ends everything. */
+/** Runs `work`. The first signal stops the search and keeps its findings, and the second exits immediately. */
 export async function runToEnd<T>(search: Interruptible, terminal: Terminal, work: () => Promise<T>): Promise<T> {
   let first: number | undefined;
   const interrupt = (): void => {
@@ -25,7 +25,7 @@ export async function runToEnd<T>(search: Interruptible, terminal: Terminal, wor
       if (now - first > SAME_MS) process.exit(ExitCode.interrupted);
       return;
     }
-    terminal.err('interrupted: writing what was found; Ctrl-C again ends at once');
+    terminal.err('interrupted: saving the findings so far; press Ctrl-C again to exit immediately');
     search.interrupt();
   };
   const done = reportProgress(search, terminal);
@@ -38,7 +38,7 @@ export async function runToEnd<T>(search: Interruptible, terminal: Terminal, wor
   }
 }
 
-/** The first of them. */
+/** Resolves when the first of these signals arrives. */
 export const untilSignal = (): Promise<void> =>
   new Promise((done) => {
     for (const signal of SIGNALS) process.once(signal, () => done());

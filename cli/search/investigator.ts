@@ -1,4 +1,4 @@
-/** Looks into failures of a search that ran elsewhere. */
+/** Reproduces and shrinks the failures of a search that ran elsewhere. */
 import { availableParallelism } from 'node:os';
 import { profileNamed, type Finding } from '../../sim/index.ts';
 import type { Examined, Wanted } from '../../sim/search/findings.ts';
@@ -13,13 +13,13 @@ export interface InvestigatorOptions {
   readonly one: LoadedScenario;
   readonly search: Pick<SearchFile, 'seed' | 'params' | 'profile'>;
   readonly budget: Pick<ShardRecord, 'minimiseRuns' | 'futures'>;
-  /** Host time that one run may take, ms. */
+  /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
 }
 
-/** Its workers begin when there is something to do. */
+/** Investigates failures. Its workers start on first use. */
 export class Investigator {
-  /** Failures that it has looked into. */
+  /** The number of failures investigated. */
   count = 0;
   private readonly options: InvestigatorOptions;
   private pool: SearchPool | undefined;

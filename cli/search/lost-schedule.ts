@@ -1,4 +1,4 @@
-/** What a search keeps of a schedule whose run cannot be made again without losing another worker: a finding as it was drawn. */
+/** Builds unshrunk findings for schedules that cannot be rerun without losing another worker. */
 import {
   scheduleJson,
   SearchSpace,
@@ -16,23 +16,25 @@ export interface Lost {
   readonly finding: Finding;
 }
 
-/** The schedule whose run took its worker along. */
+/** Returns the outcome and the finding for a schedule whose run killed or hung its worker. */
 export function lostSchedule(scenario: Scenario, options: SearchOptions, index: number, why: string): Lost {
   const space = new SearchSpace(scenario, options);
   const property = `${ENDS_WITHOUT_ERROR}: it ${why.replace(/ within .*/, '')}`;
   const outcome = outcomeFrom(index, space.trial(index), { error: why, broken: property }, space.safetyOnly);
-  // One reason is one finding, whatever the faults.
-  return { outcome, finding: { ...asDrawn(space, index, property, `it ${why}: its worker was ended`), causes: [] } };
+  // Failures with the same reason form one finding, regardless of their faults.
+  return {
+    outcome,
+    finding: { ...asDrawn(space, index, property, `it ${why}, so its worker was terminated`), causes: [] },
+  };
 }
 
-/** A violated property that cannot be looked into: what was tried took its worker along. */
+/** Returns the finding for a violation that cannot be shrunk, because an attempt killed or hung the worker. */
 export const unexplained = (
   scenario: Scenario,
   options: SearchOptions,
   { index, property }: { readonly index: number; readonly property: string },
   why: string,
-): Finding =>
-  asDrawn(new SearchSpace(scenario, options), index, property, `violated; a run that was to make it smaller ${why}`);
+): Finding => asDrawn(new SearchSpace(scenario, options), index, property, `violated; a run during shrinking ${why}`);
 
 function asDrawn(space: SearchSpace, index: number, property: string, message: string): Finding {
   const { seed, params, faults } = space.trial(index);

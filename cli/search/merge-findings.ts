@@ -1,6 +1,7 @@
 /**
- * The findings of several shards as one search would have them: all failures in the order of their schedules, with the answers that the shards had got. What one search
- * would have looked into and no shard did is looked into now.
+ * Merges the findings of shards into those that an unsharded search would report. It processes all failures in schedule
+ * order and reuses the shards' investigations. It also investigates the failures that an unsharded search would have
+ * investigated but no shard did.
  */
 import { Findings, type Examined, type Wanted } from '../../sim/search/findings.ts';
 import type { SearchFile } from './search-file.ts';
@@ -9,18 +10,18 @@ import { failuresIn, type ShardRecord } from './shard-record.ts';
 export type MergedFindings = Pick<SearchFile, 'findings' | 'notReproduced' | 'extraRuns' | 'unexamined'>;
 
 export interface MergeFindingsOptions {
-  /** The search was ended early: it has one example of each property, and counts the others. */
+  /** Whether the search stopped early. If so, it keeps one example per check and only counts the others. */
   readonly wasEnded: boolean;
-  /** Absent: nobody can. */
+  /** Investigates a failure. It is absent if the scenario is not available. */
   readonly lookInto?: ((wanted: Wanted) => Promise<Examined>) | undefined;
 }
 
-/** Failures that are looked into at once. */
+/** The number of failures to investigate concurrently. */
 const AT_ONCE = 4;
 
 const keyOf = ({ index, property }: Wanted): string => `${index} ${property}`;
 
-/** Undefined: a failure has to be looked into, and nobody can. */
+/** Returns undefined if a failure needs to be investigated and `lookInto` is absent. */
 export async function mergeFindings(
   record: ShardRecord,
   { wasEnded, lookInto }: MergeFindingsOptions,

@@ -1,10 +1,13 @@
 import type { OrderReport } from '../../reports/index.ts';
 
-/** What an exploration of orders leaves behind, as it is written. */
+/** The result file of an order search. */
 export interface OrderFile extends OrderReport {
   readonly schemaVersion: 1;
   readonly kind: 'orders';
-  /** The user's scenario file, when it is not a bundled one: relative to this file; and as it was named. */
+  /**
+   * The path of the user's scenario file, relative to this file. `given` is the path as typed. Both are absent for a
+   * bundled scenario.
+   */
   readonly file?: string | undefined;
   readonly given?: string | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * An exploration of orders on a worker, so that this thread stays free for Ctrl-C. What a strategy does in a run may depend on the
- * runs before it: one exploration is one worker's.
+ * Runs an order search on a worker, so that the main thread can handle Ctrl-C. It uses a single worker, because a
+ * strategy's choices may depend on its earlier runs.
  */
 import type { FaultSchedule, OrderRules, SearchSummary } from '../../sim/index.ts';
 import { scheduleJson } from '../../sim/index.ts';
@@ -16,26 +16,26 @@ import { LostWorker } from './watchdog.ts';
 export interface OrderPlan {
   readonly one: LoadedScenario;
   readonly seed: string;
-  /** As `readParams` gives them. */
+  /** The parameters, as `readParams` returns them. */
   readonly params: SearchSummary['params'];
-  /** In place of the scenario's own. */
+  /** Faults that replace the scenario's own. */
   readonly faults?: FaultSchedule | undefined;
   readonly strategy: StrategyChoice;
   readonly rules: OrderRules;
-  /** Host time after which nothing new is begun, ms. */
+  /** The wall-clock time after which no new run starts, in milliseconds. */
   readonly time?: number | undefined;
-  /** Judge progress too. */
+  /** Whether to evaluate liveness checks too. */
   readonly liveness: boolean;
-  /** Ends with the first failure. */
+  /** Whether to stop at the first failure. */
   readonly bail: boolean;
-  /** Runs spent on taking deviations out of one failure; 0: none. */
+  /** The maximum number of runs for shrinking one failure's deviations. 0 disables shrinking. */
   readonly minimiseRuns: number;
-  /** Host time that one run may take, ms. */
+  /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
   readonly keep: OrderKeeping;
 }
 
-/** Host time that a run may take when the search is to end, ms. */
+/** The timeout of one run while the search is stopping, in milliseconds. */
 const ENDING_LIMIT_MS = 10_000;
 
 export class OrderSearch implements Interruptible {
@@ -66,7 +66,10 @@ export class OrderSearch implements Interruptible {
     return { schedules: runs, virtualTime, findings, unit: 'order' };
   }
 
-  /** Throws Exit when a run costs the worker. What it had found by then is written. */
+  /**
+   * Runs the search.
+   * @throws Exit if a run kills or hangs the worker. Earlier findings are already on disk.
+   */
   async run(): Promise<OrderAnswer> {
     const { time, strategy, rules, faults, liveness, minimiseRuns, bail, keep } = this.plan;
     const timer = time === undefined ? undefined : setTimeout(() => this.stop(), time);
@@ -93,7 +96,7 @@ export class OrderSearch implements Interruptible {
     return this.pool.end();
   }
 
-  /** Host time that a run may take, ms: less when somebody waits for the end. */
+  /** The current timeout of one run, in milliseconds. It is shorter while the search is stopping. */
   private get patience(): number {
     const { limit } = this.plan;
     return Atomics.load(this.stopFlag, 0) === Stop.nothing ? limit : Math.min(limit, ENDING_LIMIT_MS);
@@ -102,7 +105,7 @@ export class OrderSearch implements Interruptible {
   private lost({ message }: LostWorker): Exit {
     const { one, keep } = this.plan;
     const [runs = 0, , findings = 0] = this.counters;
-    const kept = findings === 0 ? '' : `; what was found before is in ${keep.path}-*.repro.json`;
+    const kept = findings === 0 ? '' : `; earlier findings are in ${keep.path}-*.repro.json`;
     const code = this.interrupted ? ExitCode.interrupted : ExitCode.usage;
     return new Exit(code, `${one.scenario.name}: after ${runs} orders a run ${message}${kept}`);
   }

@@ -1,4 +1,4 @@
-/** The part of a search's worker that explores orders. */
+/** The part of the search worker that runs an order search. */
 import {
   exhaustive,
   parseSchedule,
@@ -32,7 +32,7 @@ export function exploreTheOrders(
   stopped: () => boolean,
 ): OrderAnswer {
   const pulse = new Pulse(buffer);
-  // Asked before each run. The world that is built for the scenario's faults comes before them all.
+  // `stop` beats before each run. This first beat covers building the world for the scenario's faults.
   pulse.beat();
   const stop = (): boolean => {
     pulse.beat();

@@ -1,16 +1,19 @@
-/** Progress of a search on stderr: a line that is renewed every second on a terminal, else one every ten seconds and with each finding. */
+/**
+ * The progress of a search on stderr. A terminal gets a status line that updates every second; other outputs get a line
+ * every ten seconds and for each finding.
+ */
 import { searchProgress, type SearchProgressInfo } from '../../reports/index.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 const EVERY_MS = 1_000;
-/** Where the line stays, every so many of them, and whenever there is something new. */
+/** Without a terminal, a line is printed after this many ticks, or when there is a new finding. */
 const QUIET = 10;
 
 export interface InProgress {
   readonly progress: Omit<SearchProgressInfo, 'elapsedMs'>;
 }
 
-/** Begins to report; what it returns ends it, with a last line that stays. */
+/** Starts reporting progress. The returned function stops it and prints a final line. */
 export function reportProgress(search: InProgress, terminal: Terminal): () => void {
   const began = performance.now();
   const { live, err } = terminal;

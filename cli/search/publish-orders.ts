@@ -1,4 +1,7 @@
-/** Writes what an exploration of orders found: its file, its page and Markdown, and for each finding a repro and a page. */
+/**
+ * Writes the results of an order search: its result file, its HTML and Markdown reports, and a repro and a report for
+ * each finding.
+ */
 import { basename, dirname, join } from 'node:path';
 import { replay, type OrderFinding } from '../../sim/index.ts';
 import type { OrderEntry, OrderFindingEntry } from '../../reports/index.ts';
@@ -9,7 +12,7 @@ import type { LoadedScenario } from '../load/load-scenario.ts';
 import { writeOrders, writePage } from '../html/write-reports.ts';
 import type { OrderFile } from './order-file.ts';
 
-/** `path`: of the file; the others go beside it. */
+/** `path` is the result file. The other files go in the same folder. */
 export function publishOrders(file: OrderFile, path: string, one: LoadedScenario, kind: PageKind): OrderEntry {
   const folder = dirname(path);
   const name = basename(path).replace(/\.json$/, '');
@@ -30,7 +33,7 @@ interface Where {
   readonly kind: PageKind;
 }
 
-/** A run that breaks off has no result, and so neither repro nor page. */
+/** A run that threw an error has no result, and therefore no repro or report. */
 function publishFinding(finding: OrderFinding, { folder, name, index, one, kind }: Where): OrderFindingEntry {
   const { repro } = finding;
   if (repro === undefined) return { finding };

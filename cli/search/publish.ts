@@ -1,4 +1,7 @@
-/** Writes what a search found, the small files before the large ones: SmallFiles, the search's page and Markdown, a page for each finding. */
+/**
+ * Writes the results of a search, smallest files first: repros and the search file, the search's HTML and Markdown
+ * reports, and then a report for each finding.
+ */
 import { basename, dirname, join } from 'node:path';
 import { replay } from '../../sim/index.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
@@ -10,7 +13,7 @@ import { runCommand, type KeptFinding, type SmallFiles } from './result-files.ts
 
 const SUFFIX = /(\.search)?\.json$/;
 
-/** `one` absent: the scenario is not at hand, and findings get no pages. */
+/** If `one` is undefined, the scenario is not available and the findings get no reports. */
 export function publish(
   file: SearchFile,
   files: SmallFiles,
@@ -34,7 +37,10 @@ export function publish(
   return paged;
 }
 
-/** Without any file: the entry of a search that could not be published. The commands hold the faults, as drawn where only a repro tells the rest. */
+/**
+ * Returns the entry of a search whose files could not be written. Its replay commands contain the faults inline,
+ * unshrunk if the shrunk run would need a repro.
+ */
 export const unpublished = (file: SearchFile, one: LoadedScenario | undefined): SearchEntry =>
   entryOf(
     file,
@@ -69,13 +75,13 @@ function entryOf(file: SearchFile, findings: readonly FindingEntry[]): SearchEnt
 
 interface Where {
   readonly folder: string;
-  /** Address of the search's page. */
+  /** The URL of the search's report. */
   readonly index: string;
   readonly one: LoadedScenario;
   readonly kind: PageKind;
 }
 
-/** A run that breaks off has no result, and so no page. */
+/** A run that threw an error has no result, and therefore no report. */
 function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index, one, kind }: Where): FindingEntry {
   const { repro } = finding;
   if (repro === undefined) return { finding, replayCommand };

@@ -1,4 +1,4 @@
-/** Publishes what a search found, says it, and which exit code that is. */
+/** Writes and prints the findings of a search, and determines its exit code. */
 import { Chalk } from 'chalk';
 import { inOwnTurn } from '../../programs/realm/own-turn.ts';
 import { searchText, type SearchEntry } from '../../reports/index.ts';
@@ -13,13 +13,13 @@ import type { SmallFiles } from './result-files.ts';
 
 export interface Outputs {
   readonly files: SmallFiles;
-  /** Absent: the scenario is not at hand. */
+  /** The scenario, or undefined if it is not available. */
   readonly one: LoadedScenario | undefined;
   readonly pages: PageKind;
   readonly json: boolean;
 }
 
-/** Writes the files and prints the findings, which it does even where the files cannot be written. */
+/** Writes the files and prints the findings. The findings are printed even if writing fails. */
 export async function deliverSearch(
   file: SearchFile,
   { files, one, pages, json }: Outputs,
@@ -27,7 +27,7 @@ export async function deliverSearch(
 ): Promise<void> {
   let entry: SearchEntry;
   try {
-    // Before the script for the pages is made, which takes a while.
+    // Save the findings first, because bundling the report script takes a while.
     files.write(file);
     const hasPages = one !== undefined && file.findings.length > 0;
     const equipped = hasPages ? await withPageEngine(one) : one;
@@ -37,17 +37,20 @@ export async function deliverSearch(
     throw error;
   }
   printSearch(entry, file, json, terminal);
-  terminal.err(`search ${files.path}`);
+  terminal.err(`search file: ${files.path}`);
 }
 
-/** The findings on stdout, or with `json` the search file itself. */
+/** Prints the findings to stdout, or the search file itself if `json` is set. */
 function printSearch(entry: SearchEntry, file: SearchFile, json: boolean, terminal: Terminal): void {
   if (json) return terminal.out(JSON.stringify(file, null, 2));
   const { green, red, yellow, dim, bold } = new Chalk({ level: terminal.colour ? 1 : 0 });
   terminal.out(searchText(entry, { paint: { good: green, bad: red, warn: yellow, dim, strong: bold } }));
 }
 
-/** A run that cannot be repeated spoils the whole search; then what was violated counts, whatever the scenario expects. */
+/**
+ * Returns the exit code. Non-determinism takes precedence, because it invalidates the search. Any violation counts
+ * next, even one that the scenario expects.
+ */
 export function searchExitCode({
   schedules,
   held,

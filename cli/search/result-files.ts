@@ -1,6 +1,6 @@
 /**
- * The small files of a search: for each finding what runs it again, and the search file. They are written as soon as a finding is made and
- * again in the end, so that whatever becomes of the search and of its pages, no finding is lost.
+ * Writes the search file and a repro for each finding. They are written as soon as a finding is made and again at the
+ * end, so that a crash or a failed report loses no finding.
  */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,25 +12,25 @@ import { nameIn, type SearchFile } from './search-file.ts';
 
 export interface KeptFinding {
   readonly finding: Finding;
-  /** Name of its files without their endings. */
+  /** The base name of the finding's files. */
   readonly base: string;
   readonly replayCommand: string;
 }
 
 export class SmallFiles {
-  /** Of the search file; the others go beside it. */
+  /** The path of the search file. The other files go in the same folder. */
   readonly path: string;
   private readonly one: LoadedScenario | undefined;
-  /** What is there, by path. */
+  /** The content already written, by path. */
   private readonly written = new Map<string, string>();
 
-  /** `one` absent: the scenario is not at hand. */
+  /** `one` is undefined if the scenario is not available. */
   constructor(path: string, one: LoadedScenario | undefined) {
     this.path = path;
     this.one = one;
   }
 
-  /** Writes what has changed, and removes what another example has replaced. */
+  /** Writes the files that changed, and deletes those of examples that were replaced. */
   write(file: SearchFile): readonly KeptFinding[] {
     const folder = dirname(this.path);
     const taken = new Set<string>();
@@ -62,7 +62,7 @@ export class SmallFiles {
   }
 }
 
-/** Two properties may fail in one run. */
+/** Returns an unused name. Two checks can fail in the same run. */
 function freeName(name: string, taken: Set<string>): string {
   let free = name;
   for (let i = 2; taken.has(free); i++) free = `${name}-${i}`;
@@ -70,7 +70,10 @@ function freeName(name: string, taken: Set<string>): string {
   return free;
 }
 
-/** Runs again what has no repro: its seed, its parameters and its schedule. `faults`: a path, or JSON. `asked`: parameters of the search. */
+/**
+ * Returns the command that repeats a finding without a repro, from its seed, parameters and schedule. `faults` is a
+ * path or inline JSON, and `asked` holds the search's parameters.
+ */
 export function runCommand(
   { seed: drawn, broken }: Finding,
   faults: string,

@@ -1,4 +1,4 @@
-/** Search files: the summary of a search or of a shard of it, as it is written, read and merged. */
+/** Reads, validates and merges search files, which hold the summary of a search or a shard. */
 import * as v from 'valibot';
 import {
   ConfigError,
@@ -17,39 +17,45 @@ import { count, coverage, divergence, finding } from './search-schema.ts';
 import { joinedRecords, shardRecord, type ShardRecord } from './shard-record.ts';
 
 export interface SearchFile extends SearchSummary {
-  /** Which shards are in it; one that is whole is shard 1 of 1. */
+  /** The shards that the file covers. An unsharded search is shard 1 of 1. */
   readonly parts: readonly Part[];
-  /** Name of its files without their endings, and parameters that are not as by default, as typed. Version 0.1.0 wrote neither. */
+  /**
+   * The base name of the search's files. `changed` holds the non-default parameters as typed. Files from version 0.1.0
+   * have neither.
+   */
   readonly name?: string;
   readonly changed?: Readonly<Record<string, string>>;
-  /** The user's scenario file, when it is not a bundled one: relative to the search file; and as it was named. */
+  /**
+   * The path of the user's scenario file, relative to the search file. `given` is the path as typed. Both are absent
+   * for a bundled scenario.
+   */
   readonly file?: string | undefined;
   readonly given?: string | undefined;
-  /** Failures that nobody looked into, because the search was ended. */
+  /** The number of failures that were not investigated because the search stopped. */
   readonly unexamined: number;
   readonly determinism?: DeterminismReport;
-  /** Of shards, as long as others are to come. Version 0.1.0 wrote none. */
+  /** The data for merging, kept until all shards are merged. Files from version 0.1.0 do not have it. */
   readonly record?: ShardRecord;
 }
 
 interface Part {
   readonly number: number;
   readonly of: number;
-  /** Schedules that it was to run; absent: as many as its time allowed, or nobody knows. */
+  /** The planned number of schedules. It is absent if the search was limited only by time, or the number is unknown. */
   readonly planned?: number | undefined;
-  /** It was ended before it had done what it was to do. */
+  /** Whether the shard stopped before it was complete. */
   readonly interrupted?: boolean | undefined;
 }
 
-/** Name of a search's files without their endings. */
+/** Returns the base name of a search's files. */
 export const nameIn = ({ name, scenario, seed }: SearchFile): string => name ?? `${scenario}-${safe(seed)}`;
 
 const schema = v.looseObject({
   schemaVersion: v.literal(SEARCH_SCHEMA_VERSION),
   version: v.string(),
-  scenario: v.pipe(v.string(), v.regex(/^[a-z0-9-]+$/, 'a name of a scenario')),
+  scenario: v.pipe(v.string(), v.regex(/^[a-z0-9-]+$/, 'a scenario name')),
   question: v.string(),
-  seed: v.pipe(v.string(), v.minLength(1, 'a non-empty text')),
+  seed: v.pipe(v.string(), v.minLength(1, 'a non-empty string')),
   profile: v.string(),
   params: recordOf(v.unknown()),
   ...{ schedules: count, held: count, violated: count, undecided: count, broke: count },
@@ -77,7 +83,7 @@ const schema = v.looseObject({
     v.array(v.object({ number: count, of: count, planned: v.optional(count), interrupted: v.optional(v.boolean()) })),
     v.minLength(1, 'at least one shard'),
   ),
-  name: v.optional(v.pipe(v.string(), v.regex(/^[\w.-]+$/, 'a name of files'))),
+  name: v.optional(v.pipe(v.string(), v.regex(/^[\w.-]+$/, 'a file name'))),
   changed: v.optional(recordOf(v.string())),
   file: v.optional(v.string()),
   given: v.optional(v.string()),
@@ -86,7 +92,10 @@ const schema = v.looseObject({
   record: v.optional(shardRecord),
 });
 
-/** Throws ConfigError naming the field. */
+/**
+ * Validates a search file.
+ * @throws ConfigError naming the invalid field.
+ */
 export function parseSearchFile(value: unknown, where: string): SearchFile {
   const parsed = v.safeParse(schema, value);
   if (!parsed.success) {
@@ -106,17 +115,17 @@ export function parseSearchFile(value: unknown, where: string): SearchFile {
   return parsed.output as unknown as SearchFile;
 }
 
-/** In our words: a message that a field was given, or else what valibot says that it is. */
+/** Describes the expected value, using the schema's custom message or else valibot's type name. */
 function expectedBy({ type, expected, message, received }: v.BaseIssue<unknown>): string {
   if (type.endsWith('object') && received === 'undefined' && expected?.startsWith('"') === true)
-    return 'it to be there';
+    return 'a value (the field is required)';
   const isOurs = !message.startsWith('Invalid ');
   if (isOurs) return message;
   return NAMES[expected ?? ''] ?? expected ?? message;
 }
 
 const NAMES: Readonly<Record<string, string>> = {
-  string: 'a text',
+  string: 'a string',
   number: 'a number',
   boolean: 'true or false',
   Array: 'a list',
@@ -129,12 +138,12 @@ function checkParts(parts: SearchFile['parts'], where: string): void {
     const wrong = (expected: string): ConfigError =>
       new ConfigError(`${where}: parts.${i}`, `${number}/${of}`, expected);
     if (number < 1 || number > of) throw wrong('i/n with 1 ≤ i ≤ n');
-    if (of !== first?.of) throw wrong(`shards of ${first?.of}, as the others are`);
-    if (parts.findIndex((part) => part.number === number) < i) throw wrong('each shard once');
+    if (of !== first?.of) throw wrong(`a shard count of ${first?.of}, like the other shards`);
+    if (parts.findIndex((part) => part.number === number) < i) throw wrong('each shard only once');
   }
 }
 
-/** A search file with the repros of its findings changed. */
+/** Returns a copy of the search file with `change` applied to every repro. */
 export function withRepros(file: SearchFile, change: (repro: Repro) => Repro): SearchFile {
   const changed = (finding: Finding): Finding =>
     finding.repro === undefined ? finding : { ...finding, repro: change(finding.repro) };
@@ -147,17 +156,20 @@ export function withRepros(file: SearchFile, change: (repro: Repro) => Repro): S
   return { ...whole, record: { ...record, examined } };
 }
 
-/** A search file of the folder `from`, as it has to be in the folder `to`. */
+/** Adjusts the paths in a search file that moves from the folder `from` to the folder `to`. */
 export const movedSearchFile = (file: SearchFile, from: string, to: string): SearchFile =>
   withRepros(movedSource(file, from, to), (repro) => movedSource(repro, from, to));
 
-/** Shards of one search in one file. Throws ConfigError when they are of different searches, or share a shard. */
+/**
+ * Merges the shards of one search.
+ * @throws ConfigError if the files are from different searches or have a shard in common.
+ */
 export function mergeSearchFiles(a: SearchFile, b: SearchFile): SearchFile {
   for (const part of b.parts) {
     for (const { number, of } of a.parts) {
       if (part.of !== of)
-        throw new ConfigError('shard', `${part.number}/${part.of}`, `shards of ${of}, as the others are`);
-      if (part.number === number) throw new ConfigError('shard', `${number}/${of}`, 'each shard once');
+        throw new ConfigError('shard', `${part.number}/${part.of}`, `a shard count of ${of}, like the other shards`);
+      if (part.number === number) throw new ConfigError('shard', `${number}/${of}`, 'each shard only once');
     }
   }
   const checks = [a.determinism, b.determinism].filter((one) => one !== undefined);

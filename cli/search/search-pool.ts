@@ -1,4 +1,4 @@
-/** The workers of a search as threads of this process. */
+/** A pool of local threads that implements `Workers`. */
 import { pathToFileURL } from 'node:url';
 import { Tinypool } from 'tinypool';
 import { durationText } from '../../sim/index.ts';
@@ -25,12 +25,12 @@ const WORKER = pathToFileURL(inPackage('dist/cli/search/search-worker.js')).href
 type Thread = Tinypool['threads'][number];
 
 const exitText = (code: number): string =>
-  `a worker ended with exit code ${code} in the middle of its work: does the scenario call process.exit?`;
+  `a worker exited with code ${code} during a task; check whether the scenario calls process.exit`;
 
-/** A worker has ended by itself. */
+/** Thrown when a worker exits unexpectedly. */
 class WorkerExit extends Exit {}
 
-/** Why a worker died of a run, if that is what the error says. */
+/** Returns the cause if the error means that a run killed its worker. */
 function deathOf(error: unknown): string | undefined {
   if (error instanceof WorkerExit) return 'ended its process';
   const isFull = (error as NodeJS.ErrnoException | undefined)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
@@ -44,13 +44,13 @@ export class SearchPool implements Workers {
   readonly portion = { time: 200, schedules: 64 };
   private readonly setting: SearchSetting;
   private readonly pool: Tinypool;
-  /** Its workers do one task each; there once a schedule has been repeated. */
+  /** A pool of single-use workers. It is created when the first schedule is repeated. */
   private fresh: SearchPool | undefined;
-  /** How to tell those who wait for an answer that there will be none. */
+  /** The reject callbacks of the pending tasks. */
   private readonly waiting = new Set<(error: unknown) => void>();
   private readonly watched = new WeakSet<Thread>();
 
-  /** `fresh`: a worker does one task and is thrown away, so that nothing of it is left for the next. */
+  /** With `fresh`, each worker runs one task and is then discarded, so that no state carries over. */
   constructor(setting: SearchSetting, threads: number, { fresh = false }: { readonly fresh?: boolean } = {}) {
     keepWorkersToTheirThreads();
     this.size = threads;
@@ -63,7 +63,7 @@ export class SearchPool implements Workers {
       isolateWorkers: fresh,
       workerData: setting,
     });
-    // Of a worker without a task; others may be queued for it.
+    // This is an error of an idle worker. Tasks may be queued for it, so all pending tasks fail.
     this.pool.on('error', (error) => {
       for (const tell of this.waiting) tell(error);
     });
@@ -82,10 +82,13 @@ export class SearchPool implements Workers {
     return compareRecordings(...(await Promise.all([this.record(index), this.fresh.record(index)])));
   }
 
-  /** Threads read the flag themselves. */
+  /** Does nothing, because the threads read the stop flag themselves. */
   heedStop(): void {}
 
-  /** Throws LostWorker as the others do. */
+  /**
+   * Runs an order search.
+   * @throws LostWorker if the worker dies or hangs.
+   */
   orders(inquiry: Omit<OrderInquiry, 'pulse'>, patience: Patience): Promise<OrderAnswer> {
     return this.askWatched((pulse) => ({ kind: 'orders', pulse, ...inquiry }), patience);
   }
@@ -136,7 +139,10 @@ export class SearchPool implements Workers {
     }
   }
 
-  /** The pool waits for ever for the answer of a worker that exits: it has to be told. One that it ended itself is no longer in it. */
+  /**
+   * Turns a worker's exit into an error, because Tinypool would wait for its result forever. Workers that the pool
+   * terminated are no longer in its list.
+   */
   private watch(): void {
     for (const thread of this.pool.threads) {
       if (this.watched.has(thread)) continue;

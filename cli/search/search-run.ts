@@ -1,9 +1,9 @@
 /**
- * One search on several workers.
+ * Coordinates one search across several workers.
  *
- * Schedules go out in batches and are taken back in their order; failures are looked into meanwhile (sim/search/findings.ts). What comes
- * out depends on how many schedules ran, not on how many workers ran them nor on who was faster. A batch that comes back
- * after a gap, because the search was ended, is thrown away.
+ * Schedules are sent out in batches, and their results are processed in schedule order. Failures are investigated
+ * concurrently (sim/search/findings.ts). The result depends only on how many schedules ran, not on the number or the
+ * speed of the workers. If the search stops early, batches that come after a gap are discarded.
  */
 import {
   topologyOf,
@@ -30,93 +30,96 @@ export interface Shard {
   readonly of: number;
 }
 
-/** How many of a search's schedules are the shard's. */
+/** Returns the number of a search's schedules that belong to the shard. */
 export const shareOf = ({ number, of }: Shard, schedules: number): number =>
   Math.max(0, Math.ceil((schedules - (number - 1)) / of));
 
 export interface SearchPlan {
   readonly one: LoadedScenario;
   readonly seed: string;
-  /** As `readParams` gives them. */
+  /** The parameters, as `readParams` returns them. */
   readonly params: Readonly<Record<string, unknown>>;
   readonly profiles: readonly NemesisProfile[];
-  /** Schedules of the whole search, or Infinity. */
+  /** The number of schedules across all shards, or Infinity. */
   readonly schedules: number;
-  /** Which of them: `number` − 1, then every `of`th. */
+  /** The shard to run: schedule `number` − 1, and then every `of`th. */
   readonly shard: Shard;
-  /** Host time after which no further schedule is run, ms. */
+  /** The wall-clock time after which no new schedule starts, in milliseconds. */
   readonly time?: number | undefined;
   readonly jobs: number;
-  /** Ends with the first failure. */
+  /** Whether to stop at the first failure. */
   readonly bail: boolean;
-  /** Runs spent on minimising one failure; 0: none is minimised. */
+  /** The maximum number of runs for shrinking one failure. 0 disables shrinking. */
   readonly minimiseRuns: number;
-  /** Redrawn runs at each instant of a finding's inevitability curve; 0: none. */
+  /** The number of re-randomised runs at each point of a finding's inevitability curve. 0 disables the curve. */
   readonly futures: number;
-  /** Host time that one run may take, ms. */
+  /** The wall-clock timeout of one run, in milliseconds. */
   readonly limit: number;
-  /** Makes the workers. Default: `jobs` threads of this process. */
+  /**
+   * Creates the workers.
+   * @defaultValue `jobs` local threads.
+   */
   readonly workersFor?: ((setting: SearchSetting) => Workers) | undefined;
 }
 
 export interface Observer {
-  /** Called now and then, and at each new finding before anybody is told of it. */
+  /** Saves the results. It is called periodically, and for each new finding before that is reported. */
   keep(): void;
-  /** A schedule has cost its worker. */
+  /** Called when a schedule has killed or hung its worker. */
   lose(finding: Finding): void;
 }
 
-/** A run that takes so many times as long as others will not end; but each has so much time, ms. */
+/** A run counts as hung once it takes this many times as long as the others, but never before LEAST_LIMIT_MS. */
 const STUCK = 1_000;
 const LEAST_LIMIT_MS = 10_000;
 
-/** Host time between two records of how far it has come, ms. */
+/** The interval between saves of intermediate results, in milliseconds. */
 const KEEP_MS = 10_000;
 
 export class SearchRun implements Interruptible {
   readonly setting: SearchSetting;
   readonly tally = new Tally();
   readonly findings: Findings;
-  /** Those of a shard, for whoever merges it with the others. */
+  /** The shard's failures, recorded for `orrery merge`. */
   private readonly failures = new FailureLog();
-  /** Digest of each schedule's run, by position in this shard. */
+  /** The digest of each schedule's run, by position in this shard. */
   readonly digests: string[] = [];
   interrupted = false;
   private readonly plan: SearchPlan;
   private readonly observer: Observer;
-  /** By index, until they are taken in. */
+  /** The findings of schedules that lost their worker, by index, until their outcomes are processed. */
   private readonly lost = new Map<number, Finding>();
-  /** The findings that have been kept, as one text. */
+  /** A key that identifies the set of findings last saved. */
   private kept = '';
   private readonly empty: SearchSummary;
   private readonly pool: Workers;
   private readonly stopFlag: Int32Array<SharedArrayBuffer>;
   private readonly busy = new Set<Promise<void>>();
   private readonly arrived = new Map<number, SearchOutcome>();
-  /** Index and property, as one text. */
+  /** The keys of the failures under investigation, each made of an index and a check name. */
   private readonly underInvestigation = new Set<string>();
-  /** Said by `interrupt`. */
+  /** Resolves `untilInterrupted`. */
   private tellInterrupted: () => void = () => undefined;
   /** The first error. */
   private broken: { readonly error: unknown } | undefined;
-  /** Nothing further is looked into: that has led to errors twice. */
+  /** Whether investigations have stopped, which happens after a second error. */
   private helpless = false;
   private batches = 0;
-  /** The next position to hand out. */
+  /** The next position to dispatch. */
   private next = 0;
-  /** No further schedule is begun. */
+  /** Whether dispatching of new schedules has stopped. */
   private closed = false;
-  /** Nothing further is taken in. */
+  /** Whether further results are ignored. */
   private complete = false;
-  /** Nobody knows before the first one has run, and so the first tasks hold one each. */
+  /** The measured time per schedule. It is unknown at first, so the first batches have one schedule each. */
   private msPerSchedule = Infinity;
   private ended: Promise<void> | undefined;
-  /** Fulfilled once somebody has interrupted the search. */
+  /** Resolves when the search is interrupted. */
   readonly untilInterrupted = new Promise<undefined>((done) => {
     this.tellInterrupted = () => done(undefined);
   });
 
-  /** Throws ConfigError for parameters, and what else makes no sense for the scenario. */
+  /** @throws ConfigError if the parameters or other settings are invalid for the scenario. */
   constructor(plan: SearchPlan, observer: Observer = { keep: () => undefined, lose: () => undefined }) {
     const { scenario, file, bundle } = plan.one;
     this.plan = plan;
@@ -138,7 +141,7 @@ export class SearchRun implements Interruptible {
     this.pool = plan.workersFor?.(this.setting) ?? new SearchPool(this.setting, plan.jobs);
   }
 
-  /** Whether any fault can strike anybody. */
+  /** Whether any fault of the profiles applies to any node. */
   get hasTargets(): boolean {
     return Object.values(this.empty.reach).some((families) => families.length > 0);
   }
@@ -152,7 +155,7 @@ export class SearchRun implements Interruptible {
     return this.tally.summary(this.empty, this.findings);
   }
 
-  /** Undefined: there is nothing to merge it with. */
+  /** The data that `orrery merge` needs, or undefined for an unsharded search. */
   get record(): ShardRecord | undefined {
     const { shard, minimiseRuns, futures } = this.plan;
     if (shard.of === 1) return undefined;
@@ -164,7 +167,10 @@ export class SearchRun implements Interruptible {
     return number - 1 + position * of;
   }
 
-  /** Runs to the end. The workers stay for `workers` until `end`. Throws what broke it off; what was found before that is kept. */
+  /**
+   * Runs the search to completion. The workers stay available through `workers` until `end` is called. Rethrows the
+   * error that aborted the search, if any; earlier findings are kept.
+   */
   async run(): Promise<void> {
     const { time } = this.plan;
     const timer = time === undefined ? undefined : setTimeout(() => this.windDown(Stop.schedules), time);
@@ -188,7 +194,7 @@ export class SearchRun implements Interruptible {
     this.tellInterrupted();
   }
 
-  /** Workers that have run schedules of this search. */
+  /** The workers that ran this search's schedules. */
   get workers(): Workers {
     return this.pool;
   }
@@ -198,20 +204,20 @@ export class SearchRun implements Interruptible {
     return this.ended;
   }
 
-  /** Begins no further schedule, and tells the workers how much of what is under way is to end. */
+  /** Stops dispatching schedules, and passes the stop level to the workers. */
   private stop(stop: number): void {
     this.closed = true;
     Atomics.store(this.stopFlag, 0, Math.max(stop, Atomics.load(this.stopFlag, 0)));
     this.pool.heedStop();
   }
 
-  /** The same, and what was found is looked into no further than it has to be. */
+  /** Stops dispatching, and limits investigations to the minimum. */
   private windDown(stop: number): void {
     this.stop(stop);
     this.findings.hurry();
   }
 
-  /** An error, the first of which ends the search: in the user's code it would come again. */
+  /** Aborts the search on the first error, because an error in the user's code would recur. */
   private breakOff(error: unknown): void {
     this.broken ??= { error };
     this.windDown(Stop.everything);
@@ -229,7 +235,7 @@ export class SearchRun implements Interruptible {
     while (!this.closed && this.batches < size * 2 && this.left() > 0) this.follow(this.runBatch());
   }
 
-  /** Schedules of this shard that nobody has been given. */
+  /** Returns the number of this shard's schedules that have not been dispatched. */
   private left(): number {
     const { schedules, shard } = this.plan;
     return shareOf(shard, schedules) - this.next;
@@ -254,7 +260,10 @@ export class SearchRun implements Interruptible {
     this.takeIn();
   }
 
-  /** Those of the first of them, when the search is ended meanwhile. One that costs its worker costs no other. */
+  /**
+   * Returns the outcomes, or a prefix of them if the search stops. If a schedule loses its worker, the rest of the
+   * batch runs again.
+   */
   private async outcomesOf(indices: readonly number[], again = false): Promise<readonly SearchOutcome[]> {
     if (indices.length === 0) return [];
     try {
@@ -278,13 +287,13 @@ export class SearchRun implements Interruptible {
     return { seed, params, profile: profiles[index % profiles.length] as NemesisProfile };
   }
 
-  /** Host time that a run may take, ms: less when somebody waits for the end. */
+  /** Returns the timeout of one run, in milliseconds. It is shorter while the search is stopping. */
   private patience(isEnding: boolean): number {
     const usual = isEnding ? LEAST_LIMIT_MS : Math.max(LEAST_LIMIT_MS, STUCK * this.msPerSchedule);
     return Math.min(this.plan.limit, usual);
   }
 
-  /** Takes what has arrived, in order. */
+  /** Processes the results that have arrived, in schedule order. */
   private takeIn(): void {
     while (!this.complete) {
       const position = this.digests.length;
@@ -340,7 +349,7 @@ export class SearchRun implements Interruptible {
   }
 }
 
-/** What was given no run at all did not use up its budget: it was interrupted. */
+/** Marks a finding whose shrinking was skipped as `stopped` rather than out of budget. */
 const notMinimised = ({ finding, ...rest }: Investigation): Investigation =>
   finding === undefined
     ? rest

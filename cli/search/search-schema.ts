@@ -1,8 +1,8 @@
-/** What is read of a search from files and from other machines: findings, coverage, and where two runs part. */
+/** Schemas for search data from files and other machines: findings, coverage and divergences. */
 import * as v from 'valibot';
 import { recordOf } from '../../sim/base/record-schema.ts';
 
-const WHOLE = 'a whole number of at least 0';
+const WHOLE = 'an integer of at least 0';
 export const count = v.pipe(v.number(WHOLE), v.safeInteger(WHOLE), v.minValue(0, WHOLE));
 const share = v.pipe(
   v.number('a number from 0 to 1'),
@@ -44,7 +44,7 @@ export const finding = v.looseObject({
     }),
   ),
   broken: v.optional(
-    v.object({ seed: v.pipe(v.string(), v.minLength(1, 'a non-empty text')), params: recordOf(v.unknown()) }),
+    v.object({ seed: v.pipe(v.string(), v.minLength(1, 'a non-empty string')), params: recordOf(v.unknown()) }),
   ),
   inevitability: v.optional(
     v.looseObject({

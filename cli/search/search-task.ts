@@ -1,94 +1,99 @@
-/** What the main thread asks of a worker, and what it gets back: plain data, so that it can cross threads. */
+/** The messages between the main thread and the search workers. They are plain data, so that they can cross threads. */
 import type { Finding, OrderRules, OrderSummary, ReproSource, RunResult, SearchOutcome } from '../../sim/index.ts';
 import type { StrategyChoice } from '../args/order-options.ts';
 
-/** What all tasks of a search have in common. */
+/** The settings shared by all tasks of a search. */
 export interface SearchSetting {
-  /** Name of the scenario. */
+  /** The name of the scenario. */
   readonly scenario: string;
-  /** The user's file as it was bundled, and its path; absent for a scenario that comes with orrery. */
+  /** The bundle and path of the user's file. It is absent for a bundled scenario. */
   readonly source?: { readonly bundle: string; readonly file: string };
-  /** Folder that places in the user's code are told from. Default: the one that this process is in. */
+  /**
+   * The folder that error locations are relative to.
+   * @defaultValue The working directory.
+   */
   readonly base?: string;
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;
-  /** Names; schedule k is drawn from profile k modulo their number. At least one. */
+  /** The names of one or more profiles. Schedule k uses profile k modulo their number. */
   readonly profiles: readonly string[];
-  /** One whole number: how much is to stop (Stop). */
+  /** A shared integer that holds the stop level (see Stop). */
   readonly stop: SharedArrayBuffer;
 }
 
-/** How much of a search is to stop; each stops what those before it do. */
+/** The stop levels of a search. Each level includes the lower ones. */
 export const Stop = {
   nothing: 0,
-  /** No further schedule is run; what was found is still made small. */
+  /** No new schedule starts, but failures already found are still shrunk. */
   schedules: 1,
   everything: 2,
 } as const;
 
 export type SearchTask =
-  /** Runs these schedules, in this order; fewer of them when somebody says stop. */
+  /** Runs these schedules in order, or fewer if the search stops. */
   | ({ readonly kind: 'schedules' } & Batch)
   | ({ readonly kind: 'investigate'; readonly pulse: SharedArrayBuffer } & Inquiry)
-  /** Runs this schedule on the recorded path. */
+  /** Runs this schedule with tracing. */
   | { readonly kind: 'record'; readonly index: number }
   | ({ readonly kind: 'orders' } & OrderInquiry);
 
 export interface Batch {
   readonly indices: readonly number[];
-  /** They have run before, and what came out was lost: they run whoever says stop. */
+  /** Whether this reruns schedules whose results were lost. If so, the stop flag is ignored. */
   readonly again?: boolean;
-  /** Of a Pulse (watchdog.ts). */
+  /** The buffer of a Pulse (watchdog.ts). */
   readonly pulse: SharedArrayBuffer;
 }
 
-/** A violated property of a schedule's run, to be made small. */
+/** A request to shrink the violation of one check in one schedule. */
 export interface Inquiry {
   readonly index: number;
   readonly property: string;
-  /** 0: shows it as it was drawn, and does not ask whether to stop. */
+  /**
+   * The maximum number of runs for shrinking. With 0, the failure is reported unshrunk and the stop flag is ignored.
+   */
   readonly minimiseRuns: number;
-  /** Redrawn runs at each instant of the inevitability curve; 0: none. */
+  /** The number of re-randomised runs at each point of the inevitability curve. 0 disables the curve. */
   readonly futures: number;
 }
 
 export interface Schedules {
   readonly outcomes: readonly SearchOutcome[];
-  /** Host time, ms. */
+  /** The wall-clock time, in milliseconds. */
   readonly took: number;
 }
 
 export interface Investigation {
-  /** False: stopped before it had begun. */
+  /** False if the search stopped before the investigation started. */
   readonly begun: boolean;
-  /** Absent: the run did not violate the property again. */
+  /** The finding. It is absent if the violation did not reproduce. */
   readonly finding?: Finding;
-  /** Runs that it took. */
+  /** The number of runs used. */
   readonly runs: number;
 }
 
-/** A whole exploration of orders. The setting's profiles do not matter. */
+/** A request to run a whole order search. The profiles in the settings are ignored. */
 export interface OrderInquiry {
-  /** Of a Pulse (watchdog.ts): it beats before each run. */
+  /** The buffer of a Pulse (watchdog.ts), which beats before each run. */
   readonly pulse: SharedArrayBuffer;
   readonly strategy: StrategyChoice;
   readonly rules: OrderRules;
-  /** In place of the scenario's own, as `parseSchedule` reads them. */
+  /** Faults that replace the scenario's own, in the form that `parseSchedule` reads. */
   readonly faults?: readonly unknown[];
-  /** Judge progress too. */
+  /** Whether to evaluate liveness checks too. */
   readonly liveness: boolean;
   readonly minimiseRuns: number;
   readonly bail: boolean;
-  /** For whoever watches: as many doubles as ORDER_COUNTERS. Runs, virtual time in µs, violated properties. */
+  /** ORDER_COUNTERS shared doubles for progress output: runs, virtual time in µs, and violated checks. */
   readonly counters: SharedArrayBuffer;
   readonly keep: OrderKeeping;
 }
 
-/** Where the worker writes the repro of a finding as soon as it is made. */
+/** The location where the worker writes each finding's repro as soon as it is found. */
 export interface OrderKeeping {
-  /** The path of a repro without its number and what follows that. */
+  /** The path of a repro, without its number and extension. */
   readonly path: string;
-  /** The scenario's file, as it stands in a repro. */
+  /** The scenario's source, as stored in a repro. */
   readonly source: ReproSource;
 }
 
@@ -96,21 +101,21 @@ export const ORDER_COUNTERS = 3;
 
 export interface OrderAnswer {
   readonly summary: OrderSummary;
-  /** Of all runs but those spent on minimising, µs. */
+  /** The total virtual time of all runs except those for shrinking, in µs. */
   readonly virtualTime: number;
   readonly events: number;
 }
 
-/** The run, or what broke it. */
+/** A traced run, or the error that it threw. */
 export type Recording =
   | {
       readonly result: RunResult;
-      /** What of the host the scenario's programs have reached. */
+      /** The host APIs that the scenario's programs accessed. */
       readonly reached: readonly string[];
     }
   | { readonly error: string };
 
-/** Everything, in place of an answer: the scenario or the setting makes no sense in this worker. */
+/** Returned instead of any result if the scenario or the settings are invalid in this worker. */
 export interface Refusal {
   readonly refused: string;
 }

@@ -1,4 +1,4 @@
-/** A worker of a search: loads the scenario once, then does one task after the other. Started by the pool. */
+/** The search worker. The pool starts it; it loads the scenario once and then runs one task at a time. */
 import { Tinypool } from 'tinypool';
 import {
   ConfigError,
@@ -40,12 +40,12 @@ const stopped = (): boolean => Atomics.load(stopFlag, 0) >= Stop.everything;
 
 const textOf = (error: Error): string => messageOf(error, setting.base);
 
-/** Loaded once for all tasks of this worker. */
+/** The scenario, loaded once for all tasks. */
 const scenario = scenarioOfThread(setting);
-// A failure is reported by the task that needs it.
+// A load failure is reported by the first task that awaits the scenario.
 scenario.catch(() => undefined);
 
-/** Does a task. What the user got wrong is an answer; a thrown error is a fault of ours. */
+/** Runs a task. User errors are returned, and only internal errors are thrown. */
 export default async function work(task: SearchTask): Promise<Answer | Refusal> {
   try {
     const loaded = await scenario;
@@ -92,7 +92,7 @@ function runSchedules(loaded: Scenario, { indices, again = false, pulse: buffer 
 function lookInto(loaded: Scenario, inquiry: Inquiry, buffer: SharedArrayBuffer): Investigation {
   const { index, property, minimiseRuns, futures } = inquiry;
   const pulse = new Pulse(buffer);
-  // Asked before each run.
+  // Called before each run.
   const stop = (): boolean => {
     pulse.beat();
     return minimiseRuns > 0 && stopped();

@@ -1,6 +1,6 @@
 /**
- * What a shard of a search leaves to `orrery merge` beside its findings: all that failed, and all that was looked into. Which failures are the same depends on
- * those that came before, and between two schedules of a shard lie those of the others.
+ * The data that a shard stores for `orrery merge` besides its findings: every failure and every investigation.
+ * Deduplication depends on the order of the failures, and the shards' schedules interleave.
  */
 import * as v from 'valibot';
 import { canonicalJson } from '../../sim/index.ts';
@@ -8,16 +8,16 @@ import type { Examined, FailedSchedule } from '../../sim/search/findings.ts';
 import { count, finding } from './search-schema.ts';
 
 export interface ShardRecord {
-  /** Runs spent on one failure, as the search was told. */
+  /** The search's configured number of runs for shrinking one failure. */
   readonly minimiseRuns: number;
   readonly futures: number;
   readonly failures: readonly FailureGroup[];
   readonly examined: readonly Examined[];
 }
 
-/** Schedules that failed alike. */
+/** A group of schedules that failed in the same way. */
 interface FailureGroup extends Omit<FailedSchedule, 'index'> {
-  /** With a space between two: there may be thousands, and each would take a line. */
+  /** The schedule indices, separated by spaces. There may be thousands, and a JSON array would use a line for each. */
   readonly indices: string;
 }
 
@@ -31,13 +31,13 @@ export const shardRecord = v.object({
       violated: v.pipe(texts, v.minLength(1, 'at least one property')),
       ways: texts,
       causes: texts,
-      indices: v.pipe(v.string(), v.regex(/^\d+( \d+)*$/, 'numbers with a space between two')),
+      indices: v.pipe(v.string(), v.regex(/^\d+( \d+)*$/, 'integers separated by spaces')),
     }),
   ),
   examined: v.array(v.object({ index: count, property: v.string(), runs: count, finding: v.optional(finding) })),
 });
 
-/** Failures as they come, those that failed alike together. */
+/** Collects failures, and groups those that failed in the same way. */
 export class FailureLog {
   private readonly groups = new Map<
     string,
@@ -56,7 +56,7 @@ export class FailureLog {
   }
 }
 
-/** In the order of the schedules. */
+/** Returns the failures in schedule order. */
 export const failuresIn = ({ failures }: ShardRecord): readonly FailedSchedule[] =>
   failures
     .flatMap(({ indices, ...like }) => indices.split(' ').map((index) => ({ index: Number(index), ...like })))

@@ -1,16 +1,19 @@
 /**
- * Tasks under a watchdog. A worker says before each run that it begins one; when none begins for too long, or when the worker dies, the task
- * ends and whoever gave it learns which run was under way.
+ * The watchdog for worker tasks. A worker sends a heartbeat before each run. If none arrives for too long, or the
+ * worker dies, the task fails and reports which run was in progress.
  */
 
-/** Host time without a new run after which a worker is given up, ms: as long as the search goes on, and when it is to end. */
+/**
+ * Returns how many milliseconds a worker may go without starting a run. The value can shrink when the search is
+ * stopping.
+ */
 export interface Patience {
   (): number;
 }
 
 const LOOK_MS = 250;
 
-/** What the worker writes: how many runs it has begun in this task. */
+/** A heartbeat in shared memory: the number of runs that the worker has started in this task. */
 export class Pulse {
   readonly buffer: SharedArrayBuffer;
   readonly #begun: Int32Array;
@@ -29,9 +32,9 @@ export class Pulse {
   }
 }
 
-/** A task whose worker was lost. */
+/** Thrown when a task's worker dies or hangs. */
 export class LostWorker extends Error {
-  /** Runs that it had begun in the task; 0: it had not come to any. */
+  /** The number of runs that the worker had started in the task. */
   readonly begun: number;
 
   constructor(why: string, begun: number) {
@@ -41,11 +44,14 @@ export class LostWorker extends Error {
   }
 }
 
-/** Calls `giveUp` when no run has begun for longer than `patience` says. A task that waits for a worker is not judged. What it returns ends it. */
+/**
+ * Calls `giveUp` if no run starts within `patience`. A task that is still queued never times out. Returns a function
+ * that stops the watchdog.
+ */
 export function watch(pulse: Pulse, patience: Patience, giveUp: () => void): () => void {
   let last = 0;
   let idle = 0;
-  // Looks are counted and not the clock read: while the machine sleeps, nobody works.
+  // Count ticks instead of reading the clock, so that time during system sleep does not count.
   const timer = setInterval(() => {
     const { begun } = pulse;
     idle = begun === last ? idle + LOOK_MS : 0;

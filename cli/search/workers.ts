@@ -1,30 +1,36 @@
-/** Who runs the schedules of a search: threads of this process (search-pool.ts), or a fleet of machines (../fleet/fleet-workers.ts). */
+/**
+ * The interface of the workers that run a search: local threads (search-pool.ts) or a fleet of machines
+ * (../fleet/fleet-workers.ts).
+ */
 import type { Repeated } from './double-run.ts';
 import type { Inquiry, Investigation, Schedules } from './search-task.ts';
 import type { Patience } from './watchdog.ts';
 
-/** How much one task should hold. */
+/** The target size of one batch. */
 export interface Portion {
-  /** Host time, ms. */
+  /** The wall-clock time, in milliseconds. */
   readonly time: number;
   readonly schedules: number;
 }
 
 export interface Workers {
-  /** Number of tasks that they can do at once. A fleet's changes. */
+  /** The number of tasks that can run concurrently. For a fleet, it varies over time. */
   readonly size: number;
   readonly portion: Portion;
   /**
-   * Runs these schedules; fewer of them once the search is to stop, but with `again` all of them. Throws LostWorker when the worker dies, or begins no
-   * further schedule for longer than `patience` says.
+   * Runs these schedules. It runs fewer once the search is stopping, unless `again` is set.
+   * @throws LostWorker if the worker dies, or starts no schedule within `patience`.
    */
   schedules(indices: readonly number[], again: boolean, patience: Patience): Promise<Schedules>;
-  /** Throws LostWorker, too. */
+  /**
+   * Reproduces and shrinks a failure.
+   * @throws LostWorker if the worker dies or hangs.
+   */
   investigate(inquiry: Inquiry, patience: Patience): Promise<Investigation>;
-  /** Runs a schedule twice: in a worker that has run others before, and in a fresh one. */
+  /** Runs a schedule twice: in a used worker and in a fresh one. */
   repeat(index: number): Promise<Repeated>;
-  /** Told each time that the stop flag of the setting has changed. */
+  /** Called whenever the stop flag changes. */
   heedStop(): void;
-  /** Ends the workers, whatever they are doing. */
+  /** Terminates the workers, even if they are busy. */
   end(): Promise<void>;
 }

@@ -1,13 +1,13 @@
-/** Recipes for continuous integration: install, run the scenarios, run their test, keep the report. */
+/** CI workflow templates. They install dependencies, run the scenarios and their test, and upload the reports. */
 
 export interface Steps {
-  /** Commands, in their order. */
+  /** The commands, in order. */
   readonly commands: readonly string[];
-  /** Where they run, seen from the root of the repository; '': there. */
+  /** The working directory relative to the repository root, or '' for the root. */
   readonly folder: string;
 }
 
-// JSON is YAML, and quotes whatever is odd.
+// A JSON string is valid YAML, and escapes any special characters.
 const quoted = (text: string): string => JSON.stringify(text);
 
 const within = (folder: string, path: string): string => (folder === '' ? path : `${folder}/${path}`);

@@ -1,6 +1,6 @@
-/** The first design of a project: two shops, one of which confirms orders too early. */
+/** The starter TypeScript scenario: two shops, one of which confirms orders before they are durable. */
 
-/** Writes its text in TypeScript, and nothing in JavaScript. */
+/** Returns its argument for TypeScript output, and '' for JavaScript output. */
 type Types = (text: string) => string;
 
 export function designText(typed: boolean): string {

@@ -1,4 +1,4 @@
-/** Settings of a project: for npm, git, the compiler and the editor. Each is a whole file. */
+/** Templates of the settings files for npm, git, the compiler and the editor. */
 import { parse } from 'node:path';
 
 const json = (value: unknown): string => `${JSON.stringify(value, null, 2)}\n`;
@@ -18,7 +18,7 @@ export const packageText = ({ folder, test, dependencies }: Package): string =>
     devDependencies: dependencies,
   });
 
-/** What npm takes for a name, out of that of a folder. */
+/** Derives a valid npm package name from a folder name. */
 function packageName(folder: string): string {
   const name = folder
     .normalize('NFKD')
@@ -28,7 +28,10 @@ function packageName(folder: string): string {
   return name === '' || name === 'orrery' || name === 'node-modules' ? 'designs' : name.slice(0, 214);
 }
 
-/** For Node, a file is the kind of module that its name and package.json say; for Vitest always an ES module. */
+/**
+ * Returns tsconfig.json. Node derives the module format from the file name and package.json; Vitest always uses ES
+ * modules.
+ */
 export const compilerText = (isForNode: boolean): string =>
   json({
     compilerOptions: {
@@ -45,7 +48,9 @@ export const compilerText = (isForNode: boolean): string =>
     },
   });
 
-/** Pages are large, and nobody looks for something in them. Designs in YAML are completed and checked while one types. */
+/**
+ * VS Code settings. They exclude the large reports from searches, and enable completion and validation of YAML designs.
+ */
 export const EDITOR = json({
   'search.exclude': { '**/orrery-report': true },
   'yaml.schemas': { './node_modules/orrery/dist/design.schema.json': '*.orrery.yaml' },

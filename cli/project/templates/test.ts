@@ -1,4 +1,4 @@
-/** The test of the first design, for the runner that a project has. */
+/** Templates of the starter scenario's test, for each test runner. */
 import type { RUNNERS } from '../../args/init-options.ts';
 
 export type Runner = (typeof RUNNERS)[number];
@@ -7,7 +7,7 @@ const IMPORTS = `import fc from 'fast-check';
 import { run } from 'orrery';
 import { faultSchedules, orreryMatchers, seeds } from 'orrery/testing';`;
 
-/** For whatever has `expect.extend`. */
+/** The test body for runners that have `expect.extend`. */
 const withMatchers = (design: string): string => `
 expect.extend(orreryMatchers);
 
@@ -35,7 +35,7 @@ const { expect, test } = require('@jest/globals');
 const { carefulShop, faultSchedules, fc, hastyShop, orreryMatchers, run, seeds } = loaded;
 ${withMatchers(design)}`;
 
-/** What Jest runs the test in, beside the design. */
+/** Returns the Jest test environment, which is written next to the design. */
 export const environmentText = (
   design: string,
 ): string => `// Jest needs a flag for ES modules, and Node does not: so Node loads them here, for the test.
@@ -78,6 +78,9 @@ test('the hasty shop forgets orders in a crash', () => {
 
 const TEXTS: Readonly<Record<Runner, (design: string, environment: string) => string>> = { node, vitest, jest };
 
-/** `design` is the file of the design, beside the test; `environment`, for Jest, a path from the root of the package. */
+/**
+ * Returns the test. `design` is the design's file in the same folder. `environment` is the path of the Jest environment
+ * from the package root.
+ */
 export const testText = (runner: Runner, design: string, environment: string): string =>
   TEXTS[runner](design, environment);
