@@ -3,6 +3,7 @@ import yargs from 'yargs';
 import { VERSION } from '../sim/run/version.ts';
 import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
 import { ASKS_COMPLETION, completions } from './commands/completion.ts';
+import { deprecatedFlagsOf, withCurrentFlags } from './args/deprecated-flags.ts';
 import { Exit, ExitCode } from './host/exit-codes.ts';
 import { commonOptions, optionsOf, withoutHelpAhead } from './args/known-options.ts';
 import { refuseMisread } from './args/misparsed-options.ts';
@@ -37,9 +38,8 @@ function withHelpAsked(argv: readonly string[]): readonly string[] {
 }
 
 /** Builds the command's context. Loads the project's configuration only if the command uses it. */
-async function callOf(argv: readonly string[], terminal: Terminal): Promise<Call> {
+async function callOf(argv: readonly string[], known: readonly string[], terminal: Terminal): Promise<Call> {
   const command = commandIn(argv);
-  const known = command === undefined ? [] : optionsOf(command).map(({ name }) => name);
   const isAsked = known.some((name) => name === 'bundled' || name === 'out');
   if (command === undefined || !isAsked || argv.includes('--help') || argv.includes('-h')) return { argv, terminal };
   const root = above(process.cwd(), CONFIGURATIONS);
@@ -50,9 +50,12 @@ async function callOf(argv: readonly string[], terminal: Terminal): Promise<Call
   return { argv, terminal, configuration, defaults };
 }
 
-async function execute(argv: readonly string[], terminal: Terminal): Promise<ExitCode> {
+async function execute(typed: readonly string[], terminal: Terminal): Promise<ExitCode> {
   let exitCode: ExitCode = ExitCode.asExpected;
-  const call = await callOf(argv, terminal);
+  const named = commandIn(typed);
+  const known = named === undefined ? [] : optionsOf(named).map(({ name }) => name);
+  const argv = withCurrentFlags(typed, known);
+  const call = await callOf(argv, known, terminal);
   const parser = commonOptions(withoutHelpAhead(yargs([...argv])))
     .scriptName('orrery')
     // commands/usage-errors.ts matches yargs' English messages.
@@ -80,6 +83,7 @@ async function execute(argv: readonly string[], terminal: Terminal): Promise<Exi
       if (error !== undefined && error.name !== 'YError') throw error;
       throw new Exit(ExitCode.usage, usageText(message ?? error?.message ?? '', argv));
     });
+  for (const [old, current] of deprecatedFlagsOf(known)) parser.epilogue(`Deprecated: --${old} (use --${current})`);
   await parser.parseAsync();
   return exitCode;
 }

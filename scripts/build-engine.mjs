@@ -1,9 +1,9 @@
 /**
- * Bundles what runs: the package's doors, the command line and its workers, which share the modules of one engine, and the benchmarks,
- * which have one of their own. Entry points keep their paths; what they share lies in chunks/.
+ * Bundles the runtime code. The package's entry points, the command line and its workers share one copy of the engine,
+ * and the benchmarks have their own. Entry points keep their paths, and shared code goes to chunks/.
  *
- * The doors of single rooms (`orrery/models/raft`) hand on what the flat doors have. As entry points they would double the number of
- * chunks, and every start of the command line would pay for it.
+ * Topic subpaths such as `orrery/models/raft` only re-export from the main entry points. As esbuild entry points, they
+ * would double the number of chunks and slow down every start of the command line.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -36,10 +36,10 @@ const BENCH = [
   'bench/survival/endure.ts',
 ];
 
-/** Loaded by those commands that need them, from the packages that users have installed. */
+/** The packages that stay external. The commands that need them load them from the user's installation. */
 const INSTALLED = ['esbuild', 'tinypool', 'fast-check', 'expect', 'bullmq', 'ioredis', 'pg'];
 
-/** The subpaths that package.json lists by name, and one for each topic of the models. */
+/** Returns the subpaths that package.json lists by name, and one for each model topic. */
 function subpaths() {
   const { exports } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const topics = readdirSync(join(ROOT, 'models')).map((topic) => [
@@ -69,8 +69,9 @@ const OWN_FILES = {
 };
 
 /**
- * esbuild makes a chunk of the modules that the same entry points reach, so twenty commands would cut what they share into fifty files, and
- * Node takes as long to find and link a file as to compile 10 KB. Here each command reaches all that `orrery run` does, `orrery list` all of
+ * Keeps the commands' shared code in few chunks. esbuild creates a chunk for each set of entry points that share
+ * modules, so twenty commands would split their shared code into fifty files. Node takes as long to find and link a
+ * file as to compile 10 KB. This plugin makes every command import what `orrery run` does; `orrery list` imports only
  * the parser.
  */
 const COMMANDS_TOGETHER = {
@@ -115,7 +116,11 @@ async function writeSubpaths(folder) {
   }
 }
 
-/** The file system of programs' machines, which Node loads as it is. @param {string} folder */
+/**
+ * Bundles memfs, the file system of simulated machines, as a file that Node loads directly.
+ *
+ * @param {string} folder
+ */
 const buildFileSystem = (folder) =>
   build({
     absWorkingDir: ROOT,
@@ -131,7 +136,11 @@ const buildFileSystem = (folder) =>
     logLevel: 'warning',
   });
 
-/** @param {string} folder @returns {Promise<string[]>} The modules that are in it. */
+/**
+ * @param {string} folder
+ *
+ * @returns {Promise<string[]>} The paths of the bundled modules.
+ */
 export async function buildEngine(folder) {
   const shared = {
     absWorkingDir: ROOT,
@@ -144,9 +153,10 @@ export async function buildEngine(folder) {
     outdir: folder,
     outbase: '.',
     external: INSTALLED,
-    // immer asks which build it is whenever a list is changed, and the environment is slow to answer. This one tells mistakes in words.
+    // immer reads NODE_ENV on every array update, and `process.env` is slow. The development build has readable error
+    // messages.
     define: { 'process.env.NODE_ENV': '"development"' },
-    // Its other build wants Node's own modules, and the doors are for browsers too.
+    // The default build of yaml needs Node's built-in modules, but the entry points must also work in browsers.
     alias: { yaml: './node_modules/yaml/browser/index.js', 'string-width': './scripts/text-width.mjs' },
     ...SHORT,
     legalComments: 'none',

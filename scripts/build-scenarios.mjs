@@ -1,29 +1,33 @@
 /**
- * Bundles each bundled scenario with the models that it uses, on top of the engine that `orrery/sim` is: whoever asks for one by its name
- * need not load all models. They share what several of them use.
+ * Bundles each bundled scenario with only the models that it uses, with the engine as an external. Running one scenario
+ * by name then does not load all models. Code that several scenarios use goes into shared chunks.
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { build } from 'esbuild';
 import { ROOT, SHORT } from './sources.mjs';
 
-/** All files lie in one folder, from which the engine's door has this path. */
+/** The path of the engine's entry point from the output folder. */
 const ENGINE = '../../sim/index.js';
 
-const engineFromDoor = {
-  name: 'engine-from-door',
+const externalEngine = {
+  name: 'external-engine',
   setup: ({ onResolve }) => onResolve({ filter: /\/sim\/index\.ts$/ }, () => ({ path: ENGINE, external: true })),
 };
 
 /**
- * esbuild has a file import every chunk that it can reach, for what loading might do, and through a room's door it reaches all of the room.
- * Loading a model does nothing (`sideEffects` in package.json), so only chunks that it takes names from have to be loaded.
+ * Matches side-effect imports of chunks, which are removed. esbuild emits one for every reachable chunk, and an index
+ * module reaches its whole folder. Models have no side effects (`sideEffects` in package.json), so only chunks that
+ * provide names need loading.
  */
 const FOR_EFFECTS = /\bimport\s*"\.\/chunk-\w+\.js";/g;
 
 /**
- * The largest of the files that one loads, by which threads share out scenarios.
- * @param {string} name @param {ReadonlyMap<string, string>} texts
+ * Returns the largest file that a scenario loads. Scenarios are grouped by it when they are assigned to threads.
+ *
+ * @param {string} name
+ *
+ * @param {ReadonlyMap<string, string>} texts
  */
 function largestLoaded(name, texts) {
   const loaded = new Set([name]);
@@ -49,9 +53,9 @@ export async function buildScenarios(folder) {
     platform: 'node',
     target: 'node20',
     mainFields: ['module', 'main'],
-    // Its other build wants Node's own modules.
+    // The default build of yaml needs Node's built-in modules.
     alias: { yaml: './node_modules/yaml/browser/index.js' },
-    plugins: [engineFromDoor],
+    plugins: [externalEngine],
     legalComments: 'none',
     logLevel: 'warning',
   });

@@ -1,6 +1,7 @@
 /**
- * Builds dist/: what runs (build-engine.mjs, build-scenarios.mjs), what report pages carry (build-page.mjs) and the types. Nothing is done when no source has changed
- * since the last build. Usage: node scripts/build.mjs
+ * Builds dist/: the runtime code (build-engine.mjs, build-scenarios.mjs), the assets of HTML reports (build-page.mjs)
+ * and the type declarations. It does nothing if no source has changed since the last build. Usage: node
+ * scripts/build.mjs
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,7 @@ import { ROOT, sourceDigests } from './sources.mjs';
 const DIST = join(ROOT, 'dist');
 const STAMP = 'build.json';
 
-/** @returns {string | undefined} The stamp of the build that is there. */
+/** @returns {string | undefined} The stamp of the existing build. */
 function lastStamp() {
   const path = join(DIST, STAMP);
   return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
@@ -26,23 +27,35 @@ function buildTypes(folder) {
   });
   return new Promise((resolve, reject) => {
     types.on('error', reject);
-    types.on('exit', (code) => (code === 0 ? resolve(undefined) : reject(new Error('the types have errors'))));
+    types.on('exit', (code) => (code === 0 ? resolve(undefined) : reject(new Error('type checking failed'))));
   });
 }
 
-/** For editors: made by what reads the documents. @param {string} folder */
+/**
+ * Writes the JSON Schema of YAML designs, for editors.
+ *
+ * @param {string} folder
+ */
 async function writeSchema(folder) {
-  const { documentSchema } = await import(pathToFileURL(join(folder, 'design/index.js')).href);
-  writeFileSync(join(folder, 'design.schema.json'), `${JSON.stringify(documentSchema())}\n`);
+  const { designSchema } = await import(pathToFileURL(join(folder, 'design/index.js')).href);
+  writeFileSync(join(folder, 'design.schema.json'), `${JSON.stringify(designSchema())}\n`);
 }
 
-/** For `orrery list` and completion, which need not load the scenarios. @param {string} folder */
+/**
+ * Writes the scenario list, so that `orrery list` and completion do not have to load the scenarios.
+ *
+ * @param {string} folder
+ */
 async function writeScenarioList(folder) {
   const { bundledList } = await import(pathToFileURL(join(folder, 'cli/load/scenario-list.js')).href);
   writeFileSync(join(folder, 'scenarios/list.json'), JSON.stringify(bundledList()));
 }
 
-/** Puts a whole build in the place of the last one: nobody meets half of one. @param {string} fresh */
+/**
+ * Replaces dist/ by renaming, so that no process sees a partial build.
+ *
+ * @param {string} fresh
+ */
 function replaceDist(fresh) {
   const old = `${fresh}-old`;
   if (existsSync(DIST)) renameSync(DIST, old);
@@ -56,7 +69,7 @@ if (stamp === lastStamp()) {
 } else {
   const began = performance.now();
   console.error('orrery: building …');
-  // Loaded here: `npm start` and `npm test` mostly find nothing to build.
+  // Imported lazily, because `npm start` and `npm test` usually find the build up to date.
   const { buildEngine } = await import('./build-engine.mjs');
   const { buildPage } = await import('./build-page.mjs');
   const { buildScenarios } = await import('./build-scenarios.mjs');
@@ -76,7 +89,7 @@ if (stamp === lastStamp()) {
     writeFileSync(join(fresh, STAMP), stamp);
     replaceDist(fresh);
   } catch (error) {
-    console.error(`orrery: not built: ${error instanceof Error ? error.message : error}`);
+    console.error(`orrery: build failed: ${error instanceof Error ? error.message : error}`);
     process.exitCode = 1;
   } finally {
     rmSync(fresh, { recursive: true, force: true });

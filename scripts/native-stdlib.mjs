@@ -1,4 +1,4 @@
-/** Leaves out of a bundle what stdlib makes for engines without typed arrays: Node and every browser that a page is for have them. */
+/** An esbuild plugin that removes stdlib's typed array polyfills. Node and all supported browsers have typed arrays. */
 
 const NATIVE = {
   '@stdlib/array-float64': 'Float64Array',

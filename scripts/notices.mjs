@@ -1,9 +1,9 @@
-/** The licences of the packages whose code a build contains, which have to go with it. */
+/** Writes the licence notices of the packages that are bundled into the build. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './sources.mjs';
 
-/** `node_modules/@a/b/lib/c.js` → `node_modules/@a/b`, also where packages lie in packages. */
+/** Maps `node_modules/@a/b/lib/c.js` to `node_modules/@a/b`. It also handles nested packages. */
 const packageOf = (path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0];
 
 /** @param {string} folder */
@@ -22,9 +22,12 @@ function noticeOf(folder) {
  */
 export function writeNotices(file, inputs) {
   const folders = [...new Set(inputs.map(packageOf).filter((path) => path !== undefined))].sort();
-  /** Packages of one family come with the same text: it stands once, under all their names. */
+  /** Packages with identical licence text share one entry. */
   const titlesOf = new Map();
   for (const { title, text } of folders.map(noticeOf)) titlesOf.set(text, [...(titlesOf.get(text) ?? []), title]);
   const parts = [...titlesOf].map(([text, titles]) => [titles.join('\n'), text].filter(Boolean).join('\n\n'));
-  writeFileSync(file, `${['Orrery contains code of these packages.', ...parts].join(`\n\n${'-'.repeat(80)}\n\n`)}\n`);
+  writeFileSync(
+    file,
+    `${['Orrery includes code from the following packages.', ...parts].join(`\n\n${'-'.repeat(80)}\n\n`)}\n`,
+  );
 }

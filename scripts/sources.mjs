@@ -1,4 +1,4 @@
-/** What a build is made of, and a digest of each file. */
+/** Lists the source files of a build, with a digest of each. */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,19 +7,19 @@ import { fileURLToPath } from 'node:url';
 export const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 /**
- * Of code that Node compiles at each start: names stay, for messages and stacks, and lines stay short, since Node prints the one that an
- * error was thrown in.
+ * Minification settings for code that Node compiles at each start. Identifiers are kept for messages and stack traces.
+ * Lines stay short, because Node prints the line on which an error was thrown.
  */
 export const SHORT = { minifyWhitespace: true, minifySyntax: true, lineLimit: 160 };
 
-const ROOMS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench', 'scripts'];
-const BESIDE = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
+const FOLDERS = ['sim', 'models', 'design', 'compat', 'scenarios', 'reports', 'programs', 'cli', 'bench', 'scripts'];
+const CONFIG_FILES = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json'];
 
-/** @returns {Record<string, string>} By path from the root, sorted. */
+/** @returns {Record<string, string>} The digests by path from the root, sorted. */
 export function sourceDigests() {
-  const files = ROOMS.flatMap((room) =>
-    // What lies deeper in scripts/ makes the API reference, with packages of its own.
-    readdirSync(join(ROOT, room), { recursive: room !== 'scripts', withFileTypes: true })
+  const files = FOLDERS.flatMap((folder) =>
+    // The subfolders of scripts/ generate documentation and do not affect the build.
+    readdirSync(join(ROOT, folder), { recursive: folder !== 'scripts', withFileTypes: true })
       .filter((entry) => entry.isFile())
       .map((entry) =>
         join(entry.parentPath ?? entry.path, entry.name)
@@ -28,7 +28,7 @@ export function sourceDigests() {
       ),
   );
   return Object.fromEntries(
-    [...files, ...BESIDE].sort().map((file) => [
+    [...files, ...CONFIG_FILES].sort().map((file) => [
       file,
       createHash('sha256')
         .update(readFileSync(join(ROOT, file)))

@@ -1,6 +1,6 @@
 /**
- * How many columns a text takes on a terminal. The build gives it to yargs in place of string-width, of which yargs' packages bring three
- * versions: they compile tables of all emoji at every start, and the help has none.
+ * Measures the terminal width of a string. The build gives this to yargs instead of string-width. yargs depends on
+ * three versions of that package, which compile emoji tables at every start, and the help has no emoji.
  */
 import { stripVTControlCharacters } from 'node:util';
 

@@ -15,21 +15,25 @@ export const checkHistoryOptions = <T>(command: Argv<T>) =>
       alias: 'm',
       type: 'string',
       requiresArg: true,
-      describe: `Consistency model or data type: ${MODEL_NAMES.join(' | ')}. Default: inferred from the operations`,
+      describe: `Consistency model or data type: ${MODEL_NAMES.join(' | ')}`,
+      defaultDescription: 'inferred from the operations',
     })
     .option('format', {
       type: 'string',
       requiresArg: true,
-      describe: `File format: ${HISTORY_FORMATS.join(' | ')}. Default: detected from the first line`,
+      describe: `File format: ${HISTORY_FORMATS.join(' | ')}`,
+      defaultDescription: 'detected from the first line',
     })
     .option('initial', {
       type: 'string',
       requiresArg: true,
-      describe: 'Initial value of each object, as JSON. Default: null, "", 0 or []',
+      describe: 'Initial value of each object, as JSON',
+      defaultDescription: 'null, "", 0 or []',
     })
     .option('budget', {
       type: 'number',
       requiresArg: true,
-      describe: 'Maximum search steps before the verdict is undecided. Default: 2,000,000',
+      describe: 'Maximum search steps before the verdict is undecided',
+      defaultDescription: '2,000,000',
     })
     .option('json', { type: 'boolean', default: false, describe: 'Print the result as JSON' });

@@ -35,17 +35,17 @@ export const estimateOptions = <T>(command: Argv<T>) =>
     .option('writes', text('Writes per active user per day, such as 2, or a total rate, such as 500/min'))
     .option('reads', text('Reads per active user per day, or a total rate'))
     .option('size', text('Size of one written item, such as 140B'))
-    .option('keep', text('Retention period. Default: 5 years'))
+    .option('keep', { ...text('Retention period'), defaultDescription: '5 years' })
     .option('growth', text('Annual growth in writes, such as 30%'))
     .option('cache', text('Share of one day’s reads to cache in memory'))
     .option('server', text('Throughput of one server, such as 1k/s'))
-    .option('peak', number('Ratio of peak to mean load. Default: 2'))
-    .option('replicas', number('Replication factor. Default: 3'))
+    .option('peak', { ...number('Ratio of peak to mean load'), defaultDescription: '2' })
+    .option('replicas', { ...number('Replication factor'), defaultDescription: '3' })
     .option(
       'measure',
       text('Simulate the file’s components for this long, such as 100years, and report their availability'),
     )
-    .option('seed', text('Random seed for --measure. Default: estimate'))
+    .option('seed', { ...text('Random seed for --measure'), defaultDescription: 'estimate' })
     .option('design', { type: 'boolean', default: false, describe: 'Print a YAML design of one server at peak load' })
     .option('latencies', {
       type: 'boolean',

@@ -22,14 +22,14 @@ export interface ExperimentArguments extends OutletArguments {
 export interface SweepArguments extends ExperimentArguments {
   readonly scenario: string;
   readonly grid?: readonly string[] | undefined;
-  readonly figure?: readonly string[] | undefined;
+  readonly metric?: readonly string[] | undefined;
 }
 
 export interface CompareArguments extends ExperimentArguments {
   readonly first: string;
   readonly second: string;
   readonly with?: readonly string[] | undefined;
-  readonly figure?: readonly string[] | undefined;
+  readonly metric?: readonly string[] | undefined;
 }
 
 export interface CapacityArguments extends ExperimentArguments {
@@ -45,9 +45,8 @@ export const outletOptions = <T>(command: Argv<T>) =>
   command
     .option('reporter', {
       alias: 'r',
-      ...words(
-        `Output format: ${EXPERIMENT_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable. Default: table`,
-      ),
+      ...words(`Output format: ${EXPERIMENT_REPORTERS.join(' | ')}. Use name=path to write a file. Repeatable`),
+      defaultDescription: 'table',
     })
     .option('json', {
       type: 'boolean',
@@ -62,7 +61,7 @@ export const outletOptions = <T>(command: Argv<T>) =>
       describe: 'Folder for HTML reports',
     });
 
-const FIGURE = 'Metric to report, such as goodput, ok, latency.p99, */attempts or database/cpu.queue.max. Repeatable';
+const METRIC = 'Metric to report, such as goodput, ok, latency.p99, */attempts or database/cpu.queue.max. Repeatable';
 
 const shared = <T>(command: Argv<T>) =>
   outletOptions(
@@ -70,7 +69,8 @@ const shared = <T>(command: Argv<T>) =>
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: 'Random seed. Replication k of every configuration uses <seed>/<k>. Default: random, and printed',
+        describe: 'Random seed. Replication k of every configuration uses <seed>/<k>',
+        defaultDescription: 'random, and printed',
       })
       .option('param', PARAM)
       .option('faults', FAULTS)
@@ -78,7 +78,8 @@ const shared = <T>(command: Argv<T>) =>
         alias: 'n',
         type: 'number',
         requiresArg: true,
-        describe: 'Independent runs per configuration. Default: 5; capacity uses up to 80 near the limit',
+        describe: 'Independent runs per configuration',
+        defaultDescription: '5; capacity uses up to 80 near the limit',
       })
       .option('warm-up', {
         type: 'string',
@@ -97,7 +98,7 @@ export const sweepOptions = <T>(command: Argv<T>) =>
         'Parameter values: name=v1,v2,… or name=from..to:step (1..5:1, 50/s..90/s:10/s). Repeatable; every combination runs',
       ),
     })
-    .option('figure', { alias: 'f', ...words(FIGURE) });
+    .option('metric', { alias: 'f', ...words(METRIC) });
 
 export const compareOptions = <T>(command: Argv<T>) =>
   shared(command)
@@ -111,7 +112,7 @@ export const compareOptions = <T>(command: Argv<T>) =>
       'with',
       words('Set a parameter of the second scenario only: name=value. Repeatable; --param applies to both'),
     )
-    .option('figure', { alias: 'f', ...words(FIGURE) });
+    .option('metric', { alias: 'f', ...words(METRIC) });
 
 export const capacityOptions = <T>(command: Argv<T>) =>
   shared(command)
@@ -130,12 +131,14 @@ export const capacityOptions = <T>(command: Argv<T>) =>
     .option('from', {
       type: 'string',
       requiresArg: true,
-      describe: 'Lowest load to try, such as 20/s. Default: the parameter’s minimum, or found by halving',
+      describe: 'Lowest load to try, such as 20/s',
+      defaultDescription: 'the parameter’s minimum, or found by halving',
     })
     .option('to', {
       type: 'string',
       requiresArg: true,
-      describe: 'Highest load to try. Default: the parameter’s maximum, or found by doubling',
+      describe: 'Highest load to try',
+      defaultDescription: 'the parameter’s maximum, or found by doubling',
     })
     .option('precision', {
       type: 'number',

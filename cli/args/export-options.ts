@@ -5,7 +5,7 @@ import { FAULTS, PARAM } from './shared-options.ts';
 const EXPORT_FORMATS = ['perfetto', 'shiviz', 'otlp', 'csv'] as const;
 
 export interface ExportArguments {
-  readonly what: string;
+  readonly source: string;
   readonly format: (typeof EXPORT_FORMATS)[number];
   readonly seed?: string | undefined;
   readonly param?: readonly string[] | undefined;
@@ -17,7 +17,7 @@ export interface ExportArguments {
 
 export const exportOptions = <T>(command: Argv<T>) =>
   command
-    .positional('what', {
+    .positional('source', {
       type: 'string',
       demandOption: true,
       describe: 'Scenario name or file, repro file (.json) or HTML report (.html)',
@@ -29,17 +29,24 @@ export const exportOptions = <T>(command: Argv<T>) =>
       describe:
         'perfetto: Chrome trace events for ui.perfetto.dev; shiviz: a log with vector clocks; otlp: OpenTelemetry spans as JSON; csv: metrics',
     })
-    .option('seed', { type: 'string', requiresArg: true, describe: 'Random seed. Default: the scenario’s seed' })
+    .option('seed', {
+      type: 'string',
+      requiresArg: true,
+      describe: 'Random seed',
+      defaultDescription: 'the scenario’s seed',
+    })
     .option('param', PARAM)
     .option('faults', FAULTS)
     .option('from', {
       type: 'string',
       requiresArg: true,
-      describe: 'Start of the recorded window, such as 4.5s. Default: 0s',
+      describe: 'Start of the recorded window, such as 4.5s',
+      defaultDescription: '0s',
     })
     .option('to', {
       type: 'string',
       requiresArg: true,
-      describe: 'End of the recorded window. Default: the end of the run',
+      describe: 'End of the recorded window',
+      defaultDescription: 'the end of the run',
     })
-    .option('file', { type: 'string', requiresArg: true, describe: 'Output file. Default: stdout' });
+    .option('file', { type: 'string', requiresArg: true, describe: 'Output file', defaultDescription: 'stdout' });

@@ -7,6 +7,13 @@ export const RUNNERS = ['node', 'vitest', 'jest'] as const;
 export const initOptions = <T>(command: Argv<T>) =>
   command
     .positional('folder', { type: 'string', default: '.', describe: 'Project folder, created if it does not exist' })
+    .option('typescript', {
+      alias: 'ts',
+      type: 'boolean',
+      default: false,
+      describe:
+        'Write a scenario and a test in TypeScript instead of a YAML design (in JavaScript if the test runner needs it)',
+    })
     .option('ci', {
       choices: RECIPES,
       default: 'github' as const satisfies (typeof RECIPES)[number],
@@ -16,5 +23,6 @@ export const initOptions = <T>(command: Argv<T>) =>
     .option('test', {
       choices: RUNNERS,
       requiresArg: true,
-      describe: 'Test runner to write a test for. Default: the project’s runner, or node',
+      describe: 'Test runner to write the test for. Implies --typescript',
+      defaultDescription: 'the project’s runner, or node',
     });

@@ -7,7 +7,7 @@ export interface JourneyArguments extends OutletArguments {
   readonly designs?: readonly string[] | undefined;
   readonly seed: string;
   readonly param?: readonly string[] | undefined;
-  readonly crowd: number;
+  readonly spike: number;
   readonly jobs?: number | undefined;
 }
 
@@ -17,11 +17,12 @@ export const journeyOptions = <T>(command: Argv<T>) =>
       .positional('designs', {
         type: 'string',
         array: true,
-        describe: 'YAML designs, one for each step. Default: the bundled journey from one server to millions of users',
+        describe: 'YAML designs, one for each step',
+        defaultDescription: 'the bundled journey from one server to millions of users',
       })
       .option('seed', { type: 'string', requiresArg: true, default: 'journey', describe: 'Random seed for every run' })
       .option('param', PARAM)
-      .option('crowd', {
+      .option('spike', {
         type: 'number',
         requiresArg: true,
         default: 5,
@@ -31,6 +32,7 @@ export const journeyOptions = <T>(command: Argv<T>) =>
         alias: 'j',
         type: 'number',
         requiresArg: true,
-        describe: 'Number of worker threads. Default: one per core',
+        describe: 'Number of worker threads',
+        defaultDescription: 'one per core',
       }),
   );

@@ -11,6 +11,12 @@ export interface KnownOption {
   readonly isRepeatable: boolean;
   /** The allowed values, if they are restricted. */
   readonly choices?: readonly string[];
+  readonly isRequired: boolean;
+  /** The help text. */
+  readonly description: string;
+  readonly defaultValue: unknown;
+  /** The help text for a default that is not a fixed value. */
+  readonly defaultDescription: string | undefined;
 }
 
 /** Adds the options that every command has, besides `--help` and `--version`. */
@@ -20,15 +26,26 @@ export const commonOptions = <T>(parser: Argv<T>) =>
     describe: 'Force coloured output; --no-color disables it',
   });
 
+interface Declaring {
+  readonly options: (parser: Argv) => unknown;
+}
+
 /** Returns the options of a command, or the global options if none is given. */
-export function optionsOf(command?: { readonly options: (parser: Argv) => unknown }): readonly KnownOption[] {
-  const parser = commonOptions(yargs([]));
+export const optionsOf = (command?: Declaring): readonly KnownOption[] => declared(command, false);
+
+/** Returns the positional arguments of a command. */
+export const positionalsOf = (command: Declaring): readonly KnownOption[] => declared(command, true);
+
+function declared(command: Declaring | undefined, isPositional: boolean): readonly KnownOption[] {
+  const parser = commonOptions(yargs([]).locale('en'));
   command?.options(parser);
-  const { key, alias, boolean: flags, array, choices, default: defaults } = (parser as unknown as Inside).getOptions();
-  const positionals = (parser as unknown as Inside).getGroups()['Positionals:'] ?? [];
-  const others = new Set([...positionals, ...Object.values(alias).flat()]);
+  const inside = parser as unknown as Inside;
+  const { key, alias, boolean: flags, array, choices, default: defaults, defaultDescription } = inside.getOptions();
+  const descriptions = inside.getInternalMethods().getUsageInstance().getDescriptions();
+  const positionals = inside.getGroups()['Positionals:'] ?? [];
+  const aliases = Object.values(alias).flat();
   return Object.keys(key)
-    .filter((name) => !others.has(name))
+    .filter((name) => !aliases.includes(name) && positionals.includes(name) === isPositional)
     .map((name) => ({
       name,
       aliases: alias[name] ?? [],
@@ -36,6 +53,11 @@ export function optionsOf(command?: { readonly options: (parser: Argv) => unknow
       isOn: defaults[name] === true,
       isRepeatable: array.includes(name),
       ...(choices[name] === undefined ? {} : { choices: choices[name] }),
+      isRequired: Object.hasOwn(inside.getDemandedOptions(), name),
+      // yargs marks its own texts for translation.
+      description: (descriptions[name] ?? '').replace('__yargsString__:', ''),
+      defaultValue: defaults[name],
+      defaultDescription: defaultDescription[name],
     }));
 }
 
@@ -50,7 +72,10 @@ export function withoutHelpAhead<T>(parser: Argv<T>): Argv<T> {
 
 /** The yargs internals that its type declarations omit. */
 interface Inside {
-  getInternalMethods(): { getUsageInstance(): { cacheHelpMessage(): void } };
+  getInternalMethods(): {
+    getUsageInstance(): { cacheHelpMessage(): void; getDescriptions(): Readonly<Record<string, string>> };
+  };
+  getDemandedOptions(): Readonly<Record<string, unknown>>;
   getGroups(): Readonly<Record<string, readonly string[]>>;
   getOptions(): {
     readonly key: Readonly<Record<string, unknown>>;
@@ -59,5 +84,6 @@ interface Inside {
     readonly array: readonly string[];
     readonly choices: Readonly<Record<string, readonly string[]>>;
     readonly default: Readonly<Record<string, unknown>>;
+    readonly defaultDescription: Readonly<Record<string, string>>;
   };
 }

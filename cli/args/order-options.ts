@@ -34,17 +34,20 @@ export const orderOptions = <T>(command: Argv<T>) =>
     .option('runs', {
       type: 'number',
       requiresArg: true,
-      describe: 'Number of orders to run. Default: 1000; 100000 for exhaustive',
+      describe: 'Number of orders to run',
+      defaultDescription: '1000; 100000 for exhaustive',
     })
     .option('depth', {
       type: 'number',
       requiresArg: true,
-      describe: 'For pct: the bug depth, which is the number of events that must be out of order. Default: 3',
+      describe: 'For pct: the bug depth, which is the number of events that must be out of order',
+      defaultDescription: '3',
     })
     .option('deviations', {
       type: 'number',
       requiresArg: true,
-      describe: 'For exhaustive: maximum deviations from the default order in one run. Default: no limit',
+      describe: 'For exhaustive: maximum deviations from the default order in one run',
+      defaultDescription: 'no limit',
     })
     .option('prune', {
       type: 'boolean',
@@ -59,7 +62,8 @@ export const orderOptions = <T>(command: Argv<T>) =>
     .option('faults', {
       type: 'string',
       requiresArg: true,
-      describe: 'Fault schedule for every run: a JSON file, or an inline JSON array. Default: the scenario’s faults',
+      describe: 'Fault schedule for every run: a JSON file, or an inline JSON array',
+      defaultDescription: 'the scenario’s faults',
     })
     .group(
       [
@@ -76,7 +80,7 @@ export const orderOptions = <T>(command: Argv<T>) =>
         'latency',
         'faults',
       ],
-      'Orders:',
+      'Order search:',
     );
 
 /** Adds the options that bound the set of orders. */
@@ -85,22 +89,30 @@ const boundOptions = <T>(command: Argv<T>) =>
     .option('choices', {
       type: 'number',
       requiresArg: true,
-      describe: 'Maximum scheduling decisions per run; later events use the default order. Default: 1000',
+      describe: 'Maximum scheduling decisions per run; later events use the default order',
+      defaultDescription: '1000',
     })
-    .option('drops', { type: 'number', requiresArg: true, describe: 'Maximum datagrams dropped per run. Default: 0' })
+    .option('drops', {
+      type: 'number',
+      requiresArg: true,
+      describe: 'Maximum datagrams dropped per run',
+      defaultDescription: '0',
+    })
     .option('duplicates', {
       type: 'number',
       requiresArg: true,
-      describe: 'Maximum datagrams duplicated per run. Default: 0',
+      describe: 'Maximum datagrams duplicated per run',
+      defaultDescription: '0',
     })
     .option('timers', {
       choices: ['clock', 'node', 'any'] as const,
       requiresArg: true,
-      describe:
-        'When timers fire. clock: when due; node: a node may be late; any: also in any order within a node. Default: clock',
+      describe: 'When timers fire. clock: when due; node: a node may be late; any: also in any order within a node',
+      defaultDescription: 'clock',
     })
     .option('latency', {
       type: 'string',
       requiresArg: true,
-      describe: 'Bounds on message latency, such as 1ms..50ms, or 1ms.. for no upper bound. Default: 0ms..',
+      describe: 'Bounds on message latency, such as 1ms..50ms, or 1ms.. for no upper bound',
+      defaultDescription: '0ms..',
     });

@@ -32,15 +32,9 @@ export function hostTime(option: string, word: string): number {
 const LONGEST = 2 ** 31;
 
 /** Returns the number of runs to spend on shrinking one failure, or 0 if shrinking is off. */
-export function minimiseRunsFrom({
-  minimise,
-  budget,
-}: {
-  readonly minimise: boolean;
-  readonly budget: number;
-}): number {
+export function minimiseRunsFrom({ shrink, budget }: { readonly shrink: boolean; readonly budget: number }): number {
   const runs = wholeNumber('--budget', budget);
-  return minimise ? runs : 0;
+  return shrink ? runs : 0;
 }
 
 export function wholeNumber(option: string, value: number, least = 1): number {

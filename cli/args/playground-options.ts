@@ -11,7 +11,8 @@ export const playgroundOptions = <T>(command: Argv<T>) =>
     .option('from', {
       type: 'string',
       requiresArg: true,
-      describe: 'Folder of YAML designs. Default: the bundled examples',
+      describe: 'Folder of YAML designs',
+      defaultDescription: 'the bundled examples',
     })
     .option('scenarios', {
       type: 'boolean',

@@ -1,6 +1,6 @@
 /** The options of `orrery run` and `orrery replay`. */
 import type { Argv } from 'yargs';
-import { FAULTS, limitOption, PAGES, PARAM } from './shared-options.ts';
+import { FAULTS, timeoutOption, PAGES, PARAM } from './shared-options.ts';
 
 export const REPORTERS = ['list', 'json', 'junit', 'html', 'github', 'silent'] as const;
 
@@ -13,7 +13,8 @@ const outputs = <T>(command: Argv<T>) =>
       array: true,
       nargs: 1,
       requiresArg: true,
-      describe: `Output format: ${REPORTERS.join(' | ')}. Use name=path to write a file (a folder for html). Repeatable. Default: list`,
+      describe: `Output format: ${REPORTERS.join(' | ')}. Use name=path to write a file (a folder for html). Repeatable`,
+      defaultDescription: 'list',
     })
     .option('json', {
       type: 'boolean',
@@ -22,8 +23,8 @@ const outputs = <T>(command: Argv<T>) =>
     })
     .option('summary', {
       type: 'boolean',
-      describe:
-        'Print latency, errors, utilisation and every check; --no-summary disables this. Default: on for a single run',
+      describe: 'Print latency, errors, utilisation and every check; --no-summary disables this',
+      defaultDescription: 'on for a single run',
     })
     .option('out', {
       alias: 'o',
@@ -47,16 +48,18 @@ export const runOptions = <T>(command: Argv<T>) =>
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: 'Random seed. Default: each scenario’s seed',
+      describe: 'Random seed',
+      defaultDescription: 'each scenario’s seed',
     })
     .option('param', PARAM)
     .option('faults', FAULTS)
-    .option('limit', limitOption('10m'))
+    .option('timeout', timeoutOption('10m'))
     .option('jobs', {
       alias: 'j',
       type: 'number',
       requiresArg: true,
-      describe: 'Number of worker threads. Results do not depend on it. Default: one per core',
+      describe: 'Number of worker threads. Results do not depend on it',
+      defaultDescription: 'one per core',
     })
     .option('watch', {
       alias: 'w',
@@ -76,7 +79,7 @@ export const replayOptions = <T>(command: Argv<T>) =>
     .option('scenario', {
       type: 'string',
       requiresArg: true,
-      describe:
-        'Scenario file or bundled scenario name. Default: the path in the repro, relative to the repro or the current folder',
+      describe: 'Scenario file or bundled scenario name',
+      defaultDescription: 'the path in the repro, relative to the repro or the current folder',
     })
-    .option('limit', limitOption('10m'));
+    .option('timeout', timeoutOption('10m'));

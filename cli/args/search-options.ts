@@ -1,7 +1,7 @@
 /** The options of `orrery search` and `orrery merge`. */
 import type { Argv } from 'yargs';
 import { PROFILES } from '../../sim/faults/nemesis/profiles.ts';
-import { limitOption, PAGES, PARAM, type PageKind } from './shared-options.ts';
+import { timeoutOption, PAGES, PARAM, type PageKind } from './shared-options.ts';
 import { orderOptions, type OrderArguments } from './order-options.ts';
 
 export const PROFILE_NAMES = Object.keys(PROFILES);
@@ -21,10 +21,10 @@ export interface SearchArguments extends OrderArguments {
   readonly pages: PageKind;
   readonly json: boolean;
   readonly checkDeterminism: boolean;
-  readonly minimise: boolean;
+  readonly shrink: boolean;
   readonly budget: number;
   readonly futures: number;
-  readonly limit: string;
+  readonly timeout: string;
 }
 
 export const searchOptions = <T>(command: Argv<T>) =>
@@ -34,11 +34,13 @@ export const searchOptions = <T>(command: Argv<T>) =>
       array: true,
       nargs: 1,
       requiresArg: true,
-      describe: `Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns. Default: the profiles that the scenario claims to withstand`,
+      describe: `Fault profile: ${PROFILE_NAMES.join(', ')}. Repeatable; profiles take turns`,
+      defaultDescription: 'the profiles that the scenario claims to withstand',
     })
     .option('param', PARAM)
     .option('bail', { type: 'boolean', default: false, describe: 'Stop at the first failure' })
-    .option('minimise', {
+    .option('shrink', {
+      alias: ['minimise', 'minimize'],
       type: 'boolean',
       default: true,
       describe: 'Shrink each distinct failure; --no-shrink reports one unshrunk failure per check',
@@ -87,25 +89,28 @@ const amountOptions = <T>(command: Argv<T>) =>
     .option('seed', {
       type: 'string',
       requiresArg: true,
-      describe: 'Random seed. Default: random, and printed first',
+      describe: 'Random seed',
+      defaultDescription: 'random, and printed first',
     })
     .option('schedules', {
       alias: 'seeds',
       type: 'number',
       requiresArg: true,
-      describe: 'Number of fault schedules, each with its own seed. Default: 1000; no limit with --time',
+      describe: 'Number of fault schedules, each with its own seed',
+      defaultDescription: '1000; no limit with --time',
     })
     .option('time', {
       type: 'string',
       requiresArg: true,
-      describe:
-        'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk. Default: no limit',
+      describe: 'Stop generating schedules after this long, such as 2m. Failures already found are still shrunk',
+      defaultDescription: 'no limit',
     })
     .option('jobs', {
       alias: 'j',
       type: 'number',
       requiresArg: true,
-      describe: 'Number of worker threads. Results do not depend on it. Default: one per core',
+      describe: 'Number of worker threads. Results do not depend on it',
+      defaultDescription: 'one per core',
     })
     .option('fleet', {
       type: 'boolean',
@@ -113,7 +118,7 @@ const amountOptions = <T>(command: Argv<T>) =>
       describe:
         'Distribute the search to machines that run orrery worker. --jobs then limits roughly how many of their threads it uses',
     })
-    .option('limit', limitOption('1m'))
+    .option('timeout', timeoutOption('1m'))
     .option('shard', {
       type: 'string',
       requiresArg: true,
@@ -133,13 +138,14 @@ export const mergeOptions = <T>(command: Argv<T>) =>
       alias: 'o',
       type: 'string',
       requiresArg: true,
-      describe:
-        'Merged search file. Repros and HTML reports are written next to it. Default: orrery-report/<scenario>-<seed>.search.json',
+      describe: 'Merged search file. Repros and HTML reports are written next to it',
+      defaultDescription: 'orrery-report/<scenario>-<seed>.search.json',
     })
     .option('scenario', {
       type: 'string',
       requiresArg: true,
-      describe: 'Scenario file or bundled scenario name. Default: the path in the search files',
+      describe: 'Scenario file or bundled scenario name',
+      defaultDescription: 'the path in the search files',
     })
     .option('pages', PAGES)
     .option('json', { type: 'boolean', default: false, describe: 'Print the merged search file as JSON' });

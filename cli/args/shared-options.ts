@@ -32,7 +32,7 @@ export const PAGES = {
 } as const satisfies Options;
 
 /** Declares the wall-clock timeout of one run. */
-export const limitOption = (usual: string) =>
+export const timeoutOption = (usual: string) =>
   ({
     type: 'string',
     requiresArg: true,

@@ -23,18 +23,21 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
       .option('seed', {
         type: 'string',
         requiresArg: true,
-        describe: 'Random seed for every run. Default: the scenario’s seed',
+        describe: 'Random seed for every run',
+        defaultDescription: 'the scenario’s seed',
       })
       .option('param', PARAM)
       .option('at', {
         type: 'string',
         requiresArg: true,
-        describe: 'Time at which each fault starts. Default: a quarter of the way through the run',
+        describe: 'Time at which each fault starts',
+        defaultDescription: 'a quarter of the way through the run',
       })
       .option('for', {
         type: 'string',
         requiresArg: true,
-        describe: 'Duration of each fault. Default: two fifths of the run',
+        describe: 'Duration of each fault',
+        defaultDescription: 'two fifths of the run',
       })
       .option('pairs', {
         type: 'boolean',
@@ -45,11 +48,15 @@ export const weakPointsOptions = <T>(command: Argv<T>) =>
         'shared',
         words('Shared dependency, such as a certificate, whose nodes fail together: name=node,node. Repeatable'),
       )
-      .option('clients', words('Client group whose requests count. Repeatable. Default: each group separately'))
+      .option('clients', {
+        ...words('Client group whose requests count. Repeatable'),
+        defaultDescription: 'each group separately',
+      })
       .option('jobs', {
         alias: 'j',
         type: 'number',
         requiresArg: true,
-        describe: 'Number of worker threads. Default: one per core',
+        describe: 'Number of worker threads',
+        defaultDescription: 'one per core',
       }),
   );

@@ -6,11 +6,13 @@ export const workerOptions = <T>(command: Argv<T>) =>
     .positional('scenarios', {
       type: 'string',
       array: true,
-      describe: 'Scenarios whose searches to join. Default: your project’s and the bundled scenarios',
+      describe: 'Scenarios whose searches to join',
+      defaultDescription: 'your project’s and the bundled scenarios',
     })
     .option('jobs', {
       alias: 'j',
       type: 'number',
       requiresArg: true,
-      describe: 'Number of worker threads. Default: one per core',
+      describe: 'Number of worker threads',
+      defaultDescription: 'one per core',
     });

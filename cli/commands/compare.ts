@@ -22,7 +22,7 @@ export async function compareScenarios(
   const names: readonly [string, string] =
     a.name === b.name ? [a.name, `${b.name} ${withText(own)}`] : [a.name, b.name];
   const outlets = outletsOf(args, `${a.name}-compare-${b.name}`);
-  const options = { ...replicationOptions(args), ...(args.figure === undefined ? {} : { figures: args.figure }) };
+  const options = { ...replicationOptions(args), ...(args.metric === undefined ? {} : { figures: args.metric }) };
   const { seed, replications = 0 } = options;
   terminal.err(`seed ${seed} · ${names.join(' | ')} · ${replications} pairs`);
   const comparison = await inOwnTurn(() =>

@@ -8,6 +8,7 @@
 import { basename } from 'node:path';
 import { bundledList } from '../load/bundled-list.ts';
 import { COMMANDS, commandIn, type Command } from './registry.ts';
+import { withCurrentFlags } from '../args/deprecated-flags.ts';
 import { optionsOf, type KnownOption } from '../args/known-options.ts';
 import type { ListedParam, ListedScenario } from '../load/scenario-list.ts';
 
@@ -48,10 +49,15 @@ async function candidatesFor(before: readonly string[], current: string): Promis
 
 const nameOf = ({ name }: Command): string => name;
 
-const optionNamed = (word: string, options: readonly KnownOption[]): KnownOption | undefined =>
-  options.find(({ name, aliases }) =>
-    [name, ...aliases].some((one) => word === `${one.length === 1 ? '-' : '--'}${one}`),
+function optionNamed(word: string, options: readonly KnownOption[]): KnownOption | undefined {
+  const [current] = withCurrentFlags(
+    [word],
+    options.map(({ name }) => name),
   );
+  return options.find(({ name, aliases }) =>
+    [name, ...aliases].some((one) => current === `${one.length === 1 ? '-' : '--'}${one}`),
+  );
+}
 
 /** Returns the options that are repeatable or not yet given. */
 function optionWords(options: readonly KnownOption[], before: readonly string[]): string[] {

@@ -11,12 +11,12 @@ import { isDocument, readDesign } from '../load/yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 
 export async function explainDocument(
-  { document, param = [] }: { readonly document: string; readonly param?: readonly string[] | undefined },
+  { design, param = [] }: { readonly design: string; readonly param?: readonly string[] | undefined },
   terminal: Terminal,
 ): Promise<ExitCode> {
-  if (!isDocument(document))
-    throw new ConfigError('design', document, 'a YAML design (.yaml); other scenarios are already code');
-  terminal.out(designToTypeScript(await readDesign(document), readParamWords(param)).trimEnd());
+  if (!isDocument(design))
+    throw new ConfigError('design', design, 'a YAML design (.yaml); other scenarios are already code');
+  terminal.out(designToTypeScript(await readDesign(design), readParamWords(param)).trimEnd());
   return ExitCode.asExpected;
 }
 

@@ -30,8 +30,8 @@ const DOCUMENTS: Readonly<Record<ExportArguments['format'], (result: RunResult) 
 
 export async function exportRun(args: ExportArguments, terminal: Terminal): Promise<ExitCode> {
   const record = recordingOf(args);
-  const result = /\.(json|html)$/.test(args.what)
-    ? await runOfRepro(args, readRepro(args.what), record, terminal)
+  const result = /\.(json|html)$/.test(args.source)
+    ? await runOfRepro(args, readRepro(args.source), record, terminal)
     : await runOfScenario(args, record);
   if (result.trace !== undefined && result.trace.omitted > 0) {
     terminal.err(
@@ -59,7 +59,7 @@ function recordingOf({ format, from, to }: ExportArguments): TraceOptions | unde
 }
 
 async function runOfScenario(args: ExportArguments, record: TraceOptions | undefined): Promise<RunResult> {
-  const { scenario } = await oneScenario(args.what);
+  const { scenario } = await oneScenario(args.source);
   if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty string');
   return inOwnTurn(() =>
     run(scenario, {
@@ -72,7 +72,7 @@ async function runOfScenario(args: ExportArguments, record: TraceOptions | undef
 }
 
 async function runOfRepro(
-  { what, seed, param, faults }: ExportArguments,
+  { source, seed, param, faults }: ExportArguments,
   repro: Repro,
   record: TraceOptions | undefined,
   terminal: Terminal,
@@ -81,7 +81,7 @@ async function runOfRepro(
     if (given !== undefined)
       throw new ConfigError(`--${option}`, given, 'this option only with a scenario; a repro stores its own value');
   }
-  const { scenario } = await scenarioFrom(repro, what, undefined, terminal);
+  const { scenario } = await scenarioFrom(repro, source, undefined, terminal);
   return inOwnTurn(() =>
     run(scenario, {
       ...replayOptionsOf(repro),

@@ -1,5 +1,5 @@
 /**
- * `orrery init`: adds a starter design, a test and project settings to a new or existing folder. It never overwrites a
+ * `orrery init`: adds a starter design and project settings to a new or existing folder. It never overwrites a
  * file.
  */
 import { existsSync, lstatSync } from 'node:fs';
@@ -8,8 +8,9 @@ import { ConfigError } from '../../sim/index.ts';
 import { quoted } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { checkWritable, writeWhole } from '../host/files.ts';
-import { nextCommands, planFor, posix, type Plan } from '../project/init-plan.ts';
-import { designText } from '../project/templates/scenario.ts';
+import { designPlan, nextCommands, posix, scenarioPlan, type CodePlan, type Plan } from '../project/init-plan.ts';
+import { STARTER_DESIGN } from '../project/templates/design.ts';
+import { starterScenario } from '../project/templates/scenario.ts';
 import { githubRecipe, gitlabRecipe } from '../project/templates/ci-workflows.ts';
 import { compilerText, EDITOR, IGNORED, packageText } from '../project/templates/settings.ts';
 import { environmentText, testText, type Runner } from '../project/templates/test.ts';
@@ -19,13 +20,14 @@ import type { RECIPES } from '../args/init-options.ts';
 interface InitArguments {
   readonly folder: string;
   readonly ci: (typeof RECIPES)[number];
+  readonly typescript: boolean;
   readonly test?: Runner | undefined;
 }
 
-export function initProject({ folder, ci, test }: InitArguments, terminal: Terminal): ExitCode {
+export function initProject({ folder, ci, typescript, test }: InitArguments, terminal: Terminal): ExitCode {
   if (folder === '') throw new ConfigError('folder', folder, 'a folder, such as designs');
   checkWritable(folder, 'folder');
-  const plan = planFor(resolve(folder), test);
+  const plan = typescript || test !== undefined ? scenarioPlan(resolve(folder), test) : designPlan(resolve(folder));
   const [written, left]: [string[], string[]] = [[], []];
   for (const [path, text] of filesOf(plan, ci)) {
     const shown = relative('.', path);
@@ -50,18 +52,27 @@ const isThere = (path: string): boolean => existsSync(path) || lstatSync(path, {
 type File = readonly [path: string, text: string];
 
 function filesOf(plan: Plan, ci: InitArguments['ci']): readonly File[] {
-  const { folder, typed, runner, design, test, environment, package: packaged, recipe } = plan;
-  const fromPackage = `./${posix(relative(dirname(packaged.file), join(folder, environment)))}`;
+  const { folder, design, code, package: packaged, recipe } = plan;
   const files: File[] = [
-    [join(folder, design), designText(typed)],
-    [join(folder, test), testText(runner, design, fromPackage)],
+    ...(code === undefined ? [[join(folder, design), STARTER_DESIGN] as const] : codeFiles(plan, code)),
     [packaged.file, packageText({ folder, test: packaged.script, dependencies: packaged.dependencies })],
     [join(folder, '.gitignore'), IGNORED],
     [join(recipe.place, '.vscode/settings.json'), EDITOR],
   ];
-  if (runner === 'jest') files.push([join(folder, environment), environmentText(design)]);
-  if (typed && !plan.hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner === 'node')]);
   if (ci === 'github') files.push([join(recipe.place, '.github/workflows/orrery.yml'), githubRecipe(recipe)]);
   if (ci === 'gitlab') files.push([join(recipe.place, '.gitlab-ci.yml'), gitlabRecipe(recipe)]);
+  return files;
+}
+
+/** Returns the starter scenario, its test and the files that they need. */
+function codeFiles({ folder, design, package: packaged }: Plan, code: CodePlan): readonly File[] {
+  const { typed, runner, test, environment, hasCompiler } = code;
+  const fromPackage = `./${posix(relative(dirname(packaged.file), join(folder, environment)))}`;
+  const files: File[] = [
+    [join(folder, design), starterScenario(typed)],
+    [join(folder, test), testText(runner, design, fromPackage)],
+  ];
+  if (runner === 'jest') files.push([join(folder, environment), environmentText(design)]);
+  if (typed && !hasCompiler) files.push([join(folder, 'tsconfig.json'), compilerText(runner === 'node')]);
   return files;
 }

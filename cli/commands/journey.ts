@@ -53,8 +53,8 @@ export async function showJourney(
   return ExitCode.asExpected;
 }
 
-async function tasksOf({ designs = [], seed, crowd, param = [] }: JourneyArguments): Promise<readonly StepTask[]> {
-  if (!(crowd > 1)) throw new ConfigError('--crowd', crowd, 'a number above 1');
+async function tasksOf({ designs = [], seed, spike, param = [] }: JourneyArguments): Promise<readonly StepTask[]> {
+  if (!(spike > 1)) throw new ConfigError('--spike', spike, 'a number above 1');
   const folder = inPackage('examples/journey');
   const paths =
     designs.length > 0
@@ -77,7 +77,7 @@ async function tasksOf({ designs = [], seed, crowd, param = [] }: JourneyArgumen
     });
     const params = Object.fromEntries(own);
     checkParams(specs, params, path);
-    tasks.push({ design, path, text: readText(path, 'document'), params, seed, crowd });
+    tasks.push({ design, path, text: readText(path, 'design'), params, seed, crowd: spike });
   }
   for (const [name, error] of unknown) if (!tasks.some(({ params }) => Object.hasOwn(params, name))) throw error;
   return tasks;

@@ -47,5 +47,5 @@ function documentsIn(folder: string): readonly string[] {
 async function writeScenarios(out: string, call: Call): Promise<ExitCode> {
   const { runScenarios } = await import('./run.ts');
   const asked = { scenarios: [], reporter: ['silent', 'html'], json: false, watch: false, bundled: true } as const;
-  return runScenarios({ ...asked, out, pages: 'recorded', limit: '10m' }, call);
+  return runScenarios({ ...asked, out, pages: 'recorded', timeout: '10m' }, call);
 }

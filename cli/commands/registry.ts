@@ -16,6 +16,7 @@ import { weakPointsOptions } from '../args/weak-points-options.ts';
 import { mergeOptions, PROFILE_NAMES, searchOptions } from '../args/search-options.ts';
 import { workerOptions } from '../args/worker-options.ts';
 import { completionScript, SHELLS } from '../args/completion-scripts.ts';
+import { EXAMPLES } from './examples.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import type { Configuration } from '../project/configuration.ts';
 import type { Terminal } from '../host/terminal.ts';
@@ -58,7 +59,10 @@ const command = <T>(
   name: form.usage.replace(/ .*/, ''),
   options,
   addTo(parser, call, done) {
-    const withDefaults = (own: Argv): Argv<T> => options(own).config(call.defaults ?? {});
+    const withDefaults = (own: Argv): Argv<T> =>
+      options(own)
+        .config(call.defaults ?? {})
+        .example(EXAMPLES[this.name] ?? []);
     parser.command(form.usage, form.describe, withDefaults, async (args) => done(await run(args, call)));
   },
 });
@@ -119,7 +123,7 @@ const RUNS: readonly Command[] = [
   ),
   ofScenarios(
     {
-      usage: 'export <what>',
+      usage: 'export <source>',
       describe: 'Export a run for Perfetto, ShiViz or OpenTelemetry, or as CSV',
     },
     exportOptions,
@@ -231,7 +235,7 @@ const CHECK_HISTORY = command(
 const INIT = command(
   {
     usage: 'init [folder]',
-    describe: 'Create a starter design, a test and a CI workflow. Existing files are kept',
+    describe: 'Create a project with a starter design and a CI workflow, keeping existing files',
   },
   initOptions,
   async (args, { terminal }) => (await import('./init.ts')).initProject(args, terminal),
@@ -240,12 +244,12 @@ const INIT = command(
 const DOCUMENTS: readonly Command[] = [
   command(
     {
-      usage: 'explain <document>',
+      usage: 'explain <design>',
       describe: 'Convert a YAML design to a TypeScript scenario',
     },
     (parser) =>
       parser
-        .positional('document', { type: 'string', demandOption: true, describe: 'YAML design to convert' })
+        .positional('design', { type: 'string', demandOption: true, describe: 'YAML design to convert' })
         .option('param', PARAM),
     async (args, { terminal }) => (await import('./convert.ts')).explainDocument(args, terminal),
   ),
@@ -287,7 +291,8 @@ const COMPLETION = command(
   (parser) =>
     parser.positional('shell', {
       type: 'string',
-      describe: `Shell: ${SHELLS.join(' | ')}. Default: your current shell`,
+      describe: `Shell: ${SHELLS.join(' | ')}`,
+      defaultDescription: 'your current shell',
     }),
   ({ shell }, { terminal }) => {
     terminal.out(completionScript(shell, process.env));

@@ -23,11 +23,11 @@ export interface ReplayArguments extends ReporterArguments {
   readonly scenario?: string | undefined;
   readonly pages: PageKind;
   /** The wall-clock timeout of the run. */
-  readonly limit: string;
+  readonly timeout: string;
 }
 
 export async function replayFile(args: ReplayArguments, terminal: Terminal): Promise<ExitCode> {
-  const limit = hostTime('--limit', args.limit);
+  const limit = hostTime('--timeout', args.timeout);
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
   const path = args.file === 'last' ? join(args.out, 'last.repro.json') : args.file;
   const repro = readRepro(path);

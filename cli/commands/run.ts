@@ -33,7 +33,7 @@ export interface RunArguments extends ReporterArguments {
   readonly faults?: string | undefined;
   readonly pages: PageKind;
   readonly jobs?: number | undefined;
-  readonly limit: string;
+  readonly timeout: string;
   readonly watch: boolean;
   readonly bundled: boolean;
 }
@@ -50,7 +50,7 @@ function settingsFrom(args: RunArguments): Settings {
   const reporters = chosenReporters(args, process.env['GITHUB_ACTIONS'] === 'true');
   const params = readParamWords(args.param ?? []);
   const jobs = wholeNumber('--jobs', args.jobs ?? availableParallelism());
-  const limit = hostTime('--limit', args.limit);
+  const limit = hostTime('--timeout', args.timeout);
   const faults = args.faults === undefined ? undefined : readFaults(args.faults);
   if (args.seed === '') throw new ConfigError('--seed', args.seed, 'a non-empty string');
   const pages = folderOf(reporters, args.out);

@@ -90,7 +90,7 @@ async function planOf(args: SearchArguments, order: StrategyChoice['kind']): Pro
     time: timeFrom(args.time),
     bail: args.bail,
     minimiseRuns: minimiseRunsFrom(args),
-    limit: hostTime('--limit', args.limit),
+    limit: hostTime('--timeout', args.timeout),
   };
 }
 

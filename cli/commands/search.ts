@@ -117,7 +117,7 @@ function planOf(args: SearchArguments, one: LoadedScenario): SearchPlan {
   const schedules = schedulesFrom(args);
   const shard = shardOf(args.shard);
   const params = readParams(one.scenario.params, readParamWords(args.param ?? []));
-  const limit = hostTime('--limit', args.limit);
+  const limit = hostTime('--timeout', args.timeout);
   // This is the first call that builds the scenario's world, so it needs the timeout. If it terminates once, it always
   // does.
   const claimed = within(limit, () => nemesisOf(one.scenario, params).profiles, one.scenario.name);

@@ -23,7 +23,7 @@ export async function sweepScenario(
     ...replicationOptions(args),
     grid: readGridWords(args.grid ?? [], scenario.params),
     params: readParamWords(args.param ?? []),
-    ...(args.figure === undefined ? {} : { figures: args.figure }),
+    ...(args.metric === undefined ? {} : { figures: args.metric }),
   };
   const { seed, replications = 0 } = options;
   const count = sweepPoints(scenario, options).length;

@@ -1,7 +1,7 @@
 /** Reads and validates `orrery.config.*`, which is found in the current folder or a parent. */
 import { existsSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { checkOptions, ConfigError, oneOf, type OptionFields, type ProjectConfig } from '../../sim/index.ts';
+import { checkOptions, ConfigError, oneOf, renamedTo, type OptionFields, type ProjectConfig } from '../../sim/index.ts';
 import { REPORTERS } from '../args/run-options.ts';
 import { PAGES } from '../args/shared-options.ts';
 import { hostTime, wholeNumber } from '../args/parse-values.ts';
@@ -10,19 +10,22 @@ import { importFile } from '../load/load-scenario.ts';
 import { checkOptionLimit } from '../args/option-limits.ts';
 import { CONFIGURATIONS } from './project.ts';
 
-const FIELDS: OptionFields<ProjectConfig> = {
+type Settings = ProjectConfig & { readonly timeout?: string };
+
+const FIELDS: OptionFields<Settings> = {
   scenarios: true,
   out: true,
   reporters: true,
   jobs: true,
-  limit: true,
+  timeout: true,
+  limit: renamedTo('timeout'),
   pages: true,
 };
 
 export interface Configuration {
   /** The folder that contains the file, which is the project root. */
   readonly root: string;
-  readonly config: ProjectConfig;
+  readonly config: Settings;
 }
 
 /**
@@ -44,10 +47,9 @@ export async function configurationIn(root: string): Promise<Configuration> {
   }
 }
 
-function checked(given: unknown, where: string): ProjectConfig {
-  checkOptions(given, FIELDS, where);
-  const config = given as ProjectConfig;
-  const { scenarios, out, reporters, jobs, limit, pages } = config;
+function checked(given: unknown, where: string): Settings {
+  const config = checkOptions(given as Settings, FIELDS, where);
+  const { scenarios, out, reporters, jobs, timeout, pages } = config;
   const globs: unknown = typeof scenarios === 'string' ? [scenarios] : scenarios;
   if (globs !== undefined && !(isTexts(globs) && globs.some((glob) => !glob.startsWith('!'))))
     throw new ConfigError(`${where}.scenarios`, scenarios, 'a glob such as designs/*.ts, or a list of globs');
@@ -58,9 +60,9 @@ function checked(given: unknown, where: string): ProjectConfig {
   }
   if (jobs !== undefined) wholeNumber(`${where}.jobs`, jobs);
   checkOptionLimit('jobs', jobs, `${where}.jobs`);
-  if (limit !== undefined && !isTexts([limit]))
-    throw new ConfigError(`${where}.limit`, limit, 'a duration such as 30s');
-  if (limit !== undefined) hostTime(`${where}.limit`, limit);
+  if (timeout !== undefined && !isTexts([timeout]))
+    throw new ConfigError(`${where}.timeout`, timeout, 'a duration such as 30s');
+  if (timeout !== undefined) hostTime(`${where}.timeout`, timeout);
   if (pages !== undefined) oneOf(pages, PAGES.choices, `${where}.pages`);
   return config;
 }
@@ -79,9 +81,9 @@ export function optionsFrom(
 ): Readonly<Record<string, unknown>> {
   const from = (path: string): string => relative('.', resolve(root, path)) || '.';
   const placed = (word: string): string => word.replace(/=(.*)$/s, (_, path: string) => `=${from(path)}`);
-  const { out, reporters, jobs, limit, pages } = config;
+  const { out, reporters, jobs, timeout, pages } = config;
   const ofRun = {
-    limit,
+    timeout,
     // `--json` replaces the configured reporters.
     ...(argv.includes('--json') ? {} : { reporter: reporters?.map(placed) }),
   };

@@ -12,16 +12,22 @@ import type { Runner } from './templates/test.ts';
 
 export interface Plan {
   readonly folder: string;
+  /** The file name of the YAML design or the scenario. */
+  readonly design: string;
+  /** The test of a scenario in code. A YAML design has none. */
+  readonly code?: CodePlan;
+  readonly package: PackagePlan;
+  readonly recipe: RecipePlan;
+}
+
+export interface CodePlan {
   readonly runner: Runner;
   /** Whether to write TypeScript, which requires a runner that supports it natively. */
   readonly typed: boolean;
-  /** The file names of the design and its test. */
-  readonly design: string;
+  /** The file name of the test. */
   readonly test: string;
   /** The file name of the Jest test environment. */
   readonly environment: string;
-  readonly package: PackagePlan;
-  readonly recipe: RecipePlan;
   /** Whether a `tsconfig.json` already applies to the folder. */
   readonly hasCompiler: boolean;
 }
@@ -105,26 +111,46 @@ function nearestWith(folder: string, name: string): string | undefined {
   return found !== undefined && existsSync(join(found, name)) ? found : undefined;
 }
 
-export function planFor(folder: string, asked?: Runner): Plan {
+/** Returns the plan for a YAML design. */
+export function designPlan(folder: string): Plan {
+  const plan = { folder, design: 'first-design.orrery.yaml', package: packagePlan(folder) };
+  return { ...plan, recipe: recipeFor(plan) };
+}
+
+/** Returns the plan for a scenario in code, with a test for the given runner or else the project's. */
+export function scenarioPlan(folder: string, asked?: Runner): Plan {
   const home = nearestWith(folder, 'package.json');
   const known = home === undefined ? { type: 'module' } : packageAt(home);
   const has = dependenciesOf(known);
   const runner = asked ?? (['vitest', 'jest'] as const).find((name) => Object.hasOwn(has, name)) ?? 'node';
   const typed = runner === 'vitest' || (runner === 'node' && NODE_READS_TYPES);
   const [design, test] = namesFor(runner, typed, known.type === 'module');
-  const packaged: PackagePlan = {
+  const hasCompiler = nearestWith(folder, 'tsconfig.json') !== undefined;
+  const code = { runner, typed, test, environment: 'first-design.environment.cjs', hasCompiler };
+  const plan = { folder, design, code, package: packagePlan(folder, code) };
+  return { ...plan, recipe: recipeFor(plan) };
+}
+
+function packagePlan(folder: string, code?: CodePlan): PackagePlan {
+  const home = nearestWith(folder, 'package.json');
+  const isNew = home === undefined;
+  const wanted = {
+    // A new package.json already lists orrery.
+    ...(isNew ? {} : { orrery: originFor(folder) }),
+    ...(code === undefined ? {} : testDependencies(code)),
+  };
+  return {
     file: join(home ?? folder, 'package.json'),
-    isNew: home === undefined,
-    script: SCRIPTS[runner],
-    dependencies: home === undefined ? { orrery: originFor(folder) } : {},
-    missing: missingIn(folder, { runner, typed, isNew: home === undefined }),
-    wantsScript: home === folder && /^$|no test specified/.test(known.scripts?.['test'] ?? ''),
+    isNew,
+    script: code === undefined ? 'orrery run' : SCRIPTS[code.runner],
+    dependencies: isNew ? { orrery: originFor(folder) } : {},
+    missing: Object.entries(wanted).flatMap(([name, specifier]) =>
+      above(folder, [join('node_modules', name)]) === undefined ? specifier : [],
+    ),
+    wantsScript:
+      code !== undefined && home === folder && /^$|no test specified/.test(packageAt(home).scripts?.['test'] ?? ''),
     tool: TOOLS.find(({ lock }) => nearestWith(folder, lock) !== undefined) ?? NPM,
   };
-  const environment = 'first-design.environment.cjs';
-  const plan = { folder, runner, typed, design, test, environment, package: packaged };
-  const hasCompiler = nearestWith(folder, 'tsconfig.json') !== undefined;
-  return { ...plan, hasCompiler, recipe: recipeFor(plan) };
 }
 
 const SCRIPTS: Readonly<Record<Runner, string>> = { node: 'node --test', vitest: 'vitest run', jest: 'jest' };
@@ -140,22 +166,13 @@ function namesFor(runner: Runner, typed: boolean, isModule: boolean): readonly [
   return [`first-design.orrery.${extension}`, `first-design.test.${ofTest}`];
 }
 
-function missingIn(
-  folder: string,
-  { runner, typed, isNew }: { readonly runner: Runner; readonly typed: boolean; readonly isNew: boolean },
-): readonly string[] {
-  const wanted = {
-    // A new package.json already lists orrery.
-    ...(isNew ? {} : { orrery: originFor(folder) }),
-    'fast-check': 'fast-check@4',
-    ...(runner === 'node' ? {} : { [runner]: runner }),
-    ...(runner === 'jest' ? { 'jest-environment-node': 'jest-environment-node' } : {}),
-    ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),
-  };
-  return Object.entries(wanted).flatMap(([name, words]) =>
-    above(folder, [join('node_modules', name)]) === undefined ? words : [],
-  );
-}
+/** Returns the npm specifiers of the packages that the test needs, by package name. */
+const testDependencies = ({ runner, typed }: CodePlan): Readonly<Record<string, string>> => ({
+  'fast-check': 'fast-check@4',
+  ...(runner === 'node' ? {} : { [runner]: runner }),
+  ...(runner === 'jest' ? { 'jest-environment-node': 'jest-environment-node' } : {}),
+  ...(runner === 'node' && typed ? { '@types/node': '@types/node' } : {}),
+});
 
 /** Converts a path to forward slashes, for use in generated files. */
 export const posix = (path: string): string => path.split(sep).join('/');
@@ -172,10 +189,7 @@ function originFor(folder: string): string {
   return `file:${posix(relative(folder, here))}`;
 }
 
-type Begun = Omit<Plan, 'recipe' | 'hasCompiler'>;
-
-function recipeFor(plan: Begun): RecipePlan {
-  const { folder, package: packaged } = plan;
+function recipeFor({ folder, code, package: packaged }: Omit<Plan, 'recipe'>): RecipePlan {
   const { clean, exec } = packaged.tool;
   const root = above(folder, ['.git']) ?? dirname(packaged.file);
   const isNear = root === folder || !relative('.', root).startsWith('..');
@@ -183,19 +197,22 @@ function recipeFor(plan: Begun): RecipePlan {
     root,
     place: isNear ? root : folder,
     folder: posix(relative(root, folder)),
-    commands: [...clean, `${exec} orrery run --reporter list --reporter html`, testCommand(plan)],
+    commands: [
+      ...clean,
+      `${exec} orrery run --reporter list --reporter html`,
+      ...(code === undefined ? [] : [testCommand(code, packaged)]),
+    ],
   };
 }
 
 /** Returns the command that runs only the generated test. */
-function testCommand({ runner, test, package: { isNew, wantsScript, tool } }: Begun): string {
+function testCommand({ runner, test }: CodePlan, { isNew, wantsScript, tool }: PackagePlan): string {
   if (isNew || wantsScript) return tool.test;
   return runner === 'node' ? `node --test ${test}` : `${tool.exec} ${SCRIPTS[runner]} ${test}`;
 }
 
 /** Returns the three commands to suggest next, relative to the current folder. */
-export function nextCommands(plan: Plan): readonly string[] {
-  const { folder, package: packaged } = plan;
+export function nextCommands({ folder, design, code, package: packaged }: Plan): readonly string[] {
   const { isNew, missing, wantsScript, script, tool } = packaged;
   const first = [
     ...(folder === resolve('.') ? [] : [`cd ${quoted(relative('.', folder))}`]),
@@ -203,5 +220,6 @@ export function nextCommands(plan: Plan): readonly string[] {
     ...(wantsScript ? [`npm pkg set "scripts.test=${script}"`] : []),
   ];
   const run = `${tool.exec} orrery run`;
-  return first.length === 0 ? [run, `${run} --watch`, testCommand(plan)] : [first.join(' && '), run, testCommand(plan)];
+  const last = code === undefined ? `${tool.exec} orrery open ${design} --browser` : testCommand(code, packaged);
+  return first.length === 0 ? [run, `${run} --watch`, last] : [first.join(' && '), run, last];
 }

@@ -1,4 +1,4 @@
-# .github/workflows/search.yml: every night one search in 16 shards, and one report.
+# .github/workflows/search.yml: a nightly search in 16 shards, merged into one report.
 name: search
 on:
   schedule:
@@ -20,7 +20,7 @@ jobs:
         with:
           node-version: lts/*
       - run: npm ci
-      # 1 and 3 say what was found, which is no failure of the shard.
+      # Exit codes 1 and 3 report findings and must not fail the shard.
       - run: |
           npx orrery search designs/shop.ts --seed "$GITHUB_RUN_ID" --schedules 100000 --shard "$SHARD/16" --out shards || code=$?
           case "${code:-0}" in 0 | 1 | 3) ;; *) exit "$code" ;; esac
@@ -44,7 +44,7 @@ jobs:
           pattern: shard-*
           merge-multiple: true
           path: shards
-      # Fails when something was found.
+      # Fails if the search found a failure.
       - run: npx orrery merge shards/*.search.json --scenario designs/shop.ts --out orrery-report/nightly.search.json
       - uses: actions/upload-artifact@v4
         if: always()

@@ -1,4 +1,4 @@
-# .gitlab-ci.yml of a scheduled pipeline: one search in 16 shards, and one report.
+# .gitlab-ci.yml for a scheduled pipeline: a search in 16 shards, merged into one report.
 stages: [search, merge]
 default:
   image: node:lts
@@ -12,7 +12,7 @@ search:
     max: 2
     when: [runner_system_failure, stuck_or_timeout_failure]
   script:
-    # 1 and 3 say what was found, which is no failure of the shard.
+    # Exit codes 1 and 3 report findings and must not fail the shard.
     - |
       npx orrery search designs/shop.ts --seed "$CI_PIPELINE_ID" --schedules 100000 \
         --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --out shards || code=$?
@@ -22,7 +22,7 @@ search:
 merge:
   stage: merge
   script:
-    # Fails when something was found.
+    # Fails if the search found a failure.
     - npx orrery merge shards/*.search.json --scenario designs/shop.ts --out orrery-report/nightly.search.json
   artifacts:
     when: always

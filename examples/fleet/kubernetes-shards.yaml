@@ -10,12 +10,12 @@ spec:
   backoffLimitPerIndex: 4
   podFailurePolicy:
     rules:
-      # The node was needed for something else: that is no attempt.
+      # An evicted pod does not count as a failed attempt.
       - action: Ignore
         onPodConditions:
           - type: DisruptionTarget
             status: 'True'
-      # A mistake in the command or in the scenario would come again.
+      # Do not retry after a usage or scenario error.
       - action: FailJob
         onExitCodes:
           containerName: shard
@@ -34,7 +34,7 @@ spec:
           command:
             - sh
             - -c
-            # 1 and 3 say what was found, which is no failure of the pod.
+            # Exit codes 1 and 3 report findings and must not fail the pod.
             - |
               npx orrery search designs/shop.ts --seed nightly --schedules 100000 --jobs 4 \
                 --shard "$((JOB_COMPLETION_INDEX + 1))/16" --out "$OUT/$JOB_COMPLETION_INDEX" || code=$?

@@ -1,5 +1,5 @@
-# Workers of a fleet, as many as the cluster has room for: kubectl scale deployment/orrery-workers --replicas 40
-# The image holds your project with its packages installed; orrery search --fleet runs with the same commit.
+# Fleet workers. Scale them with: kubectl scale deployment/orrery-workers --replicas 40
+# The image contains your project and its packages. Run orrery search --fleet from the same commit.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -20,7 +20,7 @@ spec:
       containers:
         - name: worker
           image: registry.example/designs:COMMIT
-          # node and not npx: it gets the signal that ends the pod, and hands back what it is at.
+          # Use node rather than npx, so that the worker receives SIGTERM and returns its unfinished tasks.
           command: [node, node_modules/orrery/dist/cli/orrery.js, worker, designs/shop.ts, --jobs, '2']
           env:
             - name: ORRERY_FLEET_URL

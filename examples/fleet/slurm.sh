@@ -10,5 +10,5 @@ set -u
 npx orrery search designs/shop.ts --seed nightly --schedules 100000 --jobs "$SLURM_CPUS_PER_TASK" \
   --shard "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_COUNT" --out "shards/$SLURM_ARRAY_TASK_ID"
 code=$?
-# 1 and 3 say what was found, which is no failure of the job.
+# Exit codes 1 and 3 report findings and must not fail the job.
 case $code in 0 | 1 | 3) ;; *) exit $code ;; esac

@@ -1,4 +1,5 @@
-// Only because `orrery` is linked as a folder here: it then has a Jest of its own beside it, and the compiler adds `toHold` to that one.
+// This is needed only because `orrery` is linked as a folder here. It then has its own copy of Jest, and the compiler
+// adds `toHold` to that copy.
 import type { OrreryMatchers } from 'orrery/testing';
 
 declare module 'expect' {

@@ -6,7 +6,7 @@ import { hastyStore, store } from './store.ts';
 
 expect.extend(orreryMatchers);
 
-test('the store is linearizable and comes back, whatever breaks', () => {
+test('the store is linearizable and recovers under any faults', () => {
   fc.assert(
     fc.property(faultSchedules(store), seeds(), (faults, seed) => {
       expect(run(store, { faults, seed })).toHold({ scenario: 'store.ts' });
@@ -15,7 +15,7 @@ test('the store is linearizable and comes back, whatever breaks', () => {
   );
 });
 
-test('one answer is not enough: a split shows it', () => {
+test('a quorum of one is not linearizable under a network partition', () => {
   const faults = [
     partition({
       at: s(0.5),
@@ -31,7 +31,7 @@ test('one answer is not enough: a split shows it', () => {
   });
 });
 
-test('the same seed and faults are the same run', () => {
+test('the same seed and faults give the same run', () => {
   const again = () => run(store, { seed: 'twice', faults: [] });
   expect(again()).toBeIdenticalTo(again(), { scenario: 'store.ts' });
 });

@@ -1,4 +1,4 @@
-/** A design of your own as a scenario: one register on three replicas, read and written by quorum. */
+/** A custom scenario: one register on three replicas, with quorum reads and writes. */
 import {
   defineScenario,
   exponential,
@@ -16,7 +16,7 @@ import { kvClient, quorumStore, registerReplica, type RegisterReplicaProtocol } 
 interface Design {
   readonly name: string;
   readonly question: string;
-  /** Replicas, of three, that an operation waits for. */
+  /** The number of replicas, out of three, that an operation waits for. */
   readonly quorum: number;
   readonly expect: Expectation;
 }
@@ -42,14 +42,14 @@ const storeScenario = ({ name, question, quorum, expect }: Design): Scenario =>
 
 export const store = storeScenario({
   name: 'majority-store',
-  question: 'Is a register on majorities linearizable, whatever breaks?',
+  question: 'Is a register with majority quorums linearizable under any faults?',
   quorum: 2,
   expect: holds(),
 });
 
 export const hastyStore = storeScenario({
   name: 'hasty-store',
-  question: 'Is a register linearizable when one answer is enough?',
+  question: 'Is a register with a quorum of one linearizable?',
   quorum: 1,
   expect: violates('linearizable register'),
 });

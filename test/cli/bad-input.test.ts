@@ -1,4 +1,4 @@
-/** Malformed files and absurd options end with exit code 2 at once, never with an internal error or a hang. */
+/** Malformed files and extreme option values exit with code 2 immediately, never with an internal error or a hang. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -36,7 +36,7 @@ describe.each(['estimate', 'import'])('orrery %s', (command) => {
   });
 });
 
-test('a compose file can use an anchor hundreds of times, and tags of Compose', async () => {
+test('a Compose file can use an anchor hundreds of times, and Compose tags', async () => {
   const services = lines(300, (i) => `  app${i}: { <<: *app, ports: !reset [] }`);
   const text = `x-base: &base { scale: 2 }\nx-app: &app { <<: *base, image: shop }\nservices:\n${services}`;
   const { code, out } = await attempt(['import', write('compose.yaml', text)]);
@@ -49,7 +49,7 @@ test('rule files resolve merge keys and many aliases', () => {
   expect((dataOfYaml(text, 'rules') as { rules: object[] }).rules.at(-1)).toEqual({ unit: 'second', limit: 499 });
 });
 
-/** Copies of a document, each with one value replaced. */
+/** Yields copies of the data, each with one value replaced. */
 function* mutations(value: unknown): Generator<unknown> {
   yield* [null, true, 2024, 1e300, '1e999', [[1]], { toString: 1 }];
   if (typeof value !== 'object' || value === null) return;

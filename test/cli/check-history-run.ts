@@ -7,11 +7,11 @@ import { main } from '../../cli/main.ts';
 export interface Answer {
   readonly code: number;
   readonly out: string;
-  /** Without the folder of the files. */
+  /** The stderr output, with the folder removed from paths. */
   readonly err: string;
 }
 
-/** A folder of its own for a test file's histories. */
+/** A temporary folder for one test file's histories. */
 export class HistoryFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'orrery-history-'));
 
@@ -46,10 +46,10 @@ export interface Judged {
   readonly witness?: { readonly mandatory: number[] };
 }
 
-/** What `--json` printed. */
+/** Parses the output of `--json`. */
 export const judgedIn = (text: string): Judged[] => (JSON.parse(text) as { histories: Judged[] }).histories;
 
-/** A read that misses a write which was complete before it. */
+/** A stale read: it misses a write that completed before it started. */
 export const STALE: readonly string[] = [
   '{"type":"invoke","client":"a","f":"write","value":1}',
   '{"type":"ok","client":"a","f":"write"}',

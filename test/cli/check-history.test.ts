@@ -20,11 +20,11 @@ const filesOf = (where: string): string[] =>
     .sort()
     .map((name) => where + name);
 
-/** A history without a successful operation is labelled linearizable, but is no evidence. */
+/** A history without a successful operation is labelled linearizable, but proves nothing. */
 const hasSuccess = (path: string): boolean => /[:"]ok\b/.test(readFileSync(path, 'utf8'));
 
 describe('labelled histories', () => {
-  test('of an etcd cluster get their verdicts, with at most 12 operations that must have happened', async () => {
+  test('from an etcd cluster get their labelled verdicts, with witnesses of at most 12 required operations', async () => {
     const where = labelledHistories('etcd');
     if (where === undefined) return;
     const { code, out } = await checkHistory('--json', ...filesOf(where));
@@ -36,7 +36,7 @@ describe('labelled histories', () => {
     }
   });
 
-  test('of key-value stores get the verdicts of their names', async () => {
+  test('from key-value stores get the verdicts in their file names', async () => {
     const where = labelledHistories('kv');
     if (where === undefined) return;
     const { out } = await checkHistory('--json', ...filesOf(where));
@@ -49,7 +49,7 @@ describe('labelled histories', () => {
   test.each([
     ['good', 'held', 0],
     ['bad', 'violated', 1],
-  ])('of Knossos that are %s', async (kind, status, expected) => {
+  ])('from Knossos that are %s', async (kind, status, expected) => {
     const where = labelledHistories(`knossos/${kind}`);
     if (where === undefined) return;
     const { code, out } = await checkHistory(
@@ -65,7 +65,7 @@ describe('labelled histories', () => {
   });
 });
 
-test('a folder of labelled histories is judged by one command, the models inferred', async () => {
+test('one command checks a folder of labelled histories and infers the models', async () => {
   const where = labelledHistories('.');
   if (where === undefined) return;
   const { code, out, err } = await checkHistory('--json', where);
@@ -80,7 +80,7 @@ test('a folder of labelled histories is judged by one command, the models inferr
   expect(new Set(judgedIn(out).map(({ model }) => model))).toEqual(new Set(['register', 'append-store']));
 });
 
-test('logs of several clients, one after another and without any time, are judged under an assumption that is told', async () => {
+test('concatenated client logs without timestamps are checked under a reported assumption', async () => {
   const log = (client: string, values: readonly number[]): string[] =>
     values.flatMap((value) => ['invoke', 'ok'].map((type) => JSON.stringify({ client, type, f: 'write', value })));
   const path = join(folder, 'joined.jsonl');
@@ -91,7 +91,7 @@ test('logs of several clients, one after another and without any time, are judge
 });
 
 describe('a violation', () => {
-  test('is told with the lines of its operations', async () => {
+  test('is reported with the line numbers of its operations', async () => {
     const path = file('stale.jsonl', STALE.join('\n'));
     const { code, out, err } = await checkHistory(path, '-m', 'register');
     expect({ code, err }).toEqual({ code: 1, err: '' });
@@ -127,7 +127,7 @@ describe('a violation', () => {
   });
 });
 
-test('the files of a folder are judged by name, those in folders below included, and summed up', async () => {
+test('a folder is checked recursively in name order, with a summary', async () => {
   const below = join(folder, 'many', 'below');
   mkdirSync(below, { recursive: true });
   writeFileSync(join(folder, 'many', 'b.jsonl'), STALE.join('\n'));
@@ -217,7 +217,7 @@ describe('formats', () => {
     expect({ ...answer, out: '', err: code === 2 ? '' : answer.err }).toEqual({ code, out: '', err: '' });
   });
 
-  test('standard input is -', async () => {
+  test('- reads standard input', async () => {
     const { stdin } = process;
     Object.defineProperty(process, 'stdin', {
       value: Readable.from([Buffer.from(STALE.join('\n').slice(0, 60)), Buffer.from(STALE.join('\n').slice(60))]),
@@ -234,7 +234,7 @@ describe('formats', () => {
   });
 });
 
-describe('bad input is exit 2 and one line that names the place', () => {
+describe('bad input exits with code 2 and one line that names the location', () => {
   const event = (rest: string): string => `{"type":"invoke","client":"a",${rest}}`;
 
   test.each<[string, string, string]>([
@@ -313,7 +313,7 @@ describe('bad input is exit 2 and one line that names the place', () => {
     expect(err).toContain(message);
   });
 
-  test('an initial value that the model does not have', async () => {
+  test('an initial value for a model that has none', async () => {
     const path = file('good.jsonl', STALE.join('\n'));
     expect((await checkHistory(path, '-m', 'mutex', '--initial', '1')).err).toContain(
       '--initial: got 1, expected a model that has an initial value',
@@ -323,7 +323,7 @@ describe('bad input is exit 2 and one line that names the place', () => {
     );
   });
 
-  test('of one file among several does not keep the others from being judged', async () => {
+  test('in one of several files does not stop the others from being checked', async () => {
     const { code, out, err } = await checkHistory(
       file('bad.txt', 'x'),
       file('stale.jsonl', STALE.join('\n')),
@@ -336,7 +336,7 @@ describe('bad input is exit 2 and one line that names the place', () => {
   });
 });
 
-test('no malformed input ever shows a stack trace', async () => {
+test('malformed input never shows a stack trace', async () => {
   const sources = [
     STALE.join('\n'),
     '[{:process 0, :type :invoke, :f :cas, :value [1 2]}\n {:process 0, :type :ok, :f :cas, :value "a\\n"}]',
@@ -396,7 +396,7 @@ test('no malformed input ever shows a stack trace', async () => {
     try {
       codes.add(await checkHistories({ files: [file('odd.txt', text)], model, json: below(4) === 0 }, silent));
     } catch (error) {
-      // These two the command line turns into exit 2 and one line.
+      // The command line turns these two errors into exit code 2 and one line.
       if (!(error instanceof ConfigError || error instanceof SimulationError))
         throw new Error(`seed ${seed}: ${String(error)}: ${text}`);
       codes.add(2);

@@ -31,10 +31,10 @@ interface Ended {
   readonly err: string;
 }
 
-/** The built command line, in a folder of its own, as a user has it. */
+/** Runs the built command line in a temporary folder, as a user would. */
 const orrery = (...args: string[]): Ended => orreryIn('.', ...args);
 
-/** The same in a folder within. */
+/** Runs the built command line in a subfolder. */
 function orreryIn(inner: string, ...args: string[]): Ended {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
   const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], {
@@ -79,11 +79,11 @@ export default defineScenario({
 `;
 
 describe('the built command line', () => {
-  test('answers --version without loading anything else', () => {
+  test('prints --version without loading anything else', () => {
     expect(orrery('--version')).toEqual({ code: 0, out: `${VERSION}\n`, err: '' });
   });
 
-  test('runs a user’s own TypeScript file from the user’s own folder', () => {
+  test('runs a TypeScript file from the user’s folder', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('mine.ts', MINE);
     const held = orrery('run', 'mine.ts');
@@ -93,7 +93,7 @@ describe('the built command line', () => {
     expect(caught).toMatchObject({ code: 0, err: expect.stringContaining('seed abc') });
   });
 
-  test('exits with 1 when an answer is not the expected one, and leaves a repro that replays to identical', () => {
+  test('exits with code 1 on an unexpected outcome, and writes a repro that replays identically', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('unmet.ts', MINE.replace('most < 20', 'most < 0'));
     const run = orrery('run', 'unmet.ts', '--param', 'most=10');
@@ -112,7 +112,7 @@ describe('the built command line', () => {
     expect(orrery('replay', 'last').err).toContain('code has changed');
   });
 
-  test('names the user’s own line when the user’s code throws, and still writes the reports', () => {
+  test('names the source line when user code throws, and still writes the reports', () => {
     file('part.ts', `export const text: string = 'Does it tick?';`);
     file('boom.ts', MINE.replace('state.ticks += Speed.Slow', 'throw new Error("boom")'));
     const line = MINE.split('\n').findIndex((text) => text.includes('Speed.Slow; ctx')) + 1;
@@ -124,7 +124,7 @@ describe('the built command line', () => {
     expect(readFileSync(join(folder, 'boom.xml'), 'utf8')).toContain('boom');
   });
 
-  test('writes pages, each with a repro that can be replayed from the page itself', () => {
+  test('writes HTML reports that can be replayed as repros', () => {
     const { code } = orrery('run', 'split-brain', '--reporter', 'html', '--out', 'pages');
     expect(code).toBe(0);
     const names = readdirSync(join(folder, 'pages')).toSorted();
@@ -137,7 +137,7 @@ describe('the built command line', () => {
     });
   });
 
-  test('says where assumptions are no YAML, instead of reckoning with half of them', () => {
+  test('reports the location of invalid YAML in an estimate instead of using partial data', () => {
     file('twice.yaml', 'users: 10M\nitems: [{ writes: 1 }]\nitems: [{ writes: 3 }]\n');
     expect(orrery('estimate', 'twice.yaml')).toMatchObject({
       code: 2,
@@ -153,14 +153,14 @@ describe('the built command line', () => {
     expect(orrery('run', 'latin.ts')).toMatchObject({ code: 2, err: expect.stringContaining('save it as UTF-8') });
   });
 
-  test('writes quick pages without a trace, which can be replayed too', () => {
+  test('writes quick reports without a trace, which can also be replayed', () => {
     expect(orrery('run', 'split-brain', '--reporter', 'html=quick', '--pages', 'quick').code).toBe(0);
     const page = 'quick/split-brain-split-brain.html';
     expect(readFileSync(join(folder, page), 'utf8')).not.toContain('id="trace-columns"');
     expect(orrery('replay', page)).toMatchObject({ code: 0, out: expect.stringContaining('identical') });
   });
 
-  test('prints one JSON document on stdout and nothing else there', () => {
+  test('prints only one JSON document on stdout', () => {
     const { out, code } = orrery('run', 'split-brain-fenced', '--json');
     expect(code).toBe(0);
     expect((JSON.parse(out) as { schemaVersion: number }).schemaVersion).toBe(1);
@@ -178,7 +178,7 @@ describe('the built command line', () => {
     [['run', 'missing.ts'], 2, 'scenario file: got "missing.ts", expected an existing file'],
     [['replay', 'missing.json'], 2, 'repro file: got "missing.json", expected a readable file (no such file)'],
     [['replay', '.'], 2, 'it is a folder'],
-  ])('%j ends with %i and one line', async (args, code, message) => {
+  ])('%j exits with code %i and one line', async (args, code, message) => {
     const result = await attempt(args);
     expect(result.code).toBe(code);
     expect(result.err).toContain(message);
@@ -186,7 +186,7 @@ describe('the built command line', () => {
     expect(result.out).toEqual([]);
   });
 
-  test('says how to run it again with the faults that were given', () => {
+  test('prints a rerun command that includes --faults', () => {
     const faults = '[{"kind":"pause","node":"c1","at":"3s","for":"10ms"}]';
     const commandOf = (...args: string[]): string => {
       const { runs } = JSON.parse(orrery('run', ...args, '--json').out) as { runs: [{ replayCommand: string }] };
@@ -198,7 +198,7 @@ describe('the built command line', () => {
     expect(commandOf('split-commit-two-phase', '--faults', given)).toBe(command);
   });
 
-  test('takes one scenario out of a file that holds several', async () => {
+  test('selects one scenario from a file that has several', async () => {
     file('two.mjs', `export default ['a', 'b'].map((name) => ({ name, build() {}, checks: () => [] }));`);
     const two = join(folder, 'two.mjs');
     expect((await attempt(['search', two])).err).toMatch(/one scenario, not 2: \S*two\.mjs#a, \S*two\.mjs#b/);
@@ -227,7 +227,7 @@ describe('the built command line', () => {
       'scenario.name: got "X"',
     ],
     ['an unknown door', `import 'orrery/engine';`, 'there is no orrery/engine'],
-  ])('a scenario file with %s is exit 2 and one line', (_what, text, message) => {
+  ])('a scenario file with %s exits with code 2 and one line', (_what, text, message) => {
     const result = orrery('run', file('bad.ts', text));
     expect(result).toMatchObject({ code: 2, err: expect.stringContaining(message) });
     expect(result.err).not.toMatch(/\n {4}at /);
@@ -242,7 +242,7 @@ describe('the built command line', () => {
   });
 });
 
-describe('a repro of one’s own scenario', () => {
+describe('a repro of a custom scenario', () => {
   const NAME = 'mine-mine.repro.json';
 
   beforeAll(() => {
@@ -255,7 +255,7 @@ describe('a repro of one’s own scenario', () => {
     renameSync(join(folder, 'first'), join(folder, 'gone'));
   });
 
-  test('replays to identical in another checkout, from any folder, and knows the code again', () => {
+  test('replays identically in another checkout, from any folder, and recognises the code', () => {
     for (const at of ['.', 'moved/second/found']) {
       const path = join(folder, 'moved/second/found', NAME);
       const { code, out, err } = orreryIn(at, 'replay', path);
@@ -267,7 +267,7 @@ describe('a repro of one’s own scenario', () => {
     }
   });
 
-  test('that lies elsewhere finds the scenario by the part of its path that is here', () => {
+  test('finds the scenario by a suffix of its path after being moved', () => {
     mkdirSync(join(folder, 'mail'));
     cpSync(join(folder, 'moved/second/found', NAME), join(folder, 'mail', NAME));
     expect(orreryIn('moved/second', 'replay', `../../mail/${NAME}`)).toMatchObject({
@@ -302,7 +302,7 @@ describe('a repro of one’s own scenario', () => {
     ],
     ['with a kind of fault', (text: string) => text.replace('"crash"', '"crush"'), 'did you mean "crash"?'],
     ['without a seed', (text: string) => text.replace('"seed"', '"sead"'), 'bent.json.seed: got undefined'],
-  ])('%s is exit 2, with field, value and expectation', async (_how, bend, message) => {
+  ])('%s exits with code 2 and names the field, the value and the expectation', async (_how, bend, message) => {
     const path = join(folder, 'bent.json');
     writeFileSync(path, bend(readFileSync(join(folder, 'moved/second/found', NAME), 'utf8')));
     const { code, err } = await attempt(['replay', path]);
@@ -312,7 +312,7 @@ describe('a repro of one’s own scenario', () => {
   });
 });
 
-describe('the command list', () => {
+describe('orrery list', () => {
   test('names every bundled scenario with its question', () => {
     const { out } = orrery('list');
     for (const { name, question } of scenarios) expect(out).toContain(`${name}\n  ${question}`);

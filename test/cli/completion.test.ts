@@ -9,7 +9,10 @@ import { describeIfPresent } from '../support/shared.ts';
 
 const NAMES = scenarios.map(({ name }) => name);
 
-/** What is offered after these words, the last of which is unfinished; `files`: whether files are offered too. */
+/**
+ * Returns the candidates after these words, the last of which is incomplete. `files` is true if file names are offered
+ * too.
+ */
 async function offered(...words: string[]): Promise<{ words: string[]; files: boolean }> {
   const { code, out, err } = await attempt(['--get-yargs-completions', 'orrery', ...words]);
   expect({ code, err }).toEqual({ code: 0, err: '' });
@@ -82,7 +85,7 @@ describe('completion offers', () => {
     expect((await offered(...typed)).words).toEqual(words);
   });
 
-  test('options once a command has all its words', async () => {
+  test('options once a command has all its arguments', async () => {
     expect((await offered('search', 'split-brain', '')).words).toContain('--schedules');
   });
 
@@ -107,7 +110,7 @@ describeIfPresent(BASH, 'in Bash', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  /** What the script that a user has in ~/.bashrc replies; Bash has split the words, also at each `=`. */
+  /** Returns the candidates of the installed Bash script. The words are split as Bash does, including at each `=`. */
   function replies(...words: string[]): string[] {
     const script = `
       eval "$(orrery completion bash)"
@@ -127,11 +130,11 @@ describeIfPresent(BASH, 'in Bash', () => {
     expect(replies('run', '--se')).toEqual(['--seed']);
   });
 
-  test('files stand beside the scenarios that begin alike', () => {
+  test('files are offered along with scenarios that have the same prefix', () => {
     expect(replies('run', 'split-')).toEqual([...NAMES.filter((name) => name.startsWith('split-')), 'split-mine.ts']);
   });
 
-  test('only what is after the = is replaced', () => {
+  test('only the text after = is replaced', () => {
     expect(replies('run', '--pages', '=', 's')).toEqual(['seed']);
   });
 });
@@ -140,7 +143,7 @@ test.each([
   ['/usr/bin/zsh', '#compdef orrery'],
   ['/usr/bin/fish', 'complete -c orrery'],
   ['/bin/bash', '-F _orrery_completions orrery'],
-])('the script is for the shell that is used: %s', async (shell, text) => {
+])('the script matches the current shell: %s', async (shell, text) => {
   const before = process.env['SHELL'];
   process.env['SHELL'] = shell;
   try {

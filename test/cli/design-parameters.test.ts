@@ -57,7 +57,7 @@ describe('--grid', () => {
   );
 });
 
-test('a command that repeats a run names undeclared parameters too', () => {
+test('a rerun command includes undeclared parameters', () => {
   const params = readParams(scenario.params, { 'db.work': '1ms' });
   expect({ ...changedParams(scenario, params) }).toEqual({ 'db.work': '1ms' });
 });
@@ -90,7 +90,7 @@ test('journey rejects an invalid value before it runs a step', async () => {
 });
 
 test.each([['run'], ['explain'], ['journey'], ['weak-points'], ['search'], ['sweep']])(
-  '%s rejects a `uses` that is no file, at its line',
+  '%s rejects a `uses` entry that is not a file, at its line',
   async (command) => {
     for (const module of ['"data:text/javascript,export default 1"', './missing.ts']) {
       const path = join(folder, 'uses.yaml');

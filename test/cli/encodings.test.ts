@@ -1,4 +1,4 @@
-/** Files of users are saved by all kinds of editors. */
+/** Input files may be in any encoding that common editors write. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ const save = (bytes: Uint8Array): string => {
   return path;
 };
 
-describe('a file of faults', () => {
+describe('a fault file', () => {
   const text = JSON.stringify([{ kind: 'crash', node: 'Köln', at: '2s', for: '1s' }]);
 
   test.each<[string, Uint8Array]>([
@@ -26,7 +26,7 @@ describe('a file of faults', () => {
     expect(readFaults(save(bytes))).toMatchObject([{ kind: 'crash', node: 'Köln' }]);
   });
 
-  test('in a Windows code page is refused', () => {
+  test('in a Windows code page is rejected', () => {
     expect(() => readFaults(save(Buffer.from(text, 'latin1')))).toThrow(/--faults: got ".*", expected text in UTF-8/);
   });
 });

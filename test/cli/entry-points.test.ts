@@ -1,4 +1,4 @@
-/** Scenario files that import from single rooms: `orrery/models/raft`, `orrery/check`. */
+/** Scenario files that import from subpaths such as `orrery/models/raft` and `orrery/check`. */
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ import { crash } from 'orrery/faults';
 import { client, closedLoop, kvOperations } from 'orrery/models/client';
 import { kvStore } from 'orrery/models/storage';`;
 
-/** As the bundled scenarios import. */
+/** Relative imports, as in the bundled scenarios. */
 const INSIDE = FLAT.replace("'orrery'", "'../sim/index.ts'").replace("'orrery/models'", "'../models/index.ts'");
 
 const REST = `
@@ -48,7 +48,7 @@ function file(name: string, imports: string): string {
   return path;
 }
 
-/** The built command line: only there the doors are what the engine that runs has. */
+/** Runs the built command line. Only there do the entry points resolve to the running engine. */
 function orrery(...args: string[]): string {
   const command = ['dist/cli/orrery.js', ...args, '--out', folder];
   const { status, stdout, stderr } = spawnSync(process.execPath, command, { encoding: 'utf8' });
@@ -59,13 +59,13 @@ function orrery(...args: string[]): string {
 const digestOf = (path: string): string | undefined =>
   /"digest": ?"([0-9a-f]{16})"/.exec(orrery('run', path, '--json'))?.[1];
 
-test('a scenario has one digest, whether it imports from the flat doors or from rooms', () => {
+test('a scenario has the same digest whether it imports from the main entry points or from subpaths', () => {
   const digest = digestOf(file('flat.ts', FLAT));
   expect(digest).toMatch(/^[0-9a-f]{16}$/);
   expect(digestOf(file('rooms.ts', ROOMS))).toBe(digest);
 });
 
-test('a scenario in another copy of the package runs on the engine that is asked to', () => {
+test('a scenario in another copy of the package runs on the invoked engine', () => {
   const copy = join(folder, 'copy');
   for (const room of ['sim', 'models', 'scenarios']) mkdirSync(join(copy, room), { recursive: true });
   copyFileSync('package.json', join(copy, 'package.json'));
@@ -74,14 +74,14 @@ test('a scenario in another copy of the package runs on the engine that is asked
   expect(digestOf(file('copy/scenarios/stored.ts', INSIDE))).toBe(digestOf(file('flat.ts', FLAT)));
 });
 
-test('folders of a project that are called like rooms stay its own', () => {
+test('project folders named like Orrery’s own resolve normally', () => {
   mkdirSync(join(folder, 'own/models'), { recursive: true });
   writeFileSync(join(folder, 'own/package.json'), '{ "name": "orrery" }');
   writeFileSync(join(folder, 'own/models/index.ts'), 'console.log("my models"); export {};');
   expect(orrery('run', file('own/stored.ts', `import './models/index.ts';${FLAT}`))).toContain('my models');
 });
 
-test('a bundled scenario that was copied elsewhere is told what to import', async () => {
+test('a bundled scenario that was copied elsewhere gets an import hint', async () => {
   mkdirSync(join(folder, 'elsewhere'));
   expect(await attempt(['run', file('elsewhere/copied.ts', INSIDE)])).toMatchObject({
     code: 2,
@@ -89,18 +89,18 @@ test('a bundled scenario that was copied elsewhere is told what to import', asyn
   });
 });
 
-test('a mistake in a file that a scenario imports is told with that file', async () => {
+test('an error in an imported file is reported with that file’s name', async () => {
   writeFileSync(join(folder, 'helper.ts'), '\n\nexport const = 1;');
   const { err } = await attempt(['run', file('importing.ts', `import './helper.ts';${FLAT}`)]);
   expect(err).toContain('helper.ts:3:14: ');
 });
 
-test('a page of a scenario that imports from rooms has its simulator', () => {
+test('the report of a scenario that imports from subpaths includes the simulator', () => {
   orrery('run', file('paged.ts', ROOMS), '--reporter', 'html');
   expect(readFileSync(join(folder, 'stored-stored.html'), 'utf8')).toContain('id="engine"');
 });
 
-test('a search in worker threads runs a scenario that imports from rooms', () => {
+test('a search in worker threads runs a scenario that imports from subpaths', () => {
   const said = orrery('search', file('searched.ts', ROOMS), '--schedules', '4', '--jobs', '2');
   expect(said).toContain('4 schedules: 4 held');
 });
@@ -109,7 +109,7 @@ test.each([
   ['orrery/models/rafts', 'there is no orrery/models/rafts: did you mean orrery/models/raft?'],
   ['orrery/models/blockchain', 'there is no orrery/models/blockchain: import from orrery/models/applications, '],
   ['orrery/engine', 'there is no orrery/engine: import from orrery, orrery/faults, '],
-])('an import of %s is refused with the rooms that there are', async (door, message) => {
+])('an import of %s is rejected with the available subpaths', async (door, message) => {
   const path = file('lost.ts', `import '${door}';`);
   expect(await attempt(['run', path])).toMatchObject({ code: 2, err: expect.stringContaining(message) });
 });

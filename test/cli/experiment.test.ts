@@ -19,7 +19,7 @@ async function orrery(...args: string[]): Promise<{ code: number; out: string; e
 const SMALL = ['--seed', 's', '-n', '2'];
 
 describe('orrery sweep', () => {
-  test('prints a line for each combination, with intervals, and the same again for the same seed', async () => {
+  test('prints a line with intervals for each combination, and the same output for the same seed', async () => {
     const words = [
       'sweep',
       'lease-drift',
@@ -46,10 +46,10 @@ describe('orrery sweep', () => {
     expect(again.out).toBe(once.out);
   });
 
-  test('writes JSON, CSV and a page in one go', () => {
+  test('writes JSON, CSV and HTML in one run', () => {
     const words = ['sweep', 'lease-drift', ...SMALL, '-g', 'term=500ms,1s', '-f', 'goodput'];
     const reporters = ['-r', 'json=sweep.json', '-r', 'html=sweep.html', '-r', 'csv'];
-    // The built command line: pages need what the build makes of the style.
+    // Use the built command line, because HTML reports need the built style sheet.
     const built = [resolve('dist/cli/orrery.js'), ...words, ...reporters];
     const { status, stdout } = spawnSync(process.execPath, built, { cwd: folder, encoding: 'utf8' });
     expect(status).toBe(0);
@@ -78,7 +78,7 @@ describe('orrery sweep', () => {
     [['-f', 'goodputs'], /figures.*goodputs.*did you mean "goodput"/],
     [['-n', '0.5'], /replications.*0\.5/],
     [['--warm-up', 'soon'], /warmUp.*soon/],
-  ])('refuses %j with exit code 2', async (words, message) => {
+  ])('rejects %j with exit code 2', async (words, message) => {
     const { code, err, out } = await orrery('sweep', 'lease-drift', '--seed', 's', '-n', '1', ...words);
     expect(err).toMatch(message);
     expect([code, out]).toEqual([2, '']);
@@ -86,7 +86,7 @@ describe('orrery sweep', () => {
 });
 
 describe('orrery compare', () => {
-  test('says of each figure whether the second design differs beyond chance', async () => {
+  test('reports for each metric whether the difference is significant', async () => {
     const { code, out } = await orrery('compare', 'lease-drift', 'lease-drift-fenced', ...SMALL, '-f', 'ok');
     expect(code).toBe(0);
     const lines = out.split('\n');
@@ -95,7 +95,7 @@ describe('orrery compare', () => {
     expect(lines[2]).toMatch(/^answers +2 violated +2 held/);
   });
 
-  test('takes other parameters for the second of the same', async () => {
+  test('compares a scenario with itself under other parameters', async () => {
     const { code, out } = await orrery(
       'compare',
       'lease-drift',
@@ -110,7 +110,7 @@ describe('orrery compare', () => {
     expect(out).toContain('lease-drift term=2s');
   });
 
-  test('wants at least two pairs', async () => {
+  test('requires at least two pairs', async () => {
     const { code, err } = await orrery('compare', 'lease-drift', 'lease-drift-fenced', '-n', '1');
     expect(code).toBe(2);
     expect(err).toMatch(/replications.*at least 2/);
@@ -126,13 +126,13 @@ describe('orrery capacity', () => {
     expect(out).toMatch(/capacity: rate = \d+ \(missed at \d+\)$/);
   });
 
-  test('ends with exit code 1 when not even the least load does', async () => {
+  test('exits with code 1 if even the lowest load misses them', async () => {
     const { code, out } = await orrery(...words, '--slo', 'latency.p50 <= 1us');
     expect(code).toBe(1);
     expect(out).toContain('not even rate = 1 meets the objectives');
   });
 
-  test('names a bad objective', async () => {
+  test('names an invalid objective', async () => {
     const { code, err } = await orrery(...words, '--slo', 'fast');
     expect(code).toBe(2);
     expect(err).toMatch(/--slo.*fast.*latency\.p99 <= 50ms/);
@@ -149,7 +149,7 @@ describe('orrery export', () => {
     expect(otherData).toMatchObject({ scenario: 'lease-drift', recordedFromUs: 1_000_000, recordedToUs: 2_000_000 });
   });
 
-  test('takes a repro, which says what was run', async () => {
+  test('accepts a repro and uses its settings', async () => {
     const out = join(folder, 'found');
     await orrery('run', 'lease-drift', '--seed', 'other', '-r', `html=${out}`);
     const { code, out: csv } = await orrery('export', join(out, 'last.repro.json'), '--format', 'csv');
@@ -164,7 +164,7 @@ describe('orrery export', () => {
     [['lease-drift', '--format', 'csv', '--seed', ''], /--seed/],
     [['lease-drift', '--format', 'shiviz', '--from', '2s', '--to', '1s'], /--to.*later than --from/],
     [['nothing.json', '--format', 'csv'], /repro file.*nothing\.json.*no such file/],
-  ])('refuses %j with exit code 2', async (words, message) => {
+  ])('rejects %j with exit code 2', async (words, message) => {
     const { code, err } = await orrery('export', ...words);
     expect(err).toMatch(message);
     expect(code).toBe(2);

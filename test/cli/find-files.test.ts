@@ -1,4 +1,4 @@
-/** Which files of a project are looked at. */
+/** File discovery in a project: globs and .gitignore. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,7 +31,7 @@ test.each([
   [['**/[!a].ts'], ['b/c/d.ts']],
   [['***/d.ts'], ['b/c/d.ts']],
   [['b.c'], []],
-])('%j means %j', (globs, files) => {
+])('%j matches %j', (globs, files) => {
   const root = treeOf({ 'a.ts': '', 'b/a.ts': '', 'b/c/d.ts': '', 'b/c/e.js': '', bxc: '' });
   expect(found(root, ...globs)).toEqual(files);
 });
@@ -52,7 +52,7 @@ test('a nested .gitignore can include a folder that an outer one excludes', () =
   expect(found(root, '**/a.*')).toEqual(['b/c/a.ts']);
 });
 
-test('a search that would take long is cut short, and says so', () => {
+test('a scan stops at the folder limit and reports that', () => {
   const root = treeOf({ 'a.ts': '', 'b/a.ts': '', 'b/c/a.ts': '' });
   expect(findFiles(root, ['**/*.ts'], 2)).toMatchObject({
     isCutShort: true,
@@ -68,11 +68,11 @@ const line = fc
     maxLength: 5,
   })
   .map((parts) => parts.join(''))
-  // By its manual, git takes these stars for single ones; in `a**/**` it does not.
+  // The git manual says that these count as single stars, but git treats `a**\/**` differently.
   .filter((text) => !/[^/*]\*\*/.test(text.replace(/^!/, '')));
 const ignores = fc.array(line, { maxLength: 4 }).map((lines) => `${lines.join('\n')}\n`);
 
-test('what .gitignore files name is what git says that they name', () => {
+test('.gitignore files exclude the same files as in git', () => {
   fc.assert(
     fc.property(ignores, ignores, (top, inner) => {
       const root = treeOf({

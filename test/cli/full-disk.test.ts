@@ -1,11 +1,11 @@
-/** A run whose files find no place: a limit on the size of files stands for the full disk. */
+/** A run that cannot write its files. A file size limit simulates a full disk. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, test } from '@jest/globals';
 
-test.each(['1', '2'])('a full disk takes the files, not the verdicts (threads: %s)', (jobs) => {
+test.each(['1', '2'])('verdicts are still printed when the disk is full (threads: %s)', (jobs) => {
   const folder = mkdtempSync(join(tmpdir(), 'orrery-full-'));
   const command = `trap '' XFSZ; ulimit -f 1; exec "$0" "$@"`;
   const args = ['run', 'lease-drift*', '--reporter', 'list', '--reporter', 'html', '--out', folder, '--jobs', jobs];

@@ -1,4 +1,4 @@
-/** One history in every form that it can be written in. */
+/** The same history in every supported format. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { register } from '../../sim/check/specification.ts';
@@ -14,7 +14,7 @@ interface Event {
   readonly value: number | null;
 }
 
-/** Registers begin with 0 here: what null means differs between the forms. */
+/** Registers start at 0 here, because the formats interpret null differently. */
 const valueOf = (value: unknown): number => (typeof value === 'number' ? value + 1 : 0);
 
 const eventsOf = ({ client, f, input, output, outcome, invoked, completedAt }: Operation): Event[] => {
@@ -62,7 +62,7 @@ const FORMS: Readonly<Record<string, (events: readonly Event[], operations: read
       .join('\n'),
 };
 
-test.each(Object.entries(FORMS))('%s say the same', (_name, written) => {
+test.each(Object.entries(FORMS))('%s give the same verdict', (_name, written) => {
   const verdicts = { held: 0, violated: 0, undecided: 0 };
   fc.assert(
     fc.property(fc.nat(), fc.constantFrom(0, 3), fc.constantFrom(0, 30), (seed, values, wrong) => {

@@ -14,7 +14,7 @@ function read(text: string): RecordedHistory {
   return reader.end();
 }
 
-/** The model and the verdict, or the error. */
+/** Returns the model and the verdict, or the error. */
 async function verdict(text: string, model?: string): Promise<string> {
   const options = model === undefined ? [] : ['--model', model];
   const { out, err } = await histories.check(histories.file('history.txt', text), '--json', ...options);
@@ -94,7 +94,7 @@ describe.each([
     expect(await verdict(text)).toBe('strict-serializable violated');
   });
 
-  test('may have CR line ends', async () => {
+  test('may have CR line endings', async () => {
     expect(await verdict(register(6).replaceAll('\n', '\r'))).toBe('register violated');
   });
 });
@@ -145,7 +145,7 @@ describe('a history with completions only', () => {
     expect(await verdict(text, model)).toBe(expected);
   });
 
-  test('reports no real-time anomaly beside a weaker level', async () => {
+  test('reports no real-time anomaly for a weaker level', async () => {
     const { out } = await histories.check(histories.file('stale.edn', stale(1)), '--json', '-m', 'serializable');
     expect(out).not.toContain('refuted');
   });

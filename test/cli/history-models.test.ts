@@ -28,7 +28,7 @@ describe('without --model', () => {
     ['unique-ids', events(['generate', undefined, 'a'])],
     ['timestamp-oracle', events(['timestamp', undefined, 1])],
     ['strict-serializable', events(['txn', [['append', 'x', 1]]])],
-  ])('%s is known by its operations', async (model, text) => {
+  ])('%s is inferred from its operations', async (model, text) => {
     const { code, out } = await checkHistory(file('inferred.jsonl', text), '--json');
     expect(code).toBe(0);
     expect(judgedIn(out)).toMatchObject([{ model, inferred: true }]);
@@ -39,7 +39,7 @@ describe('without --model', () => {
     ['reads alone', events(['read', undefined, 1])],
     ['additions that nobody reads', events(['add', 1])],
     ['operations of two objects', events(['enqueue', 1], ['write', 1])],
-  ])('%s are refused: somebody has to say which', async (_name, text) => {
+  ])('%s are rejected as ambiguous', async (_name, text) => {
     const { code, err } = await checkHistory(file('open.jsonl', text));
     expect(code).toBe(2);
     expect(err).toMatch(/--model: got undefined, expected one of register, .*do not tell which/);
@@ -58,7 +58,7 @@ describe('weaker models and transactions', () => {
     ['monotonic-writes', 0],
     ['writes-follow-reads', 0],
     ['register', 1],
-  ])('a stale read of another client, held against %s: exit %d', async (model, code) => {
+  ])('a stale read by another client, checked against %s: exit %d', async (model, code) => {
     expect((await checkHistory(file('stale.jsonl', STALE.join('\n')), '-m', model)).code).toBe(code);
   });
 
@@ -68,7 +68,7 @@ describe('weaker models and transactions', () => {
     ['pram', 1],
     ['read-your-writes', 1],
     ['monotonic-reads', 0],
-  ])('a client that does not see its own write, held against %s: exit %d', async (model, code) => {
+  ])('a client that does not see its own write, checked against %s: exit %d', async (model, code) => {
     const path = file('own.jsonl', events(['write', 1], ['read', undefined, null]));
     expect((await checkHistory(path, '-m', model)).code).toBe(code);
   });
@@ -82,7 +82,7 @@ describe('weaker models and transactions', () => {
     ['snapshot-isolation', 0],
     ['serializable', 1],
     ['strict-serializable', 1],
-  ])('write skew in EDN, held against %s: exit %d', async (model, code) => {
+  ])('write skew in EDN, checked against %s: exit %d', async (model, code) => {
     const { code: found, out } = await checkHistory(file('skew.edn', SKEW), '-m', model);
     expect(found).toBe(code);
     if (code === 1) expect(out).toContain('G2');

@@ -7,8 +7,8 @@ import { anyHistory, HISTORY_FORMATS } from '../../sim/history/read/history-form
 import { instantOf, numbered, PLACES } from '../../sim/history/read/instants.ts';
 import { JsonObjects } from '../../sim/history/read/json-objects.ts';
 
-describe('instants', () => {
-  test('keep all digits, as text and in other units', () => {
+describe('timestamps', () => {
+  test('keep all digits, as strings and in other units', () => {
     fc.assert(
       fc.property(fc.bigInt({ min: -(10n ** 30n), max: 10n ** 30n }), (nanos) => {
         const [whole, fraction] = [nanos / 1_000n, String((nanos < 0n ? -nanos : nanos) % 1_000n).padStart(3, '0')];
@@ -19,7 +19,7 @@ describe('instants', () => {
     );
   });
 
-  test('may be dates, with and without a zone', () => {
+  test('may be dates, with or without a time zone', () => {
     const from = new Date('0001-01-01T00:00:00Z');
     fc.assert(
       fc.property(fc.date({ min: from, max: new Date('9999-12-31T00:00:00Z'), noInvalidDate: true }), (date) => {
@@ -32,7 +32,7 @@ describe('instants', () => {
     );
   });
 
-  test('any number that JSON has is one, and any text that is none is refused', () => {
+  test('may be any JSON number, and invalid strings are rejected', () => {
     fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (number) => {
         expect(instantOf(number, PLACES.seconds)).toBeDefined();
@@ -63,7 +63,7 @@ describe('instants', () => {
   });
 });
 
-test('JSON objects are the same in lines, in one array and over several lines', () => {
+test('JSON objects parse the same as JSON Lines, as one array and across several lines', () => {
   const objects = fc.array(fc.dictionary(fc.string(), fc.jsonValue()), { minLength: 1, maxLength: 5 });
   fc.assert(
     fc.property(objects, (drawn) => {
@@ -86,7 +86,7 @@ test('JSON objects are the same in lines, in one array and over several lines', 
   );
 });
 
-test('any text is the same in EDN as Clojure prints it', () => {
+test('any string round-trips through EDN as Clojure prints it', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' })), (texts) => {
       const printed = texts.map((text) => `"${text.replaceAll(/["\\]/g, String.raw`\$&`)}"`).join(' ');
@@ -95,7 +95,7 @@ test('any text is the same in EDN as Clojure prints it', () => {
   );
 });
 
-test('text is the same in every encoding, however it is cut into portions', () => {
+test('text decodes the same in every encoding and with any chunk boundaries', () => {
   const encodings: readonly ((text: string) => Buffer)[] = [
     (text) => Buffer.from(text),
     (text) => Buffer.from(`\ufeff${text}`),
@@ -118,7 +118,7 @@ test('text is the same in every encoding, however it is cut into portions', () =
   );
 });
 
-test('whatever a history is made of, it is read or refused with its place', () => {
+test('any input is either parsed or rejected with its location', () => {
   const word = fc.constantFrom(
     ...['{', '}', '[', ']', '(', ')', '"', '\\', ':', '#', '#"', '\t', '\n', ',', ' ', '1/2', '1/0', '9'.repeat(30)],
     ...['"type":', '"invoke"', '"ok"', '"process":', '"f":', '"read"', '"value":', '"time":', '"index":', 'null', '1'],

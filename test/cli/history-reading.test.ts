@@ -1,4 +1,4 @@
-/** Histories as they come from elsewhere: what is not plain in their text must not change the answer. */
+/** Histories from other tools: variations in their format must not change the verdict. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -11,17 +11,17 @@ afterAll(() => histories.remove());
 
 const lines = (...events: readonly object[]): string => events.map((event) => JSON.stringify(event)).join('\n');
 
-describe('values that are [key value] are of many objects', () => {
+describe('[key value] pairs refer to independent objects', () => {
   const keyed = (last: string): string => `
     {:process 0 :type :invoke :f :write :value [7 1]} {:process 0 :type :ok :f :write :value [7 1]}
     {:process 0 :type :invoke :f :write :value [8 2]} {:process 0 :type :ok :f :write :value [8 2]}
     {:process 1 :type :invoke :f :read :value [7 nil]} {:process 1 :type :ok :f :read :value [7 ${last}]}`;
 
-  test('each key is judged by itself', async () => {
+  test('each key is checked separately', async () => {
     expect(await check(histories.file('keyed.edn', keyed('1')))).toMatchObject({ code: 0, err: '' });
   });
 
-  test('a value of another key is a violation', async () => {
+  test('reading another key’s value is a violation', async () => {
     const { code, out } = await check(histories.file('keyed.edn', keyed('2')));
     expect(code).toBe(1);
     expect(out).toContain('c1 read 7=2');
@@ -32,7 +32,7 @@ describe('values that are [key value] are of many objects', () => {
     expect(await check(histories.file('vectors.edn', text))).toMatchObject({ code: 0, err: '' });
   });
 
-  test('a key without reads is known by a compare-and-set', async () => {
+  test('a key without reads is detected from a compare-and-set', async () => {
     const cas = '{:process 0 :type :invoke :f :cas :value [7 [1 2]]} {:process 0 :type :ok :f :cas :value [7 [1 2]]}';
     expect(await check(histories.file('cas.edn', cas))).toMatchObject({ code: 1 });
     expect(await check(histories.file('cas.edn', cas), '--initial', '1')).toMatchObject({ code: 0 });
@@ -60,7 +60,7 @@ describe('values that are [key value] are of many objects', () => {
     expect(await check(histories.file('whole.jsonl', read(2)))).toMatchObject({ code: 1 });
   });
 
-  test('also in transactions, which are of as many databases', async () => {
+  test('also in transactions, where each key is a separate database', async () => {
     const txn = (key: number, micros: string, done = micros): string =>
       `{:process 0 :type :invoke :value [${key} [${micros}]]} {:process 0 :type :ok :value [${key} [${done}]]}`;
     const text = (key: number): string => `${txn(1, '[:append 5 1]')}\n${txn(key, '[:r 5 nil]', '[:r 5 []]')}`;
@@ -68,7 +68,7 @@ describe('values that are [key value] are of many objects', () => {
     expect(await check(histories.file('txn.edn', text(1)))).toMatchObject({ code: 1 });
   });
 
-  test('an operation without a key among others is refused', async () => {
+  test('an operation without a key among keyed ones is rejected', async () => {
     const text = `${keyed('1')}\n{:process 1 :type :invoke :f :write :value 5}`;
     expect(await check(histories.file('half.edn', text))).toMatchObject({
       code: 2,
@@ -77,7 +77,7 @@ describe('values that are [key value] are of many objects', () => {
   });
 });
 
-describe('the clock counts, and not the lines, where it runs backwards', () => {
+describe('timestamps take precedence over line order when they disagree', () => {
   const event = (client: string, type: string, f: string, at: object, value?: number): object => ({
     type,
     client,
@@ -104,13 +104,13 @@ describe('the clock counts, and not the lines, where it runs backwards', () => {
     ['at as a date', (n) => ({ at: `2024-05-01T10:00:00+0${6 - n}:30` })],
     ['timestamp', (n) => ({ timestamp: 1_714_557_600_123 + n })],
     ['ts', (n) => ({ ts: n })],
-  ])('logs of two clients, one after the other, by %s', async (_name, instant) => {
+  ])('concatenated logs of two clients, ordered by %s', async (_name, instant) => {
     const { code, out } = await check(histories.file('joined.jsonl', joined(instant)));
     expect(code).toBe(1);
     expect(out).toContain('the lines are not in the order of their instants');
   });
 
-  test('nanoseconds since 1970 are told apart', async () => {
+  test('nanoseconds since 1970 stay distinct', async () => {
     const text = joined(() => ({ time: 0 })).replaceAll('"time":0', '"time":1714557600123456780');
     const places = [0, 1, 4, 5, 2, 3];
     let i = 0;
@@ -118,14 +118,14 @@ describe('the clock counts, and not the lines, where it runs backwards', () => {
     expect(await check(histories.file('nanos.jsonl', exact))).toMatchObject({ code: 1 });
   });
 
-  test('whole operations with instants beyond 2^53 keep their order', async () => {
+  test('whole operations with timestamps above 2^53 keep their order', async () => {
     const row = (f: string, value: string, from: number): string =>
       `{"client":"c${from}","f":"${f}",${value},"outcome":"ok","invoked":171455760012345678${from},"completed":171455760012345678${from + 1}}`;
     const text = [row('write', '"input":1', 0), row('write', '"input":2', 2), row('read', '"output":1', 4)].join('\n');
     expect(await check(histories.file('whole.jsonl', text))).toMatchObject({ code: 1 });
   });
 
-  test('a time that says nothing is told', async () => {
+  test('uninformative timestamps are reported', async () => {
     const { code, out } = await check(
       histories.file(
         'vague.jsonl',
@@ -136,7 +136,7 @@ describe('the clock counts, and not the lines, where it runs backwards', () => {
     expect(out).toContain('neither a number nor a date: the order of the lines counts');
   });
 
-  test('instants without a unit are told in seconds', async () => {
+  test('timestamps without a unit are reported in seconds', async () => {
     const { out } = await check(
       histories.file(
         'epoch.jsonl',
@@ -146,7 +146,7 @@ describe('the clock counts, and not the lines, where it runs backwards', () => {
     expect(out).toContain('a read 1 (1714557600.0040–1714557600.0050 s)');
   });
 
-  test('a clock that only some events have is refused when it runs backwards', async () => {
+  test('timestamps on only some events are rejected if they go backwards', async () => {
     const text = joined((n) => (n === 0 ? {} : { time: n }));
     expect(await check(histories.file('gaps.jsonl', text))).toMatchObject({
       code: 2,
@@ -163,14 +163,14 @@ describe('processes', () => {
     expect(await check(histories.file('named.edn', read(process)), '-m', 'register')).toMatchObject({ code: 1 });
   });
 
-  test.each(['nemesis', 'killer'])('%s, which only says info, has no operations', async (process) => {
+  test.each(['nemesis', 'killer'])('%s, which only logs info events, has no operations', async (process) => {
     const kill = { process, type: 'info', f: 'kill', value: 'n1' };
     const text = `${lines(kill)}\n${STALE.slice(0, 2).join('\n')}\n${lines(kill)}`;
     expect(await check(histories.file('kill.jsonl', text))).toMatchObject({ code: 0, err: '' });
   });
 });
 
-test('what the nemesis invokes is no operation, either', async () => {
+test('invocations by the nemesis are not operations either', async () => {
   const begin = { process: 'nemesis', type: 'invoke', f: 'kill' };
   const text = `${lines(begin, { ...begin, type: 'ok' })}\n${STALE.slice(0, 2).join('\n')}`;
   expect(await check(histories.file('nemesis.jsonl', text))).toMatchObject({ code: 0, err: '' });
@@ -203,7 +203,7 @@ describe('encodings', () => {
     expect(out).toContain(`a read "${second}"`);
   });
 
-  test('a Windows code page is named, with the line, and not read', async () => {
+  test('a Windows code page is rejected with the line number', async () => {
     const bytes = Buffer.from(`\n${text.replaceAll(first, 'Xa').replaceAll(second, 'Xo')}`, 'latin1');
     const windows = bytes.map((byte) => (byte === 'X'.charCodeAt(0) ? 0xe4 : byte));
     expect(await check(save('windows.jsonl', windows))).toMatchObject({
@@ -212,13 +212,13 @@ describe('encodings', () => {
     });
   });
 
-  test('a packed file that is cut off is an error', async () => {
+  test('a truncated gzip file is an error', async () => {
     const { code, err } = await check(save('cut.jsonl.gz', gzipSync(text).subarray(0, 60)));
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining('expected a readable file') });
   });
 });
 
-describe('more forms', () => {
+describe('other formats', () => {
   const json = STALE.map((line) => JSON.parse(line) as object);
   const jepsen = '0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n:nemesis\t:info\t:start\tnil\n1\t:invoke\t:read\tnil';
 
@@ -241,14 +241,14 @@ describe('more forms', () => {
     expect(await check(histories.file('form.txt', text))).toMatchObject({ code: 1, err: '' });
   });
 
-  test('a store with get and put is one of registers', async () => {
+  test('get and put are read as register operations', async () => {
     const rows = STALE.map((line) => line.replace('"write"', '"put"').replace('"read"', '"get"'));
     const { code, out } = await check(histories.file('store.jsonl', rows.join('\n')), '--json');
     expect(code).toBe(1);
     expect(judgedIn(out)).toMatchObject([{ model: 'register', inferred: true }]);
   });
 
-  test('transactions that do not say :f are held against strict serializability', async () => {
+  test('transactions without :f are checked for strict serializability', async () => {
     const text =
       '{:process 1 :type :invoke :value [[:append 4 1]]} {:process 1 :type :ok :value [[:append 4 1]]} {:process 2 :type :invoke :value [[:r 4 nil]]} {:process 2 :type :ok :value [[:r 4 nil]]}';
     const { code, out } = await check(histories.file('elle.edn', text), '--json');
@@ -258,7 +258,7 @@ describe('more forms', () => {
     expect(await check(histories.file('history.txt', printed))).toMatchObject({ code: 0, err: '' });
   });
 
-  test("a folder of Jepsen's is one history", async () => {
+  test('a Jepsen run folder is one history', async () => {
     const run = join(histories.path, 'store', '20240501');
     mkdirSync(join(run, 'independent', '7'), { recursive: true });
     for (const name of ['results.edn', 'jepsen.log', 'independent/7/history.edn'])
@@ -273,7 +273,7 @@ describe('more forms', () => {
   });
 });
 
-describe('a first value that the reads imply is proposed', () => {
+describe('an initial value that the reads imply is suggested', () => {
   const events = (...rows: readonly [f: string, input: unknown, output: unknown][]): string =>
     lines(
       ...rows.flatMap(([f, input, output]) => [
@@ -315,7 +315,7 @@ describe('a first value that the reads imply is proposed', () => {
     expect(out).toContain(message);
   });
 
-  test('and is the first value of the registers of transactions when it is given', async () => {
+  test('and applies to the registers of transactions when it is given', async () => {
     const read = (value: number): string =>
       events(['txn', [['w', 'x', 1]], [['w', 'x', 1]]], ['txn', [['r', 'x', null]], [['r', 'x', value]]]);
     const given = (text: string): Promise<Answer> => check(histories.file('given.jsonl', text), '--initial', '0');
@@ -324,7 +324,7 @@ describe('a first value that the reads imply is proposed', () => {
     expect(await given(events(['txn', [['w', 'x', 0]], undefined]))).toMatchObject({ code: 3 });
   });
 
-  test('and a text where a number was written is pointed out', async () => {
+  test('and a string read where a number was written is pointed out', async () => {
     const { code, out } = await check(
       histories.file('text.jsonl', events(['write', 1, undefined], ['read', undefined, '1'])),
     );
@@ -332,7 +332,7 @@ describe('a first value that the reads imply is proposed', () => {
     expect(out).toContain('"1" was read where 1 was written: a text is no number');
   });
 
-  test('but not one that would change nothing', async () => {
+  test('unless it would not change the verdict', async () => {
     const { out } = await check(histories.file('late.jsonl', events(['write', 1, undefined], ['read', undefined, 7])));
     expect(out).not.toContain('--initial');
   });

@@ -1,4 +1,4 @@
-/** `orrery init`: what it writes runs as it is, and what was there stays as it was. */
+/** `orrery init`: the generated files run unchanged, and existing files are kept. */
 import { spawnSync } from 'node:child_process';
 import {
   mkdirSync,
@@ -18,7 +18,7 @@ import { parse } from 'yaml';
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-init-')));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** A new folder in which these packages are installed, as those of this checkout. */
+/** Creates a folder with these packages linked from this checkout. */
 function folderWith(packages: readonly string[], files: Readonly<Record<string, string>> = {}): string {
   const folder = mkdtempSync(join(scratch, 'p-'));
   mkdirSync(join(folder, 'node_modules'));
@@ -41,11 +41,11 @@ const nextIn = (out: string): string[] =>
     .split('\n')
     .map((line) => line.trim());
 
-describe('in an empty folder', () => {
+describe('with --typescript in an empty folder', () => {
   const folder = folderWith(['orrery', 'fast-check', '@types']);
   const { out } = node(folder, ORRERY, 'init');
 
-  test('it writes a design that shows what is broken and what is not', () => {
+  test('it writes a failing and a passing scenario', () => {
     const ran = node(folder, ORRERY, 'run');
     expect(ran).toMatchObject({ code: 0, err: expect.stringContaining(`project ${folder}: 2 scenarios`) });
     expect(ran.out).toContain('✓ hasty-shop  EXPECTED FAILURE  violated: confirmed orders are kept');
@@ -58,12 +58,12 @@ describe('in an empty folder', () => {
     expect(node(folder, '--test')).toMatchObject({ code: 0, out: expect.stringMatching(/pass 2\n/) });
   });
 
-  test('it says three commands that come next', () => {
+  test('it suggests the next three commands', () => {
     expect(nextIn(out).slice(1)).toEqual(['npx orrery run', 'npm test']);
   });
 });
 
-test('in a project with Jest, its test passes in Jest, also from a folder with an odd name', () => {
+test('in a Jest project, the generated test passes, also in a folder with special characters', () => {
   const files = { 'package.json': '{ "devDependencies": { "jest": "30" } }' };
   const folder = folderWith(['orrery', 'fast-check', 'jest', 'jest-environment-node', '@jest'], files);
   const { code, out } = node(folder, ORRERY, 'init', "it's mine");
@@ -74,7 +74,7 @@ test('in a project with Jest, its test passes in Jest, also from a folder with a
   expect(node(folder, resolve('node_modules/jest/bin/jest.js')).err).toContain('2 passed');
 });
 
-test('no file that is there is changed, and each is named', () => {
+test('existing files are kept and listed', () => {
   const folder = folderWith(['orrery']);
   node(folder, ORRERY, 'init');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8', withFileTypes: true }).filter(
@@ -95,7 +95,7 @@ test('no file that is there is changed, and each is named', () => {
 test.each([
   ['github', '.github/workflows/orrery.yml'],
   ['gitlab', '.gitlab-ci.yml'],
-])('the recipe for %s installs, runs the scenarios and their test', (ci, path) => {
+])('the %s workflow installs dependencies and runs the scenarios and their test', (ci, path) => {
   const folder = folderWith(['orrery']);
   node(folder, ORRERY, 'init', '--ci', ci);
   const recipe = parse(readFileSync(join(folder, path), 'utf8')) as {
@@ -106,7 +106,7 @@ test.each([
   expect(commands).toEqual(['npm ci', 'npx orrery run --reporter list --reporter html', 'npm test']);
 });
 
-test('a place that cannot be written is refused', () => {
+test('an unwritable folder is rejected', () => {
   const folder = folderWith([], { taken: '' });
   expect(node(folder, ORRERY, 'init', 'taken')).toMatchObject({
     code: 2,

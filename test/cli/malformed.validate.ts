@@ -1,4 +1,4 @@
-/** Whatever somebody writes, the command line answers in its own words. */
+/** Malformed input gives a usage error, never an internal error. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,7 +22,7 @@ describe('malformed input', () => {
       `${text.slice(0, at)}9${text.slice(at + 1)}`,
     ][what] as string;
 
-  test('repro files, bent anywhere, give exit 2 or run as what they then are', async () => {
+  test('a repro file with any mutation either exits with code 2 or runs', async () => {
     const good = JSON.stringify({
       schemaVersion: 1,
       scenario: 'split-brain',
@@ -50,7 +50,7 @@ describe('malformed input', () => {
     expect(refused).toBeGreaterThan(60);
   });
 
-  test('parameters and words of any kind never end in an internal error', async () => {
+  test('arbitrary parameters and arguments never cause an internal error', async () => {
     const names = fc.constantFrom('nodes', 'clients', 'replication', 'faultFor', 'nonsense');
     await fc.assert(
       fc.asyncProperty(names, fc.string(), async (name, value) => {

@@ -1,4 +1,4 @@
-/** What `orrery merge` makes of the records of shards, against one search over the same failures. */
+/** Compares the merged records of shards with an unsharded search over the same failures. */
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { mergeFindings } from '../../cli/search/merge-findings.ts';
@@ -14,7 +14,7 @@ const failed = fc.record({
   causes: fc.uniqueArray(fc.constantFrom(...CAUSES), { minLength: 1 }),
 });
 
-/** As a minimiser would: the same for the same failure. It keeps the last cause, and where the index says so two of them. */
+/** A deterministic stand-in for shrinking. It keeps the last cause, or two causes for some indices. */
 function examinedOf({ index, causes, ways }: FailedSchedule, { property }: Wanted): Examined {
   if (index % 13 === 7) return { index, property, runs: 3 };
   const left = causes.slice(index % 3 === 0 ? -2 : -1).toSorted();
@@ -25,7 +25,7 @@ function examinedOf({ index, causes, ways }: FailedSchedule, { property }: Wante
   return { index, property, finding, runs: 10 + (index % 5) };
 }
 
-/** Looks into whatever is wanted. */
+/** Investigates every failure that is requested. */
 function searched(failures: readonly FailedSchedule[]): Findings {
   const findings = new Findings({ nodes: [], minimised: true });
   for (const one of failures) findings.addFailed(one);
@@ -40,7 +40,7 @@ function recordOf(failures: readonly FailedSchedule[]): ShardRecord {
   return { minimiseRuns: 300, futures: 0, failures: log.failures, examined: searched(failures).examined };
 }
 
-test('the findings, examples and counts of shards are those of one search', async () => {
+test('merged shards have the same findings, examples and counts as an unsharded search', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(failed, { maxLength: 40 }), fc.integer({ min: 2, max: 5 }), async (drawn, shards) => {
       const failures = drawn.map(({ way, ...one }, index) => ({ index, ways: one.violated.map(() => way), ...one }));

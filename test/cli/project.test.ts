@@ -1,4 +1,4 @@
-/** A user's own project: where it is found, what of it runs, and how its configuration is read. */
+/** A user's project: how it is found, which scenarios run, and how its configuration is read. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { scenarios } from '../../scenarios/index.ts';
 const scratch = realpathSync(mkdtempSync(join(tmpdir(), 'orrery-project-')));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** A scenario that ends at once. */
+/** A scenario that ends immediately. */
 const scenario = (name: string, also = ''): string => `${also}
 import { always, defineScenario, holds, ms } from 'orrery';
 export default defineScenario({
@@ -24,7 +24,7 @@ export default defineScenario({
 });
 `;
 
-/** A new folder with these files. */
+/** Creates a folder with these files. */
 function folderWith(files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(scratch, 'p-'));
   for (const [name, text] of Object.entries(files)) {
@@ -41,11 +41,11 @@ function orrery(folder: string, ...args: string[]): { code: number | null; out: 
   return { code: status, out: stdout, err: stderr };
 }
 
-/** Names of the scenarios that ran, in their order. */
+/** Returns the names of the scenarios that ran, in order. */
 const ranIn = (out: string): string[] => [...out.matchAll(/^[✓✗?] (\S+)/gm)].map(([, name = '']) => name);
 
-describe('a bare run', () => {
-  test('runs the scenario files of the folder and says so first', () => {
+describe('orrery run without arguments', () => {
+  test('runs the folder’s scenario files and names the project first', () => {
     const folder = folderWith({ 'b.orrery.ts': scenario('b'), 'deep/er/a.orrery.mjs': scenario('a'), 'c.ts': 'no' });
     const { code, out, err } = orrery(folder, 'run');
     expect(err).toMatch(new RegExp(`^project ${folder}: 2 scenarios`));
@@ -57,7 +57,7 @@ describe('a bare run', () => {
     expect(orrery(join(folder, 'src'), 'run').err).toContain(`project ${folder}: 1 scenario`);
   });
 
-  test('passes by what is installed, hidden or ignored by git', () => {
+  test('skips node_modules, hidden folders and files that git ignores', () => {
     const folder = folderWith({
       'a.orrery.ts': scenario('a'),
       'node_modules/x/b.orrery.ts': 'no',
@@ -69,7 +69,7 @@ describe('a bare run', () => {
     expect(ranIn(orrery(folder, 'run').out)).toEqual(['a']);
   });
 
-  test('refuses a file that cannot be loaded by its name', () => {
+  test('names a file that fails to load', () => {
     const folder = folderWith({ 'a.orrery.ts': scenario('a'), 'b.orrery.ts': 'export default {' });
     expect(orrery(folder, 'run')).toMatchObject({ code: 2, out: '', err: expect.stringContaining('b.orrery.ts:1:') });
   });
@@ -78,25 +78,25 @@ describe('a bare run', () => {
 describe('names', () => {
   const own = folderWith({ 'a.orrery.ts': scenario('canary'), 'b.orrery.ts': scenario('mine') });
 
-  test('of the project go before bundled ones, which is told', () => {
+  test('in the project take precedence over bundled ones, with a notice', () => {
     const { err, out } = orrery(own, 'run', 'canary');
     expect(err).toContain('canary names the project’s own here; --bundled asks for the bundled');
     expect(out).toContain('PASSED');
     expect(orrery(own, 'run', 'canary', '--bundled').out).toContain('EXPECTED FAILURE');
   });
 
-  test('in a repro of a bundled scenario stay those of bundled scenarios', () => {
+  test('in a repro of a bundled scenario still refer to the bundled one', () => {
     orrery(own, 'run', 'canary', '--bundled', '--reporter', 'html', '--out', 'kept');
     const exported = orrery(own, 'export', 'kept/last.repro.json', '--format', 'csv');
     expect(exported).toMatchObject({ code: 0, out: expect.stringContaining('\n') });
     expect(exported.err).not.toContain('canary names');
   });
 
-  test('of the project can be searched', () => {
+  test('in the project can be searched', () => {
     expect(orrery(own, 'search', 'mine', '--schedules', '1').err).toContain('mine');
   });
 
-  test('that nobody has are compared with those of the project too', () => {
+  test('that are unknown get suggestions from the project too', () => {
     expect(orrery(own, 'run', 'mime')).toMatchObject({ code: 2, err: expect.stringContaining('did you mean mine?') });
   });
 
@@ -111,7 +111,7 @@ describe('names', () => {
 });
 
 describe('a configuration', () => {
-  test('says which files hold scenarios, and what options are by default', () => {
+  test('sets the scenario files and the option defaults', () => {
     const folder = folderWith({
       'orrery.config.ts': `export default { scenarios: ['designs/*.ts', '!**/*.part.ts'], out: 'seen', reporters: ['list', 'html'] };`,
       'designs/a.ts': scenario('a', `import './b.part.ts';`),
@@ -133,16 +133,16 @@ describe('a configuration', () => {
     ['{ "out": 3 }', 'orrery.config.json.out: got 3'],
     ['{ "pages": "all" }', 'orrery.config.json.pages: got "all"'],
     ['[', 'JSON'],
-  ])('%s is refused', (text, message) => {
+  ])('%s is rejected', (text, message) => {
     return expect(configurationIn(folderWith({ 'orrery.config.json': text }))).rejects.toThrow(message);
   });
 
-  test('that is refused ends the command before anything runs', () => {
+  test('that is invalid ends the command before anything runs', () => {
     const folder = folderWith({ 'orrery.config.json': '{ "job": 1 }', 'a.orrery.ts': scenario('a') });
     expect(orrery(folder, 'run')).toMatchObject({ code: 2, out: '', err: expect.stringContaining('mean "jobs"?') });
   });
 
-  test('without a scenario file is no reason to run others', () => {
+  test('without scenario files does not fall back to the bundled ones', () => {
     const folder = folderWith({ 'orrery.config.json': '{}' });
     expect(orrery(folder, 'run')).toMatchObject({ code: 4, out: '', err: expect.stringContaining('no scenarios yet') });
   });

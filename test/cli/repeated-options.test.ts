@@ -16,7 +16,7 @@ describe('an option that takes one value', () => {
     [['capacity', 'a', '--slo', 'x', '--slo', 'y', '--load', 'a', '--load', 'b'], '--load: got ["a","b"]'],
     [['merge', 'a', 'b', '--scenario', 'a', '--scenario', 'b'], '--scenario: got ["a","b"]'],
     [['check-history', 'a', '--model', 'a', '-m', 'b'], '--model: got ["a","b"]'],
-  ])('is refused when it is given twice: %j', async (args, message) => {
+  ])('is rejected when it is given twice: %j', async (args, message) => {
     const { code, err } = await attempt(args);
     expect({ code, err }).toEqual({
       code: 2,
@@ -25,7 +25,7 @@ describe('an option that takes one value', () => {
   });
 });
 
-test('an option that is a list may be given several times', async () => {
+test('a repeatable option may be given several times', async () => {
   const params = ['--param', 'clients=3', '-p', 'nodes=many'];
   const { err } = await attempt(['run', 'split-brain', '--reporter', 'silent', '--reporter', 'list', ...params]);
   expect(err).not.toContain('several times');

@@ -14,7 +14,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** Scenarios of a few ticks; `tick` is what becomes of each. */
+/** Short scenarios. `tick` is the handler of each timer tick. */
 const MANY = `
 import { always, defineScenario, holds, s, violates } from 'orrery';
 const ticking = (name, expect, tick) => defineScenario({
@@ -49,7 +49,7 @@ export default [
 ];
 `;
 
-/** Mistakes of authors who think of a program that runs in real time. */
+/** Scenarios that wrongly use host timers and promises. */
 const HOST = `
 import { always, defineScenario, holds, s } from 'orrery';
 const scenario = (name, parts) => defineScenario({
@@ -77,18 +77,18 @@ interface Ended {
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
-  /** By name, without what the host's clock has measured. */
+  /** The file contents by name, with wall-clock measurements removed. */
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** The built command line in a new folder, with the file of scenarios above it. */
+/** Runs the built command line in a new subfolder of the folder with the scenario file. */
 function orrery(...args: readonly string[]): Ended {
   const cwd = mkdtempSync(join(folder, 'run-'));
   const { GITHUB_ACTIONS: _, ...env } = process.env;
   const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, ...args], {
     cwd,
     encoding: 'utf8',
-    // So that one which fills the memory does so soon.
+    // A small heap makes an out-of-memory scenario fail quickly.
     env: { ...env, NODE_OPTIONS: '--max-old-space-size=400' },
     timeout: 60_000,
   });
@@ -114,8 +114,8 @@ describe('several scenarios', () => {
     expect(three).toEqual(one);
   });
 
-  test('give the same list and index whether or not a document needs all of their results', () => {
-    // One loses a write, one tells figures of nodes, one holds.
+  test('give the same list and index with abridged and with full results', () => {
+    // One loses a write, one reports node metrics, and one passes.
     const words = ['run', 'split-brain', 'bad-sector', 'two-tabs*', '--pages', 'quick', '-r', 'list', '-r', 'html'];
     const [brief, whole] = [orrery(...words), orrery(...words, '-r', 'junit=all.xml')];
     expect(brief.out).toBe(whole.out);
@@ -123,7 +123,7 @@ describe('several scenarios', () => {
     expect(brief.files['orrery-report/index.html']).toBe(whole.files['orrery-report/index.html']);
   });
 
-  test('run on when one of them throws or ends the process, which is told with its line', () => {
+  test('continue when one throws or exits, which is reported with its line', () => {
     const { code, out } = manyOnTwo();
     const line = (text: string): number => MANY.split('\n').findIndex((row) => row.includes(text)) + 1;
     expect(code).toBe(2);
@@ -133,7 +133,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('print what their own code prints before the line that tells of them, and what a file prints on loading once', () => {
+  test('print their own output before their result line, and load-time output only once', () => {
     const { out } = manyOnTwo();
     const lines = out.split('\n').filter((line) => /^(loaded|tick|[✓✗!])/.test(line));
     const talking = lines.findIndex((line) => line.startsWith('✓ talking'));
@@ -141,7 +141,7 @@ describe('several scenarios', () => {
     expect(lines.slice(talking - 10, talking)).toEqual(Array.from({ length: 10 }, (_, i) => `tick ${i + 1}`));
   });
 
-  test.each(['1', '2'])('are all reported when some are written for a host that waits (threads: %s)', (jobs) => {
+  test.each(['1', '2'])('are all reported when some use host timers or promises (threads: %s)', (jobs) => {
     writeFileSync(join(folder, 'host.ts'), HOST);
     const outputs = ['list', 'json=all.json', 'junit=all.xml', 'html'].flatMap((reporter) => ['-r', reporter]);
     const { code, out, files } = orrery('run', '../host.ts', '--jobs', jobs, ...outputs);
@@ -155,7 +155,7 @@ describe('several scenarios', () => {
     expect(Object.keys(files)).toEqual(expect.arrayContaining(['all.json', 'all.xml', 'orrery-report/index.html']));
   });
 
-  test.each(['1', '2'])('run on when one of them never returns (threads: %s)', (jobs) => {
+  test.each(['1', '2'])('continue when one never returns (threads: %s)', (jobs) => {
     writeFileSync(join(folder, 'stuck.ts'), MANY.replace('process.exit(7)', '{ for (;;); }'));
     const { code, out } = orrery('run', '../stuck.ts', '--jobs', jobs, '--limit', '1s');
     expect(code).toBe(2);
@@ -163,7 +163,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('run on when the thread of one of them dies', () => {
+  test('continue when the thread of one dies', () => {
     writeFileSync(join(folder, 'dying.ts'), MANY.replace('process.exit(7)', 'process.reallyExit(7)'));
     const { code, out } = orrery('run', '../dying.ts', '--jobs', '2');
     expect(code).toBe(2);
@@ -171,7 +171,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('end with a message, and no command, when one of them fills the memory', () => {
+  test('report an error without crashing the command when one runs out of memory', () => {
     writeFileSync(
       join(folder, 'eating.ts'),
       MANY.replace('process.exit(7)', '{ for (const all = []; ; ) all.push(Array(1e6).fill(1.5)); }'),
@@ -182,7 +182,7 @@ describe('several scenarios', () => {
     expect(out).toContain('✓ last');
   });
 
-  test('end with 130 at Ctrl-C, and leave whole files only', async () => {
+  test('exit with code 130 on Ctrl-C, and leave no partial files', async () => {
     const cwd = join(folder, 'interrupted');
     mkdirSync(cwd);
     const child = spawn(
@@ -201,7 +201,7 @@ describe('several scenarios', () => {
       expect(readFileSync(join(cwd, 'orrery-report', name), 'utf8')).toMatch(/<\/html>\n$/);
   });
 
-  test('keep the exit code of the verdict when nobody reads on', async () => {
+  test('keep the exit code of the verdict when stdout is closed', async () => {
     const child = spawn(process.execPath, [BIN, 'run', 'many.ts#caught', 'many.ts#unmet', '--jobs', '1'], {
       cwd: folder,
     });
@@ -209,7 +209,7 @@ describe('several scenarios', () => {
     expect(await new Promise((done) => child.on('exit', done))).toBe(1);
   });
 
-  test('leave a document on stdout as it is under GitHub Actions', () => {
+  test('keep stdout machine-readable under GitHub Actions', () => {
     const env = { ...process.env, GITHUB_ACTIONS: 'true' };
     const options = { cwd: folder, encoding: 'utf8', env } as const;
     const { stdout, stderr } = spawnSync(process.execPath, [BIN, 'run', 'many.ts#unmet', '--json'], options);

@@ -1,4 +1,4 @@
-/** Words about searches: those that are refused, and those that are said. */
+/** The argument errors, messages and file names of searches. */
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
 import { nameOfOrders, nameOfSearch, type SearchedOrders } from '../../cli/html/file-names.ts';
@@ -14,23 +14,23 @@ test.each([
   [['--futures', 'Infinity'], '--futures: got Infinity'],
   [['--no-minimise', '--budget', '-1'], '--budget: got -1'],
   [['--profile', 'crashes', '--profile', 'crashes'], '--profile: got "crashes", expected each profile once'],
-])('orrery search refuses %j', async (args, message) => {
+])('orrery search rejects %j', async (args, message) => {
   const { code, err } = await attempt(['search', 'split-brain', ...args]);
   expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining(message) });
 });
 
-describe('the note on how minimising ended', () => {
+describe('the note on how shrinking ended', () => {
   const note = (ended: string, runs: number) => endedText({ minimising: { ended, runs } } as unknown as Finding);
 
-  test('says nothing of a budget when nothing was minimised', () => {
+  test('omits the budget when nothing was shrunk', () => {
     expect(note('budget', 3)).toBeUndefined();
   });
 
-  test('counts the runs that verify beside those of the budget', () => {
+  test('counts the verification runs too', () => {
     expect(note('budget', 8)).toContain('8 runs, with those that verify the result');
   });
 
-  test('says when an interruption left no time for it', () => {
+  test('reports an interruption before shrinking', () => {
     expect(note('stopped', 3)).toContain('interrupted before it was minimised');
   });
 });
@@ -70,12 +70,12 @@ describe('a search file', () => {
       ],
       'a.json: parts.1: got "1/2", expected each shard once',
     ],
-  ])('with %j: %j is answered by field, value and what was expected', (path, value, message) => {
+  ])('with %j: %j is rejected with the field, the value and the expectation', (path, value, message) => {
     expect(refusal(path, value)).toBe(message);
   });
 });
 
-test('the table of mutants refuses options that it does not know, in one line', () => {
+test('the mutant benchmark rejects unknown options in one line', () => {
   const { status, stderr } = spawnSync(process.execPath, ['dist/bench/mutants.js', '--nonsense'], { encoding: 'utf8' });
   expect(status).toBe(2);
   expect(stderr).toMatch(/^options: got "--nonsense", expected --only and --seeds .*\n$/);
@@ -95,7 +95,7 @@ const FILE = {
   ...{ reach: {}, gaps: { cells: [], sometimes: [] }, parts: [{ number: 1, of: 1 }], unexamined: 0 },
 };
 
-test('searches of orders that differ in strategy, rules, faults or what is judged have files of different names, which say so', () => {
+test('order searches with different strategies, rules, faults or checks have distinct, descriptive file names', () => {
   const plain: SearchedOrders = {
     strategy: { kind: 'exhaustive', options: { prune: true } },
     rules: orderRules(),
@@ -123,7 +123,7 @@ test('searches of orders that differ in strategy, rules, faults or what is judge
   );
 });
 
-test('searches that differ in seed, profile or parameters have files of different names, which say so', () => {
+test('searches with different seeds, profiles or parameters have distinct, descriptive file names', () => {
   const names = [
     nameOfSearch('store', '1', [], {}),
     nameOfSearch('store', '1', ['crashes'], {}),

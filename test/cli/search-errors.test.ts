@@ -1,4 +1,4 @@
-/** Searches that something goes wrong with. */
+/** Error handling in searches. */
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,10 @@ import { attempt } from '../support/attempt-command.ts';
 const BIN = resolve('dist/cli/orrery.js');
 let folder = '';
 
-/** Five nodes that beat 40 times each, of which n1 must not be down; TROUBLE sees how many beats this process has seen so far. */
+/**
+ * Five nodes tick 40 times each, and n1 must stay up. The code in TROUBLE can read the number of ticks in this process
+ * so far.
+ */
 const BEATS = `
 import { always, defineScenario, holds, s } from 'orrery';
 let beats = 0;
@@ -48,7 +51,7 @@ const TROUBLES = {
   stuck: 'if (ctx.random.next() < 0.0003) for (;;);',
   endless: 'if (beats > 20_000) for (;;);',
   hoards: 'if (ctx.random.next() < 0.0003) for (const all = []; ; ) all.push(new Array(1000).fill(beats))',
-  // Beyond what the search runs, in a worker that repeats some of it.
+  // This count is only reached by a worker that repeats schedules after the search.
   hangs: 'if (beats > 700) spin(5_000)',
   slow: 'if (beats % 100 === 1) spin(700)',
 };
@@ -65,14 +68,16 @@ const { GITHUB_ACTIONS: _, ...env } = process.env;
 const common = ['--seed', 'x', '--jobs', '1', '--profile', 'crashes', '--no-minimise'];
 
 function search(...args: string[]): { code: number | null; out: string; err: string } {
-  // Little memory is full sooner.
+  // A small heap runs out sooner.
   const small = { ...env, NODE_OPTIONS: '--max-old-space-size=200' };
   const options = { cwd: folder, encoding: 'utf8', env: small, timeout: 100_000 } as const;
   const { status, stdout, stderr } = spawnSync(process.execPath, [BIN, 'search', ...args], options);
   return { code: status, out: stdout, err: stderr };
 }
 
-/** Sends the signal twice when the search has announced a finding. Its exit code; null: it was killed. */
+/**
+ * Sends the signal twice after the search reports a finding. Returns the exit code, or null if the process was killed.
+ */
 async function ended(args: readonly string[], signal: NodeJS.Signals): Promise<number | null> {
   const child = spawn(process.execPath, [BIN, 'search', ...args, '--jobs', '1'], { cwd: folder, env });
   const announced = (text: Buffer): void => {
@@ -93,31 +98,36 @@ describe('a search', () => {
     ['stuck', '1s', 20, 'did not end within 1s'],
     ['exits', '1m', 30, 'ended its process'],
     ['hoards', '1m', 20, 'used up the memory of its worker'],
-  ])('goes on when a schedule costs its worker, and names it: %s', (name, limit, schedules, why) => {
-    const drawn = ['--schedules', String(schedules)];
-    const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--limit', limit, '--out', name);
-    expect(code).toBe(1);
-    const [, index, seed] = /beats, schedule (\d+) \(seed (x\/\d+)\): it /.exec(err) ?? [];
-    expect(err).toContain(`it ${why}: its worker was ended`);
-    expect(out).toContain('✗ n1 is never down');
-    expect(out).toContain('✗ the run ends without an error: it ');
-    expect(out).toContain(`orrery run ${name}.ts --seed ${seed} --faults ${name}/beats-x-crashes_${index}.faults.json`);
-    expect(fileIn(name).schedules).toBe(schedules);
-  });
+  ])(
+    'continues when a schedule kills or hangs its worker, and names the schedule: %s',
+    (name, limit, schedules, why) => {
+      const drawn = ['--schedules', String(schedules)];
+      const { code, out, err } = search(`${name}.ts`, ...common, ...drawn, '--limit', limit, '--out', name);
+      expect(code).toBe(1);
+      const [, index, seed] = /beats, schedule (\d+) \(seed (x\/\d+)\): it /.exec(err) ?? [];
+      expect(err).toContain(`it ${why}: its worker was ended`);
+      expect(out).toContain('✗ n1 is never down');
+      expect(out).toContain('✗ the run ends without an error: it ');
+      expect(out).toContain(
+        `orrery run ${name}.ts --seed ${seed} --faults ${name}/beats-x-crashes_${index}.faults.json`,
+      );
+      expect(fileIn(name).schedules).toBe(schedules);
+    },
+  );
 
-  test('finds a call of process.exit as any other error of the scenario', () => {
+  test('reports a call of process.exit like any other scenario error', () => {
     const { code, out } = search('leaves.ts', ...common, '--schedules', '50', '--out', 'leaves');
     expect(code).toBe(1);
     expect(out).toContain('✗ the run ends without an error: Error: process.exit(#) would end');
   });
 
-  test('of orders ends with an error when the scenario ends its worker', () => {
+  test('of orders fails when the scenario kills its worker', () => {
     const { code, err } = search('exits.ts', '--order', 'random', '--out', 'exits');
     expect(code).toBe(2);
     expect(err).toMatch(/orrery: beats: after \d+ orders a run ended its process/);
   });
 
-  test('of orders names the scenario whose run does not end, and keeps what it had found', () => {
+  test('of orders names a scenario that hangs, and keeps earlier findings', () => {
     const found = ['--faults', CRASH, '--out', 'endless'];
     const { code, err } = search('endless.ts', '--order', 'random', '--seed', 'x', '--limit', '1s', ...found);
     expect(code).toBe(2);
@@ -128,7 +138,7 @@ describe('a search', () => {
   });
 
   test.each([[['--profile', 'crashes']], [['--order', 'random']]])(
-    'names the scenario that never builds its world: %j',
+    'names a scenario that hangs while building its world: %j',
     (how) => {
       const { code, err } = search('unbuilt.ts', '--limit', '1s', '--out', 'unbuilt', ...how);
       expect(code).toBe(2);
@@ -136,7 +146,7 @@ describe('a search', () => {
     },
   );
 
-  test('leaves a repro whose replay does not end either: it names the scenario', async () => {
+  test('writes a repro whose replay times out and names the scenario', async () => {
     await attempt(['run', join(folder, 'sound.ts'), '--faults', CRASH, '--out', join(folder, 'replayed')]);
     const replayed = join(folder, 'replayed', 'last.repro.json');
     const { code, err } = await attempt([
@@ -154,7 +164,7 @@ describe('a search', () => {
   test.each([
     ['faults', ['--profile', 'crashes'], 'beats-k-crashes_'],
     ['orders', ['--order', 'random', '--runs', '1000000', '--faults', CRASH], 'beats-k-random-'],
-  ])('of %s has written what it announces, even if it is killed', async (_what, how, name) => {
+  ])('of %s has saved every reported finding, even if it is killed', async (_what, how, name) => {
     const out = join(folder, `killed-${name}`);
     await ended(['sound.ts', '--seed', 'k', '--time', '60s', '--out', out, ...how], 'SIGKILL');
     const repro = readdirSync(out).find((file) => file.startsWith(name) && file.endsWith('.repro.json'));
@@ -162,24 +172,21 @@ describe('a search', () => {
     expect(replayed.out.join('\n')).toContain('replay: identical');
   });
 
-  test.each(['SIGTERM', 'SIGHUP'] as const)(
-    'ends at %s as at Ctrl-C, also when it comes twice at once',
-    async (signal) => {
-      const out = join(folder, signal);
-      expect(
-        await ended(['sound.ts', '--seed', 'x', '--time', '60s', '--profile', 'crashes', '--out', out], signal),
-      ).toBe(130);
-      expect(fileIn(signal).findings).not.toEqual([]);
-      expect(readdirSync(out)).toContain('beats-x-crashes.search.html');
-    },
-  );
+  test.each(['SIGTERM', 'SIGHUP'] as const)('treats %s like Ctrl-C, even if it arrives twice', async (signal) => {
+    const out = join(folder, signal);
+    expect(
+      await ended(['sound.ts', '--seed', 'x', '--time', '60s', '--profile', 'crashes', '--out', out], signal),
+    ).toBe(130);
+    expect(fileIn(signal).findings).not.toEqual([]);
+    expect(readdirSync(out)).toContain('beats-x-crashes.search.html');
+  });
 
-  test('runs no schedule that was handed out, but not begun, when its time is up', () => {
+  test('does not start queued schedules after its time is up', () => {
     const { out } = search('slow.ts', ...common, '--time', '700ms', '--json');
     expect((JSON.parse(out) as SearchFile).schedules).toBeLessThanOrEqual(1);
   });
 
-  test('prints what it found when its files cannot be written in the end', () => {
+  test('prints its findings when its files cannot be written', () => {
     mkdirSync(join(folder, 'blocked/beats-x-crashes.search.json'), { recursive: true });
     const { code, out, err } = search('sound.ts', ...common, '--schedules', '20', '--out', 'blocked');
     expect(code).toBe(2);
@@ -191,7 +198,7 @@ describe('a search', () => {
     expect(search('sound.ts', '--schedules', '1', '--jobs', '100').err).toContain('· 1 schedule · 1 worker\n');
   });
 
-  test('ends at Ctrl-C while it repeats schedules, too', async () => {
+  test('stops on Ctrl-C during the determinism check', async () => {
     const child = spawn(
       process.execPath,
       [
@@ -222,7 +229,7 @@ describe('a search', () => {
   test.each([
     ['/dev/null/x', 'a file stands where a folder is needed'],
     ['/proc/foo', 'no such file'],
-  ])('begins only if its files can be written: not with --out %s', async (out, why) => {
+  ])('does not start if its output is unwritable: --out %s', async (out, why) => {
     for (const order of [[], ['--order', 'pct']]) {
       expect(await attempt(['search', 'split-brain', '--out', out, ...order])).toEqual({
         code: 2,

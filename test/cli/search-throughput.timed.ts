@@ -1,10 +1,10 @@
 /**
- * Reports how much faster two workers search than one. The budget is 1.7 times.
+ * Reports how much faster a search is with two workers than with one. The target is 1.7 times.
  *
- * On a machine with others on it the speed of anything is no measure. What is: the processor time that a search takes beside its
- * workers' own. A search on w idle cores runs w · W / (W + rest) times as fast as one worker, W being the workers' time and the rest that
- * of this thread and of V8's helpers. The wall-clock ratio is reported too, for the turns in which both searches got the cores that
- * they requested.
+ * Wall-clock speed is meaningless on a shared machine, so this measures the CPU time that a search uses outside its
+ * workers. On w idle cores, a search is w · W / (W + rest) times as fast as one worker, where W is the workers' time
+ * and rest is that of the main thread and V8's helpers. The wall-clock ratio is also reported, for the rounds in which
+ * both searches got the cores that they requested.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -17,15 +17,15 @@ import { reportTiming } from '../support/report-timing.ts';
 const POOL = resolve('dist/bench/search-pool.js');
 
 interface Turn {
-  /** Schedules a second by the clock; cores that the process was given. */
+  /** The schedules per wall-clock second. `cores` is the number of cores that the process received. */
   readonly rate: number;
   readonly cores: number;
-  /** Processor time of the workers, and of everybody else, ms a schedule. */
+  /** The CPU time of the workers, in milliseconds per schedule. `rest` is that of all other threads. */
   readonly workers: number;
   readonly rest: number;
 }
 
-/** A process of its own: the pool has to be the built one, and its threads are counted. */
+/** This runs in a separate process, because it needs the built pool and measures its threads. */
 const MEASURE = `
 import { readdirSync, readFileSync } from 'node:fs';
 const [pool, name, profile] = process.argv.slice(2);
@@ -95,7 +95,7 @@ test.each([
   ['lease-drift-fenced', 'clocks'],
   ['lost-message-fsync', 'crashes'],
 ])('%s: speed-up of two workers over one', (scenario, profile) => {
-  // Elsewhere nobody counts the time of threads.
+  // Per-thread CPU times are only available on Linux.
   if (process.platform !== 'linux') return;
   if (!existsSync(POOL)) throw new Error(`${POOL} is not there: npm run build makes it`);
   const { possible, clock } = speedUps(scenario, profile);

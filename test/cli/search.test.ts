@@ -13,7 +13,7 @@ import { PROFILES, type Finding, type SearchOutcome, type SearchSummary } from '
 const BIN = resolve('dist/cli/orrery.js');
 let folder = '';
 
-/** Breaks when two of its nodes are down at the same time, and otherwise when another one is paused. */
+/** Fails when two of its nodes are down at the same time, and in a different way when another node is paused. */
 const PAIR = `
 import { always, count, defineScenario, holds, s, type RunView } from 'orrery';
 interface Beats { beats: number }
@@ -47,7 +47,10 @@ export default defineScenario({
 });
 `;
 
-/** Two read, add one and write: with a bound on flight there are 9 events in two chains, and so 126 orders. */
+/**
+ * Two clients each read, increment and write. With bounded latency there are 9 events in two chains, which gives 126
+ * orders.
+ */
 const TALLY = `
 import { always, defineActor, defineScenario, eventually, flag, holds, ms, s, type NodeRef } from 'orrery';
 interface Cell {
@@ -120,7 +123,7 @@ function orrery(...args: string[]): { code: number | null; out: string; err: str
   return { code: status, out: stdout, err: stderr };
 }
 
-/** What a replay says. In this process: a new one would only begin again. */
+/** Returns the output of a replay. It runs in this process to save the start-up time. */
 const replayed = async (path: string): Promise<string> =>
   (await attempt(['replay', join(folder, path)])).out.join('\n');
 
@@ -128,7 +131,7 @@ const summaryIn = (path: string): SearchSummary =>
   JSON.parse(readFileSync(join(folder, path), 'utf8')) as SearchSummary;
 
 describe('orrery search', () => {
-  test('gives the same answer for any number of workers, finds what breaks, and makes it small', async () => {
+  test('gives the same result for any number of workers, finds the failures and shrinks them', async () => {
     const common = [
       'search',
       'pair.ts',
@@ -168,7 +171,7 @@ describe('orrery search', () => {
     expect(linked).toEqual(pages);
   });
 
-  test('shards are merged into what one search would have seen, each shard once', async () => {
+  test('merged shards equal an unsharded search, and a shard cannot be merged twice', async () => {
     const common = ['search', 'pair.ts', '--seed', 'y', '--schedules', '13', '--jobs', '1', '--profile', 'crashes'];
     orrery(...common, '--out', 'whole');
     orrery(...common, '--shard', '1/2', '--out', 'parts');
@@ -177,7 +180,7 @@ describe('orrery search', () => {
     const { code, out } = orrery('merge', first, second, '--out', 'merged.search.json');
     expect(code).toBe(1);
     const [merged, whole] = [summaryIn('merged.search.json'), summaryIn('whole/pair-y-crashes.search.json')];
-    // Files say where the scenario lies relative to themselves.
+    // Each file stores the scenario's path relative to itself.
     const seen = ({ findings, ...rest }: SearchSummary) => ({
       ...rest,
       file: 0,
@@ -200,7 +203,7 @@ describe('orrery search', () => {
     }
   });
 
-  test('that was cut short says so when it is merged, and one of version 0.1.0 is still read', () => {
+  test('merge reports an interrupted search, and reads files from version 0.1.0', () => {
     const {
       name: _,
       changed: _changed,
@@ -221,7 +224,7 @@ describe('orrery search', () => {
     expect(orrery('merge', 'old.search.json').code).toBe(0);
   });
 
-  test('ends with the first failure when asked to', () => {
+  test('stops at the first failure with --bail', () => {
     const { out } = orrery('search', 'pair.ts', '--seed', 'x', '--bail', '--json', '--no-minimise', '--jobs', '2');
     const { schedules, violated, findings } = JSON.parse(out) as SearchSummary;
     expect(violated).toBe(1);
@@ -229,7 +232,7 @@ describe('orrery search', () => {
     expect(findings[0]?.schedule).toEqual(findings[0]?.drawn);
   });
 
-  test('a run that breaks off is a finding, and its command breaks off again', () => {
+  test('a run that throws is a finding, and its rerun command throws again', () => {
     const broken = PAIR.replace('LEAK', '0').replace("!== 'paused'", "!== 'paused' || boom()");
     writeFileSync(join(folder, 'broken.ts'), `${broken}\nfunction boom(): never { throw new Error('boom'); }\n`);
     const { code, out } = orrery('search', 'broken.ts', '--seed', 'x', '--schedules', '20', '--profile', 'crashes');
@@ -239,7 +242,7 @@ describe('orrery search', () => {
     expect(orrery(...command.split(' '))).toMatchObject({ code: 2, err: expect.stringContaining('boom') });
   });
 
-  test('shows when a failure became inevitable, on the terminal, in the file and on the page', () => {
+  test('shows when a failure became inevitable in the terminal, the search file and the report', () => {
     const common = ['search', 'pair.ts', '--seed', 'x', '--schedules', '20', '--profile', 'crashes'];
     const { out } = orrery(...common, '--jobs', '2', '--futures', '2', '--out', 'futures');
     expect(out).toMatch(/future {3}[▁-█]{9} {2}\w.*\n.*9 instants from 0\.0000 s to \d+\.\d+ s, 2 futures each/);
@@ -256,7 +259,7 @@ describe('orrery search', () => {
     expect(help).toContain(`taken in turn: ${Object.keys(PROFILES).join(', ')}.`);
   });
 
-  test('a scenario that no fault may strike is exit 4', () => {
+  test('exits with code 4 if no fault applies to the scenario', () => {
     const spared = PAIR.replace('LEAK', '0').replace('false,', 'false, nemesis: { limits: { families: [] } },');
     writeFileSync(join(folder, 'spared.ts'), spared);
     expect(orrery('search', 'spared.ts', '--profile', 'crashes')).toMatchObject({
@@ -265,7 +268,7 @@ describe('orrery search', () => {
     });
   });
 
-  test('Ctrl-C ends a search without an end, and keeps what was found', async () => {
+  test('Ctrl-C stops an unlimited search and keeps its findings', async () => {
     const child = spawn(
       process.execPath,
       [BIN, ...['search', 'pair.ts', '--seed', 'x', '--time', '1h', '--jobs', '2', '--out', 'cut']],
@@ -285,7 +288,7 @@ describe('orrery search', () => {
     expect(readdirSync(join(folder, 'cut')).filter((name) => name.endsWith('.repro.json')).length).toBeGreaterThan(1);
   });
 
-  test('the determinism guard finds what leaks from one run into the next, and accepts what does not', () => {
+  test('the determinism check detects state that leaks between runs, and passes otherwise', () => {
     const common = ['--seed', 'z', '--schedules', '4', '--jobs', '1', '--check-determinism', '--no-minimise'];
     const leaky = orrery('search', 'leak.ts', ...common);
     expect(leaky.code).toBe(5);
@@ -325,7 +328,7 @@ describe('orrery search', () => {
     [['search', 'split-brain*'], 2, 'expected one scenario, not 2: split-brain, split-brain-fenced'],
     [['merge', 'none.search.json'], 2, 'search file: got "none.search.json", expected a readable file'],
     [['merge', 'package.json'], 2, 'package.json: schemaVersion'],
-  ])('%j ends with %i and one line', async (args, code, message) => {
+  ])('%j exits with code %i and one line', async (args, code, message) => {
     const err: string[] = [];
     const terminal = { out: () => undefined, err: (line: string) => void err.push(line), colour: false };
     expect(await main(args, terminal)).toBe(code);
@@ -333,7 +336,7 @@ describe('orrery search', () => {
   });
 });
 
-/** Restarted, it draws from nothing. */
+/** After a restart, the actor samples from an empty list. */
 const EMPTY_DRAW = `
 import { defineActor, defineScenario, holds } from 'orrery';
 const worker = defineActor<object, object>({
@@ -355,7 +358,7 @@ export default defineScenario({
 });
 `;
 
-test('a bad value of an actor is a finding with its node, what it did and the line, and the search goes on', () => {
+test('an invalid value in an actor is a finding with the node, action and line, and the search continues', () => {
   writeFileSync(join(folder, 'empty-draw.ts'), EMPTY_DRAW);
   const { code, out } = orrery('search', 'empty-draw.ts', '--seed', '1', '--schedules', '6', '--profile', 'crashes');
   expect(code).toBe(1);
@@ -366,7 +369,7 @@ test('a bad value of an actor is a finding with its node, what it did and the li
 describe('orrery search --order', () => {
   const common = ['search', 'tally.ts', '--seed', '1', '--latency', '..50ms'];
 
-  test('goes through every order, shows the one nearest to the ordinary course, and replays it', async () => {
+  test('explores every order, reports the failure closest to the default order, and replays it', async () => {
     const { code, out } = orrery(...common, '--order', 'exhaustive', '--no-prune', '--out', 'orders');
     expect(code).toBe(1);
     expect(out).toContain('✗ each adder counts  seed 1  at 0.0200 s  in 100 of 126 orders');
@@ -388,7 +391,7 @@ describe('orrery search --order', () => {
     });
   });
 
-  test('says that a design without the flaw holds in every order, and never that drawn orders were all', () => {
+  test('reports that a correct design holds in every order, and never calls random orders exhaustive', () => {
     const sound = orrery(...common, '--param', 'atOnce=true', '--order', 'exhaustive', '--json', '--out', 'sound');
     expect(sound.code).toBe(0);
     expect(JSON.parse(sound.out)).toMatchObject({ complete: true, violated: 0, kind: 'orders', file: '../tally.ts' });
@@ -402,7 +405,7 @@ describe('orrery search --order', () => {
     expect(bounded).toMatchObject({ code: 0, out: expect.stringContaining('there are orders beyond them') });
   });
 
-  test('never calls progress held that it has not judged, and judges it when asked to', () => {
+  test('does not report unevaluated liveness checks as held, and evaluates them with --liveness', () => {
     const once = [...common, '--param', 'atOnce=true', '--order', 'exhaustive', '--out', 'progress'];
     const safety = orrery(...once);
     expect(safety.out).toMatch(/orders \(exhaustive\): \d+ held, progress was not judged/);
@@ -413,7 +416,7 @@ describe('orrery search --order', () => {
     expect(all.out).not.toContain('not judged');
   });
 
-  test('takes faults of its own, and ends when its time is up', () => {
+  test('accepts --faults, and stops when its time is up', () => {
     const faults = '[{"kind":"crash","node":"a2","at":"10ms"}]';
     const crashed = orrery(...common, '--order', 'exhaustive', '--faults', faults, '--json', '--out', 'crashed');
     expect(JSON.parse(crashed.out)).toMatchObject({ complete: true, violated: 0, schedule: [{ kind: 'crash' }] });
@@ -434,7 +437,7 @@ describe('the failures of a search', () => {
     return { finding, runs };
   };
 
-  test('are looked into by property, once each, and guessed at only by workers with nothing else to do', () => {
+  test('are investigated once per check, and speculatively only by idle workers', () => {
     const nodes = [{ id: 'n1', role: 'server', zone: 'z', region: 'r' }];
     const findings = new Findings({ nodes, minimised: true });
     findings.add(outcome(0, ['a', 'b']));
@@ -456,11 +459,11 @@ describe('the failures of a search', () => {
       ['a', 0, 2],
       ['b', 0, 2],
     ]);
-    // The guess was in vain, and does not count.
+    // The speculative investigation was not needed, so its runs do not count.
     expect(findings.runs).toBe(12);
   });
 
-  test('are another finding when the same check is violated in another way', () => {
+  test('are separate findings when the same check is violated in different ways', () => {
     const findings = new Findings({ nodes: [{ id: 'n1', role: 'server', zone: 'z', region: 'r' }], minimised: true });
     findings.add(outcome(0, ['a'], ['']));
     findings.answer({ index: 0, property: 'a' }, answer(0, 'a', 5));
@@ -470,7 +473,7 @@ describe('the failures of a search', () => {
     expect(findings.wanted(2, true)).toEqual([{ index: 2, property: 'a' }]);
   });
 
-  test('that do not fail again are named, each schedule once', () => {
+  test('that do not reproduce are listed, once per schedule', () => {
     const findings = new Findings({ nodes: [], minimised: true });
     findings.add(outcome(3, ['a', 'b']));
     for (const property of ['a', 'b']) findings.answer({ index: 3, property }, { runs: 0 });

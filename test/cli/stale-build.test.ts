@@ -26,23 +26,23 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-test('a checkout as it was built has changed nothing', () => {
+test('a freshly built checkout has no changes', () => {
   expect(changedSources(root)).toEqual([]);
 });
 
-test('sources that were edited or taken away after the build are named, and benchmarks are not', () => {
+test('sources that were edited or deleted after the build are listed, but benchmarks are not', () => {
   write('sim/run/run.ts', 'edited');
   write('bench/row.ts', 'edited');
   rmSync(join(root, 'sim/world.ts'));
   expect(changedSources(root)).toEqual(['sim/run/run.ts', 'sim/world.ts']);
 });
 
-test('a source that was written again as it was has not changed', () => {
+test('a source that was rewritten with the same content is unchanged', () => {
   write('sim/run/run.ts', 'sim/run/run.ts');
   expect(changedSources(root)).toEqual([]);
 });
 
-test('an installed package has nothing to build from', () => {
+test('an installed package is never stale', () => {
   write('sim/run/run.ts', 'edited');
   rmSync(join(root, 'scripts'), { recursive: true });
   expect(changedSources(root)).toEqual([]);

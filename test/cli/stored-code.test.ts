@@ -57,7 +57,7 @@ test('the custom components of a design are named too', async () => {
   expect(linesBeforeScript()).toEqual([expect.stringContaining('design.yaml'), expect.stringContaining('part.mjs')]);
 });
 
-test('a path in place of the name of the scenario is rejected, not run', async () => {
+test('a path given as the scenario name is rejected, not run', async () => {
   expect(await orrery('replay', write('c.repro.json', { ...repro, scenario: script }))).toBe(2);
   expect(log).not.toContain('the script ran');
 });

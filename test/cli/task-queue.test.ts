@@ -2,17 +2,17 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { TaskQueue } from '../../cli/host/task-queue.ts';
 
-test('threads keep to the kins that they have run', () => {
+test('threads prefer the groups that they have run', () => {
   const queue = new TaskQueue(['raft', 'raft', 'log', 'log', 'cache', 'raft']);
   expect([0, 1, 1, 1, 0, 0].map((thread) => queue.take(thread))).toEqual([0, 2, 3, 4, 1, 5]);
 });
 
-test('a thread helps with another kin before it runs far ahead of the answers', () => {
+test('a thread takes another group’s task rather than run far ahead', () => {
   const queue = new TaskQueue([...Array.from({ length: 100 }, () => 'raft'), 'log']);
   expect([0, 1].map((thread) => queue.take(thread))).toEqual([0, 1]);
 });
 
-test('every task is taken once, whichever threads ask', () => {
+test('every task is taken once, whichever threads request them', () => {
   const tasks = fc.array(fc.record({ kin: fc.constantFrom('a', 'b', 'c', 'd'), asker: fc.nat(3) }), {
     maxLength: 200,
     size: 'max',

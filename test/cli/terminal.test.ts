@@ -3,14 +3,14 @@ import { main } from '../../cli/main.ts';
 import { terminalOf, type Terminal } from '../../cli/host/terminal.ts';
 
 interface Setting {
-  /** Which outputs are terminals. */
+  /** Whether each stream is a terminal. */
   readonly stdout?: boolean;
   readonly stderr?: boolean;
   readonly env?: NodeJS.ProcessEnv;
   readonly argv?: readonly string[];
 }
 
-/** A terminal as the process would have it, and what was written to it. */
+/** Creates a terminal with fake streams, and records its output. */
 function open({ stdout = true, stderr = true, env = {}, argv = [] }: Setting): Terminal & { written: string[] } {
   const written: string[] = [];
   const output = (isTTY: boolean) => ({ isTTY, write: (text: string) => written.push(text) });
@@ -33,12 +33,12 @@ describe('colour', () => {
     expect(open(setting).colour).toBe(colour);
   });
 
-  test('goes to each output that is a terminal, and to no other', () => {
+  test('is used only on streams that are terminals', () => {
     expect(open({ stdout: false })).toMatchObject({ colour: false, errColour: true });
     expect(open({ stderr: false })).toMatchObject({ colour: true, errColour: false });
   });
 
-  test('marks an error on stderr only where stderr is a terminal', async () => {
+  test('marks an error only if stderr is a terminal', async () => {
     const [piped, shown] = [open({ stderr: false }), open({ stdout: false })];
     for (const terminal of [piped, shown]) await main(['run', 'split-brian'], terminal);
     expect(piped.written.join('')).toMatch(/^orrery: there is/);
@@ -46,7 +46,7 @@ describe('colour', () => {
   });
 });
 
-describe('text of others', () => {
+describe('untrusted text', () => {
   test.each([
     [['run', 'split-brain', '--seed', 'a\u001b[2J', '--seed', 'b']],
     [['run', 'no\u009b31m-such-*']],
@@ -58,13 +58,13 @@ describe('text of others', () => {
     expect(terminal.written.join('')).toMatch(/^orrery: [^\p{Cc}]+\n$/u);
   });
 
-  test('goes to a file as it is', () => {
+  test('is written to a file unchanged', () => {
     const terminal = open({ stdout: false });
     terminal.out('a\u001b[2Jb');
     expect(terminal.written).toEqual(['a\u001b[2Jb\n']);
   });
 
-  test('keeps the colours that Orrery gives it', () => {
+  test('keeps the colour codes that Orrery adds', () => {
     const terminal = open({});
     terminal.out('\u001b[32m✓\u001b[39m\tone\ntwo \u001b[5m');
     expect(terminal.written).toEqual(['\u001b[32m✓\u001b[39m\tone\ntwo \\u{1b}[5m\n']);

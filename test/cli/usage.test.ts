@@ -18,11 +18,11 @@ test.each([
   [['search', 'a', '-j', 'many'], '--jobs: got "many", expected a number'],
   [['search', 'a', '--seeds=many'], '--schedules: got "many", expected a number'],
   [['completion', 'tcsh'], 'shell: got "tcsh", expected one of bash, zsh, fish'],
-])('%j is told: %s', async (args, message) => {
+])('%j is rejected with: %s', async (args, message) => {
   expect(await attempt(args)).toEqual({ code: 2, out: [], err: `orrery: ${message}` });
 });
 
-test('complaints are in one language, whatever the user’s is', async () => {
+test('usage errors are in English in any locale', async () => {
   const before = process.env['LC_ALL'];
   process.env['LC_ALL'] = 'de_DE.UTF-8';
   try {

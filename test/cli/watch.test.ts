@@ -1,4 +1,4 @@
-/** `orrery run --watch` in a process of its own, with files that change under it. */
+/** `orrery run --watch` in a child process, while its files change. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Holds unless `part.ts` says otherwise. */
+/** A scenario that passes unless `part.ts` makes it fail. */
 const scenario = (name: string, imports = `const kept = true;`): string => `${imports}
 import { always, defineScenario, holds, ms } from 'orrery';
 export default defineScenario({
@@ -29,9 +29,9 @@ export default defineScenario({
 const WAITS = 'watching for changes';
 
 interface Watch {
-  /** What it says until it waits for the next change. */
+  /** Returns the output up to the next wait for changes. */
   said(): Promise<string>;
-  /** Its exit code after Ctrl-C. */
+  /** Sends Ctrl-C and returns the exit code. */
   interrupted(): Promise<number | null>;
 }
 
@@ -64,7 +64,7 @@ function watching(files: Readonly<Record<string, string>>, ...args: string[]): W
 
 const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
 
-test('a change runs what it touches and nothing else, and the last verdict is the exit code', async () => {
+test('a change reruns only the affected scenarios, and the last verdict sets the exit code', async () => {
   const { said, interrupted } = watching({
     'a.orrery.ts': scenario('a', `import { kept } from './part.ts';`),
     'b.orrery.ts': scenario('b'),
@@ -78,7 +78,7 @@ test('a change runs what it touches and nothing else, and the last verdict is th
   expect(await interrupted()).toBe(1);
 });
 
-test('a syntax error and a file that is gone end nothing', async () => {
+test('watching continues after a syntax error or a deleted file', async () => {
   const { said, interrupted } = watching({ 'a.orrery.ts': scenario('a'), 'b.orrery.ts': scenario('b') });
   await said();
   write('a.orrery.ts', 'export default {');
@@ -92,7 +92,7 @@ test('a syntax error and a file that is gone end nothing', async () => {
   expect(await interrupted()).toBe(0);
 });
 
-test('a file that is named is watched alone', async () => {
+test('only the named file is watched', async () => {
   const { said, interrupted } = watching({ 'a.ts': scenario('a'), 'b.orrery.ts': scenario('b') }, 'a.ts');
   expect(await said()).toContain('✓ a');
   write('b.orrery.ts', scenario('changed'));

@@ -16,7 +16,7 @@ promises:
   latency: 99% within 1ms
 `;
 
-test('orrery weak-points names a check that is violated without any blow', async () => {
+test('orrery weak-points names a check that is violated without any fault', async () => {
   const file = join(folder, 'slow.yaml');
   writeFileSync(file, TOO_SLOW);
   const { err, out } = await attempt(['weak-points', file, '--no-pairs', '--jobs', '1', '--json']);

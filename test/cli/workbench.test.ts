@@ -1,4 +1,4 @@
-/** `orrery open` and `orrery playground`: which files they write, and what they refuse. */
+/** `orrery open` and `orrery playground`: the files that they write, and the input that they reject. */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ async function orrery(...argv: string[]): Promise<{ code: ExitCode; out: string[
 const designsIn = (page: string): readonly { file: string; name: string; text: string }[] =>
   JSON.parse(/id="documents">(.*?)<\/script>/s.exec(readFileSync(page, 'utf8'))?.[1] ?? 'null');
 
-test('open writes one page and says where', async () => {
+test('open writes one HTML file and prints its path', async () => {
   const out = join(scratch, 'pages');
   const told = await orrery('open', 'examples/designs/retries.yaml', 'examples/designs/bookshop.yaml', '--out', out);
   expect(told).toEqual({ code: ExitCode.asExpected, out: [join(out, 'retries.html')], err: [] });
@@ -26,7 +26,7 @@ test('open writes one page and says where', async () => {
   expect(designsIn(join(out, 'retries.html')).map(({ file }) => file)).toEqual(['retries.yaml', 'bookshop.yaml']);
 });
 
-test('open shows a design that has problems, and says that it has', async () => {
+test('open accepts an invalid design, with a warning', async () => {
   const file = join(scratch, 'Half Done.yaml');
   writeFileSync(file, 'question: </script> What?\nparts: { a: { is: sever } }\n');
   const { code, err } = await orrery('open', file, '--out', scratch);
@@ -34,14 +34,14 @@ test('open shows a design that has problems, and says that it has', async () => 
   expect(designsIn(join(scratch, 'half-done.html'))[0]?.text).toBe(readFileSync(file, 'utf8'));
 });
 
-test('open refuses what is no document, and writes nothing', async () => {
+test('open rejects a file that is not YAML, and writes nothing', async () => {
   const out = join(scratch, 'none');
   const { code, err } = await orrery('open', 'examples/designs/retries.yaml', 'README.md', '--out', out);
   expect([code, err]).toEqual([ExitCode.usage, [expect.stringContaining('"README.md", expected a YAML document')]]);
   expect(existsSync(out)).toBe(false);
 });
 
-test('playground writes the page with every design of a folder', async () => {
+test('playground writes a workbench with every design in a folder', async () => {
   const folder = join(scratch, 'public');
   const { code, out } = await orrery('playground', folder, '--no-scenarios');
   expect([code, out]).toEqual([ExitCode.asExpected, [join(folder, 'index.html')]]);

@@ -19,10 +19,10 @@ import { INITDB, startPostgres, type BrokerServer } from './postgres.ts';
 
 const ANSWER = { worker: 'w', threads: 1, result: { kind: 'repeat', done: { digest: 'abc' } } };
 
-/** A coordinator of this broker receives no events, so it learns outcomes only by polling. */
+/** Returns a broker that delivers no events, so that the coordinator has to poll. */
 const withoutEvents = (broker: Broker): Broker => ({ ...broker, events: (name) => broker.events(`${name}-unused`) });
 
-/** Runs one task whose first attempts throw `errors`. Returns the answer, or the error of the coordinator. */
+/** Runs one task whose first attempts throw `errors`. Returns the result or the coordinator's error. */
 async function outcomeAfter(broker: Broker, search: string, errors: Error[]): Promise<unknown> {
   const seal = new Seal('secret');
   const tasks = new TaskQueue({ broker, seal, search, seed: 'x', tell: () => undefined });

@@ -1,6 +1,6 @@
-/** Scenario files of searches that go through a fleet: quick ones, in which crashes break something. */
+/** Fast scenarios that fail under crashes, for fleet searches. */
 
-/** A store that does not wait for its disk. */
+/** A store that does not wait for fsync. */
 export const HASTY_STORE = `
 import { defineScenario, linearizable, register, s, violates } from 'orrery';
 import { client, closedLoop, kvOperations, kvStore } from 'orrery/models';
@@ -22,7 +22,7 @@ export default defineScenario({
 });
 `;
 
-/** Five nodes that beat, of which one must not be down and one not be paused. In some runs a beat throws. */
+/** Five ticking nodes, of which one must not be down and another must not be paused. In some runs a tick throws. */
 export const BEATS = `
 import { always, defineScenario, holds, s } from 'orrery';
 

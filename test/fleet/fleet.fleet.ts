@@ -1,4 +1,4 @@
-/** Searches on several machines, through a real Redis: processes of their own that are killed on the way. */
+/** Distributed searches through a real Redis server, with separate processes that are killed during the search. */
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** A folder with the designs, as a checkout on a machine of its own. */
+/** Creates a folder with the scenarios, like a checkout on a separate machine. */
 function checkout(name: string): string {
   const path = join(folder, name);
   mkdirSync(path, { recursive: true });
@@ -41,7 +41,7 @@ function member(cwd: string, ...args: string[]): Member {
   return one;
 }
 
-/** In the folder above, which the reports must not show. */
+/** Starts a worker in the parent folder, whose path must not appear in the reports. */
 function worker(name: string): Member {
   checkout(name);
   return member(folder, 'worker', `${name}/hasty-store.ts`, `${name}/beats.ts`, '--jobs', '1');
@@ -60,7 +60,7 @@ const search = (design: string, schedules: number): string[] => [
   'crashes',
 ];
 
-/** By path: what a search has written. */
+/** Returns the files that a search wrote, by path. */
 const written = (cwd: string): Record<string, string> =>
   Object.fromEntries(
     readdirSync(join(cwd, 'orrery-report')).map((name) => [
@@ -70,7 +70,7 @@ const written = (cwd: string): Record<string, string> =>
   );
 
 describe('two searches that share a fleet', () => {
-  test('report what each finds on one machine, though a worker and the broker are killed on the way', async () => {
+  test('report the same as local searches, although a worker and the broker are killed', async () => {
     const designs = [
       ['hasty-store', 60],
       ['beats', 300],
@@ -97,7 +97,7 @@ describe('two searches that share a fleet', () => {
   });
 });
 
-test('a coordinator that was killed goes on where it was, and reports the same', async () => {
+test('a killed coordinator resumes and reports the same result', async () => {
   const cwd = checkout('killed');
   const args = [...search('beats', 300), '--fleet'];
   const first = member(cwd, ...args);
@@ -110,7 +110,7 @@ test('a coordinator that was killed goes on where it was, and reports the same',
   expect(written(cwd)).toEqual(written(join(folder, 'alone-beats')));
 });
 
-test('a worker with another scenario file says why it takes no part', async () => {
+test('a worker with a different scenario file reports why it does not join', async () => {
   const cwd = checkout('changed');
   writeFileSync(join(cwd, 'beats.ts'), BEATS.replace('10_000', '20_000'));
   const changed = member(cwd, 'worker', 'beats.ts', '--jobs', '1');
@@ -120,7 +120,7 @@ test('a worker with another scenario file says why it takes no part', async () =
   expect(await asked.ended).toBe(1);
 });
 
-test('an answer that was forged or damaged is refused, and asked for again', async () => {
+test('a forged or corrupt result is rejected, and the task is sent again', async () => {
   const told: string[] = [];
   const address = fleetAddress(redis.env);
   const seal = new Seal(address.secret);

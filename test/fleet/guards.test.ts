@@ -1,4 +1,4 @@
-/** What a fleet believes, and what it tells: seals, answers, the journal, and errors that hold no secret. */
+/** The fleet's validation: signatures, results, the journal, and error messages without secrets. */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,8 +16,8 @@ import { scenarios } from '../../scenarios/index.ts';
 const folder = mkdtempSync(join(tmpdir(), 'orrery-guards-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-describe('a seal', () => {
-  test('opens to what was closed, for its secret and its place only', () => {
+describe('a signed message', () => {
+  test('is accepted only with the same secret and context', () => {
     fc.assert(
       fc.property(fc.jsonValue(), fc.string(), fc.string(), (value, secret, place) => {
         const sealed = new Seal(secret).close(place, value);
@@ -28,7 +28,7 @@ describe('a seal', () => {
     );
   });
 
-  test('is broken by any change', () => {
+  test('is rejected after any change', () => {
     const seal = new Seal('secret');
     const sealed = seal.close('here', { runs: 3 });
     for (let i = 0; i < sealed.length; i++) {
@@ -39,7 +39,7 @@ describe('a seal', () => {
   });
 });
 
-describe('an answer', () => {
+describe('a result', () => {
   const scenario = scenarios.find(({ name }) => name === 'split-brain') ?? scenarios[0];
   const seed = 'x';
   const options = { seed, profile: profileNamed('crashes'), from: 4, count: 2 };
@@ -51,7 +51,7 @@ describe('an answer', () => {
     result: { kind: 'schedules', done: { outcomes: [outcomes[0], { ...outcomes[1], ...change }], took: 3 } },
   });
 
-  test('is read as it came', () => {
+  test('is returned unchanged', () => {
     const came: unknown = JSON.parse(JSON.stringify(answer));
     expect(JSON.stringify(readAnswer(came, task, seed))).toBe(JSON.stringify(answer));
   });
@@ -64,17 +64,17 @@ describe('an answer', () => {
     ['a violation without its way', { violated: ['a'], ways: [] }],
     ['numbers that are none', { events: 'many' }],
     ['more than there is to say', { extra: 1 }],
-  ])('is refused with %s', (_what, change) => {
+  ])('is rejected with %s', (_what, change) => {
     expect(readAnswer(changed(change), task, seed)).toBeUndefined();
   });
 
-  test('is refused when it is short, or to another kind of task', () => {
+  test('is rejected if it is incomplete or for another kind of task', () => {
     const short = { ...answer, result: { kind: 'schedules', done: { outcomes: outcomes.slice(1), took: 3 } } };
     expect(readAnswer(short, task, seed)).toBeUndefined();
     expect(readAnswer(answer, { kind: 'repeat', index: 4 }, seed)).toBeUndefined();
   });
 
-  test('has a task that is looked at as well', () => {
+  test('belongs to a task, which is validated too', () => {
     expect(readTask(task)).toEqual(task);
     for (const bad of [
       { ...task, indices: [] },
@@ -89,7 +89,7 @@ describe('an answer', () => {
 describe('the journal of a coordinator', () => {
   const entry = (text: string) => ({ place: 'a task', sealed: text });
 
-  test('gives back what an earlier start has left, but for a line that was cut off', () => {
+  test('returns the results of an earlier run, except for a truncated line', () => {
     const path = join(folder, 'cut');
     const first = new Journal(path, 'title');
     first.keep(['0', '1'], entry('first'));
@@ -108,7 +108,7 @@ describe('the journal of a coordinator', () => {
     expect(new Journal(path, 'title').find('2')).toEqual(entry('third'));
   });
 
-  test('begins anew under another title', () => {
+  test('is discarded if its title differs', () => {
     const path = join(folder, 'other');
     writeFileSync(path, 'title\n["1"]\ta task\tfirst\n');
     expect(new Journal(path, 'other').size).toBe(0);
@@ -116,13 +116,13 @@ describe('the journal of a coordinator', () => {
   });
 });
 
-describe('no secret is told', () => {
+describe('no secret is revealed', () => {
   test.each([
     [{}, 'set ORRERY_FLEET_URL'],
     [{ ORRERY_FLEET_URL: 'hidden' }, 'ORRERY_FLEET_URL is no address'],
     [{ ORRERY_FLEET_URL: 'http://user:hidden@hidden' }, 'ORRERY_FLEET_URL is no address'],
     [{ ORRERY_FLEET_URL: 'redis://hidden/hidden' }, 'the number of its database'],
-  ])('by an address that is none: %j', (env, message) => {
+  ])('by an invalid address: %j', (env, message) => {
     expect(() => fleetAddress(env)).toThrow(message);
     expect(() => fleetAddress(env)).not.toThrow('hidden');
   });
@@ -133,13 +133,13 @@ describe('no secret is told', () => {
     ['CERT_HAS_EXPIRED', 'certificate of hidden has expired', 'NODE_EXTRA_CA_CERTS', false],
     ['28P01', 'no role "hidden"', 'refuses the user or the password', true],
     [undefined, 'what hidden is this?', 'an error without a code', false],
-  ])('by an error of the broker: %s, %s', (code, message, text, isFinal) => {
+  ])('by a broker error: %s, %s', (code, message, text, isFinal) => {
     const trouble = troubleIn(Object.assign(new Error(message), code === undefined ? {} : { code }));
     expect(trouble).toEqual({ text: expect.stringContaining(text), isFinal });
     expect(trouble?.text).not.toContain('hidden');
   });
 
-  test('when an address is taken apart', () => {
+  test('when an address is parsed', () => {
     const { place, secret } = fleetAddress({
       ORRERY_FLEET_URL: 'rediss://me@broker:7000/2',
       ORRERY_FLEET_PASSWORD: 'a b/%',
@@ -150,7 +150,7 @@ describe('no secret is told', () => {
   });
 });
 
-test('what differs between two machines is named', () => {
+test('differences between two machines’ code are named', () => {
   const [one] = scenarios;
   if (one === undefined) throw new Error('there are scenarios');
   const code = codeOf({ scenario: one });

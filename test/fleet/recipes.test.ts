@@ -5,7 +5,7 @@ import { optionsOf } from '../../cli/args/known-options.ts';
 
 const FOLDER = 'examples/fleet';
 
-/** Its command lines: a command with what follows it, up to the end of the line. */
+/** Extracts the `orrery` commands of a file, each to the end of its line. */
 const commandsIn = (text: string): string[] =>
   text
     .replaceAll(/\\\n\s*/g, '')
@@ -13,7 +13,7 @@ const commandsIn = (text: string): string[] =>
     .filter((line) => !line.trim().startsWith('#'))
     .flatMap((line) => /\borrery(?:\.js,)? ((?:search|merge|worker)\b.*)/.exec(line)?.[1] ?? []);
 
-test.each(readdirSync(FOLDER))('the recipe %s gives commands options that they have', (name) => {
+test.each(readdirSync(FOLDER))('the example %s uses only existing options', (name) => {
   const commands = commandsIn(readFileSync(`${FOLDER}/${name}`, 'utf8'));
   expect(commands).not.toEqual([]);
   for (const line of commands) {

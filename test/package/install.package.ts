@@ -1,4 +1,6 @@
-/** The three ways to install the package, each in an empty project: its command, a scenario with a page, its doors, its types. */
+/**
+ * Installs the package in three ways, each in an empty project, and tests its command, reports, entry points and types.
+ */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,9 +12,9 @@ const ROOT = resolve('.');
 const scratch = mkdtempSync(join(tmpdir(), 'orrery-package-'));
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
-/** What the command prints on stdout; its failure is the test's. */
+/** Runs a command and returns its stdout. A failure fails the test. */
 function command(cwd: string, program: string, ...args: string[]): string {
-  // What npm tells its scripts must not reach the project of somebody else.
+  // The variables that npm sets for its scripts must not leak into the test project.
   const env = Object.fromEntries(
     Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/i.test(name)),
   );
@@ -65,7 +67,7 @@ function project(name: string, ...dependencies: string[]): string {
   return folder;
 }
 
-/** The compiler of this checkout, over the user's files. */
+/** Type-checks the user's files with this checkout's compiler. */
 function compile(folder: string, module: string, moduleResolution: string): string {
   const compilerOptions = {
     ...{ module, moduleResolution, target: 'es2023', lib: ['es2023'], types: [], strict: true },
@@ -83,7 +85,7 @@ beforeAll(() => {
   tarball = join(scratch, packed?.filename ?? '');
 });
 
-test('the package is what runs and what it is made of, in at most 5 MB', () => {
+test('the package contains the build and its sources, in at most 5 MB', () => {
   const listed = command(scratch, 'tar', '-tzf', tarball).trim().split('\n');
   const folders = new Set(listed.map((path) => path.split('/')[1]));
   expect([...folders].sort()).toEqual(
@@ -105,7 +107,7 @@ test('the package is what runs and what it is made of, in at most 5 MB', () => {
   expect(readFileSync(tarball).length).toBeLessThan(5_000_000);
 });
 
-/** A repository with what is committed here and what is not yet. */
+/** Creates a repository with this checkout's files, including uncommitted ones. */
 function repository(): string {
   const folder = join(scratch, 'repository');
   const files = command(ROOT, 'git', 'ls-files', '--cached', '--others', '--exclude-standard').trim().split('\n');
@@ -132,14 +134,14 @@ describe.each(ways)('installed from %s', (way, source) => {
     expect(command(folder, 'npx', 'orrery', 'run', 'split-brain')).toContain('✓ split-brain  EXPECTED FAILURE');
   });
 
-  test('it runs its user’s own scenario and writes its page, with the simulator', () => {
+  test('it runs a custom scenario and writes a report that includes the simulator', () => {
     const said = command(folder, 'npx', 'orrery', 'run', 'mine.ts', '--reporter', 'list', '--reporter', 'html');
     expect(said).toContain('✓ mine  PASSED');
     expect(readdirSync(join(folder, 'orrery-report'))).toContain('mine-mine.html');
     expect(readFileSync(join(folder, 'orrery-report/mine-mine.html'), 'utf8')).toContain('id="engine"');
   });
 
-  test('what init writes runs, and so does its test', () => {
+  test('the scenario and the test from init both run', () => {
     command(folder, 'npx', 'orrery', 'init', 'begun');
     const begun = join(folder, 'begun');
     expect(command(begun, 'npx', 'orrery', 'run')).toContain('2 runs: 2 as expected');
@@ -147,7 +149,7 @@ describe.each(ways)('installed from %s', (way, source) => {
     expect(command(begun, process.execPath, '--test', own)).toMatch(/pass 2\n/);
   });
 
-  test('a page of a bundled scenario has its simulator too, one that reads YAML included', () => {
+  test('the report of a bundled scenario includes the simulator, even if it reads YAML', () => {
     command(folder, 'npx', 'orrery', 'run', 'edge-burst', '--reporter', 'html');
     expect(readFileSync(join(folder, 'orrery-report/edge-burst-edge-burst.html'), 'utf8')).toContain('id="engine"');
   });
@@ -155,11 +157,11 @@ describe.each(ways)('installed from %s', (way, source) => {
   test.each([
     ['NodeNext', 'nodenext'],
     ['ESNext', 'bundler'],
-  ])('its types are whole for module %s, resolution %s', (module, resolution) => {
+  ])('its types compile with module %s and resolution %s', (module, resolution) => {
     expect(compile(folder, module, resolution)).toBe('');
   });
 
-  test('every door opens in a program', () => {
+  test('every entry point can be imported', () => {
     const esbuild = join(ROOT, 'node_modules/esbuild/bin/esbuild');
     const shared = ['--bundle', '--packages=external', '--format=esm', '--outfile=program.mjs'];
     command(folder, esbuild, 'program.ts', ...shared);

@@ -1,4 +1,4 @@
-/** CI workflow templates. They install dependencies, run the scenarios and their test, and upload the reports. */
+/** CI workflow templates. They install dependencies, run the scenarios and any test, and upload the reports. */
 
 export interface Steps {
   /** The commands, in order. */
@@ -25,7 +25,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
         with:
           node-version: lts/*
 ${commands.map((command) => `      - run: ${quoted(command)}`).join('\n')}
-      # Open index.html: each page shows a run, and why it failed.
+      # Open index.html for a report of each run and its failures.
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -39,7 +39,7 @@ export const gitlabRecipe = ({ commands, folder }: Steps): string => `scenarios:
 ${[...(folder === '' ? [] : [`cd ${quoted(folder)}`]), ...commands].map((command) => `    - ${quoted(command)}`).join('\n')}
   artifacts:
     when: always
-    # Open index.html: each page shows a run, and why it failed.
+    # Open index.html for a report of each run and its failures.
     paths:
       - ${quoted(within(folder, 'orrery-report'))}
 `;

@@ -3,44 +3,44 @@
 /** Returns its argument for TypeScript output, and '' for JavaScript output. */
 type Types = (text: string) => string;
 
-export function designText(typed: boolean): string {
+export function starterScenario(typed: boolean): string {
   const types: Types = (text) => (typed ? text : '');
   return `${actorText(types)}\n${scenarioText(types)}`;
 }
 
 const actorText = (types: Types): string => `/**
- * Does a shop keep the orders that it has confirmed? Two designs, one question:
- * the hasty shop confirms at once, the careful shop first waits for its disk.
- * Both crash in the fourth second. \`orrery run\` shows which of them forgets.
+ * Are confirmed orders durable? The unsafe shop confirms an order immediately,
+ * and the durable shop first waits for fsync. Both crash after 3.5 seconds.
+ * \`orrery run\` shows which of them loses orders.
  */
-import { crash, defineActor, defineScenario, holds, ms, s, exactlyOnce, violates } from 'orrery';
+import { crash, defineActor, defineScenario, exactlyOnce, holds, ms, s, violates } from 'orrery';
 import { client, closedLoop } from 'orrery/models';
 ${types(`
-/** The messages that a shop takes, and what it answers. */
+/** The requests that a shop handles, and their responses. */
 interface Shop {
   order(request: { id: string }): { confirmed: boolean };
 }
 
-/** What a shop remembers. A crash takes it away; the disk stays. */
+/** The in-memory state. A crash erases it, but the disk survives. */
 interface Orders {
   ids: string[];
 }
 `)}
-const shop = (isCareful${types(': boolean')}) =>
+const shop = (isDurable${types(': boolean')}) =>
   defineActor${types('<Orders, Shop>')}({
     role: 'shop',
     init: () => ({ ids: [] }),
     recover(disk, ctx) {
       const ids = disk.log${types('<string>')}('orders');
-      // The crash may have torn the last record, which would hide those that are written behind it.
+      // Drop a torn last record, which would hide the records appended after it.
       ctx.disk.truncate('orders', ids.length);
       return { ids: [...new Set(ids)] };
     },
     flows: {
       *order({ id }, ctx) {
         ctx.disk.append('orders', id);
-        // Without this line, what was written may still be on its way to the disk.
-        if (isCareful) yield* ctx.disk.fsync();
+        // Without fsync, a crash can lose the record.
+        if (isDurable) yield* ctx.disk.fsync();
         return ctx.update((state) => {
           if (!state.ids.includes(id)) state.ids.push(id);
           return { confirmed: true };
@@ -52,14 +52,14 @@ const shop = (isCareful${types(': boolean')}) =>
 
 const scenarioText = (
   types: Types,
-): string => `const design = (name${types(': string')}, isCareful${types(': boolean')}) =>
+): string => `const design = (name${types(': string')}, isDurable${types(': boolean')}) =>
   defineScenario({
     name,
     question: 'Does the shop keep every order that it has confirmed?',
     duration: s(8), // virtual time: the run itself takes milliseconds
     recovery: s(2),
     build({ world }) {
-      const node = world.node('shop', { actor: shop(isCareful) });
+      const node = world.node('shop', { actor: shop(isDurable) });
       for (const customer of ['ann', 'bob']) {
         world.node(customer, {
           actor: client({
@@ -82,13 +82,13 @@ const scenarioText = (
         effects: (view) => view.state${types('<Orders>')}(node)?.ids,
       }),
     ],
-    // What \`orrery search\` and the test may break: the careful shop claims to withstand all of it.
+    // The kinds of fault that \`orrery search\` and the test inject.
     nemesis: { profiles: ['crashes', 'partitions', 'network'] },
-    expect: isCareful ? holds() : violates('confirmed orders are kept'),
+    expect: isDurable ? holds() : violates('confirmed orders are kept'),
   });
 
-export const hastyShop = design('hasty-shop', false);
-export const carefulShop = design('careful-shop', true);
+export const unsafeShop = design('unsafe-shop', false);
+export const durableShop = design('durable-shop', true);
 
-export default [hastyShop, carefulShop];
+export default [unsafeShop, durableShop];
 `;

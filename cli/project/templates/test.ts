@@ -11,34 +11,34 @@ import { faultSchedules, orreryMatchers, seeds } from 'orrery/testing';`;
 const withMatchers = (design: string): string => `
 expect.extend(orreryMatchers);
 
-test('the careful shop keeps every confirmed order, whatever breaks', () => {
+test('the durable shop keeps every confirmed order, under any faults', () => {
   fc.assert(
-    fc.property(faultSchedules(carefulShop), seeds(), (faults, seed) => {
-      expect(run(carefulShop, { faults, seed })).toHold({ scenario: '${design}' });
+    fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
+      expect(run(durableShop, { faults, seed })).toHold({ scenario: '${design}' });
     }),
     { numRuns: 25 },
   );
 });
 
-test('the hasty shop forgets orders in a crash', () => {
-  expect(run(hastyShop, { seed: 'crash' })).toViolate('confirmed orders are kept', { scenario: '${design}' });
+test('the unsafe shop loses orders in a crash', () => {
+  expect(run(unsafeShop, { seed: 'crash' })).toViolate('confirmed orders are kept', { scenario: '${design}' });
 });
 `;
 
 const vitest = (design: string): string => `import { expect, test } from 'vitest';
 ${IMPORTS}
-import { carefulShop, hastyShop } from './${design}';
+import { durableShop, unsafeShop } from './${design}';
 ${withMatchers(design)}`;
 
 const jest = (design: string, environment: string): string => `/** @jest-environment ${environment} */
 const { expect, test } = require('@jest/globals');
-const { carefulShop, faultSchedules, fc, hastyShop, orreryMatchers, run, seeds } = loaded;
+const { durableShop, faultSchedules, fc, unsafeShop, orreryMatchers, run, seeds } = loaded;
 ${withMatchers(design)}`;
 
 /** Returns the Jest test environment, which is written next to the design. */
 export const environmentText = (
   design: string,
-): string => `// Jest needs a flag for ES modules, and Node does not: so Node loads them here, for the test.
+): string => `// Jest needs a flag to load ES modules, so this environment has Node load them for the test.
 const { TestEnvironment } = require('jest-environment-node');
 
 module.exports = class extends TestEnvironment {
@@ -58,20 +58,20 @@ module.exports = class extends TestEnvironment {
 const node = (design: string): string => `import assert from 'node:assert/strict';
 import { test } from 'node:test';
 ${IMPORTS}
-import { carefulShop, hastyShop } from './${design}';
+import { durableShop, unsafeShop } from './${design}';
 
-test('the careful shop keeps every confirmed order, whatever breaks', () => {
+test('the durable shop keeps every confirmed order, under any faults', () => {
   fc.assert(
-    fc.property(faultSchedules(carefulShop), seeds(), (faults, seed) => {
-      const held = orreryMatchers.toHold(run(carefulShop, { faults, seed }), { scenario: '${design}' });
+    fc.property(faultSchedules(durableShop), seeds(), (faults, seed) => {
+      const held = orreryMatchers.toHold(run(durableShop, { faults, seed }), { scenario: '${design}' });
       assert.ok(held.pass, held.message());
     }),
     { numRuns: 25 },
   );
 });
 
-test('the hasty shop forgets orders in a crash', () => {
-  const caught = orreryMatchers.toViolate(run(hastyShop, { seed: 'crash' }), 'confirmed orders are kept');
+test('the unsafe shop loses orders in a crash', () => {
+  const caught = orreryMatchers.toViolate(run(unsafeShop, { seed: 'crash' }), 'confirmed orders are kept');
   assert.ok(caught.pass, caught.message());
 });
 `;

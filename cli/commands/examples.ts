@@ -1,0 +1,42 @@
+/** The examples that `--help` and the command reference show, by command name. */
+
+export type Example = [command: string, description: string];
+
+export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
+  init: [
+    ['orrery init shop', 'Create a project with a YAML design'],
+    ['orrery init --test vitest', 'Add a TypeScript scenario and a Vitest test'],
+  ],
+  open: [['orrery open shop.yaml --browser', 'Edit and run a design in the browser']],
+  playground: [['orrery playground public --from designs', 'Publish a folder of designs as a static site']],
+  list: [['orrery list rate limit', 'Find the scenarios about rate limiting']],
+  run: [
+    ['orrery run split-brain', 'Run a bundled scenario'],
+    ['orrery run shop.yaml -p web.instances=3', 'Override a field of a design'],
+    ['orrery run -r list -r html', 'Run the project and write HTML reports'],
+  ],
+  replay: [['orrery replay last -r html', 'Write an HTML report of the latest failure']],
+  export: [['orrery export split-brain --format perfetto', 'Print a trace for ui.perfetto.dev']],
+  explain: [['orrery explain shop.yaml > shop.ts', 'Continue a design in TypeScript']],
+  import: [['orrery import compose.yaml > shop.yaml', 'Start a design from a Compose file']],
+  search: [
+    ['orrery search shop.yaml --time 2m', 'Inject random faults for two minutes'],
+    ['orrery search shop.yaml --seed 1 --shard 1/4', 'Run the first of four shards'],
+    ['orrery search store.ts --order pct', 'Search message orders for race conditions'],
+  ],
+  worker: [['orrery worker --jobs 8', 'Offer 8 threads to the broker at ORRERY_FLEET_URL']],
+  merge: [['orrery merge shards/*/*.search.json', 'Combine the results of all shards']],
+  sweep: [['orrery sweep shop.yaml -g web.instances=1..4:1', 'Measure one to four instances']],
+  compare: [
+    ['orrery compare old.yaml new.yaml', 'Compare two designs'],
+    ['orrery compare old.yaml new.yaml --metric ok', 'Compare only their success rates'],
+  ],
+  capacity: [
+    ["orrery capacity shop.yaml --load users.rate --slo 'ok >= 0.999'", 'Find the highest rate with 99.9% success'],
+  ],
+  'weak-points': [['orrery weak-points shop.yaml --no-pairs', 'Fail each component on its own']],
+  journey: [['orrery journey v1.yaml v2.yaml v3.yaml', 'Compare three stages of one system']],
+  estimate: [['orrery estimate --users 300M --writes 2 --size 140B', 'Estimate write rate and storage']],
+  'check-history': [['orrery check-history history.edn -m register', 'Check a Jepsen history for linearizability']],
+  completion: [['orrery completion bash >> ~/.bashrc', 'Install completion for Bash']],
+};
