@@ -18,7 +18,10 @@ interface Serving {
   ask(payload: object): object;
 }
 
-/** A server that is asked ten times a second, until `until`; from `failsAt` on it refuses everything by itself. */
+/**
+ * A server that receives ten requests per second until `until`. From `failsAt`, it rejects all requests even without
+ * faults.
+ */
 const service = (options: { failsAt?: number; until?: number; clients?: boolean } = {}): Scenario => {
   const { failsAt = 60, until = 60, clients = true } = options;
   const server = defineActor<object, Serving>({
@@ -73,7 +76,7 @@ const idle: Fault = diskSlow({ node: 'server', at: s(6), for: s(1), factor: 10 }
 const judged = (scenario: Scenario, ...faults: Fault[]) => run(scenario, { seed: 'x', faults });
 
 describe('goodput that is down after the faults', () => {
-  test('is not blamed on them when it is down without them too', () => {
+  test('is not attributed to them if it is also down without them', () => {
     expect(judged(service(), idle).status).toBe('held');
     expect(judged(service({ failsAt: 8 }), idle)).toMatchObject({
       status: 'undecided',
@@ -81,12 +84,12 @@ describe('goodput that is down after the faults', () => {
     });
   });
 
-  test('is blamed on them when it is up without them', () => {
+  test('is attributed to them if it is up without them', () => {
     const lasting = { ...slow({ node: 'server', at: s(6), factor: 10_000 }), stays: true as const };
     expect(judged(service(), lasting).status).toBe('violated');
   });
 
-  test('leads to no finding that names a fault without effect', () => {
+  test('produces no finding that names a fault without effect', () => {
     const search = explore(service({ failsAt: 8 }), { seed: 'x', profile: profileNamed('disks'), count: 4 });
     for (;;) {
       const step = search.next();
@@ -98,14 +101,14 @@ describe('goodput that is down after the faults', () => {
   });
 });
 
-describe('recovery that nobody asked for', () => {
+describe('the default recovery check', () => {
   const fault = crash({ node: 'server', at: s(6), for: s(1) });
 
-  test('is no verdict where there are no clients', () => {
+  test('is omitted if there are no clients', () => {
     expect(judged(service({ clients: false }), fault).verdicts).toEqual([]);
   });
 
-  test('is told as a warning where they ask for nothing after the faults', () => {
+  test('becomes a warning if the clients send nothing after the faults', () => {
     const ended = judged(service({ until: 8 }), fault);
     expect(ended.verdicts).toEqual([]);
     expect(ended.warnings).toContain('recovery was not judged: clients asked for nothing that long after the faults');

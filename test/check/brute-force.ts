@@ -1,17 +1,19 @@
 /**
- * The obvious linearizability check: every subset of the indefinite operations, every order, step by step. For at most
- * seven or so operations; the judge of the quick ones.
+ * A brute-force linearizability check, which tries every order of every subset of the indefinite operations. It handles
+ * about seven operations, and is the oracle for the fast checkers.
  */
 import type { Operation } from '../../sim/history/operation.ts';
 
-/** What an object does when one operation follows another. */
+/** The behaviour of an object when operations run one at a time. */
 export interface SequentialSpec<S> {
   init(): S;
-  /** The state after `op`, or undefined when `op` could not have had its outcome in `state`. */
+  /** Returns the state after `op`, or undefined if `op` could not have had its outcome in `state`. */
   step(state: S, op: Operation): S | undefined;
 }
 
-/** Whether some order explains the history. Failed operations take part when `observes` says that they saw something. */
+/**
+ * Returns whether some order explains the history. A failed operation is included if `observes` returns true for it.
+ */
 export function explainable<S>(
   operations: readonly Operation[],
   spec: SequentialSpec<S>,
@@ -37,7 +39,7 @@ export function explainable<S>(
   return extend(spec.init(), -1);
 }
 
-/** A register with compare-and-set of primitive values; a state is boxed, so that any value can be held. */
+/** Specifies a compare-and-set register of primitive values. The state is boxed, so that it can hold any value. */
 export function registerSpec(initial: unknown): SequentialSpec<{ value: unknown }> {
   return {
     init: () => ({ value: initial ?? null }),

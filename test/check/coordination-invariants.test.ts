@@ -1,4 +1,7 @@
-/** Invariants of membership, atomic commitment, sagas and placement: what keeps each, and what breaks it alone. */
+/**
+ * Tests the invariants of membership, atomic commitment, sagas and placement, with states that satisfy each and states
+ * that violate only that one.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -35,7 +38,7 @@ describe('SWIM', () => {
     members: Object.entries(opinions).map(([id, [status, of]]) => [id, { status, incarnation: of }]),
   });
 
-  test('a suspicion that is refuted with a higher incarnation keeps all rules', () => {
+  test('a suspicion that is refuted with a higher incarnation violates no invariant', () => {
     const run = stage()
       .set('n2', member(0))
       .set('n1', member(0, { n2: ['alive', 0] }))
@@ -45,18 +48,18 @@ describe('SWIM', () => {
     expect(run.violated()).toEqual([]);
   });
 
-  test('incarnations go up only, and are raised by their owners only', () => {
+  test('incarnations only increase, and only their own member raises them', () => {
     expect(stage().set('n1', member(2)).set('n1', member(1)).violated()).toEqual([
-      'incarnations only grow, by their owners',
+      'only a member raises its own incarnation',
     ]);
     const raised = stage()
       .set('n2', member(0))
       .set('n1', member(0, { n2: ['alive', 3] }));
-    expect(raised.violated()).toEqual(['incarnations only grow, by their owners']);
-    expect(raised.verdict('incarnations only grow, by their owners').witness?.nodes).toEqual(['n1', 'n2']);
+    expect(raised.violated()).toEqual(['only a member raises its own incarnation']);
+    expect(raised.verdict('only a member raises its own incarnation').witness?.nodes).toEqual(['n1', 'n2']);
   });
 
-  test('an opinion gives way to a higher one only', () => {
+  test('only an update with higher precedence overrides a status', () => {
     const changes = (from: [MemberOpinion['status'], number], to: [MemberOpinion['status'], number]): string[] =>
       stage({ falsePositives: 9 })
         .set('n2', member(5))
@@ -66,14 +69,10 @@ describe('SWIM', () => {
     expect(changes(['alive', 1], ['suspect', 1])).toEqual([]);
     expect(changes(['suspect', 2], ['dead', 1])).toEqual([]);
     expect(changes(['dead', 1], ['alive', 2])).toEqual([]);
-    expect(changes(['suspect', 1], ['alive', 1])).toEqual(['opinions give way to higher precedence only']);
-    expect(changes(['alive', 2], ['suspect', 1])).toEqual(['opinions give way to higher precedence only']);
-    expect(changes(['dead', 1], ['alive', 1])).toEqual([
-      'nobody comes back from the dead without a higher incarnation',
-    ]);
-    expect(changes(['dead', 2], ['suspect', 1])).toEqual([
-      'nobody comes back from the dead without a higher incarnation',
-    ]);
+    expect(changes(['suspect', 1], ['alive', 1])).toEqual(['membership updates follow the precedence rules']);
+    expect(changes(['alive', 2], ['suspect', 1])).toEqual(['membership updates follow the precedence rules']);
+    expect(changes(['dead', 1], ['alive', 1])).toEqual(['a dead member rejoins only with a higher incarnation']);
+    expect(changes(['dead', 2], ['suspect', 1])).toEqual(['a dead member rejoins only with a higher incarnation']);
   });
 
   const crashed = (): Stage =>
@@ -83,7 +82,7 @@ describe('SWIM', () => {
       .set('n3', member(0, { n2: ['alive', 0] }))
       .crash('n2');
 
-  test('every member notices a crash within the bound', () => {
+  test('every member must detect a crash within the bound', () => {
     const noticed = crashed()
       .set('n1', member(0, { n2: ['suspect', 0] }), 500_000)
       .set('n3', member(0, { n2: ['dead', 0] }), 900_000);
@@ -95,7 +94,7 @@ describe('SWIM', () => {
     );
   });
 
-  test('who came up after the crash, or whose time is not over, owes nothing', () => {
+  test('a member that started after the crash, or whose deadline has not passed, is exempt', () => {
     const early = crashed();
     expect(early.verdict('every crash is noticed')).toMatchObject({ status: 'undecided' });
     const late = crashed()
@@ -105,7 +104,7 @@ describe('SWIM', () => {
     expect(late.violated()).toEqual([]);
   });
 
-  test('a crash that nobody has noticed when the run ends in time to see it is held against those who run', () => {
+  test('an undetected crash is a violation if its deadline passes before the run ends', () => {
     const run = crashed();
     run.now = 20_000_000;
     expect(run.verdict('every crash is noticed')).toMatchObject({
@@ -114,7 +113,7 @@ describe('SWIM', () => {
     });
   });
 
-  test('who is paused as its time ends has it anew when it runs again', () => {
+  test('a member that is paused at its deadline gets the full time again when it resumes', () => {
     const paused = (): Stage => {
       const run = crashed();
       run.node('n1').status = 'paused';
@@ -134,7 +133,7 @@ describe('SWIM', () => {
     expect(late.violated()).toEqual(['every crash is noticed']);
   });
 
-  test('in periods of its own a member has the same time however long they last, and owes nothing between them', () => {
+  test('a bound in protocol periods does not depend on how long the periods take', () => {
     const begun = (period: number): SwimView => ({ ...member(0, { n2: ['alive', 0] }), period });
     const run = stage({ noticedWithin: { periods: 3 } })
       .set('n2', { ...member(0), period: 1 })
@@ -152,13 +151,13 @@ describe('SWIM', () => {
     );
   });
 
-  test('nobody has to notice a member that is back', () => {
+  test('a crash need not be detected once the member has restarted', () => {
     const back = crashed().set('n2', member(0));
     back.now = 20_000_000;
     expect(back.verdict('every crash is noticed')).toMatchObject({ status: 'held', message: '0 times' });
   });
 
-  test('a bound in periods is a whole number of them, and needs a view that counts them', () => {
+  test('a bound in periods must be an integer, and requires a view that reports the period', () => {
     expect(() => stage({ noticedWithin: { periods: 0 } })).toThrow(/noticedWithin\.periods/);
     const uncounted = stage({ noticedWithin: { periods: 3 } })
       .set('n1', member(0, { n2: ['alive', 0] }))
@@ -166,7 +165,7 @@ describe('SWIM', () => {
     expect(() => uncounted.crash('n2')).toThrow(/view\.period/);
   });
 
-  test('a claim says to whom accuracy is owed while there are faults, and has seen the event by then', () => {
+  test('a custom accuracy claim applies during faults, and sees each event before it is checked', () => {
     const seen: string[] = [];
     const accuracy: AccuracyClaim = {
       name: 'n3 is not declared dead',
@@ -192,7 +191,7 @@ describe('SWIM', () => {
     );
   });
 
-  test('a member that is up is not declared dead, but while faults could excuse it', () => {
+  test('a member that is up may be declared dead only during faults', () => {
     const declared = (where: StageOptions, options: Partial<SwimOptions<SwimView>> = {}): Stage =>
       stage(options, where)
         .set('n2', member(0))
@@ -210,7 +209,7 @@ describe('SWIM', () => {
     expect(dead.violated()).toEqual([]);
   });
 
-  test('a table that says it has not changed is not read', () => {
+  test('a view with an unchanged revision is not read', () => {
     const stale: SwimView = { ...member(0, { n2: ['alive', 9] }), revision: 1 };
     const run = stage()
       .set('n2', member(0))
@@ -239,15 +238,18 @@ describe('atomic commitment', () => {
       .set('p1', part('committed'))
       .set('p2', part('committed'));
     expect(committed.violated()).toEqual([]);
-    expect(committed.verdict('all decide the same').message).toBe('1 transactions decided');
+    expect(committed.verdict('all nodes reach the same decision').message).toBe('1 transactions decided');
     const aborted = stage().set('c', coordinator()).set('p1', part('prepared')).set('p2', part('aborted'));
     expect(aborted.set('c', coordinator('abort')).set('p1', part('aborted')).violated()).toEqual([]);
   });
 
-  test('all decide the same', () => {
+  test('all nodes reach the same decision', () => {
     const run = prepared().set('c', coordinator('commit')).set('p1', part('committed')).set('p2', part('aborted'));
-    expect(run.violated()).toEqual(['all decide the same', 'who voted yes does not abort by itself']);
-    expect(run.verdict('all decide the same').witness?.facts).toMatchObject({
+    expect(run.violated()).toEqual([
+      'all nodes reach the same decision',
+      'a prepared participant does not abort unilaterally',
+    ]);
+    expect(run.verdict('all nodes reach the same decision').witness?.facts).toMatchObject({
       transaction: 't1',
       decisions: ['commit', 'abort'],
     });
@@ -259,7 +261,7 @@ describe('atomic commitment', () => {
     expect(run.verdict('committed only if all voted yes').witness?.facts).toMatchObject({ missing: ['p2'] });
   });
 
-  test('no decision is taken back, and no vote is forgotten in a crash', () => {
+  test('no decision is revoked, and no vote is forgotten in a crash', () => {
     const reversed = prepared()
       .set('c', coordinator('commit'))
       .set('p1', part('committed'))
@@ -275,29 +277,29 @@ describe('atomic commitment', () => {
     expect(unvoted.violated()).toEqual([]);
   });
 
-  test('who voted yes does not abort by itself, unless no record means abort', () => {
+  test('a prepared participant does not abort unilaterally, except with presumed abort', () => {
     const alone = (options: Partial<AtomicCommitOptions<CommitView>>): string[] =>
       prepared(options).set('p1', part('aborted')).violated();
-    expect(alone({})).toEqual(['who voted yes does not abort by itself']);
+    expect(alone({})).toEqual(['a prepared participant does not abort unilaterally']);
     expect(alone({ presumedAbort: true })).toEqual([]);
   });
 
-  const WAITS = 'nobody waits for ever';
+  const WAITS = 'no participant blocks for ever';
 
-  test('two phases may block while the coordinator is down: it is told, and no violation', () => {
-    const run = prepared({ waitsAtMost: s(1) }, { end: 9_000_000 }).crash('c');
+  test('two-phase commit may block while the coordinator is down, which is reported but is not a violation', () => {
+    const run = prepared({ maxWait: s(1) }, { end: 9_000_000 }).crash('c');
     expect(run.verdict(WAITS)).toMatchObject({ status: 'held', message: 'waiting at the end: p1 in t1, p2 in t1' });
   });
 
-  test('waiting beside a coordinator that is up is a violation, once the bound is over', () => {
-    expect(prepared({ waitsAtMost: s(1) }, { end: 9_000_000 }).violated()).toEqual([WAITS]);
-    expect(prepared({ waitsAtMost: s(1) }, { end: 900_000 }).violated()).toEqual([]);
-    expect(prepared({ waitsAtMost: s(1) }, { end: 9_000_000, healedAt: 8_500_000 }).violated()).toEqual([]);
+  test('waiting longer than the bound while the coordinator is up is a violation', () => {
+    expect(prepared({ maxWait: s(1) }, { end: 9_000_000 }).violated()).toEqual([WAITS]);
+    expect(prepared({ maxWait: s(1) }, { end: 900_000 }).violated()).toEqual([]);
+    expect(prepared({ maxWait: s(1) }, { end: 9_000_000, healedAt: 8_500_000 }).violated()).toEqual([]);
     expect(prepared({}, { end: 9_000_000 }).violated()).toEqual([]);
   });
 
-  test('three phases may not block, whatever the coordinator does', () => {
-    const run = prepared({ waitsAtMost: s(1), mayBlock: false }, { end: 9_000_000 }).crash('c');
+  test('three-phase commit must not block, even if the coordinator is down', () => {
+    const run = prepared({ maxWait: s(1), mayBlock: false }, { end: 9_000_000 }).crash('c');
     expect(run.violated()).toEqual([WAITS]);
     expect(run.verdict(WAITS).witness?.facts).toMatchObject({ transaction: 't1', coordinatorUp: false });
     const back = prepared({}).set('p1', part('precommitted')).set('p1', part('prepared'));
@@ -336,11 +338,11 @@ describe('sagas', () => {
     [['pay', '-pay'], 'compensated', /pay was done before book/],
     [['book', '-book', 'pay', '-pay'], 'compensated', /pay was done after book was undone/],
     [['refund'], 'compensated', /"refund" is none of its steps/],
-  ])('%j, %s, is wrong', (effects, outcome, message) => {
+  ])('%j, %s, is a violation', (effects, outcome, message) => {
     expect(judge(effects, outcome)).toMatchObject({ status: 'violated', message: expect.stringMatching(message) });
   });
 
-  test('of all short sequences of effects, exactly the prefixes done and undone are right', () => {
+  test('of all short sequences of effects, exactly the fully compensated prefixes are valid', () => {
     const words = [...steps, ...steps.map((step) => `-${step}`)];
     fc.assert(
       fc.property(fc.array(fc.constantFrom(...words), { maxLength: 6 }), (effects) => {
@@ -367,7 +369,7 @@ describe('shards and rings', () => {
     });
   const serves = (epoch: number, ...owns: string[]): ShardView => ({ epoch, owns });
 
-  test('a shard may change hands with the epoch, and not within it', () => {
+  test('a shard may change owner between epochs, but not within one', () => {
     expect(
       stage()
         .set('n1', serves(1, 'a', 'b'))
@@ -375,8 +377,8 @@ describe('shards and rings', () => {
         .violated(),
     ).toEqual([]);
     const two = stage().set('n1', serves(1, 'a')).set('n1', serves(2)).set('n2', serves(1, 'a'));
-    expect(two.violated()).toEqual(['one owner a shard and epoch']);
-    expect(two.verdict('one owner a shard and epoch').witness).toMatchObject({
+    expect(two.violated()).toEqual(['one owner per shard and epoch']);
+    expect(two.verdict('one owner per shard and epoch').witness).toMatchObject({
       nodes: ['n1', 'n2'],
       facts: { shard: 'a', epoch: 1 },
     });
@@ -403,7 +405,7 @@ describe('shards and rings', () => {
   const KEYS = Array.from({ length: 60 }, (_, i) => `k${i}`);
   const score = (text: string): number =>
     [...text].reduce((sum, c) => (Math.imul(sum ^ c.charCodeAt(0), 16_777_619) >>> 0) % 1_000_003, 7);
-  /** Rendezvous hashing keeps keys where they are; the rest of a division does not. */
+  /** Rendezvous hashing moves few keys when the members change, unlike modulo hashing. */
   const rendezvous = (members: readonly string[]): RingView => ({
     members,
     ownerOf: (key) => members.toSorted((a, b) => score(b + key) - score(a + key) || (a < b ? -1 : 1))[0] as string,
@@ -429,13 +431,13 @@ describe('shards and rings', () => {
     expect(run.violated()).toEqual(['nodes with the same members place keys alike']);
   });
 
-  test('only keys of who comes or goes move, as consistent hashing has it and the rest of a division has not', () => {
+  test('only the keys of a joining or leaving member move: true for consistent hashing, false for modulo hashing', () => {
     const grown = (place: (members: readonly string[]) => RingView): Stage =>
       ring()
         .set('n1', place(['a', 'b', 'c']))
         .set('n1', place(['a', 'b', 'c', 'd']))
         .set('n1', place(['a', 'c', 'd']));
     expect(grown(rendezvous).violated()).toEqual([]);
-    expect(grown(modulo).violated()).toEqual(['only keys of who comes or goes move']);
+    expect(grown(modulo).violated()).toEqual(['only the keys of a joining or leaving member move']);
   });
 });

@@ -1,13 +1,14 @@
-/** A tiny transactional store of lists, to be configured into one isolation level or another, and random transactions on it. */
+/** A tiny transactional store of lists with a configurable isolation level, and random transactions for it. */
 import { NEVER } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { numbers } from './register-histories.ts';
 
 /**
- * dirty writes: appends are in place at once. dirty reads: under a lock until the end, but seen at once, aborted ones too.
- * committed reads: every read sees what is committed at that moment. snapshot: reads see what was committed at the beginning,
- * and of two that append to one key the second aborts. stale snapshot: whoever only reads sees some earlier state; the others
- * are validated. validated: as a snapshot, and aborted when anything that was read has changed.
+ * The kinds of store. `dirty writes`: appends apply immediately. `dirty reads`: appends hold a lock until the end but
+ * are visible immediately, even if they abort. `committed reads`: each read sees the currently committed state.
+ * `snapshot`: reads see the state at the start, and the second of two concurrent appenders to a key aborts.
+ * `stale snapshot`: read-only transactions see an earlier state, and others are validated. `validated`: like
+ * `snapshot`, but aborts if anything that was read has changed.
  */
 export const STORES = [
   'dirty writes',
@@ -38,7 +39,7 @@ class IsolatedStore {
   readonly operations: Operation[] = [];
   private readonly kind: StoreKind;
   private readonly below: (bound: number) => number;
-  /** What is in place: in dirty stores also what is not committed. */
+  /** The current lists. In dirty stores they include uncommitted appends. */
   private readonly lists: Lists = new Map(KEYS.map((key) => [key, []]));
   private readonly past: Lists[] = [];
   private readonly locks = new Map<string, number>();
@@ -148,6 +149,6 @@ class IsolatedStore {
   }
 }
 
-/** Four clients, three keys, and a last transaction that reads all. */
+/** Generates a history with four clients, three keys and a final transaction that reads every key. */
 export const isolatedHistory = (seed: number, kind: StoreKind, count = 25): readonly Operation[] =>
   new IsolatedStore(seed, kind).run(count);

@@ -1,10 +1,10 @@
-/** Third-party histories with known verdicts, where they lie beside the project. */
+/** Loads third-party histories with known verdicts, if they are present next to the project. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Operation } from '../../sim/history/operation.ts';
 import { anyHistory } from '../../sim/history/read/history-format.ts';
 import { historiesFolder } from '../support/shared.ts';
 
-/** The path of a folder of labelled histories beside the project; undefined, after saying so, when it is not there. */
+/** Returns the path of a folder of labelled histories. If it is missing, prints a notice and returns undefined. */
 export function labelledHistories(folder: string): string | undefined {
   const path = `${historiesFolder}${folder}/`;
   if (existsSync(path)) return path;
@@ -12,12 +12,12 @@ export function labelledHistories(folder: string): string | undefined {
   return undefined;
 }
 
-/** The operations of a recorded history in any format. */
+/** Reads the operations of a recorded history in any format. */
 export function readHistory(path: string): readonly Operation[] {
   const reader = anyHistory(path);
   for (const line of readFileSync(path, 'utf8').split('\n')) reader.line(line);
   return reader.end().operations;
 }
 
-/** Numbers of the etcd histories that are linearizable; all others are not. */
+/** The numbers of the linearizable etcd histories. All others are not linearizable. */
 export const LINEARIZABLE_ETCD = ['002', '018', '038', '048', '056', '076', '080', '092', '098', '100', '102'];

@@ -1,4 +1,6 @@
-/** Long histories of objects that work, 20 clients at once, for measuring: states change in place. */
+/**
+ * Generates long histories of correct objects with 20 concurrent clients, for benchmarks. States are mutated in place.
+ */
 import type { Operation } from '../../sim/history/operation.ts';
 import {
   appendStore,
@@ -20,7 +22,7 @@ type Draw = Subject<never>['draw'];
 interface Large {
   readonly specification: Specification;
   readonly draw: Draw;
-  /** A fresh object. */
+  /** Creates a fresh object. */
   readonly object: () => (operation: Operation) => unknown;
 }
 
@@ -29,7 +31,7 @@ const every =
   (below, _client, count) =>
     below(n) === 0 ? { f: read, input: undefined } : { f: write, input: count };
 
-/** A log of text in which each read costs its length: it is read seldom. */
+/** A string log. Each read costs its length, so reads are rare. */
 const text = (seldom: number): Large => ({
   specification: appendStore(),
   draw: (below, _client, count) =>

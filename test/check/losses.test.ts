@@ -1,4 +1,4 @@
-/** What lost an acknowledged write, as the result of a run says it: a server, a client, and what befalls them. */
+/** Tests that a run's result names the cause of a lost acknowledged write, using one server and one client. */
 import { describe, expect, test } from '@jest/globals';
 import {
   crash,
@@ -27,7 +27,10 @@ interface Storing {
   write(value: string): object;
 }
 
-/** `sync`: waits for the disk. `returns`: what it is after a crash; a backup forgets what it held. `resigns`: steps down at 3 s. */
+/**
+ * The server's behaviour. `sync`: it waits for the disk. `returns`: its role after a crash, where a backup discards its
+ * data. `resigns`: it steps down at 3 s.
+ */
 interface Manner {
   readonly sync?: boolean;
   readonly returns?: Held['role'];
@@ -59,7 +62,7 @@ const server = ({ sync = true, returns = 'primary', resigns = false }: Manner) =
     phase: ({ role }) => role,
   });
 
-/** Writes at 1 s, and again at 2.5 s, when nobody answers. */
+/** Writes at 1 s, and again at 2.5 s, when the server does not respond. */
 const client = (to: NodeRef<Storing>) =>
   defineActor<object, object>({
     role: 'client',
@@ -107,41 +110,41 @@ const causeOf = (result: RunResult): LossCause | undefined => result.verdicts[0]
 
 const CRASH = crash({ node: 'store', at: s(2), for: s(1) });
 
-describe('what lost an acknowledged write', () => {
-  test('is the crash, when the write was not synced', () => {
+describe('the cause of a lost acknowledged write', () => {
+  test('is the crash if the write was not synced', () => {
     const result = lose({ sync: false }, [CRASH]);
     expect(causeOf(result)).toEqual({ kind: 'crash', at: s(2), node: 'store', faults: ['F1'] });
     expect(result.verdicts[0]?.witness?.lost).toMatchObject({ operation: 0, count: 1, acknowledged: 1 });
   });
 
-  test('is the disk, when the write was synced and the disk had lied', () => {
+  test('is the disk if the write was synced but the disk lost it', () => {
     const result = lose({}, [lostWrites({ node: 'store', at: ms(500), for: s(1) }), CRASH]);
     expect(causeOf(result)).toEqual({ kind: 'disk', at: s(2), node: 'store', faults: ['F2', 'F1'] });
   });
 
-  test('is the failover, when the crash had kept the write and the node came back as a backup', () => {
+  test('is the failover if the write survived the crash but the node restarted as a backup', () => {
     const cause = causeOf(lose({ returns: 'backup' }, [CRASH]));
     expect(cause).toMatchObject({ kind: 'failover', was: 'primary', became: 'backup', faults: ['F1'] });
     expect(cause?.at).toBeGreaterThanOrEqual(s(3));
   });
 
-  test('is the failover of a primary that steps down, with the partition that was in force since', () => {
+  test('is the failover of a primary that steps down, together with the active partition', () => {
     const split = partition({ groups: [['store'], ['c']], at: s(2), for: s(2) });
     const expected = { kind: 'failover', at: s(3), node: 'store', faults: ['F1'], was: 'primary', became: 'backup' };
     expect(causeOf(lose({ resigns: true }, [split]))).toEqual(expected);
   });
 
-  test('is the loss of the node, when the node is gone for ever', () => {
+  test('is the loss of the node if it is destroyed', () => {
     const result = lose({}, [destroy({ node: 'store', at: s(2) })]);
     expect(causeOf(result)).toEqual({ kind: 'crash', at: s(2), node: 'store', faults: ['F1'] });
   });
 
-  test('is the same on the recorded path', () => {
+  test('is the same when the run is recorded', () => {
     const [fast, recorded] = [false, true].map((record) => lose({ returns: 'backup' }, [CRASH], record));
     expect(recorded?.verdicts).toEqual(fast?.verdicts);
   });
 });
 
-test('a result names the checks that were to be violated', () => {
+test('a result names the checks that are expected to be violated', () => {
   expect(lose({ sync: false }, [CRASH]).expectation.checks).toEqual(['no acknowledged write is lost']);
 });

@@ -1,4 +1,6 @@
-/** One large history, checked in a process of its own, and once more: prints what it took, and the most memory that it held at first. */
+/**
+ * Checks one large history twice in a separate process, and prints the CPU time and the peak memory of the first check.
+ */
 import { writeSync } from 'node:fs';
 import { peakMemory } from '../../bench/memory.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
@@ -20,7 +22,7 @@ const BUSY: Shape = {
   indefiniteAtMost: 14,
 };
 
-/** Makes a history and returns what checks it. */
+/** Generates a history and returns a function that checks it. */
 function prepared(name: string): () => string {
   if (name === 'transactions') {
     const operations = largeTransactions(1, 100_000, 10);

@@ -1,4 +1,4 @@
-/** What checking costs in a process of its own: memory, and CPU time with the start-up. The numbers are printed. */
+/** Measures and prints the memory and CPU time of checking, including start-up, in a separate process. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ const bin = (name: string): string => join(ROOT, 'node_modules', '.bin', name);
 let folder = '';
 
 beforeAll(() => {
-  // Below node_modules, so that what is built finds its packages.
+  // Build inside node_modules, so that the bundle can resolve its packages.
   folder = mkdtempSync(join(ROOT, 'node_modules', '.orrery-measured-'));
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -23,11 +23,11 @@ const told = (text: string): void => void process.stderr.write(`${text}\n`);
 
 interface Measured {
   readonly status: string;
-  /** CPU time of the first check, and of the faster of two. */
+  /** The CPU time of the first check. `best` is that of the faster of two. */
   readonly milliseconds: number;
   readonly best: number;
   readonly mebibytes: number;
-  /** How many times as long as usual everything takes on this machine. */
+  /** The factor by which this machine is currently slower than usual. */
   readonly slower: number;
 }
 
@@ -75,7 +75,7 @@ test('one command checks the folder of labelled histories, and its CPU time is r
     >;
     return { ...run, milliseconds: (user + system) / 1_000 };
   };
-  // The better of two: the first finds no file in the cache.
+  // Take the faster of two runs, because the first has a cold file cache.
   const [run, again] = [check(), check()];
   const milliseconds = Math.min(run.milliseconds, again.milliseconds);
   const rows = run.stdout.split('\n');
@@ -86,7 +86,7 @@ test('one command checks the folder of labelled histories, and its CPU time is r
   for (const row of judged) {
     const file = row.split('  ')[0] as string;
     const isGood = file.includes('/etcd/') ? LINEARIZABLE_ETCD.includes(file.slice(-7, -4)) : /\/good\/|-ok/.test(file);
-    // A history without a successful operation is labelled linearizable, but is no evidence.
+    // A history without a successful operation is labelled linearizable, but proves nothing.
     const mark = /[:"]ok\b/.test(readFileSync(file.slice(2), 'utf8')) ? (isGood ? '✓' : '✗') : '?';
     expect([file, row[0]]).toEqual([file, mark]);
   }

@@ -37,14 +37,14 @@ import {
 } from '../../sim/index.ts';
 import { Stage } from './stage.ts';
 
-/** The verdict over operations of these names, each answered with a value. */
+/** Returns the verdict for a history of successful operations with these names. */
 function over(check: Check, names: readonly string[]): Verdict {
   const stage = new Stage([check]);
   for (const [i, f] of names.entries()) stage.operate('ann', f, '', i, f === 'read' ? null : undefined);
   return stage.verdict(check.name);
 }
 
-describe('a check that finds nothing to judge is undecided', () => {
+describe('a check that has nothing to evaluate is undecided', () => {
   const survivors = () => [];
   test.each<[Check, string]>([
     [linearizable(register()), 'no read or cas was answered, clients began 1 get and 1 put'],
@@ -68,21 +68,21 @@ describe('a check that finds nothing to judge is undecided', () => {
     expect(verdict.message).toContain(`nothing to judge: ${why}`);
   });
 
-  test('and names the operation that was probably meant', () => {
+  test('and suggests the operation that was probably meant', () => {
     expect(over(linearizable(register()), ['reed', 'write']).message).toContain('did you mean "read"?');
   });
 
-  test('also where writes were judged, but nothing that could contradict them', () => {
+  test('even if there were writes, but no operation that could contradict them', () => {
     expect(over(linearizable(register()), ['write', 'write']).status).toBe('undecided');
     expect(over(linearizable(register()), ['read']).status).toBe('held');
   });
 
-  test('also where what took effect has names that it does not know', () => {
+  test('even if there are effects of operations with another name', () => {
     expect(over(exactlyOnce({ f: 'charge', effects: () => ['0'] }), ['pay']).status).toBe('undecided');
     expect(over(noAcknowledgedWriteLost({ survivors: () => [0] }), ['put']).status).toBe('undecided');
   });
 
-  test('also where no state that it watches was ever there', () => {
+  test('if it never saw the state of a watched node', () => {
     const checks = [
       oneLeaderPerTerm({ leader: () => undefined }),
       atMostOneActingHolder({ accepted: () => [], roles: ['replica'] }),
@@ -94,7 +94,7 @@ describe('a check that finds nothing to judge is undecided', () => {
   });
 });
 
-describe('a role that nobody has is refused', () => {
+describe('an unknown role is rejected', () => {
   const roles = ['replcia'];
   test.each<[string, Check]>([
     ['always', always('fine', () => true, { roles })],
@@ -105,11 +105,11 @@ describe('a role that nobody has is refused', () => {
     ['stronglyConverges', stronglyConverges({ view: () => undefined, roles })],
     ['noRequestLost', noRequestLost({ needs: roles, within: '1s' })],
     ['raftInvariants', raftInvariants({ view: () => undefined as never, roles })[0] as Check],
-  ])('by %s, with the one that was probably meant', (_name, check) => {
+  ])('by %s, with a suggestion', (_name, check) => {
     expect(() => new Stage([check])).toThrow(/got "replcia", expected a role of this world.*did you mean "replica"\?/);
   });
 
-  test('also beside one that somebody has, and a node likewise', () => {
+  test('even next to a known role, and so is an unknown node', () => {
     expect(() => new Stage([always('fine', () => true, { roles: ['replica', 'arbiter'] })])).toThrow('got "arbiter"');
     expect(() => new Stage(raftInvariants({ view: () => undefined as never, nodes: ['n1', 'n9'] }))).toThrow(
       'invariants: nodes: got "n9"',
@@ -117,7 +117,7 @@ describe('a role that nobody has is refused', () => {
   });
 });
 
-/** A server that is asked once a second, by an operation of this name. */
+/** A server that receives one request per second, recorded under this operation name. */
 const asked = (f: string): Scenario =>
   defineScenario({
     name: 'asked',
@@ -144,7 +144,7 @@ const asked = (f: string): Scenario =>
   });
 
 describe('in a run', () => {
-  test('what was not judged is not as expected', () => {
+  test('a check that was not evaluated does not meet the expectation', () => {
     expect(run(asked('read'), { seed: 'a' })).toMatchObject({ status: 'held', expectation: { met: true } });
     expect(run(asked('get'), { seed: 'a' })).toMatchObject({
       status: 'undecided',
@@ -152,14 +152,14 @@ describe('in a run', () => {
     });
   });
 
-  test('nothing holds under a fault that would have begun after its end', () => {
+  test('no check holds if a fault would have started after the end', () => {
     const late = run(asked('read'), { seed: 'a', faults: [pause({ node: 'client', at: '10s', for: '1s' })] });
     expect(late.verdicts.map(({ status }) => status)).toEqual(['undecided', 'undecided']);
     expect(late.verdicts[1]?.message).toContain('F1 would have begun after the end of the run');
   });
 });
 
-test('a search counts schedules in which something was not judged apart from those that held', () => {
+test('a search counts schedules with unevaluated checks separately from those that held', () => {
   const summaryOf = (f: string) => {
     const search = explore(asked(f), { seed: 'a', profile: profileNamed('clocks'), count: 3 });
     for (;;) {

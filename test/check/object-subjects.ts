@@ -1,4 +1,4 @@
-/** Each kind of object as it is fuzzed: drawn, run, and specified once more, plainly. */
+/** The objects to fuzz. Each has an operation generator, an implementation and an independent simple specification. */
 import {
   appendStore,
   counter,
@@ -19,7 +19,7 @@ import { REFUSED, type Below, type Subject } from './objects-oracle.ts';
 const ok = (op: Operation): boolean => op.outcome === 'ok';
 const same = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** The output of an object whose `step` says what state follows, and `output` what it returns. */
+/** Creates an implementation from a `step` function for the next state and an `output` function for the result. */
 function running<S>(
   step: (state: S, op: Operation) => S | undefined,
   output: (before: S, op: Operation) => unknown,
@@ -187,7 +187,7 @@ const queues = (value: (below: Below, count: number) => number, dequeues: number
     below(100) < dequeues ? { f: 'dequeue', input: undefined } : { f: 'enqueue', input: value(below, count) },
   apply: running(queue.step, (before, { f }) => (f === 'dequeue' ? (before[0] ?? null) : undefined)),
   wrong: (output, op, below) => (op.f === 'dequeue' ? [null, below(7), below(7)][below(3)] : output),
-  // A queue without some of its values is a queue, and to have found it empty changes nothing.
+  // Removing some values from a queue's history keeps it valid, and an empty dequeue changes nothing.
   isApart: (op, shown) =>
     op.f === 'enqueue' || op.outcome === 'ok'
       ? valueIn(op) === null || !shown.some((other) => valueIn(other) === valueIn(op))
@@ -210,7 +210,7 @@ const owned: SequentialSpec<string> = {
   },
 };
 
-/** Clients that mostly alternate, on a lock that does not look who comes. */
+/** Clients that mostly alternate between acquire and release, on a lock that does not check the caller. */
 function locks<S>(specification: Subject<S>['specification'], spec: SequentialSpec<S>): Subject<S> {
   return {
     specification,
@@ -242,7 +242,7 @@ const fence: SequentialSpec<Fence> = {
   },
 };
 
-/** Every way in which open acquisitions may have been given the tokens that nobody else was. */
+/** Returns every assignment of the unaccounted tokens to the open acquisitions. */
 function withTokens(operations: readonly Operation[]): Operation[][] {
   const given = new Set(operations.filter((op) => op.f === 'acquire' && ok(op)).map((op) => op.output));
   const used = operations.filter((op) => op.f === 'use' && ok(op)).map((op) => op.input as number);
@@ -290,7 +290,7 @@ const stamps: SequentialSpec<number> = {
   step: (last, op) => (!ok(op) ? last : (op.output as number) > last ? (op.output as number) : undefined),
 };
 
-/** A stack, for a specification of one's own. */
+/** A stack, to test custom specifications. */
 const stackSpec: SequentialSpec<readonly unknown[]> = {
   init: () => [],
   step(state, op) {
@@ -323,7 +323,7 @@ const stack: Subject<readonly unknown[]> = {
 
 const letter = (below: Below): string => 'abc'[below(3)] as string;
 
-/* The subjects' states are all different, and nobody but the subject looks at them. */
+/* Each subject has its own state type, which only that subject uses. */
 const subjects = <T extends Readonly<Record<string, unknown>>>(all: T): T => all;
 
 export const SUBJECTS = subjects({

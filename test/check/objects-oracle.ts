@@ -1,4 +1,7 @@
-/** Holds the verdict and the witness of any object against brute force, on small random histories of an object that works, mostly. */
+/**
+ * Compares the verdict and the witness for any object with brute force, on small random histories of a mostly correct
+ * object.
+ */
 import { NEVER } from '../../sim/base/time.ts';
 import type { LinearizabilityResult } from '../../sim/check/linearizability/per-object.ts';
 import type { Specification } from '../../sim/check/specification.ts';
@@ -6,34 +9,37 @@ import type { Operation, Outcome } from '../../sim/history/operation.ts';
 import { explainable, type SequentialSpec } from './brute-force.ts';
 import { numbers } from './register-histories.ts';
 
-/** What the working object answers when it cannot do it: the operation fails, unless the answer is a wrong one. */
+/**
+ * The result of a correct object that cannot perform an operation. The operation then fails, unless a wrong result is
+ * injected.
+ */
 export const REFUSED = Symbol('refused');
 
 export type Below = (bound: number) => number;
 
-/** How to draw histories of an object, and what is right. */
+/** Describes how to generate the histories of an object, and its correct behaviour. */
 export interface Subject<S> {
   readonly specification: Specification;
-  /** Written for this test, apart from the checker's own. */
+  /** A specification written for this test, independent of the checker's. */
   readonly spec: SequentialSpec<S>;
-  /** What a client does next; undefined: nothing. `count`: operations so far. */
+  /** Generates a client's next operation. `count` is the number of operations so far. */
   draw(below: Below, client: string, count: number): Pick<Operation, 'f' | 'input'>;
-  /** The working object: changes its state, returns the output. */
+  /** The correct implementation, which updates its state and returns the output. */
   apply(state: { current: S }, operation: Operation): unknown;
-  /** A wrong output. */
+  /** Returns a wrong output. */
   wrong(output: unknown, operation: Operation, below: Below): unknown;
-  /** How operations are told to brute force. Default: as they are. */
+  /** Converts operations to the variants that brute force tries. By default they are unchanged. */
   told?(operations: readonly Operation[]): readonly (readonly Operation[])[];
-  /** Whether the object does without an operation, next to those shown: nobody needs to know what else it could have done. */
+  /** Whether an operation is independent of those shown, so that the witness may omit it entirely. */
   isApart?(operation: Operation, shown: readonly Operation[]): boolean;
-  /** Operations of unknown output that say nothing and are left out. */
+  /** The operations that are dropped if their output is unknown. */
   readonly silent?: readonly string[];
 }
 
 export interface Shape {
   readonly operations: number;
   readonly clients: number;
-  /** Chances in percent. */
+  /** The probabilities, in percent. */
   readonly indefinite: number;
   readonly wrong: number;
   readonly failed: number;
@@ -47,7 +53,10 @@ export const smallShape = (below: Below): Shape => ({
   failed: [0, 10][below(2)] as number,
 });
 
-/** A history in which each operation takes effect somewhere between its two events, some answers wrong. */
+/**
+ * Generates a history in which each operation takes effect between its invocation and completion, with some wrong
+ * results.
+ */
 export function drawnHistory<S>(
   subject: Subject<S>,
   seed: number,
@@ -94,7 +103,7 @@ export function drawnHistory<S>(
   return operations;
 }
 
-/* Field by field: spreading would take more time than everything that is tested here. */
+/* Built field by field, because a spread would dominate the test's running time. */
 const begun = (id: number, client: string, f: string, input: unknown, event: number): Operation => ({
   id,
   client,
@@ -129,7 +138,7 @@ const explains = <S>(subject: Subject<S>, operations: readonly Operation[]): boo
   return (subject.told?.(heard) ?? [heard]).some((told) => explainable(told, subject.spec));
 };
 
-/** What is wrong with the checker's answer; undefined when nothing is. */
+/** Describes what is wrong with the checker's result, or returns undefined if it is correct. */
 export function faultOf<S>(
   subject: Subject<S>,
   operations: readonly Operation[],
@@ -171,8 +180,8 @@ export function faultOf<S>(
 }
 
 /**
- * The operations through which a queue's first `count` values came and went. Each must be over before any later one of its kind begins:
- * then no dequeue that is left can have had one of these values, nor one of these dequeues another value.
+ * Returns the enqueues and dequeues of a queue's first `count` values. Each must complete before any later operation of
+ * its kind starts, so that these dequeues removed exactly these values.
  */
 function settledOperations(operations: readonly Operation[], count: number): readonly Operation[] {
   const took = operations.filter((op) => op.outcome !== 'fail');
@@ -201,7 +210,7 @@ function faultOfLegal<S>(
   return undefined;
 }
 
-/** The history as it stood just after event `end`, except that what is going to fail is known not to happen. */
+/** Returns the history as it was just after event `end`. Operations that fail later are already treated as failed. */
 function prefixOf(operations: readonly Operation[], end: number): Operation[] {
   const open = { outcome: 'pending', completed: Number.MAX_SAFE_INTEGER, output: undefined } as const;
   return operations

@@ -24,7 +24,7 @@ import { randomHistory } from './register-histories.ts';
 import { SUBJECTS } from './object-subjects.ts';
 import { drawnHistory, faultOf, type Subject } from './objects-oracle.ts';
 
-test('a queue whose values repeat is explained by few operations, however many came before', () => {
+test('a violation in a queue with repeated values has a small witness, however long the history', () => {
   const operations: Operation[] = [];
   const add = (client: string, f: string, input: unknown, output: unknown): void => {
     const id = operations.length;
@@ -58,7 +58,7 @@ describe('every object against brute force', () => {
   });
 });
 
-/** Changes the last operation of these names that succeeded. */
+/** Modifies the last successful operation with this name. */
 const lastAnswer =
   (f: string, change: (operation: Operation) => Partial<Operation>) =>
   (operations: readonly Operation[]): Operation[] => {
@@ -80,7 +80,7 @@ const MUTATIONS: Readonly<Record<string, (operations: readonly Operation[]) => r
 };
 
 test.each(Object.entries(LARGE))(
-  'a long history of a working %s holds, and one wrong answer in it is found',
+  'a long history of a correct %s holds, and one wrong result in it is found',
   (name, large) => {
     const operations = largeHistory(
       { ...large, ...(name === 'append store' || name === 'grow-only set' ? { draw: seldom(name) } : {}) },
@@ -100,7 +100,7 @@ const seldom =
     return name === 'append store' ? { f: 'append', input: `<${count}>` } : { f: 'add', input: count };
   };
 
-/** [client, f, input, output, invoked, completed], in milliseconds; never completed: info. */
+/** [client, f, input, output, invoked, completed], in milliseconds. Without a completion, the outcome is info. */
 type Row = readonly [string, string, unknown, unknown, number, number?, Partial<Operation>?];
 
 const history = (...rows: readonly Row[]): Operation[] =>
@@ -121,7 +121,7 @@ const history = (...rows: readonly Row[]): Operation[] =>
 
 const no = undefined;
 
-describe('a violation is told in the terms of the object', () => {
+describe('a violation is described in terms of the object', () => {
   test.each<[string, Specification, Operation[], string, number[]]>([
     [
       'a value overtaken in a queue',
@@ -276,7 +276,7 @@ describe('a violation is told in the terms of the object', () => {
   });
 });
 
-describe('an order that the model offers', () => {
+describe('an order that the model proposes', () => {
   const operations = history(
     ['c1', 'write', 1, no, 1, 4],
     ['c2', 'write', 1, no, 2, 5],
@@ -285,7 +285,7 @@ describe('an order that the model offers', () => {
     ['c4', 'write', 3, no, 8, 9, { outcome: 'fail' }],
   );
 
-  test('is taken without a search when it is legal', () => {
+  test('is accepted without a search if it is valid', () => {
     expect(judgeLinearizable(register(), operations, [0, 1, 2, 3])).toEqual({
       status: 'held',
       message: "linearizable in the model's own order: 5 operations",
@@ -300,20 +300,20 @@ describe('an order that the model offers', () => {
     [[0, 1, 2, 3, 4], "operation 4, c4's write, failed"],
     [[0, 0, 1, 2, 3], 'operation 0 stands in it twice, or is none of those judged'],
     [[2, 3, 0, 1], "operation 0, c1's write, ended before operation 3, which stands earlier, was invoked"],
-  ])('is refused when it is %j, and the search decides', (order, reason) => {
+  ])('is rejected if it is %j, and the search decides', (order, reason) => {
     const { status, message } = judgeLinearizable(register(), operations, order);
     expect(status).toBe('held');
     expect(message).toContain(`the model's own order is not a legal one: ${reason}`);
   });
 
-  test('may leave out what only observes: it is placed where it fits', () => {
+  test('may omit read-only operations, which are inserted where they fit', () => {
     const message = (order: number[]): string => judgeLinearizable(register(), operations, order).message;
     expect(message([0, 1, 2])).toBe("linearizable in the model's own order: 5 operations");
     expect(message([2, 0, 1])).toContain("operation 3, c4's read, succeeded and is missing");
     expect(message([0, 1, 9])).toContain('operation 9 stands in it twice, or is none of those judged');
   });
 
-  test('of the updates alone explains whatever an order of all does', () => {
+  test('is valid with only the updates whenever the full order is', () => {
     for (let seed = 0; seed < 300; seed++) {
       const shape = {
         operations: 60,
@@ -329,16 +329,16 @@ describe('an order that the model offers', () => {
       const values = new ValueNumbers(null);
       const { order = [] } = searchRegister(registerSteps(rows, values, false), values.size, 100_000);
       const updates = order.filter(({ kind }) => kind !== 'read').map(({ source }) => source.id);
-      // A compare-and-set of a value by itself is a read to the search.
+      // The search treats a compare-and-set of a value to itself as a read.
       const all = rows.filter(({ f, input }) => f !== 'cas' || (input as unknown[])[0] !== (input as unknown[])[1]);
       const { message } = judgeLinearizable(register(), all, updates);
       expect([seed, message]).toEqual([seed, `linearizable in the model's own order: ${all.length} operations`]);
     }
   });
 
-  test.each(Object.entries(SUBJECTS))('that brute force would accept is accepted: %s', (_name, subject) => {
+  test.each(Object.entries(SUBJECTS))('is accepted if brute force accepts it: %s', (_name, subject) => {
     for (let seed = 1; seed <= 40; seed++) {
-      // One client at a time: the order of the invocations is the only one.
+      // With a single client, the invocation order is the only possible order.
       const shape = { operations: 8, clients: 1, indefinite: 0, wrong: seed % 2 === 0 ? 10 : 0, failed: 10 };
       const drawn = drawnHistory(subject as Subject<unknown>, seed, shape);
       const order = drawn.filter(({ outcome }) => outcome === 'ok').map(({ id }) => id);
@@ -350,7 +350,7 @@ describe('an order that the model offers', () => {
   });
 });
 
-describe('a violation late in a long history is told by the few operations that it takes', () => {
+describe('a violation late in a long history has a small witness', () => {
   const late = 2_700;
   const queue = Array.from({ length: 3_000 }, (_, i): Row[] => {
     const swapped = new Map([
@@ -363,7 +363,7 @@ describe('a violation late in a long history is told by the few operations that 
       ? [enqueue]
       : [enqueue, ['consumer', 'dequeue', no, swapped.get(taken) ?? taken, 4 * i + 2, 4 * i + 3]];
   }).flat();
-  // Everybody asks for the lock while another holds it; in the end two have it.
+  // Each client requests the lock while another holds it. At the end, two hold it.
   const lock = Array.from({ length: 3_000 }, (_, i): Row[] => [
     [`c${i % 3}`, 'acquire', no, no, 10 * i - 5, 10 * i + 2],
     [`c${i % 3}`, 'release', no, no, i === late ? 10 * i + 14 : 10 * i + 4, i === late ? 10 * i + 15 : 10 * i + 6],
@@ -380,7 +380,7 @@ describe('a violation late in a long history is told by the few operations that 
   });
 });
 
-test('the budget bounds the search, and undecided is the same each time', () => {
+test('the budget limits the search, and an undecided result is reproducible', () => {
   const operations = drawnHistory(SUBJECTS['queue, repeated'], 3, {
     operations: 60,
     clients: 12,
@@ -397,7 +397,7 @@ test('the budget bounds the search, and undecided is the same each time', () => 
   });
 });
 
-test('of several objects each is judged by itself', () => {
+test('each of several objects is checked separately', () => {
   const on = (key: string, ...rows: Row[]): Operation[] => history(...rows).map((op) => ({ ...op, key }));
   const operations = [...on('p', ['c1', 'enqueue', 1, no, 1, 2]), ...on('q', ['c2', 'dequeue', no, 1, 3, 4])].map(
     (op, id) => ({ ...op, id }),
@@ -410,7 +410,7 @@ test('of several objects each is judged by itself', () => {
   });
 });
 
-test('a counter that is read before the first addition may be null, and after it may not', () => {
+test('a counter may read as null before the first addition, but not after it', () => {
   const first = ['c', 'read', no, null, 1, 2] as const;
   const add = ['c', 'add', no, no, 3, 4] as const;
   expect(counter().decide(history(first, add)).status).toBe('held');
@@ -455,7 +455,7 @@ test.each<[string, () => unknown, string]>([
     () => specification({ name: 'x', operations: ['a'], observers: ['b'], init: () => 0, step: (n) => n }),
     'specification.observers: got "b"',
   ],
-])('%s is refused by name', (_name, attempt, message) => {
+])('%s is rejected with an error that names it', (_name, attempt, message) => {
   expect(attempt).toThrow(message);
 });
 

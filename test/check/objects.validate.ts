@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { SUBJECTS } from './object-subjects.ts';
 import { drawnHistory, faultOf, type Subject } from './objects-oracle.ts';
 
-/** Histories of each object. */
+/** The number of histories per object. */
 const COUNT = 100_000;
 
 test.each(Object.entries(SUBJECTS))(

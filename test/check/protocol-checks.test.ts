@@ -1,4 +1,7 @@
-/** The protocol checks against histories and states written by hand: what each must catch, and what it must let pass. */
+/**
+ * Tests the protocol checks on hand-written histories and states, with cases that each must catch and cases that it
+ * must accept.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -55,7 +58,7 @@ const judge = (check: Check, operations: readonly Operation[]): Verdict => check
 describe('no acknowledged write is lost', () => {
   const survivors = (...values: unknown[]) => noAcknowledgedWriteLost({ survivors: () => values });
 
-  test('balances its books whatever happens: acknowledged = survivors − unacknowledged + lost', () => {
+  test('always balances its counts: acknowledged = survivors − unacknowledged + lost', () => {
     const fates = fc.array(
       fc.record({ outcome: fc.constantFrom<Outcome>('ok', 'fail', 'info', 'pending'), survives: fc.boolean() }),
       { maxLength: 30 },
@@ -101,21 +104,21 @@ describe('no acknowledged write is lost', () => {
     }
   });
 
-  test('names the first losses and who acknowledged them', () => {
+  test('names the first lost writes and the nodes that acknowledged them', () => {
     const first: Operation = { ...operation(0, 'write', 'a'), node: 'n1' };
     const { witness } = judge(survivors('b'), [first, operation(1, 'write', 'b')]);
     expect(witness).toMatchObject({ operations: [0], nodes: ['n1'] });
     expect(witness?.sentence).toMatch(/1 of 2 acknowledged writes are gone: c1 wrote "a", acknowledged by n1/);
   });
 
-  test('does not accept values that nobody wrote', () => {
+  test('is violated by a value that no client wrote', () => {
     expect(judge(survivors('a', 'ghost'), [operation(0, 'write', 'a')])).toMatchObject({
       status: 'violated',
       message: expect.stringMatching(/nobody wrote/),
     });
   });
 
-  test('is undecided when nobody can say what survived', () => {
+  test('is undecided if the surviving values cannot be read', () => {
     expect(judge(noAcknowledgedWriteLost({ survivors: () => undefined }), [operation(0, 'write', 'a')]).status).toBe(
       'undecided',
     );
@@ -143,20 +146,20 @@ describe('one leader per term', () => {
     return work.finish();
   };
 
-  test('holds while each term has one leader, also one that leads again', () => {
+  test('holds if each term has one leader, even if a node leads again', () => {
     expect(after(['n1', 1], ['n2', 2], ['n1', undefined], ['n1', 3], ['n2', 2]).status).toBe('held');
   });
 
-  test('is violated by two leaders of one term, even when the first has stepped down long ago', () => {
+  test('is violated by two leaders in one term, even if the first stepped down long ago', () => {
     const verdict = after(['n1', 1], ['n1', undefined], ['n2', 2], ['n2', 1]);
     expect(verdict).toMatchObject({ status: 'violated', witness: { nodes: ['n1', 'n2'], facts: { term: 1 } } });
   });
 
-  test('does not look at the state of a crashed node', () => {
+  test('ignores the state of a crashed node', () => {
     expect(after(['n1', 1], ['n2', 1, { status: 'crashed' }]).status).toBe('held');
   });
 
-  test('watches the roles that it was told', () => {
+  test('watches only the given roles', () => {
     const nodes = [nodeWith('n1', 'replica', {}), nodeWith('c1', 'client', {})];
     expect(check.watches?.(viewOf([], nodes))).toEqual(['n1']);
   });
@@ -197,7 +200,7 @@ describe('quorum intersection', () => {
     }
   });
 
-  test('names the quorum that is no quorum', () => {
+  test('rejects an invalid quorum size', () => {
     expect(() => disjointQuorums(3, 0, 1)).toThrow(/r: got 0, expected a whole number from 1 to 3/);
     expect(() => disjointQuorums(3, 1, 4)).toThrow(/w: got 4/);
   });
@@ -244,60 +247,63 @@ describe('no acknowledged message is lost', () => {
   const processed = (id: number, message: string, outcome: Outcome = 'ok') =>
     operation(id, 'process', message, outcome, 'w1');
 
-  test('holds when every acknowledged message is processed or dead', () => {
+  test('holds if every acknowledged message is processed or dead-lettered', () => {
     expect(
       judge(check([], ['b']), [published(0, 'a'), published(1, 'b'), processed(2, 'a'), published(3, 'c', 'info')])
         .status,
     ).toBe('held');
   });
 
-  test('is violated by an acknowledged message that is nowhere', () => {
+  test('is violated by an acknowledged message that is missing', () => {
     expect(judge(check(), [published(0, 'a'), published(1, 'b'), processed(2, 'b')])).toMatchObject({
       status: 'violated',
       witness: { operations: [0], facts: { lost: 1 } },
     });
   });
 
-  test('leaves it open while messages are queued', () => {
+  test('is undecided while messages are queued', () => {
     expect(judge(check(['a']), [published(0, 'a')])).toMatchObject({ status: 'undecided' });
   });
 
-  test('or not, where that is the business of another check', () => {
+  test('holds with queued messages if they are allowed', () => {
     const allowing = messageQueueDelivery({ contents: () => ({ queued: ['a'], dead: [] }), late: 'allowed' });
     expect(judge(allowing, [published(0, 'a')]).status).toBe('held');
     expect(judge(allowing, [published(0, 'b')]).status).toBe('violated');
   });
 
-  test.each(['info', 'pending'] as const)('does not call lost what a consumer may have done: %s', (outcome) => {
-    expect(judge(check(), [published(0, 'a'), processed(1, 'a', outcome)]).status).toBe('held');
-  });
+  test.each(['info', 'pending'] as const)(
+    'does not count a message as lost if a consumer may have processed it: %s',
+    (outcome) => {
+      expect(judge(check(), [published(0, 'a'), processed(1, 'a', outcome)]).status).toBe('held');
+    },
+  );
 
-  test('of several subscribers judges the one that it is told', () => {
+  test('checks only the given subscriber', () => {
     const history = [published(0, 'a'), { ...processed(1, 'a'), key: 'one' }];
     const of = (subscriber: string) => messageQueueDelivery({ contents: () => ({ queued: [], dead: [] }), subscriber });
     expect(judge(of('one'), history).status).toBe('held');
     expect(judge(of('two'), history).status).toBe('violated');
   });
 
-  test('is violated by a message that nobody published', () => {
+  test('is violated by a message that was never published', () => {
     expect(judge(check(), [processed(0, 'ghost')])).toMatchObject({
       status: 'violated',
       message: expect.stringMatching(/nobody published/),
     });
   });
 
-  test('allows a message to be processed twice, unless at most once is promised', () => {
+  test('allows a message to be processed twice, unless atMostOnce is set', () => {
     const history = [published(0, 'a'), processed(1, 'a'), processed(2, 'a')];
     expect(judge(check(), history).status).toBe('held');
     expect(judge(check([], [], true), history)).toMatchObject({ status: 'violated', witness: { operations: [2] } });
   });
 });
 
-describe('operations take effect once', () => {
+describe('exactly-once processing', () => {
   const check = (effects: readonly string[] | undefined) => exactlyOnce({ f: 'pay', effects: () => effects });
   const paid = (id: number, order: string, outcome: Outcome = 'ok') => operation(id, 'pay', order, outcome);
 
-  test('is held when each that ended ok has one effect, and those of unknown outcome one or none', () => {
+  test('holds if each successful operation has one effect, and each with an unknown outcome has at most one', () => {
     const history = [paid(0, 'a'), paid(1, 'b', 'info'), paid(2, 'c', 'info'), paid(3, 'd', 'fail')];
     expect(judge(check(['a', 'b']), history)).toMatchObject({ status: 'held' });
   });
@@ -313,7 +319,7 @@ describe('operations take effect once', () => {
     expect(verdict).toMatchObject({ status: 'violated', message: expect.stringMatching(message) });
   });
 
-  test('is undecided when nobody can say what was done', () => {
+  test('is undecided if the effects cannot be read', () => {
     expect(judge(check(undefined), [paid(0, 'a')]).status).toBe('undecided');
   });
 });
@@ -322,7 +328,7 @@ describe('each order has its bill', () => {
   const check = (orders: readonly string[] | undefined, bills: readonly string[]) =>
     eachHasOne({ name: 'billed once', cause: 'order', effect: 'bill', causes: () => orders, effects: () => bills });
 
-  test('is held when they agree', () => {
+  test('holds if the lists match', () => {
     expect(judge(check(['a', 'b'], ['b', 'a']), []).status).toBe('held');
   });
 
@@ -334,13 +340,13 @@ describe('each order has its bill', () => {
     expect(judge(check(orders, bills), [])).toMatchObject({ status: 'violated', message });
   });
 
-  test('is undecided when nobody can say, and when there was none', () => {
+  test('is undecided if the lists cannot be read or are empty', () => {
     expect(judge(check(undefined, []), []).status).toBe('undecided');
     expect(judge(check([], []), [])).toMatchObject({ status: 'undecided', unjudged: true });
   });
 });
 
-describe('a view says what its log adds up to', () => {
+describe('a view matches its log', () => {
   const check = (viewed: unknown, sold: readonly string[] | undefined) =>
     viewIsFold({
       name: 'every sale counts',
@@ -352,7 +358,7 @@ describe('a view says what its log adds up to', () => {
       apply: (view, thing) => void view.set(thing, (view.get(thing) ?? 0) + 1),
     });
 
-  test('is held when it does, whatever the order of its entries', () => {
+  test('holds whatever the order of the entries', () => {
     const view = new Map([['tea', 2], ['jam', 1]]); // prettier-ignore
     expect(judge(check(view, ['jam', 'tea', 'tea']), [])).toMatchObject({
       status: 'held',
@@ -374,7 +380,7 @@ describe('a view says what its log adds up to', () => {
     expect(verdict).toMatchObject({ status: 'violated', message });
   });
 
-  test('is undecided when nobody can say, and when nothing has happened', () => {
+  test('is undecided if the view or the log cannot be read, or there are no events', () => {
     expect(judge(check(undefined, ['tea']), []).status).toBe('undecided');
     expect(judge(check(new Map(), undefined), []).status).toBe('undecided');
     expect(judge(check(new Map(), []), [])).toMatchObject({ status: 'undecided', unjudged: true });

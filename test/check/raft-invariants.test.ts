@@ -1,4 +1,7 @@
-/** Raft's invariants: held by servers that obey the paper, in any order of steps; each broken by servers that do not. */
+/**
+ * Tests Raft's invariants. Servers that follow the paper satisfy them in any order of steps, and servers that skip a
+ * rule violate them.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { raftInvariants } from '../../sim/index.ts';
 import { FRESH, ToyRaft, toyChecks, toyView, type Rule, type ToyServer } from './raft-toy.ts';
@@ -11,7 +14,7 @@ const entries = (...terms: number[]) => terms.map((term, i) => ({ term, command:
 const leader = (term: number, change: Partial<ToyServer> = {}): ToyServer =>
   server({ term, role: 'leader', votedFor: 'n1', ...change });
 
-test('servers that obey the rules keep every invariant, whatever the order of their steps', () => {
+test('servers that follow the rules satisfy every invariant, in any order of steps', () => {
   let committed = 0;
   for (let seed = 0; seed < 100; seed++) {
     const { stage: run } = new ToyRaft(seed, 3 + 2 * (seed % 2)).steps(300);
@@ -22,18 +25,18 @@ test('servers that obey the rules keep every invariant, whatever the order of th
 });
 
 test.each<[Rule, string]>([
-  ['vote once', 'one vote a term'],
-  ['keep vote', 'one vote a term'],
+  ['vote once', 'one vote per term'],
+  ['keep vote', 'one vote per term'],
   ['keep term', 'terms never go back'],
   ['up to date', 'leader completeness'],
   ['majority', 'election safety'],
   ['majority', 'committed entries are durable on a majority'],
   ['majority', 'state-machine safety'],
   ['match before', 'log matching'],
-  ['own term', 'leaders count copies of their own term only'],
+  ['own term', 'leaders commit only entries of their own term'],
   ['append only', 'leaders only append'],
   ['committed only', 'snapshots hold committed entries only'],
-])('without the rule "%s", %s is broken in some order of steps', (rule, property) => {
+])('without the rule "%s", some order of steps violates %s', (rule, property) => {
   let seed = 0;
   const isBroken = (): boolean =>
     new ToyRaft(seed, 3 + 2 * (seed % 2), rule).steps(300).stage.violated().includes(property);
@@ -41,8 +44,8 @@ test.each<[Rule, string]>([
   expect(seed).toBeLessThan(300);
 });
 
-describe('each property alone', () => {
-  test('election safety names the term, both leaders and when the first began', () => {
+describe('each invariant in isolation', () => {
+  test('election safety names the term, both leaders and when the first was elected', () => {
     const run = stage()
       .set('n1', leader(2))
       .set('n2', leader(2, { votedFor: 'n2' }));
@@ -53,7 +56,7 @@ describe('each property alone', () => {
     });
   });
 
-  test('terms may be lost in a crash that nobody was told of, and no others', () => {
+  test('a crash may lose a term only if it was not durable', () => {
     const durable = { term: 3, votedFor: null, lastIndex: 0 };
     const kept = stage()
       .set('n1', server({ term: 4, durable }))
@@ -71,13 +74,13 @@ describe('each property alone', () => {
     expect(back.violated()).toEqual(['terms never go back']);
   });
 
-  test('a vote is for one candidate, also after a restart', () => {
+  test('a server votes for one candidate per term, even across a restart', () => {
     const twice = stage()
       .set('n1', server({ term: 1, votedFor: 'n2' }))
       .crash('n1')
       .set('n1', server({ term: 1, votedFor: 'n3' }));
-    expect(twice.violated()).toEqual(['one vote a term']);
-    expect(twice.verdict('one vote a term').witness).toMatchObject({
+    expect(twice.violated()).toEqual(['one vote per term']);
+    expect(twice.verdict('one vote per term').witness).toMatchObject({
       nodes: ['n1', 'n2', 'n3'],
       facts: { term: 1, first: 'n2', second: 'n3', restarted: true },
     });
@@ -89,7 +92,7 @@ describe('each property alone', () => {
     expect(unsynced.violated()).toEqual([]);
   });
 
-  test('a leader that has stepped down may cut its log, one that leads may not', () => {
+  test('a leader may truncate its log only after it has stepped down', () => {
     const log = entries(1, 1);
     const cut = stage()
       .set('n1', leader(1, { log }))
@@ -101,7 +104,7 @@ describe('each property alone', () => {
     expect(followed.violated()).toEqual([]);
   });
 
-  test('an entry that is overwritten deep in the log is seen, although its end stays as it was', () => {
+  test('an entry that is overwritten in the middle of the log is detected, although the end is unchanged', () => {
     const log = entries(1, 1, 1, 1, 1, 1);
     const changed = log.map((entry, i) => (i === 1 ? { term: 1, command: 'other' } : entry));
     const run = stage()
@@ -114,7 +117,7 @@ describe('each property alone', () => {
     expect(before.verdict('leaders only append').witness?.at).toBeLessThan(before.now);
   });
 
-  test('log matching compares all that comes before an entry', () => {
+  test('log matching compares the whole prefix of an entry', () => {
     const run = stage()
       .set('n1', server({ term: 3, log: entries(1, 1, 3) }))
       .set('n2', server({ term: 3, log: entries(1, 2, 3) }));
@@ -122,7 +125,7 @@ describe('each property alone', () => {
     expect(run.verdict('log matching').witness?.facts).toEqual({ index: 3, term: 3, differAt: 2, terms: [1, 2] });
   });
 
-  test('a leader without an entry that an earlier term committed is named, with the index', () => {
+  test('a leader that lacks an entry committed in an earlier term is reported, with the index', () => {
     const log = entries(1, 1);
     const run = stage()
       .set('n1', leader(1, { log }))
@@ -136,7 +139,7 @@ describe('each property alone', () => {
     });
   });
 
-  test('an old leader that commits late is held against the leaders elected in the meantime', () => {
+  test('a late commit by an old leader is checked against the leaders elected since', () => {
     const log = entries(1, 1);
     const elected = stage()
       .set('n1', leader(1, { log }))
@@ -151,7 +154,7 @@ describe('each property alone', () => {
     expect(whole.violated()).toEqual([]);
   });
 
-  test('two servers may not commit different entries at one index, and none may take one back', () => {
+  test('two servers must not commit different entries at one index, and none may discard one', () => {
     const [one, other] = [entries(1), entries(2)];
     const two = stage()
       .set('n1', server({ term: 2, log: one, commit: 1, applied: 1 }))
@@ -166,7 +169,7 @@ describe('each property alone', () => {
     expect(back.violated()).toEqual(['state-machine safety', 'indexes are in order']);
   });
 
-  test('entries on a minority of disks are not committed, whatever is in memory', () => {
+  test('an entry on a minority of disks must not be committed, whatever is in memory', () => {
     const log = entries(1);
     const inMemory = { term: 1, votedFor: 'n1', lastIndex: 0 };
     const acknowledged = (durable?: ToyServer['durable']): Stage =>
@@ -186,7 +189,7 @@ describe('each property alone', () => {
     expect(stage().set('n1', server(change)).violated()).toEqual(['indexes are in order']);
   });
 
-  test('a commit index does not go back while the server runs, and may after a restart', () => {
+  test('a commit index may decrease only after a restart', () => {
     const log = entries(1);
     const back = stage()
       .set('n1', server({ log, commit: 1 }))
@@ -212,7 +215,7 @@ describe('each property alone', () => {
   });
 });
 
-test('figure 8: an entry of an earlier term that counts as committed by its copies is lost', () => {
+test('figure 8: an entry of an earlier term that is committed by counting replicas is lost', () => {
   const [old, rival] = [entries(1, 2), entries(1, 3)];
   const run = new Stage(toyChecks(['s1', 's2', 's3', 's4', 's5']), { nodes: ['s1', 's2', 's3', 's4', 's5'] })
     .set('s1', leader(2, { log: old }))
@@ -223,7 +226,7 @@ test('figure 8: an entry of an earlier term that counts as committed by its copi
     .set('s3', server({ term: 4, log: old }));
   expect(run.violated()).toEqual([]);
   run.set('s1', leader(4, { log: old, commit: 2 }));
-  expect(run.verdict('leaders count copies of their own term only').witness?.facts).toEqual({
+  expect(run.verdict('leaders commit only entries of their own term').witness?.facts).toEqual({
     index: 2,
     entryTerm: 2,
     leaderTerm: 4,
@@ -232,11 +235,11 @@ test('figure 8: an entry of an earlier term that counts as committed by its copi
   expect(run.violated()).toEqual([
     'leader completeness',
     'state-machine safety',
-    'leaders count copies of their own term only',
+    'leaders commit only entries of their own term',
   ]);
 });
 
-test('a log goes on after compaction and after an installed snapshot as if nothing were missing', () => {
+test('a log is still tracked after compaction and after a snapshot is installed', () => {
   const log = entries(1, 1, 1, 1);
   const run = stage()
     .set('n1', leader(1, { log, commit: 3, applied: 3 }))
@@ -250,7 +253,7 @@ test('a log goes on after compaction and after an installed snapshot as if nothi
   ]);
 });
 
-test('groups of one world are told apart, and durability is not judged without voters', () => {
+test('groups are checked separately, and durability is not checked without voters', () => {
   const groups = ['a', 'b'].map((group, i) =>
     raftInvariants<ToyServer>({ view: toyView, group, nodes: [`n${i + 1}`] }),
   );

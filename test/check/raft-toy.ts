@@ -1,6 +1,6 @@
 /**
- * Raft without messages: servers whose states change by the rules of the paper, each change at one instant, in an order that
- * is drawn. Every rule can be switched off.
+ * A model of Raft without messages. Server states change atomically by the rules of the paper, in a random order. Each
+ * rule can be disabled.
  */
 import { raftInvariants, type Check, type RaftRole, type RaftView } from '../../sim/index.ts';
 import { numbers } from './register-histories.ts';
@@ -19,7 +19,7 @@ export interface ToyServer {
   readonly commit: number;
   readonly applied: number;
   readonly snapshot: number;
-  /** Term of the entry at `snapshot`. */
+  /** The term of the entry at `snapshot`. */
   readonly snapshotTerm?: number;
   readonly durable?: RaftView['durable'];
 }
@@ -34,7 +34,9 @@ export const FRESH: ToyServer = {
   snapshot: 0,
 };
 
-/** `log` is the whole log from index 1; what the snapshot covers is not shown. */
+/**
+ * Returns the view of a server. Its `log` starts at index 1, and the view hides the entries that the snapshot covers.
+ */
 export const toyView = (server: ToyServer): RaftView => ({
   term: server.term,
   role: server.role,
@@ -55,7 +57,7 @@ export const toyView = (server: ToyServer): RaftView => ({
 export const toyChecks = (voters: readonly string[]): readonly Check[] =>
   raftInvariants<ToyServer>({ view: toyView, voters: () => [voters] });
 
-/** Rules that can be left out. */
+/** The rules that can be disabled. */
 export type Rule =
   | 'vote once'
   | 'keep vote'

@@ -1,9 +1,9 @@
-/** Random register histories, small for fuzzing against brute force and large for measuring. */
+/** Generates random register histories: small ones for comparison with brute force, and large ones for benchmarks. */
 import { NEVER } from '../../sim/base/time.ts';
 import type { Operation, Outcome } from '../../sim/history/operation.ts';
 import { PRECONDITION_FAILED } from '../../sim/check/linearizability/register-step.ts';
 
-/** A small generator of whole numbers below a bound (mulberry32). */
+/** Creates a small generator of random integers below a bound (mulberry32). */
 export function numbers(seed: number): (bound: number) => number {
   let state = seed >>> 0;
   return (bound) => {
@@ -17,18 +17,21 @@ export function numbers(seed: number): (bound: number) => number {
 export interface Shape {
   readonly operations: number;
   readonly clients: number;
-  /** How many values there are; 0: each write has a value of its own. */
+  /** The number of distinct values, or 0 to give each write a unique value. */
   readonly values: number;
-  /** Chances in percent. */
+  /** The probabilities, in percent. */
   readonly reads: number;
   readonly cas: number;
   readonly indefinite: number;
   readonly failed: number;
-  /** A read returns something drawn, not what the register held. */
+  /** The probability that a read returns a random value instead of the register's. */
   readonly wrong: number;
-  /** No more than this many indefinite operations. */
+  /** The maximum number of indefinite operations. */
   readonly indefiniteAtMost?: number;
-  /** Clients begin with the next operation at once. Default: each pauses for about as long as an operation takes. */
+  /**
+   * Whether clients start their next operation immediately. By default, each pauses for about the length of an
+   * operation.
+   */
   readonly alwaysBusy?: boolean;
 }
 
@@ -41,7 +44,10 @@ interface Open {
   applied: boolean;
 }
 
-/** A register that works, some answers wrong: each operation takes effect somewhere between its two events. */
+/**
+ * Generates the history of a correct register with some wrong results. Each operation takes effect between its
+ * invocation and completion.
+ */
 export function randomHistory(seed: number, shape: Shape): Operation[] {
   const below = numbers(seed);
   const chance = (percent: number): boolean => below(100) < percent;
@@ -128,7 +134,7 @@ function invocation(open: Open, client: string, event: number): Operation {
   };
 }
 
-/** 2,000 operations of 20 clients over 5 values with 14 crashed ones. */
+/** Generates 2,000 operations by 20 clients over 5 values, 14 of them with an unknown outcome. */
 export const busyHistory = (seed: number, wrong: number): readonly Operation[] =>
   randomHistory(seed, {
     operations: 2_000,

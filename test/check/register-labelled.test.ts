@@ -4,7 +4,7 @@ import { checkRegister } from '../../sim/check/linearizability/linearizable-regi
 import { readEdn } from '../../sim/history/read/edn.ts';
 import { labelledHistories, LINEARIZABLE_ETCD, readHistory } from './labelled-histories.ts';
 
-test('every history of an etcd cluster gets the verdict it is known for', () => {
+test('every etcd history gets its known verdict', () => {
   const folder = labelledHistories('etcd');
   if (folder === undefined) return;
   const wrong: string[] = [];
@@ -38,7 +38,7 @@ test('every history of the EDN collection gets the verdict of its folder', () =>
   expect(wrong).toEqual([]);
 });
 
-test('the EDN reader knows comments, strings, keywords and nested collections', () => {
+test('the EDN reader supports comments, strings, keywords and nested collections', () => {
   expect(readEdn('; a comment\n({:process :nemesis, :value [1 -2 nil], :error "a ; \\"b\\"", :ok true} ())')).toEqual([
     { process: 'nemesis', value: [1, -2, null], error: 'a ; "b"', ok: true },
     [],

@@ -1,4 +1,4 @@
-/** Holds a register's verdict and witness against brute force. */
+/** Compares a register's verdict and witness with brute force. */
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
 import type { LinearizabilityResult } from '../../sim/check/linearizability/per-object.ts';
 import { refused } from '../../sim/check/linearizability/register-step.ts';
@@ -10,11 +10,13 @@ import type { Shape } from './register-histories.ts';
 export interface Judged {
   readonly result: LinearizabilityResult;
   readonly operations: readonly Operation[];
-  /** What is wrong with the result; undefined when nothing is. */
+  /** The problem with the result, or undefined if it is correct. */
   readonly fault: string | undefined;
 }
 
-/** A small history drawn from `seed`: unique or few values, some wrong answers, some operations indefinite or failed. */
+/**
+ * Generates a small history with unique or few values, some wrong results, and some indefinite or failed operations.
+ */
 export function smallHistory(seed: number): Operation[] {
   const draw = numbers(seed ^ 0x5555);
   const shape: Shape = {
@@ -30,7 +32,7 @@ export function smallHistory(seed: number): Operation[] {
   return randomHistory(seed, shape);
 }
 
-/** Checks a small history and everything that the result claims. */
+/** Checks a small history and verifies every claim in the result. */
 export function judge(operations: readonly Operation[], failedCasObserves: boolean): Judged {
   const result = checkRegister(operations, { failedCasObserves });
   const legal = explains(operations, failedCasObserves);
@@ -93,7 +95,7 @@ function faultOfLegal(
   return undefined;
 }
 
-/** The history as it stood just after event `end`, except that what is going to fail is known not to happen. */
+/** Returns the history as it was just after event `end`. Operations that fail later are already treated as failed. */
 function prefixOf(operations: readonly Operation[], end: number): Operation[] {
   const open = { outcome: 'pending', completed: Number.MAX_SAFE_INTEGER } as const;
   return operations

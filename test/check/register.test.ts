@@ -8,7 +8,7 @@ import type { Operation } from '../../sim/history/operation.ts';
 import { randomHistory } from './register-histories.ts';
 import { judge, smallHistory } from './register-oracle.ts';
 
-/** [client, f, value written, read or [from, to], invoked, completed], in milliseconds; never completed: info. */
+/** [client, f, value or [from, to], invoked, completed], in milliseconds. Without a completion, the outcome is info. */
 type Row = readonly [string, 'read' | 'write' | 'cas', unknown, number, number?, Partial<Operation>?];
 
 function history(...rows: readonly Row[]): Operation[] {
@@ -30,14 +30,14 @@ function history(...rows: readonly Row[]): Operation[] {
 
 const failed = (output: unknown): Partial<Operation> => ({ outcome: 'fail', output });
 
-/** The sentence and the operations of the violation. */
+/** Returns the sentence and the operations of the violation. */
 function violation(operations: readonly Operation[], options: Parameters<typeof checkRegister>[1] = {}) {
   const { status, witness } = checkRegister(operations, options);
   expect(status).toBe('violated');
   return { sentence: witness?.sentence, operations: witness?.operations, kind: witness?.facts?.['kind'], witness };
 }
 
-describe('a violation is told with its two contradicting facts', () => {
+describe('a violation is described by its two contradictory facts', () => {
   test('a stale read', () => {
     const told = violation(
       history(
@@ -57,7 +57,7 @@ describe('a violation is told with its two contradicting facts', () => {
     expect(told.witness?.at).toBe(24_000);
   });
 
-  test('a new value and then the old one, by two reads, while the write is open', () => {
+  test('reads of a new value and then the old one, while the write is open', () => {
     const told = violation(
       history(['c1', 'write', 1, 1, 2], ['c1', 'write', 2, 5], ['c2', 'read', 2, 6, 7], ['c3', 'read', 1, 8, 9]),
     );
@@ -123,7 +123,7 @@ describe('a violation is told with its two contradicting facts', () => {
     );
   });
 
-  test('a refusal where the value was there all the time', () => {
+  test('a rejected compare-and-set although the value matched throughout', () => {
     const rows = history(['c1', 'write', 1, 1, 2], ['c2', 'cas', [1, 2], 3, 4, failed(PRECONDITION_FAILED)]);
     expect(checkRegister(rows).status).toBe('held');
     const told = violation(rows, { failedCasObserves: true });
@@ -137,7 +137,7 @@ describe('a violation is told with its two contradicting facts', () => {
     ).toBe('held');
   });
 
-  test('every write of a value written several times was over', () => {
+  test('a stale read of a value that was written several times', () => {
     const rows: Row[] = [
       ['c1', 'write', 0, 1, 2],
       ['c1', 'write', 0, 3, 4],
@@ -155,7 +155,7 @@ describe('a violation is told with its two contradicting facts', () => {
 });
 
 describe('the witness', () => {
-  test('orders its operations in a cycle of reasons', () => {
+  test('has edges that form a cycle, each with a reason', () => {
     const told = violation(history(['c1', 'write', 1, 1, 2], ['c1', 'write', 2, 3, 4], ['c2', 'read', 1, 5, 6]));
     expect(told.witness?.edges).toEqual([
       { before: 0, after: 1, reason: 'real time: c1 ended at 0.0020 s, c1 began at 0.0030 s' },
@@ -169,7 +169,7 @@ describe('the witness', () => {
     ]);
   });
 
-  test('says why an indefinite write does not save it', () => {
+  test('explains why an indefinite write cannot resolve the violation', () => {
     const rows = history(
       ['c1', 'write', 1, 1, 2],
       ['c4', 'write', 9, 2.5],
@@ -181,12 +181,12 @@ describe('the witness', () => {
     ]);
   });
 
-  test('tells instants more exactly when they would look the same', () => {
+  test('shows more decimals if times would otherwise look equal', () => {
     const rows = history(['c1', 'write', 1, 1, 2], ['c1', 'write', 2, 3, 3.001], ['c2', 'read', 1, 3.002, 3.003]);
     expect(violation(rows).sentence).toContain('(0.003002–0.003003 s)');
   });
 
-  test('of several registers, tells the violation that shows first', () => {
+  test('reports the earliest violation among several registers', () => {
     const late = history(['c1', 'write', 1, 1, 2], ['c2', 'read', null, 8, 9]);
     const early = history(['c3', 'write', 1, 3, 4], ['c4', 'read', null, 5, 6]).map((op) => ({
       ...op,
@@ -197,12 +197,12 @@ describe('the witness', () => {
   });
 });
 
-describe('what counts as an observation', () => {
-  test('a completed read of an unknown value is left out', () => {
+describe('observations', () => {
+  test('a completed read with an unknown result is ignored', () => {
     expect(checkRegister(history(['c1', 'write', 1, 1, 2], ['c2', 'read', undefined, 3, 4])).status).toBe('held');
   });
 
-  test('an indefinite write may take effect long after', () => {
+  test('an indefinite write may take effect much later', () => {
     const rows: Row[] = [
       ['c1', 'write', 1, 1],
       ['c2', 'write', 2, 2, 3],
@@ -231,7 +231,7 @@ describe('what counts as an observation', () => {
     expect(checkRegister(rows).status).toBe('violated');
   });
 
-  test('an operation that no register has is refused by name', () => {
+  test('an unsupported operation is rejected with an error that names it', () => {
     expect(() => checkRegister([{ ...(history(['c1', 'write', 1, 1, 2])[0] as Operation), f: 'push' }])).toThrow(
       "operation 0: f: got \"push\", expected 'read', 'write' or 'cas'",
     );
@@ -240,7 +240,7 @@ describe('what counts as an observation', () => {
   });
 });
 
-describe('the two ways to decide', () => {
+describe('the two decision procedures', () => {
   test('unique values need no search, values written twice do', () => {
     const once = checkRegister(
       randomHistory(1, {
@@ -271,13 +271,13 @@ describe('the two ways to decide', () => {
     expect(again.steps).toBeGreaterThan(0);
   });
 
-  test('a chain of compare-and-sets that need each other is a conflict', () => {
+  test('a cycle of compare-and-sets that depend on each other is a conflict', () => {
     const values = new ValueNumbers(null);
     const steps = registerSteps(history(['c1', 'cas', [1, 2], 1, 5], ['c2', 'cas', [2, 1], 2, 6]), values, false);
     expect(checkUniqueRegister(steps, values.size)).toMatchObject({ status: 'violated', conflict: { kind: 'cycle' } });
   });
 
-  test('when the budget is used up the answer is undecided, the same each time', () => {
+  test('an exhausted budget gives a reproducible undecided result', () => {
     const rows = randomHistory(7, {
       operations: 400,
       clients: 10,
@@ -294,7 +294,7 @@ describe('the two ways to decide', () => {
     expect(checkRegister(rows).status).toBe('held');
   });
 
-  test('more than 32 operations at once', () => {
+  test('more than 32 concurrent operations', () => {
     const writes = Array.from({ length: 40 }, (_, i): Row => [`c${i}`, 'write', i % 5, i + 1, 100 + i]);
     expect(
       checkRegister(history(...writes, ['r', 'read', 3, 50, 51], ['r', 'read', 4, 52, 53], ['r', 'read', 3, 54, 55]))
@@ -332,7 +332,7 @@ describe('the two ways to decide', () => {
     expect(steps.filter((step) => step.required && !order.includes(step))).toEqual([]);
   });
 
-  test('what comes before the culprit is told in an order in which it can have happened', () => {
+  test('the witness gives a valid order for the operations before the culprit', () => {
     let told = 0;
     for (let seed = 0; seed < 2_000; seed++) {
       const operations = smallHistory(seed);

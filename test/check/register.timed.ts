@@ -1,4 +1,4 @@
-/** How long the checkers take, with the machine to themselves. */
+/** Measures the speed of the checkers on an otherwise idle machine. */
 import { readdirSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
@@ -7,7 +7,7 @@ import { pace } from '../support/pace.ts';
 import { reportTiming } from '../support/report-timing.ts';
 import { busyHistory, randomHistory } from './register-histories.ts';
 
-/** The best of a few runs, in milliseconds of a machine as usual. */
+/** Returns the best of a few runs, in milliseconds adjusted for the machine's current speed. */
 function milliseconds(work: () => void): number {
   let best = Infinity;
   for (let run = 0; run < 8; run++) {

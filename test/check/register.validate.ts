@@ -17,13 +17,13 @@ test('verdicts, witnesses and legal values agree with brute force on 150,000 his
   }
 });
 
-/** Gives some optional steps a deadline, and makes some required ones optional, in the steps and in the operations alike. */
+/** Gives some optional steps a deadline and makes some required ones optional, in both the steps and the operations. */
 function withDeadlines(seed: number, operations: readonly Operation[], steps: readonly RegisterStep[]) {
   const draw = numbers(seed);
   const deadlines = new Map<number, number>();
   const changed = steps.map((step): RegisterStep => {
     if (draw(3) > 0 || step.to === -1) return step;
-    // Between events, and not before the client gave up: its next operation comes after.
+    // The deadline lies between events, and not before the client gave up, because its next operation comes later.
     const ret = step.required ? step.ret : Math.max(step.call, step.source.completedAt / 1_000) + 0.5 + draw(6);
     deadlines.set(step.source.id, ret);
     return { ...step, ret, required: false };
@@ -78,7 +78,7 @@ test('blocks and search agree on larger histories with unique values', () => {
   expect(violated).toBeGreaterThan(100);
 });
 
-test('200 busy histories are all decided, right or with an answer in 100 wrong', () => {
+test('200 busy histories are all decided, whether correct or with 1 % wrong results', () => {
   const tally = { held: 0, violated: 0, undecided: 0 };
   for (let seed = 0; seed < 200; seed++) {
     expect([seed, checkRegister(busyHistory(seed, 0)).status]).toEqual([seed, 'held']);
@@ -89,7 +89,7 @@ test('200 busy histories are all decided, right or with an answer in 100 wrong',
   expect(Math.min(tally.held, tally.violated)).toBeGreaterThan(20);
 });
 
-test('what the search learns from where it is stuck changes no answer, on 30,000 histories', () => {
+test('conflict learning changes no result, on 30,000 histories', () => {
   let lessons = 0;
   for (let seed = 0; seed < 30_000; seed++) {
     const rows = randomHistory(seed, {

@@ -1,14 +1,14 @@
-/** A tiny replicated store, to be configured into one consistency model or another, and random sessions against it. */
+/** A tiny replicated store with a configurable consistency model, and random sessions for it. */
 import { NEVER } from '../../sim/base/time.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { numbers } from './register-histories.ts';
 
 export interface StoreConfiguration {
-  /** Each session stays at one replica; otherwise it goes anywhere. */
+  /** Whether each session stays with one replica. Otherwise it picks one at random. */
   readonly sticky: boolean;
-  /** Which writes a replica may apply: any, a session's in order, or what a write depends on first. */
+  /** The order in which a replica applies writes: any order, each session's order, or causal order. */
   readonly delivery: 'any' | 'fifo' | 'causal';
-  /** The highest timestamp wins; otherwise the last applied. */
+  /** Whether the highest timestamp wins. Otherwise the last write applied wins. */
   readonly lastWriterWins: boolean;
 }
 
@@ -18,7 +18,7 @@ interface StoredWrite {
   readonly key: string;
   readonly value: number;
   readonly stamp: number;
-  /** All that its replica had applied before. */
+  /** The writes that the origin replica had applied before this one. */
   readonly after: ReadonlySet<number>;
 }
 
@@ -28,7 +28,7 @@ interface Replica {
   clock: number;
 }
 
-/** Three sessions, three replicas, two keys; one thing after another. */
+/** Generates a sequential history with three sessions, three replicas and two keys. */
 export function storeHistory(
   seed: number,
   { sticky, delivery, lastWriterWins }: StoreConfiguration,
@@ -94,7 +94,10 @@ export function storeHistory(
   return operations;
 }
 
-/** `a w x 1, b r x 1`: client, read or write (or `c` for compare-and-set, `c x 1>2`), key, value; one after another. A trailing ? leaves it unknown, ! fails. */
+/**
+ * Parses a sequential history such as `a w x 1, b r x 1`: client, read or write, key and value. `c x 1>2` is a
+ * compare-and-set. A trailing ? means an unknown outcome, and ! a failure.
+ */
 export function sessionsFrom(text: string): Operation[] {
   return text.split(',').map((line, id): Operation => {
     const [client, f, key, last] = line.trim().split(/\s+/) as [string, string, string, string];

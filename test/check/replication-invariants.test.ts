@@ -1,4 +1,7 @@
-/** Invariants of Paxos, primary-backup, chains and quorum replicas: a state that keeps each, and one that breaks it alone. */
+/**
+ * Tests the invariants of Paxos, primary-backup, chains and quorum replicas, with states that satisfy each and states
+ * that violate only that one.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -35,10 +38,10 @@ describe('Paxos', () => {
       .set('n3', acceptor(2, [], { learned: [[1, 'a']], appliedTo: 1 }))
       .set('n3', acceptor(2, [[1, 2, 'a']]));
     expect(run.violated()).toEqual([]);
-    expect(run.verdict('one value is chosen a slot').message).toBe('1 chosen in 1 slots');
+    expect(run.verdict('one value is chosen per slot').message).toBe('1 chosen in 1 slots');
   });
 
-  test('promises never go back, nor does what was accepted vanish in a crash', () => {
+  test('promises never decrease, and accepted values survive a crash', () => {
     const less = stage().set('n1', acceptor(2)).set('n1', acceptor(1));
     expect(less.violated()).toEqual(['promises never go back']);
     const restarted = stage().set('n1', acceptor(2)).crash('n1').set('n1', acceptor(-1));
@@ -71,14 +74,14 @@ describe('Paxos', () => {
     const run = stage()
       .set('n1', acceptor(1, [[1, 1, 'a']]))
       .set('n2', acceptor(1, [[1, 1, 'b']]));
-    expect(run.violated()).toEqual(['one value a ballot']);
+    expect(run.violated()).toEqual(['one value per ballot']);
     const slots = stage()
       .set('n1', acceptor(1, [[1, 1, 'a']]))
       .set('n2', acceptor(1, [[2, 1, 'b']]));
     expect(slots.violated()).toEqual([]);
   });
 
-  test('a later ballot with another value is seen before it is chosen, whichever came first', () => {
+  test('a later ballot with a different value is detected before it is chosen, whichever is seen first', () => {
     const chosen = (run: Stage): Stage =>
       run.set('n1', acceptor(1, [[1, 1, 'a']])).set('n2', acceptor(1, [[1, 1, 'a']]));
     const after = chosen(stage()).set('n3', acceptor(2, [[1, 2, 'b']]));
@@ -95,8 +98,8 @@ describe('Paxos', () => {
       .set('n2', acceptor(1, [[1, 1, 'a']]))
       .set('n2', acceptor(2, [[1, 2, 'b']]))
       .set('n3', acceptor(2, [[1, 2, 'b']]));
-    expect(run.violated()).toEqual(['one value is chosen a slot', 'later ballots keep the chosen value']);
-    expect(run.verdict('one value is chosen a slot').message).toBe(
+    expect(run.violated()).toEqual(['one value is chosen per slot', 'later ballots keep the chosen value']);
+    expect(run.verdict('one value is chosen per slot').message).toBe(
       'in slot 1, {n1, n2} chose a in ballot 1, and {n2, n3} choose b in ballot 2',
     );
   });
@@ -111,12 +114,15 @@ describe('Paxos', () => {
     expect(gap.verdict('slots are applied without gaps').witness?.facts).toEqual({ slot: 1, appliedTo: 2 });
   });
 
-  test('quorums of the two phases intersect, by their sizes alone', () => {
+  test('the sizes of the two quorums must make them intersect', () => {
     expect(stage({ quorum: 1, prepareQuorum: 2 }).violated()).toEqual(['quorums of both phases intersect']);
     expect(stage({ quorum: 1, prepareQuorum: 3 }).violated()).toEqual([]);
   });
 
-  /** Acceptors and proposers without messages; `keeps`: a proposer takes over the highest value that its quorum has accepted. */
+  /**
+   * Simulates acceptors and proposers without messages. If `keeps` is set, a proposer adopts the highest value that its
+   * quorum has accepted.
+   */
   const randomPaxos = (steps: readonly [number, number, number][], keeps: boolean): string[] => {
     const run = stage();
     const states = NODES.map(() => ({
@@ -151,13 +157,13 @@ describe('Paxos', () => {
   };
   const steps = fc.array(fc.tuple(fc.nat(2), fc.nat(2), fc.nat(2)), { minLength: 1, maxLength: 12 });
 
-  test('holds in any order of ballots when proposers keep what they find, and not when they do not', () => {
+  test('holds in any order of ballots if proposers adopt accepted values, and is violated if they do not', () => {
     fc.assert(
       fc.property(steps, (drawn) => expect(randomPaxos(drawn, true)).toEqual([])),
       { numRuns: 300 },
     );
     const broken = fc.sample(steps, { numRuns: 200, seed: 1 }).flatMap((drawn) => randomPaxos(drawn, false));
-    expect(new Set(broken)).toEqual(new Set(['one value is chosen a slot', 'later ballots keep the chosen value']));
+    expect(new Set(broken)).toEqual(new Set(['one value is chosen per slot', 'later ballots keep the chosen value']));
   });
 });
 
@@ -185,13 +191,13 @@ describe('primary-backup', () => {
       .set('n2', member(1, two))
       .set('n1', member(1, two, { isPrimary: true, acknowledged: 2, inSync: ['n1', 'n2'] }));
 
-  test('holds while the in-sync replicas have what is acknowledged, and the next primary too', () => {
+  test('holds if the in-sync replicas and the next primary have every acknowledged entry', () => {
     const run = acknowledged().set('n2', member(2, two, { isPrimary: true }));
     expect(run.violated()).toEqual([]);
-    expect(run.verdict('a new primary has all that was acknowledged').message).toBe('2 entries acknowledged');
+    expect(run.verdict('a new primary has every acknowledged entry').message).toBe('2 entries acknowledged');
   });
 
-  test('a replica that takes no part for now is not read', () => {
+  test('a replica that is not participating is not read', () => {
     const view = (state: PrimaryBackupView | 'away'): PrimaryBackupView | undefined =>
       state === 'away' ? undefined : state;
     const run = new Stage(primaryBackupInvariants<PrimaryBackupView | 'away'>({ view }), { nodes: NODES });
@@ -199,14 +205,14 @@ describe('primary-backup', () => {
     expect(run.violated()).toEqual([]);
   });
 
-  test('one primary an epoch', () => {
+  test('one primary per epoch', () => {
     const run = stage()
       .set('n1', member(1, none, { isPrimary: true }))
       .set('n2', member(1, none, { isPrimary: true }));
-    expect(run.violated()).toEqual(['one primary an epoch']);
+    expect(run.violated()).toEqual(['one primary per epoch']);
   });
 
-  test('epochs never go back, restarts included', () => {
+  test('epochs never decrease, even across restarts', () => {
     expect(stage().set('n1', member(2, none)).crash('n1').set('n1', member(1, none)).violated()).toEqual([
       'epochs never go back',
     ]);
@@ -216,7 +222,7 @@ describe('primary-backup', () => {
     ['not there', member(1, one)],
     ['not on the disk', member(1, two, { durableIndex: 1 })],
     ['another', member(1, logOf([1, 'a'], [0, 'x']))],
-  ])('an acknowledged entry that an in-sync replica has not: %s', (_name, backup) => {
+  ])('an in-sync replica lacks an acknowledged entry: %s', (_name, backup) => {
     const run = stage()
       .set('n2', backup)
       .set('n1', member(1, two, { isPrimary: true, acknowledged: 2, inSync: ['n2'] }));
@@ -226,8 +232,8 @@ describe('primary-backup', () => {
 
   test('a new primary without an acknowledged entry', () => {
     const run = acknowledged().set('n3', member(2, one, { isPrimary: true }));
-    expect(run.violated()).toEqual(['a new primary has all that was acknowledged']);
-    expect(run.verdict('a new primary has all that was acknowledged').witness?.facts).toMatchObject({
+    expect(run.violated()).toEqual(['a new primary has every acknowledged entry']);
+    expect(run.verdict('a new primary has every acknowledged entry').witness?.facts).toMatchObject({
       index: 2,
       epoch: 2,
     });
@@ -240,7 +246,7 @@ describe('primary-backup', () => {
     expect(run.violated()).toEqual(['copies of an entry agree']);
   });
 
-  test('in a chain nobody has what its predecessor has not', () => {
+  test('no replica in a chain is ahead of its predecessor', () => {
     const chain = (names: readonly string[]) =>
       new Stage(chainInvariants<LogView>({ log: (state) => state, chain: () => names }), { nodes: NODES });
     const history = logOf([0, 'a'], [0, 'b']);
@@ -252,11 +258,11 @@ describe('primary-backup', () => {
     const longer = chain(NODES)
       .set('n1', logOf([0, 'a']))
       .set('n2', history);
-    expect(longer.violated()).toEqual(['nobody in the chain has what its predecessor has not']);
+    expect(longer.violated()).toEqual(['no replica in the chain is ahead of its predecessor']);
     const other = chain(NODES)
       .set('n1', history)
       .set('n2', logOf([0, 'x']));
-    expect(other.violated()).toEqual(['nobody in the chain has what its predecessor has not']);
+    expect(other.violated()).toEqual(['no replica in the chain is ahead of its predecessor']);
     const outside = chain(['n1', 'n3'])
       .set('n1', logOf([0, 'a']))
       .set('n2', history)
@@ -265,10 +271,10 @@ describe('primary-backup', () => {
   });
 });
 
-describe('logs that are followed', () => {
+describe('tracked logs', () => {
   const terms = fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 6 });
 
-  test('hold an entry exactly when they hold it after the same entries', () => {
+  test('share an entry exactly when they share its whole prefix', () => {
     fc.assert(
       fc.property(fc.array(terms, { minLength: 2, maxLength: 8 }), (versions) => {
         const book = new LogBook();
@@ -294,7 +300,7 @@ describe('logs that are followed', () => {
     );
   });
 
-  test('are followed by what has changed when entries are cut off and appended', () => {
+  test('are updated incrementally when entries are truncated and appended', () => {
     const changes = fc.array(fc.tuple(fc.nat(5), fc.nat(3)), { minLength: 1, maxLength: 10 });
     fc.assert(
       fc.property(changes, (drawn) => {
@@ -335,13 +341,13 @@ describe('quorum replicas', () => {
       { nodes: [...NODES, 'c1'], roles: { c1: 'client' } },
     );
 
-  test('timestamps of a key never go back, restarts included', () => {
+  test('the timestamp of a key never decreases, even across restarts', () => {
     expect(stage().set('n1', { x: 2 }).set('n1', { x: 3, y: 1 }).violated()).toEqual([]);
     const back = stage().set('n1', { x: 2 }).crash('n1').set('n1', { x: 1 });
     expect(back.verdict('timestamps never go back').message).toBe('n1 goes back from timestamp 2 of x to 1');
   });
 
-  test('an acknowledged write is on W replicas, at that moment', () => {
+  test('a write is on W replicas when it is acknowledged', () => {
     const told = (...holders: string[]): Stage => {
       const run = stage(2);
       for (const id of holders) run.set(id, { x: 5 });
@@ -356,7 +362,7 @@ describe('quorum replicas', () => {
     });
   });
 
-  test('W without a way to know what was written is refused', () => {
+  test('the option w is rejected without the options that it needs', () => {
     expect(() => quorumReplicaInvariants({ ...options, w: 2 })).toThrow(
       /w: got 2, expected roles, clients and written/,
     );

@@ -1,4 +1,7 @@
-/** Invariants of leases, consumer groups, limiters, caches, replicated data types, ids and balances: kept, and each broken alone. */
+/**
+ * Tests the invariants of leases, consumer groups, rate limiters, caches, CRDTs, ids and balances, with states that
+ * satisfy each and states that violate only that one.
+ */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import {
@@ -32,7 +35,7 @@ describe('leases', () => {
     { resource: 'r', holder, token, from, until },
   ];
 
-  test('a lease may be granted when the one before is over, given back, or the same holder’s', () => {
+  test('a lease may be granted if the previous one has expired, was released or has the same holder', () => {
     const over = stage()
       .set('service', grant('a', 1, 0, 100))
       .set('service', grant('b', 2, 100, 200));
@@ -47,15 +50,15 @@ describe('leases', () => {
     expect(renewed.verdict('tokens grow with every grant').message).toBe('1 grants');
   });
 
-  test('nothing is granted while another’s lease runs', () => {
+  test('a lease must not be granted while another holder’s is valid', () => {
     const run = stage()
       .set('service', grant('a', 1, 0, 100))
       .set('service', grant('b', 2, 60, 160));
-    expect(run.violated()).toEqual(['nothing is granted twice at a time']);
-    expect(run.verdict('nothing is granted twice at a time').witness).toMatchObject({ nodes: ['service', 'a', 'b'] });
+    expect(run.violated()).toEqual(['leases do not overlap']);
+    expect(run.verdict('leases do not overlap').witness).toMatchObject({ nodes: ['service', 'a', 'b'] });
   });
 
-  test('tokens grow, restarts included', () => {
+  test('tokens increase, even across restarts', () => {
     const run = stage()
       .set('service', grant('a', 5, 0, 100))
       .crash('service')
@@ -73,7 +76,7 @@ describe('consumer groups', () => {
     partitions: [['p', { processed, committed }]],
   });
 
-  test('a partition goes to another member with the generation, from where it was committed', () => {
+  test('a partition may move to another member in a new generation, from its committed offset', () => {
     const run = stage()
       .set('w1', member(1, 0, 0))
       .set('w1', member(1, 3, 2))
@@ -82,13 +85,13 @@ describe('consumer groups', () => {
     expect(run.violated()).toEqual([]);
   });
 
-  test('one owner in a generation', () => {
+  test('one owner per generation', () => {
     expect(
       stage()
         .set('w1', member(1, 0, 0))
         .set('w2', member(1, 0, 0))
         .violated(),
-    ).toEqual(['one owner a partition and generation']);
+    ).toEqual(['one owner per partition and generation']);
   });
 
   test('nothing is committed before it is processed', () => {
@@ -99,7 +102,7 @@ describe('consumer groups', () => {
     ).toEqual(['nothing is committed before it is processed']);
   });
 
-  test('a member of an old generation that commits late takes the group back', () => {
+  test('a late commit by a member of an old generation rewinds the offset', () => {
     const run = stage()
       .set('w1', member(1, 3, 1))
       .set('w2', member(2, 5, 5))
@@ -112,8 +115,8 @@ describe('consumer groups', () => {
   });
 });
 
-test('a former owner that only learns late of its commit does not take the group back', () => {
-  const [, , forward] = consumerGroupInvariants<ConsumerView>({ view: (state) => state, lateNews: true });
+test('a late confirmation to a former owner does not rewind the offset', () => {
+  const [, , forward] = consumerGroupInvariants<ConsumerView>({ view: (state) => state, lateConfirmations: true });
   const run = new Stage([forward as Check], { nodes: ['w1', 'w2'] });
   const member = (generation: number, committed: number): ConsumerView => ({
     generation,
@@ -136,7 +139,7 @@ describe('message order', () => {
       for (const [who, f, id] of rows) run.operate(who, f, '', id);
     });
 
-  test('messages of one producer do not overtake each other, those of two may', () => {
+  test('messages from one producer stay in order, but those from two producers need not', () => {
     const published: [string, 'publish', string][] = [
       ['p1', 'publish', 'a'],
       ['p1', 'publish', 'b'],
@@ -151,7 +154,7 @@ describe('message order', () => {
     expect(again?.status).toBe('held');
   });
 
-  test('of several subscribers only the one that is asked for counts', () => {
+  test('only the given subscriber is checked', () => {
     const verdict = (subscriber: string) =>
       judged(messageOrder({ subscriber }), (run) => {
         for (const id of ['a', 'b']) run.operate('p', 'publish', '', id);
@@ -161,9 +164,9 @@ describe('message order', () => {
     expect([verdict('one')?.status, verdict('two')?.status]).toEqual(['held', 'violated']);
   });
 
-  test('a message that was set aside may come at any time', () => {
-    const verdict = (setAside: readonly string[]) =>
-      judged(messageOrder({ setAside: () => setAside }), (run) => {
+  test('a dead-lettered message may be processed at any time', () => {
+    const verdict = (deadLettered: readonly string[]) =>
+      judged(messageOrder({ deadLettered: () => deadLettered }), (run) => {
         for (const id of ['a', 'b']) run.operate('p', 'publish', '', id);
         for (const id of ['b', 'a']) run.operate('w', 'process', '', id);
       });
@@ -174,7 +177,7 @@ describe('message order', () => {
     ]);
   });
 
-  test('agrees with comparing every two messages', () => {
+  test('agrees with comparing every pair of messages', () => {
     const intervals = fc.array(fc.tuple(fc.nat(9), fc.nat(9), fc.nat(9), fc.nat(9)), { minLength: 1, maxLength: 6 });
     fc.assert(
       fc.property(intervals, (drawn) => {
@@ -224,7 +227,7 @@ describe('rate limits', () => {
     .map((list) => list.map((at) => at * 100_000).toSorted((a, b) => a - b));
   const WITHIN = ['no more than the limit is admitted'];
 
-  test('every window is judged, not only those of a clock: as by brute force', () => {
+  test('every sliding window is checked, in agreement with brute force', () => {
     fc.assert(
       fc.property(sorted, fc.integer({ min: 1, max: 4 }), (instants, limit) => {
         const tooMany = instants.some(
@@ -236,7 +239,7 @@ describe('rate limits', () => {
     );
   });
 
-  test('burst + rate · t holds for every span, as by brute force', () => {
+  test('burst + rate · t is checked for every interval, in agreement with brute force', () => {
     fc.assert(
       fc.property(sorted, fc.integer({ min: 1, max: 3 }), fc.integer({ min: 1, max: 5 }), (instants, burst, rate) => {
         const tooMany = instants.some((begin, i) =>
@@ -248,11 +251,11 @@ describe('rate limits', () => {
     );
   });
 
-  test('a window of the clock lets twice the limit through at its edge, and is caught', () => {
+  test('a fixed window that admits twice the limit at its boundary is caught', () => {
     expect(admitted({ limit: 2, window: s(1) }, [900_000, 950_000, 1_000_000, 1_050_000])).toEqual(WITHIN);
   });
 
-  test('a bound for all nodes together counts all of them; a restart counts from nothing', () => {
+  test('a shared bound counts all nodes, and a restart resets the counts of a node', () => {
     const two = (across?: 'all nodes'): Stage =>
       stage({ limit: 1, window: s(1) }, across)
         .set('l1', { admitted: 1 })
@@ -269,14 +272,14 @@ describe('rate limits', () => {
   test.each<[string, RateBound]>([
     ['window', { limit: 1, window: s(1) }],
     ['bucket', { rate: 1, burst: 1 }],
-  ])('nothing below the limit is refused: %s', (_name, bound) => {
+  ])('no request below the limit is rejected: %s', (_name, bound) => {
     const run = (at: number): string[] =>
       stage(bound).set('l1', { admitted: 1, refused: 0 }, 0).set('l1', { admitted: 1, refused: 1 }, at).violated();
     expect(run(500_000)).toEqual([]);
-    expect(run(1_000_000)).toEqual(['nothing below the limit is refused']);
+    expect(run(1_000_000)).toEqual(['no request below the limit is rejected']);
   });
 
-  test('one count for each client', () => {
+  test('each client has its own count', () => {
     type Counts = [string, LimiterCounts][];
     const each = new Stage(
       rateLimitInvariants<Counts>({ counts: (state) => state, bound: { limit: 1, window: s(1) } }),
@@ -296,7 +299,7 @@ describe('rate limits', () => {
     );
   });
 
-  test('a bound that is none is refused', () => {
+  test('an invalid bound is rejected', () => {
     expect(() => rateLimitInvariants({ counts: () => [], bound: { rate: 0, burst: 1 } })).toThrow(/rate: got 0/);
   });
 });
@@ -325,17 +328,17 @@ describe('caches', () => {
       [],
       [cache({ x: 1 }), cache({ x: 2, y: 1 }), cache({ y: 1 })],
     ],
-    ['its capacity', ['the cache keeps its capacity'], [cache({ x: 1, y: 1, z: 1 })]],
-    ['one loader a key', ['one loader a key'], [cache({}, { loading: [['x', 2]] })]],
-    ['an invalidation', ['what was invalidated does not come back'], [cache({ x: 1 }, { invalidated: [['x', 2]] })]],
+    ['its capacity', ['the cache stays within its capacity'], [cache({ x: 1, y: 1, z: 1 })]],
+    ['one load per key at a time', ['one load per key at a time'], [cache({}, { loading: [['x', 2]] })]],
+    ['an invalidation', ['invalidated versions are not cached again'], [cache({ x: 1 }, { invalidated: [['x', 2]] })]],
     ['the order of versions', ['cached versions never go back'], [cache({ x: 2 }), cache({}), cache({ x: 1 })]],
-  ])('breaks %s', (_name, expected, states) => {
+  ])('violates %s', (_name, expected, states) => {
     const run = stage();
     for (const state of states) run.set('c1', state);
     expect(run.violated()).toEqual(expected);
   });
 
-  test('what the source has replaced is served for the bound, and no longer', () => {
+  test('a superseded version may be served only within the bound', () => {
     const run = (): Stage =>
       stage(true)
         .set('db', { x: 1 })
@@ -351,10 +354,10 @@ describe('caches', () => {
       run()
         .set('c1', cache({ x: 1 }), 201_000)
         .violated(),
-    ).toEqual(['nothing stale is served for long']);
+    ).toEqual(['cache staleness is bounded']);
     const atEnd = run();
     atEnd.now = 2_000_000;
-    expect(atEnd.violated()).toEqual(['nothing stale is served for long']);
+    expect(atEnd.violated()).toEqual(['cache staleness is bounded']);
   });
 });
 
@@ -378,18 +381,18 @@ describe('merges', () => {
     ['absorbing', combined((a, b) => (a === b ? a : (a * b) % 7))],
   ];
 
-  test('the greatest of each count is a merge', () => {
+  test('the element-wise maximum is a valid merge', () => {
     fc.assert(fc.property(counts, counts, counts, (a, b, c) => expect(brokenMergeLaw(grow, a, b, c)).toBeUndefined()));
   });
 
-  test.each(wrong)('what is not %s is told, for some states', (law, laws) => {
+  test.each(wrong)('a merge that is not %s is reported for some states', (law, laws) => {
     const found = fc
       .sample(fc.tuple(counts, counts, counts), { numRuns: 2_000, seed: 3 })
       .map(([a, b, c]) => brokenMergeLaw(laws, a, b, c)?.law);
     expect(found).toContain(law);
   });
 
-  test('the states of a run are held against the laws, and must grow', () => {
+  test('the states of a run must satisfy the laws and only grow', () => {
     const stage = (laws: MergeLaws<Counts>): Stage =>
       new Stage(mergeInvariants<Counts, Counts>({ ...laws, view: (state) => state }));
     const run = (laws: MergeLaws<Counts>): Stage =>
@@ -424,7 +427,7 @@ describe('ids', () => {
     { minLength: 1, maxLength: 7 },
   );
 
-  test('sort by time up to the bound, and without bound by node, as by brute force', () => {
+  test('sort by time up to the bound, and strictly per node, in agreement with brute force', () => {
     fc.assert(
       fc.property(drawn, fc.integer({ min: 0, max: 6 }), (made, k) => {
         const isWrong = (pair: (one: Made, two: Made) => boolean): boolean =>
@@ -432,7 +435,7 @@ describe('ids', () => {
         const sorted = isWrong((one, two) => one.to + k <= two.from);
         expect(judge({ sortedWithin: ms(k) }, made)?.status).toBe(sorted ? 'violated' : 'held');
         const grown = isWrong((one, two) => one.node === two.node);
-        expect(judge({ growsByNode: true }, made)?.status).toBe(grown ? 'violated' : 'held');
+        expect(judge({ monotonicPerNode: true }, made)?.status).toBe(grown ? 'violated' : 'held');
       }),
       { numRuns: 500 },
     );

@@ -1,4 +1,4 @@
-/** What clients are owed as a service: that nothing is lost, and that answers come in time. */
+/** Tests the service-level checks: no lost requests, the latency SLO and recovery. */
 import { describe, expect, test } from '@jest/globals';
 import {
   latencySlo,
@@ -23,7 +23,7 @@ const stage = (checks: Parameters<typeof noRequestLost>[0] | undefined = undefin
     .set('s2', {})
     .set('c', {}, s(1));
 
-/** A request of the client, open from `from` to `to`. */
+/** Records a client request that is open from `from` to `to`. */
 function request(run: Stage, from: number, to: number, outcome: Outcome): void {
   run.now = from;
   const id = run.operate('c', 'request', '', undefined, undefined, outcome);
@@ -32,14 +32,14 @@ function request(run: Stage, from: number, to: number, outcome: Outcome): void {
 }
 
 describe('no request is lost', () => {
-  test('held while requests end ok, whoever is away, and while one is still open', () => {
+  test('holds if requests succeed or are still open, even while a node is down', () => {
     const run = stage().crash('s1');
     request(run, s(2), s(3), 'ok');
     request(run, s(9), s(10), 'pending');
     expect(run.verdict(NO_REQUEST_LOST)).toMatchObject({ status: 'held', message: '2 requests' });
   });
 
-  test.each(['fail', 'info'] as const)('violated by one that ends as %s while a server is up', (outcome) => {
+  test.each(['fail', 'info'] as const)('is violated by a request that ends as %s while a server is up', (outcome) => {
     const run = stage();
     request(run, s(2), s(2) + ms(50), outcome);
     request(run, s(3), s(3), 'ok');
@@ -62,7 +62,7 @@ describe('no request is lost', () => {
     expect(run.verdict(NO_REQUEST_LOST).status).toBe(status);
   });
 
-  test('while nobody of a needed role is up nothing is owed, and shortly after', () => {
+  test('requests may fail while a needed role has no running node, and shortly afterwards', () => {
     for (const [ids, at, status] of [
       [['s1', 's2'], s(4), 'held'],
       [['s1', 's2'], s(5) + ms(90), 'held'],
@@ -78,7 +78,7 @@ describe('no request is lost', () => {
     }
   });
 
-  test('a pause counts as being away, seen at the next event of anybody; a client that goes is no excuse', () => {
+  test('a pause counts as downtime from the next event on any node, but a client crash exempts nothing', () => {
     const run = stage();
     (run.node('s1') as { status: string }).status = 'paused';
     run.set('c', {}, s(2));
@@ -89,24 +89,24 @@ describe('no request is lost', () => {
     expect(other.verdict(NO_REQUEST_LOST).status).toBe('violated');
   });
 
-  test('undecided without requests; wrong options are named', () => {
+  test('is undecided without requests, and rejects invalid options', () => {
     expect(stage().verdict(NO_REQUEST_LOST).status).toBe('undecided');
     expect(() => noRequestLost({ needs: [], within: 0 })).toThrow('noRequestLost.needs');
     expect(() => noRequestLost({ needs: ['server'], within: -1 })).toThrow('noRequestLost.within');
   });
 });
 
-describe('answered in time', () => {
+describe('latency SLO', () => {
   const judged = (latencies: readonly (readonly [number, Outcome])[], share?: number) => {
     const run = new Stage([latencySlo({ within: ms(100), ...(share === undefined ? {} : { share }) })], {
       end: s(10),
     });
     latencies.forEach(([latency, outcome], i) => request(run, s(1) + i, s(1) + i + latency, outcome));
-    return run.verdict('requests are answered in time');
+    return run.verdict('latency SLO');
   };
   const quick = (count: number) => Array.from({ length: count }, () => [ms(100), 'ok'] as const);
 
-  test('counts late answers, failures and open requests alike', () => {
+  test('counts late responses, failures and open requests alike', () => {
     expect(judged([...quick(99), [ms(101), 'ok']])).toMatchObject({
       status: 'held',
       message: '99 % of 100 requests were answered within 100ms',
@@ -120,16 +120,16 @@ describe('answered in time', () => {
     expect(judged([...quick(1), [0, 'pending']], 0.51).status).toBe('violated');
   });
 
-  test('a request that is not yet due is not judged; undecided without any', () => {
+  test('ignores a request that is not yet due, and is undecided without any other', () => {
     const run = new Stage([latencySlo({ within: ms(100) })], { end: s(10) });
     request(run, s(10) - ms(99), s(10), 'pending');
-    expect(run.verdict('requests are answered in time').status).toBe('undecided');
+    expect(run.verdict('latency SLO').status).toBe('undecided');
     expect(() => latencySlo({ within: ms(100), share: 0 })).toThrow('latencySlo.share');
   });
 });
 
-describe('goodput returns', () => {
-  /** One request before the fault, and one that is open ever since; nobody asks for more. */
+describe('goodput recovers', () => {
+  /** One request succeeds before the fault, and a second one stays open. No more are sent. */
   const quiet = (): Stage => {
     const run = new Stage([goodputReturns({ within: s(1) })], {
       nodes: ['c', 'c2'],
@@ -143,28 +143,31 @@ describe('goodput returns', () => {
     return run;
   };
 
-  /** Requests that end well at these instants, in seconds. */
+  /** Records successful requests at these times, in seconds. */
   const served = (instants: readonly number[], firstFaultAt = s(3)): Stage => {
     const run = new Stage([goodputReturns({ within: s(1) })], { end: s(10), healedAt: s(5), firstFaultAt });
     for (const at of instants) request(run, s(at), s(at), 'ok');
     return run;
   };
 
-  test('is undecided when nothing had succeeded before the first fault, or nobody asks after the last', () => {
-    expect(served([1, 2, 7, 8]).verdict('goodput returns').status).toBe('held');
-    expect(served([1, 2, 7, 8], 0).verdict('goodput returns')).toMatchObject({ status: 'undecided', unjudged: true });
-    expect(served([4, 7, 8]).verdict('goodput returns').status).toBe('undecided');
-    expect(served([1, 2]).verdict('goodput returns').status).toBe('undecided');
+  test('is undecided if no request succeeded before the first fault, or none is sent after the last', () => {
+    expect(served([1, 2, 7, 8]).verdict('goodput recovers').status).toBe('held');
+    expect(served([1, 2, 7, 8], 0).verdict('goodput recovers')).toMatchObject({ status: 'undecided', unjudged: true });
+    expect(served([4, 7, 8]).verdict('goodput recovers').status).toBe('undecided');
+    expect(served([1, 2]).verdict('goodput recovers').status).toBe('undecided');
   });
 
-  test('an open request of a client that runs is owed an answer', () => {
-    expect(quiet().violated()).toEqual(['goodput returns']);
+  test('an open request of a running client counts as a failure', () => {
+    expect(quiet().violated()).toEqual(['goodput recovers']);
   });
 
-  test.each(['c', 'c/session 1'])('one of the client %s, which is paused to the end, is not', (client) => {
-    const run = quiet();
-    run.node('c').status = 'paused';
-    for (const operation of run.operations) operation.client = client;
-    expect(run.violated()).toEqual([]);
-  });
+  test.each(['c', 'c/session 1'])(
+    'an open request of the client %s, which is paused until the end, does not count',
+    (client) => {
+      const run = quiet();
+      run.node('c').status = 'paused';
+      for (const operation of run.operations) operation.client = client;
+      expect(run.violated()).toEqual([]);
+    },
+  );
 });

@@ -1,4 +1,4 @@
-/** Holds the session models' verdicts and witnesses against brute force. */
+/** Compares the verdicts and witnesses of the session models with brute force. */
 import { checkGuarantee } from '../../sim/check/consistency/check-guarantee.ts';
 import { checkCausal, checkSequential } from '../../sim/check/consistency/check-sessions.ts';
 import type { ConsistencyResult } from '../../sim/check/consistency/consistency-witness.ts';
@@ -8,7 +8,7 @@ import { bruteCausal, bruteGuarantees, brutePram, bruteSequential } from './sess
 const CAUSAL = ['causal', 'causal+', 'causal memory', 'pram'] as const;
 const GUARANTEES = ['read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads'] as const;
 
-/** What is wrong with the answers; undefined when nothing is. Values must be unique. */
+/** Describes what is wrong with the results, or returns undefined if they are correct. Values must be unique. */
 export function judgeSessions(operations: readonly Operation[], withWitness: boolean): string | undefined {
   const judged: [
     string,
@@ -32,7 +32,7 @@ export function judgeSessions(operations: readonly Operation[], withWitness: boo
     if (status !== wanted) return `${name}: ${status}, brute force says ${wanted}: ${message}`;
     if (!withWitness || witness === undefined) continue;
     const shown = new Set(witness.operations);
-    // Without a failed write's value nobody wrote it either, so the part without it is the stronger claim.
+    // Removing a failed write leaves its value unwritten, so the subset without it is the stronger claim.
     const part = operations.filter((op) => shown.has(op.id));
     if (brute(part) !== false) return `${name}: the operations shown do not suffice: ${message}`;
   }

@@ -1,12 +1,15 @@
 /**
- * The obvious checks of the session models, straight from the definitions: every order of every subset. For at most seven or
- * so operations; the judges of the quick ones.
+ * Brute-force checks of the session models, straight from their definitions, which try every order of every subset.
+ * They handle about seven operations, and are the oracles for the fast checkers.
  */
 import { NEVER } from '../../sim/base/time.ts';
 import type { Operation, Outcome } from '../../sim/history/operation.ts';
 import { numbers } from './register-histories.ts';
 
-/** A small history of 2–4 sessions, on 1–2 keys; reads return anything that may have been there, sometimes the sensible thing. */
+/**
+ * Generates a small history of 2–4 sessions on 1–2 keys. Reads return any value that was written, and sometimes the
+ * correct one.
+ */
 export function smallSessions(seed: number, unique: boolean): Operation[] {
   const below = numbers(seed ^ 0x2545f491);
   const [clients, keys, length] = [2 + below(3), 1 + below(2), 3 + below(5)];
@@ -45,7 +48,7 @@ export function smallSessions(seed: number, unique: boolean): Operation[] {
     if (below(4) > 0) now.set(key, value);
     written.set(key, [...history, value]);
   }
-  // Reads may also see what is written later: a read drawn last is moved to the front now and then.
+  // Sometimes move the last read to the front, so that it sees a later write.
   return below(4) === 0 ? reordered(operations, below) : operations;
 }
 
@@ -71,7 +74,10 @@ const reads = (op: Operation): boolean =>
 const writes = (op: Operation): boolean => op.f !== 'read';
 export const inSession = (a: Operation, b: Operation): boolean => a.client === b.client && a.completed < b.invoked;
 
-/** Whether some order of `ops` that keeps `before` gives every operation of `judged` what it returned. */
+/**
+ * Returns whether some order of `ops` that respects `before` explains the result of every operation that `judged`
+ * selects.
+ */
 function explainable(
   ops: readonly Operation[],
   before: (a: Operation, b: Operation) => boolean,
@@ -102,7 +108,7 @@ const isOptional = (op: Operation): boolean => op.outcome !== 'ok';
 const relevant = (ops: readonly Operation[]): Operation[] =>
   ops.filter((op) => op.outcome !== 'fail' && (reads(op) || writes(op)));
 
-/** One order for all; indefinite operations may be in it or not. */
+/** Checks for one total order of all operations. Indefinite operations may be omitted. */
 export const bruteSequential = (ops: readonly Operation[]): boolean =>
   explainable(relevant(ops), inSession, () => true, isOptional);
 
@@ -111,7 +117,10 @@ interface Known {
   readonly writerOf: ReadonlyMap<Operation, Operation | undefined>;
 }
 
-/** Who read from whom, values being unique; undefined when a read is of nothing. Indefinite operations stay if they were seen. */
+/**
+ * Returns the reads-from relation for unique values, or undefined if a read has no writer. Indefinite operations are
+ * kept if they were observed.
+ */
 export function knownReads(operations: readonly Operation[]): Known | undefined {
   const all = relevant(operations);
   const writerOf = new Map<Operation, Operation | undefined>();
@@ -166,7 +175,7 @@ export function permutations<T>(items: readonly T[]): T[][] {
   return items.flatMap((item, i) => permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]));
 }
 
-/** Every session sees all writes in one order that keeps all session orders. */
+/** Checks that every session sees all writes in one order that respects all session orders. */
 export function brutePram(operations: readonly Operation[]): boolean {
   const known = knownReads(operations);
   if (known === undefined) return false;
@@ -184,18 +193,20 @@ export function brutePram(operations: readonly Operation[]): boolean {
   });
 }
 
-/** Session order that runs through operations which are not shown. */
+/** Returns whether two operations are in session order through an intermediate operation. */
 const throughReads = (ops: readonly Operation[], a: Operation, b: Operation): boolean =>
   ops.some((middle) => inSession(a, middle) && inSession(middle, b));
 
-/** The session guarantees, from their definitions, values being unique; undefined when a read is of nothing. */
+/**
+ * Checks the session guarantees from their definitions, for unique values. Returns undefined if a read has no writer.
+ */
 export function bruteGuarantees(operations: readonly Operation[]): Record<string, boolean> | undefined {
   const known = knownReads(operations);
   if (known === undefined) return undefined;
   const { ops, writerOf } = known;
   const own = ops.filter((op) => op.outcome === 'ok');
   const saw = (op: Operation): Operation | undefined => writerOf.get(op);
-  /** `a` older than `b`; undefined is the initial value. */
+  /** Returns whether `a` is older than `b`. Undefined stands for the initial value. */
   const older = (a: Operation | undefined, b: Operation | undefined): boolean =>
     a === undefined ? b !== undefined : b !== undefined && inSession(a, b);
   const stale = (r: Operation, version: Operation | undefined, key: string): boolean =>

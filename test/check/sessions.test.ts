@@ -40,7 +40,7 @@ const broken = (operations: readonly Operation[]): Model[] =>
   MODELS.filter((model) => check(operations, model).status === 'violated');
 
 describe('textbook histories', () => {
-  /** What each breaks, and nothing else. */
+  /** Each history, with exactly the models that it violates. */
   const BOOK: readonly (readonly [name: string, history: string, broken: readonly Model[]])[] = [
     ['one value seen by all', 'a w x 1, b r x 1, c r x 1', []],
     ['Dekker: both flags read as down', 'a w x 1, b w y 1, a r y -, b r x -', ['sequential']],
@@ -91,7 +91,7 @@ describe('textbook histories', () => {
 
   test.each(BOOK)('%s', (_, text, expected) => expect(broken(sessionsFrom(text))).toEqual(expected));
 
-  test('a value from nowhere, and one of a failed write, are told apart', () => {
+  test('an unwritten value is distinguished from the value of a failed write', () => {
     expect(checkCausal(sessionsFrom('a w x 1, b r x 7'), 'causal').message).toBe(
       'b read x=7 (1.0000–1.5000 s), but nobody had written it',
     );
@@ -100,7 +100,7 @@ describe('textbook histories', () => {
     );
   });
 
-  test('a violation says who, what and why', () => {
+  test('a violation names the clients, the values and the reason', () => {
     const { message, witness } = checkCausal(
       sessionsFrom('d w z 9, a w x 1, b r x 1, b w y 2, d r z 9, c r y 2, c r x -'),
       'causal',
@@ -120,7 +120,7 @@ describe('textbook histories', () => {
   });
 });
 
-describe('what cannot be decided is said', () => {
+describe('undecided results', () => {
   test('a value that was read and written twice leaves the causal family undecided, with the reason', () => {
     const { status, message } = checkCausal(sessionsFrom('a w x 1, b w x 1, c r x 1'), 'causal');
     expect(status).toBe('undecided');
@@ -129,11 +129,11 @@ describe('what cannot be decided is said', () => {
     );
   });
 
-  test('a value written twice that nobody read does no harm', () => {
+  test('a value that was written twice but never read is harmless', () => {
     expect(checkCausal(sessionsFrom('a w x 1, b w x 1, c w x 2, c r x 2'), 'causal').status).toBe('held');
   });
 
-  test('sequential consistency copes with repeated values, and stops at its budget', () => {
+  test('sequential consistency handles repeated values, and stops at its budget', () => {
     expect(checkSequential(sessionsFrom('a w x 1, b w x 1, c r x 1')).status).toBe('held');
     const operations = randomHistory(11, {
       operations: 60,
@@ -155,7 +155,7 @@ describe('what cannot be decided is said', () => {
     );
   });
 
-  test('a client with two operations open at once is no session', () => {
+  test('a client with two concurrent operations is not a session', () => {
     const [one, two] = sessionsFrom('a w x 1, a r x 1') as [Operation, Operation];
     expect(checkCausal([{ ...one, completed: 5 }, two], 'causal')).toMatchObject({
       status: 'undecided',
@@ -182,7 +182,7 @@ describe('brute force agrees', () => {
 });
 
 describe('laws', () => {
-  /** If a history has the first, it has the others. */
+  /** Each model, with the weaker models that it implies. */
   const STRONGER: readonly (readonly [Model, readonly Model[]])[] = [
     ['sequential', ['causal', 'causal+', 'causal memory', 'pram']],
     ['causal+', ['causal', 'read your writes', 'monotonic reads', 'monotonic writes', 'writes follow reads']],
@@ -210,7 +210,7 @@ describe('laws', () => {
     }
   });
 
-  test('a linearizable history is sequentially consistent, and a wrong answer in it is found', () => {
+  test('a linearizable history is sequentially consistent, and a wrong result in it is found', () => {
     let found = 0;
     for (let seed = 0; seed < 40; seed++) {
       const operations = randomHistory(seed, {
@@ -239,7 +239,7 @@ describe('laws', () => {
   });
 });
 
-describe('a store for each model, and one that breaks it', () => {
+describe('stores that satisfy or violate each model', () => {
   const runs = Array.from({ length: 60 }, (_, seed) => seed);
   const brokenBy = (configuration: StoreConfiguration, length?: number): Set<Model> =>
     new Set(runs.flatMap((seed) => broken(storeHistory(seed, configuration, length))));
@@ -266,7 +266,7 @@ describe('a store for each model, and one that breaks it', () => {
     ]);
   });
 
-  test('sticky sessions, any order, timestamps: its own writes and its reads stay in order, others’ do not', () => {
+  test('sticky sessions, any delivery order, timestamps: read your writes and monotonic reads, but not monotonic writes', () => {
     const found = brokenBy({ sticky: true, delivery: 'any', lastWriterWins: true });
     expect(found).toContain('monotonic writes');
     expect(found).toContain('pram');
@@ -274,7 +274,7 @@ describe('a store for each model, and one that breaks it', () => {
     expect(found).not.toContain('monotonic reads');
   });
 
-  test('sessions that go anywhere break what a session was promised', () => {
+  test('sessions that switch replicas violate the session guarantees', () => {
     const found = brokenBy({ sticky: false, delivery: 'causal', lastWriterWins: true });
     expect(found).toContain('read your writes');
     expect(found).toContain('monotonic reads');
@@ -282,7 +282,7 @@ describe('a store for each model, and one that breaks it', () => {
 });
 
 describe('version numbers of the store', () => {
-  /** Versions by value, as the store numbered them. */
+  /** Returns options with the store's version number for each value. */
   const numberedBy = (versions: Readonly<Record<string, number>>) => ({
     version: (op: Operation) => versions[String(op.f === 'read' ? op.output : op.input)] ?? 0,
   });
@@ -291,7 +291,7 @@ describe('version numbers of the store', () => {
       (guarantee) => checkGuarantee(sessionsFrom(text), guarantee, numberedBy(versions)).status === 'violated',
     );
 
-  test('show what values alone do not: each guarantee broken, and only it', () => {
+  test('reveal violations that values alone do not, for each guarantee separately', () => {
     expect(brokenWith('a w x 1, b w x 2, a r x 2', { 1: 2, 2: 1 })).toEqual(['read your writes']);
     expect(brokenWith('a w x 1, b w x 2, c r x 1, c r x 2', { 1: 2, 2: 1 })).toEqual(['monotonic reads']);
     expect(brokenWith('a w x 1, a w x 2', { 1: 2, 2: 1 })).toEqual(['monotonic writes']);

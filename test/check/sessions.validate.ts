@@ -7,7 +7,7 @@ import { judgeSessions } from './session-comparison.ts';
 import { bruteSequential, smallSessions } from './session-oracle.ts';
 import { bruteStale, bruteVersionsBehind } from './staleness-oracle.ts';
 
-/** What is undecided in a fuzzed comparison, of all. */
+/** The largest acceptable fraction of undecided results in a fuzzed comparison. */
 const FEW = 0.001;
 
 test('every session model agrees with brute force on 100,000 histories with unique values', () => {
@@ -53,7 +53,7 @@ test('bounded staleness agrees with brute force on 100,000 histories each, in ti
   }
 });
 
-test('sequential consistency of 1,000 operations by 20 clients is decided without running out of moves, right answers and wrong', () => {
+test('sequential consistency of 1,000 operations by 20 clients is decided within the budget, with or without wrong results', () => {
   for (let seed = 0; seed < 20; seed++) {
     const right = randomHistory(seed, {
       operations: 1_000,

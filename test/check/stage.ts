@@ -1,14 +1,14 @@
-/** Checks at work on nodes whose states a test sets by hand: what a world would tell them, without a world. */
+/** A test harness that runs checks on nodes whose states the test sets directly, without a simulation. */
 import { neverBegun } from '../../sim/check/core/unsent-requests.ts';
 import type { Check, CheckRun, NodeView, Operation, Outcome, RunView, Verdict } from '../../sim/index.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
 export interface StageOptions {
-  /** Names of the nodes. Default n1, n2, n3. */
+  /** The names of the nodes, by default n1, n2 and n3. */
   readonly nodes?: readonly string[];
   readonly role?: string;
-  /** Roles of single nodes. */
+  /** The roles of individual nodes. */
   readonly roles?: Readonly<Record<string, string>>;
   readonly end?: number;
   readonly healedAt?: number | undefined;
@@ -72,7 +72,7 @@ export class Stage {
     return found;
   }
 
-  /** The node handles an event, after which its state is this. */
+  /** Simulates an event on a node, after which it has this state. */
   set(id: string, state: unknown, at = this.now + 1_000): this {
     const node = this.node(id);
     this.now = at;
@@ -89,7 +89,7 @@ export class Stage {
     return this.tell(id);
   }
 
-  /** An operation of a client, from its invocation to its end. */
+  /** Records a complete client operation. */
   operate(client: string, f: string, key: string, input: unknown, output?: unknown, outcome: Outcome = 'ok'): number {
     const id = this.operations.length;
     const isOpen = outcome === 'info' || outcome === 'pending';
@@ -113,7 +113,7 @@ export class Stage {
     return this.runs.map(({ run }) => run.finish());
   }
 
-  /** Names of what is violated, in order. */
+  /** Returns the titles of the violated checks, in order. */
   violated(): string[] {
     return this.verdicts().flatMap(({ check, status }) => (status === 'violated' ? [check] : []));
   }

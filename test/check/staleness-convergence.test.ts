@@ -23,10 +23,10 @@ import { smallHistory } from './register-oracle.ts';
 import { sessionsFrom } from './replicated-sessions.ts';
 
 describe('bounded staleness in time', () => {
-  /** One operation a second, each taking half of one. */
+  /** One operation per second, each taking half a second. */
   const history = sessionsFrom('a w x 1, a w x 2, b r x 1');
 
-  test('a read may miss a write that was acknowledged within the bound, and no other', () => {
+  test('a read may miss only the writes that were acknowledged within the bound', () => {
     expect(checkStaleness(history, s(1)).status).toBe('held');
     expect(checkStaleness(history, ms(500)).status).toBe('violated');
     expect(checkStaleness(history, ms(501)).status).toBe('held');
@@ -40,7 +40,7 @@ describe('bounded staleness in time', () => {
     expect(witness?.operations).toEqual([0, 1, 2]);
   });
 
-  test('within nothing it is linearizability', () => {
+  test('a bound of 0 is linearizability', () => {
     for (let seed = 0; seed < 400; seed++) {
       const operations = smallHistory(seed);
       expect([seed, checkStaleness(operations, 0).status]).toEqual([seed, checkRegister(operations).status]);
@@ -63,7 +63,7 @@ describe('bounded staleness in time', () => {
 describe('bounded staleness in versions', () => {
   const history = sessionsFrom('a w x 1, a w x 2, a w x 3, b r x 1');
 
-  test('a read may be so many versions behind, and no more', () => {
+  test('a read may be at most the given number of versions behind', () => {
     expect(checkVersionsBehind(history, 2)).toMatchObject({
       status: 'held',
       message: 'no read more than 2 versions behind: 4 operations',
@@ -75,7 +75,7 @@ describe('bounded staleness in versions', () => {
     );
   });
 
-  test('the store’s version numbers count, where it gives them', () => {
+  test('the store’s version numbers are used if it has them', () => {
     const version = ({ id }: Operation): number | undefined => [1, 3, 2, 1][id];
     expect(checkVersionsBehind(sessionsFrom('a w x 1, a w x 3, b w x 2, c r x 1'), 1, { version }).status).toBe(
       'violated',
@@ -140,7 +140,7 @@ describe('eventual convergence', () => {
     expect(witness?.nodes).toEqual(['n1', 'n2']);
   });
 
-  test('the books balance: acknowledged, indeterminate, failed', () => {
+  test('the counts of acknowledged, indeterminate and failed additions are reported', () => {
     expect(judged('a w x 1, a w x 2?, b w x 3!, b w x 4?', [1, 2])).toMatchObject({
       status: 'held',
       message: '2 replicas agree; 1 acknowledged, 2 indeterminate (1 there), 1 failed, 2 there',
@@ -158,7 +158,7 @@ describe('eventual convergence', () => {
     if (kind !== 'resurrected') expect(result.message).toContain(sentence);
   });
 
-  test('what was removed and added again may be there, or not while a remove is open', () => {
+  test('an element may be present if it was added again, and absent if its removal is open', () => {
     expect(judged('a w x 1, b r x 1, a w x 1', [1]).status).toBe('held');
     expect(judged('a w x 1, b r x 1?', []).status).toBe('held');
     expect(judged('a w x 1, b r x 1', []).status).toBe('held');
@@ -166,7 +166,7 @@ describe('eventual convergence', () => {
 });
 
 describe('strong eventual convergence', () => {
-  test('same deliveries, same state, whenever and wherever', () => {
+  test('the same deliveries must give the same state, at any time and on any replica', () => {
     const sample = (replica: string, at: number, delivered: string, state: string) => ({
       replica,
       at,
@@ -203,7 +203,7 @@ describe('as checks of a scenario', () => {
     item(payload: { readonly n: number }): void;
   }
 
-  /** Replicas that keep items in order of arrival, or sorted; the second copy of each item takes another way. */
+  /** Replicas that keep items in arrival order or sorted. The second copy of each item takes a different route. */
   const scenario = (sorts: boolean, loses: boolean): Scenario =>
     defineScenario({
       name: 'replicas',
@@ -257,13 +257,13 @@ describe('as checks of a scenario', () => {
       status === 'held' ? [] : [check],
     );
 
-  test('replicas that sort converge, those that do not differ after the same deliveries, those that lose one differ in the end only', () => {
+  test('sorting replicas converge, unsorted ones differ after the same deliveries, and lossy ones differ only at the end', () => {
     expect(violated(true, false)).toEqual([]);
     expect(violated(false, false)).toEqual(['the replicas converge', 'same deliveries, same state']);
     expect(violated(true, true)).toEqual(['the replicas converge']);
   });
 
-  test('a bound that is none is refused', () => {
+  test('an invalid bound is rejected', () => {
     expect(() => boundedStaleness({ within: 'soon' })).toThrow('boundedStaleness.within');
     expect(() => boundedStaleness({ versions: -1 })).toThrow(
       'boundedStaleness.versions: got -1, expected a whole number of versions of at least 0',

@@ -1,8 +1,11 @@
-/** The obvious checks of bounded staleness. */
+/** Brute-force checks of bounded staleness. */
 import type { Operation } from '../../sim/history/operation.ts';
 import { explainable, registerSpec } from './brute-force.ts';
 
-/** Every order, each read being allowed to begin `within` earlier. Times and events agree in the histories given. */
+/**
+ * Tries every order, with each read allowed to start `within` earlier. Times and event numbers must agree in the
+ * history.
+ */
 export function bruteStale(operations: readonly Operation[], within: number): boolean {
   const place = (at: number, sequence: number): number => at * 1_000 + sequence;
   const moved = operations
@@ -15,7 +18,7 @@ export function bruteStale(operations: readonly Operation[], within: number): bo
   return explainable(moved, registerSpec(null));
 }
 
-/** The most writes that certainly came between what a read returned and the read; undefined when a read is of nothing. */
+/** Returns the largest number of versions that any read is behind, or undefined if a read has no writer. */
 export function bruteVersionsBehind(operations: readonly Operation[]): number | undefined {
   let most = 0;
   for (const read of operations) {

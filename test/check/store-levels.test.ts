@@ -1,4 +1,7 @@
-/** For each level a store that keeps it in every run, and breaks what is stronger in some; each wrong answer in it is found. */
+/**
+ * For each level, tests a store that satisfies it in every run and violates stronger levels in some. Injected wrong
+ * results must be found.
+ */
 import { describe, expect, test } from '@jest/globals';
 import { checkStaleness } from '../../sim/check/consistency/bounded-staleness.ts';
 import { checkSequential } from '../../sim/check/consistency/check-sessions.ts';
@@ -28,12 +31,12 @@ describe('isolation', () => {
     ['snapshot', 'snapshot isolation', 'serializable'],
     ['stale snapshot', 'serializable', 'strict serializable'],
     ['validated', 'strict serializable', undefined],
-  ])('a store with %s keeps %s, and not %s', (kind, kept, broken) => {
+  ])('a store with %s satisfies %s, but not %s', (kind, kept, broken) => {
     if (kept !== undefined) expect(refutedIn(kind, kept)).toBe(0);
     if (broken !== undefined) expect(refutedIn(kind, broken)).toBeGreaterThan(RUNS / 10);
   });
 
-  test('a strict serializable history in which one read is turned round is refuted', () => {
+  test('a strict serializable history with one reversed read is a violation', () => {
     for (const seed of seeds.slice(0, 20)) {
       const operations = isolatedHistory(seed, 'validated').map((op) => ({ ...op }));
       const isLong = (op: Operation): boolean =>
@@ -50,8 +53,8 @@ describe('isolation', () => {
 });
 
 /**
- * One log of writes, three sessions, each at a replica of its own that has applied a prefix; one operation after another. A session sees
- * its own writes; `lag`: how old, in events, what a replica has not applied may be.
+ * Generates a sequential history with one log of writes and three sessions. Each session has its own replica, which has
+ * applied a prefix of the log and sees its own writes. `lag` is the maximum replication lag, in events.
  */
 function logHistory(seed: number, lag: number): Operation[] {
   const below = numbers(seed);
@@ -88,7 +91,7 @@ describe('one log of writes, replicas that lag', () => {
     expect(violations(1_000, checkRegister)).toBeGreaterThan(RUNS / 2);
   });
 
-  test('with a lag of at most 10 ms it is stale by at most that, and by more than 4 ms at times', () => {
+  test('with a lag of at most 10 ms, reads are at most that stale, and sometimes more than 4 ms', () => {
     const within = (bound: number) => (operations: readonly Operation[]) => checkStaleness(operations, bound);
     expect(violations(10, within(ms(11)))).toBe(0);
     expect(violations(10, within(ms(4)))).toBeGreaterThan(RUNS / 10);

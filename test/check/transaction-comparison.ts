@@ -1,4 +1,4 @@
-/** Holds the refuted isolation levels against brute force. */
+/** Compares the violated isolation levels with brute force. */
 import { checkTransactions } from '../../sim/check/transactions/check-transactions.ts';
 import { implies, LEVELS, type Level } from '../../sim/check/transactions/levels.ts';
 import {
@@ -35,7 +35,7 @@ export interface JudgedTransactions {
   readonly undecided: boolean;
 }
 
-/** Draws a history and judges every level that brute force can judge. */
+/** Generates a history and checks every level that brute force supports. */
 export function judgeTransactions(seed: number): JudgedTransactions {
   const shape = SHAPES[seed % SHAPES.length] as TxnShape;
   const operations = smallTransactions(seed, shape);
@@ -51,7 +51,7 @@ export function judgeTransactions(seed: number): JudgedTransactions {
     const holds = oracle(operations, before);
     if (holds && refuted.includes(level)) return fault(`${level} is refuted, and holds`);
     if (refuted.includes(level) || (holds && !shape.registers)) continue;
-    // With registers each level is judged by itself: the order of versions that it needs may be another one.
+    // With registers, check each level separately, because each may need a different version order.
     const { status } = checkTransactions(operations, level);
     if (!holds && status === 'held') return fault(`${level} is not refuted, and does not hold`);
     if (holds && status === 'violated') return fault(`${level} is refuted by every order of versions, and holds`);

@@ -1,8 +1,11 @@
-/** Large histories of transactions from strict serializable stores. */
+/** Generates large histories of transactions from strict serializable stores. */
 import type { Operation } from '../../sim/history/operation.ts';
 import { numbers } from './register-histories.ts';
 
-/** `clients` always busy, 1–4 micro-operations each, `keysAtOnce` keys of at most `listLength` elements in use at a time. */
+/**
+ * Generates list transactions of 1–4 micro-operations from `clients` busy clients. `keysAtOnce` keys are in use at a
+ * time, each with at most `listLength` elements.
+ */
 export function largeTransactions(
   seed: number,
   count: number,
@@ -73,7 +76,9 @@ export function largeTransactions(
   return operations;
 }
 
-/** Registers of ten keys, read and written blindly by six clients; each transaction takes effect when it is invoked. */
+/**
+ * Generates reads and blind writes of ten registers by six clients. Each transaction takes effect when it is invoked.
+ */
 export function registerTransactions(seed: number, count: number): Operation[] {
   const below = numbers(seed);
   const state = new Map<string, number>();

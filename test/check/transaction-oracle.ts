@@ -1,13 +1,13 @@
 /**
- * The obvious checks of transactions: run them in every order, with every interleaving of snapshots; list every simple cycle.
- * For at most five transactions; the judges of the quick ones.
+ * Brute-force checks of transactions, which try every order and every interleaving of snapshots, and list every simple
+ * cycle. They handle at most five transactions, and are the oracles for the fast checkers.
  */
 import { NEVER } from '../../sim/base/time.ts';
 import type { Operation, Outcome } from '../../sim/history/operation.ts';
 import { numbers } from './register-histories.ts';
 
 export type Micro = readonly [f: string, key: string, value: unknown];
-/** A transaction by what it did: client, micro-operations as completed, interval in events. */
+/** A transaction: its client, its completed micro-operations and its interval of events. */
 export interface Txn {
   readonly client: string;
   readonly micros: readonly Micro[];
@@ -16,7 +16,7 @@ export interface Txn {
   readonly outcome?: Outcome;
 }
 
-/** The history of some transactions. Reads are blank in the input. */
+/** Converts transactions to a history. Reads have no value in the input. */
 export function historyOf(txns: readonly Txn[]): Operation[] {
   return txns.map(({ client, micros, from, to, outcome = 'ok' }, id): Operation => {
     const isOpen = outcome === 'info' || outcome === 'pending';
@@ -43,15 +43,15 @@ export function historyOf(txns: readonly Txn[]): Operation[] {
 }
 
 export interface TxnShape {
-  /** Lists; or registers whose writers read first, or of which some write blindly. */
+  /** Whether to use registers instead of lists. Their writers read first, unless `blind` is set. */
   readonly registers: boolean;
   readonly blind?: boolean;
-  /** At the end somebody reads everything. */
+  /** Whether a final transaction reads every key. */
   readonly finalRead: boolean;
   readonly predicates: boolean;
 }
 
-/** A few transactions on two keys against a store that is right, or stale, or wild. */
+/** Generates a few transactions on two keys, against a correct, stale or arbitrary store. */
 export function smallTransactions(
   seed: number,
   { registers, blind = false, finalRead, predicates }: TxnShape,
@@ -111,7 +111,7 @@ export function smallTransactions(
   return placed(txns, below, finalRead);
 }
 
-/** Gives intervals: sessions in order, else anything from one after another to all at once. */
+/** Assigns intervals that keep each session in order, and otherwise range from sequential to fully concurrent. */
 function placed(
   txns: readonly { client: string; micros: Micro[]; outcome: Outcome }[],
   below: (bound: number) => number,
@@ -147,7 +147,7 @@ const microsOf = (op: Operation): readonly (readonly unknown[])[] =>
   (op.output ?? op.input) as readonly (readonly unknown[])[];
 const equal = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
-/** The state after a transaction that reads from `state`, or undefined when it did not read that. */
+/** Returns the state after a transaction that runs on `state`, or undefined if its reads do not match. */
 function execute(op: Operation, state: State): State | undefined {
   const next = new Map(state);
   const shown = (key: string, isList: boolean): unknown =>
@@ -180,7 +180,7 @@ export const never: Precedes = () => false;
 const candidates = (ops: readonly Operation[]): Operation[] => ops.filter(({ outcome }) => outcome !== 'fail');
 const isOptional = ({ outcome }: Operation): boolean => outcome !== 'ok';
 
-/** Whether some order explains every read. */
+/** Returns whether some serial order explains every read. */
 export function bruteSerializable(ops: readonly Operation[], before: Precedes): boolean {
   const left = new Set(candidates(ops));
   const extend = (state: State): boolean => {
@@ -202,7 +202,10 @@ export function bruteSerializable(ops: readonly Operation[], before: Precedes): 
 const written = (op: Operation): unknown[] =>
   microsOf(op).flatMap(([f, key]) => (f === 'append' || f === 'w' ? [key] : []));
 
-/** Whether some interleaving of snapshots and commits explains every read, with no two at once writing one key. */
+/**
+ * Returns whether some interleaving of snapshots and commits explains every read, with no two concurrent writers of a
+ * key.
+ */
 export function bruteSnapshot(ops: readonly Operation[], before: Precedes): boolean {
   const left = new Set(candidates(ops));
   const running = new Set<Operation>();
@@ -241,7 +244,10 @@ export function bruteSnapshot(ops: readonly Operation[], before: Precedes): bool
   return extend(new Map());
 }
 
-/** What Adya's cycles say of a list history whose version orders are all in the last transaction's reads; undefined when reads are stray. */
+/**
+ * Finds Adya's cycles in a list history whose final transaction reveals all version orders. Returns undefined if some
+ * reads are invalid.
+ */
 export function bruteCycles(
   ops: readonly Operation[],
 ): { readonly G0: boolean; readonly G1: boolean; readonly item: boolean } | undefined {
@@ -280,7 +286,7 @@ export function bruteCycles(
       link(op, writerOf.get(order[list.length]), 'rw');
     }
   }
-  /** Some of its elements are there and others are not, or they are in the wrong order. */
+  /** Returns whether a transaction's appends are only partly present, or are in the wrong order. */
   const isTorn = (op: Operation): boolean => {
     const appended = microsOf(op).filter(([f]) => f === 'append');
     const places = appended.map(([, key, value]) => ({
@@ -321,8 +327,8 @@ function simplePath(
 }
 
 /**
- * The length of the shortest cycle of dependencies, sessions and real time in a history of lists that somebody reads in the end;
- * undefined when there is none. By all pairs.
+ * Returns the length of the shortest cycle of dependency, session and real-time edges in a list history with a final
+ * read, or undefined if there is none. It uses all-pairs shortest paths.
  */
 export function bruteShortestCycle(ops: readonly Operation[]): number | undefined {
   const final = new Map<string, readonly unknown[]>();

@@ -7,7 +7,10 @@ import { largeTransactions, registerTransactions } from './transaction-histories
 import { judgeTransactions } from './transaction-comparison.ts';
 import { bruteShortestCycle, historyOf, type Micro } from './transaction-oracle.ts';
 
-/** `r x 1,2; a x 3` a read of a list (`-` when empty), an append; `w x 1` and `r x =1` (`=-` initial) for registers; `all x=1`. */
+/**
+ * Parses micro-operations. `r x 1,2` reads a list (`-` if empty) and `a x 3` appends. `w x 1` and `r x =1` (`=-` if
+ * initial) use registers. `all x=1` is a predicate read.
+ */
 function micros(text: string): Micro[] {
   return text.split(';').map((part): Micro => {
     const [f, key, value] = part.trim().split(/\s+/) as [string, string, string];
@@ -23,7 +26,7 @@ function micros(text: string): Micro[] {
   });
 }
 
-/** Transactions that all run at once, of as many clients. `?` first: outcome unknown; `!`: failed. */
+/** Creates concurrent transactions, one per client. A leading `?` means an unknown outcome, and `!` a failure. */
 const atOnce = (...texts: string[]): Operation[] =>
   historyOf(
     texts.map((text, i) => ({
@@ -35,7 +38,7 @@ const atOnce = (...texts: string[]): Operation[] =>
     })),
   );
 
-/** One after another, `client: …`. */
+/** Creates sequential transactions, each written as `client: …`. */
 const inTurn = (...texts: string[]): Operation[] =>
   historyOf(
     texts.map((text, i) => ({
@@ -174,12 +177,12 @@ describe('[E13c] textbook anomalies', () => {
     expect([names(history), weakest(history)]).toEqual([anomalies, weakestLevels]);
   });
 
-  test('a write of unknown outcome that was read has happened, one that was not read may not have', () => {
+  test('a write with an unknown outcome happened if it was read, and otherwise may not have', () => {
     expect(checkTransactions(atOnce('?a x 1; a y 2', 'r x 1; r y -'), 'read atomic').status).toBe('violated');
     expect(names(atOnce('?a x 1; a y 2', 'r x -; r y -'))).toEqual([]);
   });
 
-  test('what stands is said beside what is refuted', () => {
+  test('the message lists both the violated and the remaining levels', () => {
     const { status, message } = checkTransactions(atOnce('r x -; a y 1', 'r y -; a x 2'), 'serializable');
     expect(status).toBe('violated');
     expect(message).toContain(
@@ -206,7 +209,7 @@ describe('a counterexample', () => {
     });
   });
 
-  test('says why real time and sessions order transactions', () => {
+  test('explains real-time and session edges', () => {
     expect(checkTransactions(inTurn('c0: a x 1', 'c1: r x -'), 'strict serializable').witness?.sentence).toContain(
       'T0 < T1 because T0 had completed at 0.0010 s, before T1 was invoked at 0.0020 s',
     );
@@ -239,8 +242,8 @@ describe('a counterexample', () => {
   });
 });
 
-test('a cycle that is told is the shortest there is', () => {
-  /** Every now and then a transaction does not see the end of a list. */
+test('the reported cycle is the shortest one', () => {
+  /** Occasionally a transaction misses the end of a list. */
   const stale = fc.tuple(fc.nat(), fc.integer({ min: 2, max: 7 }), fc.nat(40), fc.integer({ min: 1, max: 3 }));
   const judged = { cycles: 0, others: 0 };
   fc.assert(
@@ -263,8 +266,8 @@ test('a cycle that is told is the shortest there is', () => {
   expect(judged.cycles).toBeGreaterThan(20);
 });
 
-describe('what is not known', () => {
-  test('blind writes to a register leave its order open, unless the model gives it', () => {
+describe('unknown version orders', () => {
+  test('blind writes leave the order of a register unknown, unless the model supplies it', () => {
     const history = atOnce('w x 1; w y 1', 'w x 2; w y 2', 'r x =1; r y =2');
     const order = (key: string): number[] => (key === 'x' ? [1, 2] : [2, 1]);
     expect(names(history)).toEqual([]);
@@ -277,7 +280,7 @@ describe('what is not known', () => {
     ).toBe('held');
   });
 
-  test('orders that agree with the reads are tried: one without an anomaly is enough, and one each for all refutes', () => {
+  test('a level holds if one possible order has no anomaly, and is violated if all have one', () => {
     const held = checkTransactions(atOnce('w x 1; w y 1', 'w x 2; w y 2', 'r x =1; r y =1'), 'strict serializable');
     expect(held).toMatchObject({
       status: 'held',
@@ -293,7 +296,7 @@ describe('what is not known', () => {
     expect(refuted.witness?.operations).toEqual([0, 1, 2]);
   });
 
-  test('too many transactions leave the answer open', () => {
+  test('too many transactions leave the result undecided', () => {
     const writers = Array.from({ length: 1_000 }, (_, i) => `w x ${i + 1}; w y ${i + 1}`);
     expect(checkTransactions(atOnce(...writers, 'r x =1; r y =2'), 'serializable')).toMatchObject({
       status: 'undecided',
@@ -302,7 +305,7 @@ describe('what is not known', () => {
   });
 
   test.each(['read committed', 'read atomic', 'snapshot isolation', 'serializable', 'strict serializable'] as const)(
-    'blind writes of hundreds of transactions are no obstacle to %s',
+    'hundreds of transactions with blind writes are decided for %s',
     (level) => {
       fc.assert(
         fc.property(fc.nat(), fc.integer({ min: 2, max: 150 }), (seed, count) => {
@@ -314,14 +317,14 @@ describe('what is not known', () => {
   );
 
   test.each(['snapshot isolation', 'serializable', 'strict serializable'] as const)(
-    'nor are those of thousands, among which real time orders most: %s',
+    'thousands of transactions with blind writes are decided if real time orders most: %s',
     (level) => {
       const history = registerTransactions(3, 1_500);
       expect(checkTransactions(history, level).status).toBe('held');
     },
   );
 
-  test('of many transactions whose writes are blind those are shown that contradict each other, with what they need', () => {
+  test('the witness for many blind writes shows only the conflicting transactions and their dependencies', () => {
     const stale = inTurn('c0: w x 1; w z 1', 'c0: w x 2; r z =1', 'c1: r x =1; w y 1');
     const others = registerTransactions(7, 100).map((op) => ({
       ...op,
@@ -334,7 +337,7 @@ describe('what is not known', () => {
     expect(witness?.sentence).toContain('[w x 2]; T2 = c1 (0.0040 s–0.0050 s) [r x 1]');
   });
 
-  test('a value written twice, and a malformed transaction, are told', () => {
+  test('a value written twice and a malformed transaction are reported', () => {
     expect(checkTransactions(atOnce('a x 1', 'a x 1'), 'serializable')).toMatchObject({
       status: 'undecided',
       message: expect.stringContaining('write unique values'),
@@ -345,7 +348,7 @@ describe('what is not known', () => {
     );
   });
 
-  test('a write skew beside appends that nobody read leaves snapshot isolation undecided', () => {
+  test('write skew together with unread appends leaves snapshot isolation undecided', () => {
     expect(checkTransactions(atOnce('r y -; a y 1; a x 2', 'a y 3; r x -'), 'snapshot isolation').status).toBe(
       'undecided',
     );

@@ -1,4 +1,4 @@
-/** What authors return from the functions of a scenario, and from their own checks. */
+/** Tests the validation of values returned by a scenario's functions and by custom checks. */
 import { describe, expect, test } from '@jest/globals';
 import {
   always,
@@ -15,7 +15,7 @@ import {
 const held = { check: 'mine', kind: 'history', status: 'held', message: 'all is well' };
 const checkThat = (verdict: unknown): unknown => ({ name: 'mine', begin: () => ({ finish: () => verdict }) });
 
-/** Runs a scenario of one idle node in which `parts` are as given, of whatever type. */
+/** Runs a scenario with one idle node and the given fields, which may have any type. */
 const runWith = (parts: Readonly<Record<string, unknown>>) => {
   const spec = {
     name: 'odd',
@@ -38,11 +38,11 @@ const told = async (): Promise<never> => {
   throw new Error('nobody waits for this');
 };
 
-test('a check of the author’s own is judged by its verdict', () => {
+test('the verdict of a custom check is used as it is', () => {
   expect(runWith({}).verdicts).toEqual([{ ...held, id: 'mine' }]);
 });
 
-describe('a promise is refused by the field that returned it:', () => {
+describe('a promise is rejected with the name of the field that returned it:', () => {
   test.each([
     ['build', { build: later }],
     ['build', { build: told }],
@@ -59,7 +59,7 @@ describe('a promise is refused by the field that returned it:', () => {
   });
 });
 
-describe('a value of the wrong form is refused by its field:', () => {
+describe('a malformed value is rejected with the name of its field:', () => {
   const check = always('fine', () => true) as Check;
   test.each([
     ['scenario odd: checks', 'a list of checks', { checks: () => check }],

@@ -1,10 +1,10 @@
-/** Arbitrary faults of every kind, as JSON that may be read; durations both as numbers and as text. */
+/** Generates arbitrary valid faults of every kind as JSON, with durations as both numbers and strings. */
 import fc from 'fast-check';
 import { durationText } from '../../sim/base/time.ts';
 import { FAULT_KINDS, type FaultKind } from '../../sim/faults/core/fault.ts';
 
 const NODES = ['a', 'b', 'c'];
-/** What they aim at: the nodes, zones and regions of the busy world. */
+/** The targets of the faults: the nodes, zones and regions of the busy world. */
 export const PLACES = { nodes: NODES, zones: ['z1', 'z2'], regions: ['region-1'] };
 
 const micros = (min: number, max = 3_600_000_000) => fc.integer({ min, max });
@@ -57,7 +57,7 @@ const distribution: fc.Arbitrary<unknown> = fc.letrec((tie) => ({
 })).any;
 
 type Fields = Record<string, fc.Arbitrary<unknown>>;
-/** Fields of one kind: those required, those optional, and those of which at least one is required. */
+/** The fields of one kind of fault: required ones, optional ones, and those of which at least one is required. */
 interface Shape {
   readonly required?: Fields;
   readonly optional?: Fields;
@@ -132,7 +132,7 @@ const SHAPES: Record<FaultKind, Shape> = {
   'brown-out': { required: { node, probability }, optional: { factor } },
 };
 
-/** A valid fault of one kind. */
+/** Generates a valid fault of one kind. */
 export function faultOfKind(kind: FaultKind): fc.Arbitrary<Record<string, unknown>> {
   const { required = {}, optional = {}, instant = false } = SHAPES[kind];
   const lasts: Fields = instant ? {} : { for: span(1_000) };

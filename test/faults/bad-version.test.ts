@@ -15,7 +15,7 @@ interface Counting {
   health(request: object): string;
 }
 
-/** A counter that is asked a thousand times, and goes over to v2 at half-time: how often it counted, and what callers heard. */
+/** Sends 1,000 requests to a counter that switches to v2 halfway. Returns its effects and the responses. */
 function releasedCounter(harm) {
   const world = newWorld();
   const counter = defineActor<{ count: number }, Counting>({
@@ -53,31 +53,31 @@ function releasedCounter(harm) {
 }
 
 describe('a bad version', () => {
-  test('tells what it measures as a good one does', () => {
+  test('reports its metrics like a good one', () => {
     expect(releasedCounter({ errors: 1 }).scraped).toContain('counters');
   });
 
-  test('fails its share of the requests after they have been done, and looks healthy', () => {
+  test('fails the given fraction of requests after processing them, and looks healthy', () => {
     const { effects, answers, health } = releasedCounter({ errors: 0.3 });
     expect([effects, health]).toEqual([1_000, 'ok']);
     expect(Math.abs(answers.filter((code) => code === 'error').length / 1_000 - 0.3)).toBeLessThan(0.06);
   });
 
   test('is bad only while a node runs it', () => {
-    // The counter goes over to v2 at half-time.
+    // The counter switches to v2 halfway.
     const share = (version: string) =>
       releasedCounter({ errors: 1, version }).answers.filter((code) => code === 'error').length / 1_000;
     expect([share('v1'), share('v2'), share('v3')].map((x) => Math.round(10 * x))).toEqual([5, 5, 0]);
   });
 
-  test('reaches one node after the other', () => {
+  test('is rolled out node by node', () => {
     const fault = plan.badVersion({ at: 0, for: s(1), nodes: ['a', 'b'], stagger: ms(500), factor: 20 });
     const run = runUnder([fault], { until: s(1) - 1 });
     const slowed = (node: string) => run.seen(node).worked.length;
     expect(slowed('a')).toBeLessThan(slowed('b'));
   });
 
-  test('dies again and again after it has run for a while, and lives when it is taken back', () => {
+  test('crashes repeatedly after running for a while, and stays up once it is rolled back', () => {
     const fault = plan.badVersion({ at: ms(100), for: ms(500), nodes: ['a'], diesAfter: ms(100), down: ms(20) });
     const status = (at: number) => runUnder([fault], { until: at }).world.named('a').status;
     expect([150, 205, 240, 325, 350, 620].map((at) => status(ms(at)))).toEqual([
@@ -90,14 +90,14 @@ describe('a bad version', () => {
     ]);
   });
 
-  test('has something that is bad', () => {
+  test('must have at least one effect', () => {
     expect(() => plan.badVersion({ at: 0, nodes: 'a' })).toThrow(
       'bad-version.errors: got undefined, expected what is bad',
     );
     expect(() => parseFault({ kind: 'bad-versions', at: 0 }, 'fault')).toThrow('did you mean "bad-version"?');
   });
 
-  test('is one that nodes can run, as far as they say', () => {
+  test('must be a version that the nodes declare, if they declare any', () => {
     const world = newWorld();
     const versions = { v1: {}, v2: {} };
     world.node('s', { actor: versionedServer({ versions, version: 'v1' }) });

@@ -5,7 +5,7 @@ import { Injector } from '../../sim/faults/inject/injector.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
-/** Shares of 40 hours, seen every second: how long a was up, b was, and both were. */
+/** Returns the fractions of 40 hours, sampled every second, in which a, b and both were up. */
 function upUnder(fields: { readonly together?: boolean }): readonly number[] {
   const world = newWorld();
   const [a, b] = ['a', 'b'].map((id) => world.node(id, { actor: runner(function* () {}) }));
@@ -23,14 +23,14 @@ function upUnder(fields: { readonly together?: boolean }): readonly number[] {
   return seen.map((count) => count / looks);
 }
 
-test('nodes that break down by themselves are up as often as their figures say, and together as often as the product', () => {
+test('independent nodes have the availability that MTBF and MTTR imply, and the joint availability is the product', () => {
   const [a, b, both] = upUnder({});
   expect(Math.abs((a as number) - 0.9)).toBeLessThan(0.015);
   expect(Math.abs((b as number) - 0.9)).toBeLessThan(0.015);
   expect(Math.abs((both as number) - 0.81)).toBeLessThan(0.02);
 });
 
-test('nodes that share what fails are up at the same times', () => {
+test('nodes with a common cause are up at the same times', () => {
   const [a, b, both] = upUnder({ together: true });
   expect([a, b]).toEqual([both, both]);
   expect(Math.abs((both as number) - 0.9)).toBeLessThan(0.015);

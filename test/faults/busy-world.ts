@@ -1,4 +1,6 @@
-/** Three nodes that use everything a fault can touch, every 10 ms, and write down what they see; and the same three idle. */
+/**
+ * Three nodes that use everything a fault can affect every 10 ms and record what they observe. They can also be idle.
+ */
 import { ms } from '../../sim/base/time.ts';
 import { Injector } from '../../sim/faults/inject/injector.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
@@ -15,7 +17,7 @@ interface Busy {
   ask(p: object): string;
 }
 
-/** What one life of a node has seen; times are true times in µs. */
+/** The observations of one incarnation of a node. Times are virtual times in µs. */
 export interface Seen {
   round: number;
   heard: { from: string; n: number; at: number }[];
@@ -30,12 +32,17 @@ export interface Seen {
 export interface BusyOptions {
   readonly idle?: boolean;
   readonly seed?: string;
-  /** Default true; without calls, what is sent on one link does not depend on any other. */
+  /**
+   * Whether nodes make calls, true by default. Without calls, the traffic on each link is independent of the others.
+   */
   readonly calls?: boolean;
   readonly links?: NetworkOptions;
 }
 
-/** Nodes a and b in zone z1, c in zone z2; links take 1 ms, flushes 1 ms, work 2 ms; every 10 ms each pings both others. */
+/**
+ * Creates nodes a and b in zone z1, and c in zone z2. Links and flushes take 1 ms, and work 2 ms. Each node pings the
+ * others every 10 ms.
+ */
 export function busyWorld({ idle = false, calls = true, seed = 'busy', links = {} }: BusyOptions = {}): World {
   const world = newWorld(seed);
   world.links(links);
@@ -114,7 +121,7 @@ function* round(world: World, ctx: Context<Seen>, peer: NodeRef<Busy> | undefine
 export interface FaultRun {
   readonly world: World;
   readonly injector: Injector;
-  /** Effects by fault id. */
+  /** The effect counts, by fault id. */
   readonly counts: Record<string, number>;
   seen(id: string): Seen;
 }
@@ -134,7 +141,7 @@ export function runUnder(faults: readonly Fault[], options: BusyOptions & { read
   };
 }
 
-/** True times at which `to` heard `from`. */
+/** Returns the virtual times at which `to` received a ping from `from`. */
 export const heardFrom = (run: FaultRun, to: string, from: string): number[] =>
   run.seen(to).heard.flatMap((ping) => (ping.from === from ? [ping.at] : []));
 

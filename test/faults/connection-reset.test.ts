@@ -57,14 +57,14 @@ function shopUnder(faults: readonly Fault[], links: NetworkOptions = { transport
 }
 
 describe('a connection reset', () => {
-  test('charges a customer twice: the till goes on with what it was asked, and the shop asks again', () => {
+  test('charges a customer twice, because the till finishes the request and the shop retries', () => {
     const { log, charged, effects } = shopUnder([connectionReset({ at: '110ms', from: 'shop', to: 'till' })]);
     expect(log).toEqual(['reset at 110000', '10 at 132000']);
     expect(charged).toBe(10);
     expect(effects).toEqual([1]);
   });
 
-  test('loses what is under way, there or back, whichever end it is given by', () => {
+  test('loses messages in flight in both directions, whichever end is named first', () => {
     const there = shopUnder([connectionReset({ at: '100.5ms', from: 'till', to: 'shop' })]);
     expect([there.log, there.charged]).toEqual([['reset at 100500', '5 at 122500'], 5]);
     const back = shopUnder([connectionReset({ at: '121.5ms' })]);
@@ -72,7 +72,7 @@ describe('a connection reset', () => {
     expect([there.effects, back.effects]).toEqual([[2], [2]]);
   });
 
-  test('loses what a clog holds and what waits to be sent again', () => {
+  test('loses messages that are clogged or waiting for retransmission', () => {
     const at = '150ms';
     for (const cause of [
       clog({ at: '90ms', for: '50ms', from: 'shop' }),
@@ -85,14 +85,14 @@ describe('a connection reset', () => {
     expect(shopUnder([connectionReset({ at })]).effects).toEqual([0]);
   });
 
-  test('tells a paused caller when it goes on, and leaves alone what a slow node has received', () => {
+  test('notifies a paused caller when it resumes, and keeps messages that a slow node has received', () => {
     const paused = shopUnder([pause({ at: '105ms', for: '50ms', node: 'shop' }), connectionReset({ at: '110ms' })]);
     expect(paused.log[0]).toBe('reset at 155000');
     const slowed = shopUnder([slow({ at: 0, node: 'till', delay: '30ms' }), connectionReset({ at: '110ms' })]);
     expect(slowed.charged).toBe(10);
   });
 
-  test('does not touch datagrams', () => {
+  test('does not affect datagrams', () => {
     const { log, effects } = shopUnder([connectionReset({ at: '110ms' })], {});
     expect([log, effects]).toEqual([['5 at 122000'], [0]]);
   });

@@ -12,11 +12,11 @@ import { drive, newWorld, runner } from '../support/bare-world.ts';
 import { busyWorld, heardFrom, runUnder, within } from './busy-world.ts';
 import { at, FELT, lasts, statusOf, withPending } from './observable-faults.ts';
 
-/** Takes every node away before a fault can hit it. */
+/** Destroys every node before the fault under test starts. */
 const gone = ['a', 'b', 'c'].map((node) => plan.destroy({ at: '10ms', node }));
 
 describe('the effect of a fault', () => {
-  test.each(FAULT_KINDS)('is counted where there is one: %s', (kind) => {
+  test.each(FAULT_KINDS)('is counted if there is one: %s', (kind) => {
     const fault = { ...FELT[kind], id: 'it' };
     const links = kind === 'connection-reset' ? ({ transport: 'stream' } as const) : {};
     const { counts, injector } = runUnder(kind === 'torn-write' ? [fault, withPending] : [fault], { links });
@@ -24,7 +24,7 @@ describe('the effect of a fault', () => {
     expect(injector.ineffective()).toEqual([]);
   });
 
-  test.each(FAULT_KINDS)('is 0 where nothing could feel it: %s', (kind) => {
+  test.each(FAULT_KINDS)('is 0 if no node is left to affect: %s', (kind) => {
     const fault = { ...FELT[kind], id: 'it' };
     const { counts, injector } = runUnder([...gone, fault], { idle: true });
     expect(counts['it']).toBe(0);
@@ -34,11 +34,11 @@ describe('the effect of a fault', () => {
   const idle: FaultKind[] = FAULT_KINDS.filter(
     (kind) => !/crash|wipe|pause|restart|destroy|outage|correlated|breakdowns|ntp/.test(kind),
   );
-  test.each(idle)('is 0 while nobody does anything: %s', (kind) => {
+  test.each(idle)('is 0 while the nodes are idle: %s', (kind) => {
     expect(runUnder([{ ...FELT[kind], id: 'it' }], { idle: true }).counts['it']).toBe(0);
   });
 
-  test('is 0 before the fault begins', () => {
+  test('is 0 before the fault starts', () => {
     expect(runUnder([FELT.crash], { until: ms(99) }).counts).toEqual({ F1: 0 });
   });
 });
@@ -80,13 +80,13 @@ describe('faults that overlap', () => {
     }
   });
 
-  test('two pauses: the node goes on when the last has ended', () => {
+  test('two pauses: the node resumes when the last ends', () => {
     const faults = [plan.pause({ ...first, node: 'a' }), plan.pause({ ...second, node: 'a' })];
     expect(statusOf(faults, ms(170))).toBe('paused');
     expect(statusOf(faults, ms(200))).toBe('up');
   });
 
-  test('a crash inside a zone outage: the node restarts with the last', () => {
+  test('a crash during a zone outage: the node restarts when the last ends', () => {
     const outage = plan.zoneOutage({ at, for: '100ms', zone: 'z1' });
     const inside = plan.crash({ at: '120ms', for: '30ms', node: 'a' });
     const after = plan.crash({ at: '120ms', for: '130ms', node: 'a' });
@@ -98,7 +98,7 @@ describe('faults that overlap', () => {
     expect(runUnder([outage, after]).counts['F2']).toBe(1);
   });
 
-  test('a crash without end inside a crash that ends: the node stays down', () => {
+  test('a permanent crash during a temporary one: the node stays down', () => {
     expect(statusOf([plan.crash({ ...lasts, node: 'a' }), plan.crash({ at: '150ms', node: 'a' })], ms(300))).toBe(
       'crashed',
     );
@@ -116,7 +116,7 @@ describe('faults that overlap', () => {
     );
   });
 
-  test('a crash during a pause ends it, and the pauses that begin after the restart are whole', () => {
+  test('a crash ends a pause, and pauses that start after the restart run in full', () => {
     const faults = [
       plan.pause({ at, for: '100ms', node: 'a' }),
       plan.crash({ at: '110ms', for: '10ms', node: 'a' }),
@@ -127,7 +127,7 @@ describe('faults that overlap', () => {
     expect(statusOf(faults, ms(250))).toBe('up');
   });
 
-  test('two drifts add up, and each takes back exactly its own', () => {
+  test('two drifts add up, and each removes exactly its own share', () => {
     const drifts = [
       plan.clockDrift({ ...first, node: 'a', ppm: 0.1 }),
       plan.clockDrift({ ...second, node: 'a', ppm: 0.2 }),
@@ -139,7 +139,7 @@ describe('faults that overlap', () => {
     expect(rate(210)).toBe(1);
   });
 
-  test('two partitions: a link is whole when neither cuts it', () => {
+  test('two partitions: a link works only if neither cuts it', () => {
     const faults = [plan.isolate({ ...first, node: 'a' }), plan.partition({ ...second, groups: [['a', 'c'], ['b']] })];
     const run = runUnder(faults);
     expect(within(heardFrom(run, 'b', 'a'), ms(100), ms(200))).toBe(0);
@@ -159,7 +159,7 @@ describe('faults that overlap', () => {
 });
 
 describe('the injector', () => {
-  test('leaves no caller waiting for a handler to tidy up after a reset', () => {
+  test('leaves no caller waiting for a handler to clean up after a reset', () => {
     const log: number[] = [];
     const world = newWorld();
     world.links({ transport: 'stream' });
@@ -188,14 +188,14 @@ describe('the injector', () => {
     }
   });
 
-  test('takes delays that are later than any run', () => {
+  test('accepts delays that are longer than any run', () => {
     const late = plan.jitter({ at: 0, extra: { kind: 'pareto', scale: s(1_000_000), alpha: 0.05 } });
     const { counts, world } = runUnder([late, plan.slow({ at: 0, node: 'a', delay: '100000h' })]);
     expect(counts['F1']).toBeGreaterThan(0);
     expect(world.countInFlight()).toBe(world.network.inFlight);
   });
 
-  test('refuses a fault that aims at what is not there', () => {
+  test('rejects a fault whose target does not exist', () => {
     const inject = (fault: Fault) => () => new Injector(busyWorld(), schedule([fault]));
     expect(inject(plan.isolate({ at, node: 'd' }))).toThrow(
       'faults[0].node: got "d", expected a node of this world: a, b, c',
@@ -204,12 +204,12 @@ describe('the injector', () => {
     expect(inject(plan.regionOutage({ at, region: 'mars' }))).toThrow('faults[0].region: got "mars"');
   });
 
-  test('takes faults that end after the run, and those without end', () => {
+  test('accepts faults that end after the run or never', () => {
     const { counts } = runUnder([plan.pause({ at, for: '1h', node: 'a' }), plan.isolate({ at, node: 'b' })]);
     expect(Object.values(counts).every((count) => count > 0)).toBe(true);
   });
 
-  test('writes begin and end into the trace, as the cause of what follows', () => {
+  test('records the start and end in the trace, as the cause of later events', () => {
     const trace = new Trace();
     const world = newWorld('traced', trace);
     world.node('a', { actor: { role: 'idle', init: () => ({}) } });
@@ -271,7 +271,7 @@ describe('removing a fault', () => {
     F7: (from, to) => from !== 'c' && to !== 'c',
   };
 
-  test.each(Object.keys(touches))('changes no draw on any link that it does not bend: %s', (id) => {
+  test.each(Object.keys(touches))('changes no random value on links that it does not affect: %s', (id) => {
     const whole = run(planned);
     const less = run(withoutFault(planned, id));
     const changed = links.filter(([from, to]) => {
@@ -284,14 +284,14 @@ describe('removing a fault', () => {
     );
   });
 
-  test('such as one brown-out leaves the luck of the other', () => {
+  test('such as one brown-out does not change the random choices of another', () => {
     const first = plan.brownOut({ at: 0, node: 'a', probability: 0.3, id: 'one' });
     const second = plan.brownOut({ at: 0, node: 'a', probability: 0.3, id: 'two' });
     const alone = [first, second].map((fault) => runUnder([fault], { until: s(2) }).counts[fault.id]);
     expect(runUnder([first, second], { until: s(2) }).counts).toEqual({ one: alone[0], two: alone[1] });
   });
 
-  test('such as one hot key leaves the luck of the other', () => {
+  test('such as one hot key does not change the random choices of another', () => {
     const keys = (faults: readonly Fault[]) =>
       run(faults)
         .seen('a')

@@ -7,7 +7,7 @@ import { heardFrom, runUnder, within } from './busy-world.ts';
 import { ALL, at, FELT, lasts, statusOf, withPending } from './observable-faults.ts';
 
 describe('a network fault', () => {
-  test('partition cuts groups from each other both ways, and nobody else', () => {
+  test('partition separates the groups in both directions, and no other nodes', () => {
     const run = runUnder([plan.partition({ ...lasts, groups: [['a'], ['b']] })]);
     expect(within(heardFrom(run, 'b', 'a'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'a', 'b'), ms(100), ms(200))).toBe(0);
@@ -16,12 +16,12 @@ describe('a network fault', () => {
     expect(within(heardFrom(run, 'b', 'a'), ms(200), ms(300))).toBe(ALL);
   });
 
-  test('partition drops what is in flight when it would arrive', () => {
+  test('partition drops messages in flight that would arrive during it', () => {
     const run = runUnder([plan.partition({ at: '100.5ms', for: '5ms', groups: [['a'], ['b']] })]);
     expect(heardFrom(run, 'b', 'a').filter((time) => time > ms(90) && time < ms(120))).toEqual([ms(91), ms(111)]);
   });
 
-  test('partition with the rest cuts those who are not named', () => {
+  test('partition with the group "*" separates the unnamed nodes', () => {
     const run = runUnder([plan.partition({ ...lasts, groups: [['a'], ['*']] })]);
     expect(within(heardFrom(run, 'c', 'a'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'c', 'b'), ms(100), ms(200))).toBe(ALL);
@@ -33,14 +33,14 @@ describe('a network fault', () => {
     expect(within(heardFrom(run, 'a', 'b'), ms(100), ms(200))).toBe(ALL);
   });
 
-  test('partition-partial cuts each pair both ways, and leaves a way round', () => {
+  test('partition-partial cuts each pair in both directions, and leaves an indirect route', () => {
     const run = runUnder([FELT['partition-partial']]);
     expect(within(heardFrom(run, 'b', 'a'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'a', 'b'), ms(100), ms(200))).toBe(0);
     expect(within(heardFrom(run, 'c', 'a'), ms(100), ms(200))).toBe(ALL);
   });
 
-  test('flapping begins cut and alternates until it ends whole', () => {
+  test('flapping starts partitioned, alternates, and ends connected', () => {
     const run = runUnder([
       plan.flapping({ at: '95ms', for: '100ms', groups: [['a'], ['b']], down: '30ms', up: '20ms' }),
     ]);
@@ -49,12 +49,12 @@ describe('a network fault', () => {
     expect(heard).toEqual([91, 131, 141, 181, 191, 201, 211].map(ms));
   });
 
-  test('flapping that ends while it is cut ends whole', () => {
+  test('flapping that ends during a partitioned period restores the network', () => {
     const run = runUnder([plan.flapping({ ...lasts, groups: [['a'], ['b']], down: '80ms', up: '10ms' })]);
     expect(within(heardFrom(run, 'b', 'a'), ms(201), ms(300))).toBe(9);
   });
 
-  test('isolate cuts one node from everybody', () => {
+  test('isolate separates one node from all others', () => {
     const run = runUnder([FELT.isolate]);
     for (const other of ['b', 'c']) {
       expect(within(heardFrom(run, 'a', other), ms(100), ms(200))).toBe(0);
@@ -78,7 +78,7 @@ describe('a network fault', () => {
     expect(pings[10]?.at).toBe(ms(201.5));
   });
 
-  test('link-delay adds one draw per link, so that order is kept', () => {
+  test('link-delay samples once per link, so that order is preserved', () => {
     const run = runUnder([plan.linkDelay({ ...lasts, from: 'a', extra: uniform('1ms', '40ms'), factor: 2 })]);
     const delays = (to: string) =>
       run
@@ -89,7 +89,7 @@ describe('a network fault', () => {
     expect(delays('c')[0]).not.toBe(delays('b')[0]);
   });
 
-  test('jitter draws for each message, so that messages overtake', () => {
+  test('jitter samples per message, so that messages are reordered', () => {
     const run = runUnder([FELT.jitter]);
     const order = run
       .seen('b')
@@ -99,7 +99,7 @@ describe('a network fault', () => {
     expect(order).not.toEqual(order.toSorted((x, y) => x - y));
   });
 
-  test('loss loses the share that it says', () => {
+  test('loss drops the given fraction', () => {
     const run = runUnder([plan.loss({ at: 0, from: 'a', to: 'b', probability: 0.3 })], { until: s(10) });
     const share = heardFrom(run, 'b', 'a').length / 999;
     expect(Math.abs(share - 0.7)).toBeLessThan(0.05);
@@ -148,18 +148,18 @@ describe('a node fault', () => {
     expect(statusOf([FELT.crash], ms(205))).toBe('up');
   });
 
-  test('crash without end, or without restart, leaves the node down', () => {
+  test('crash without `for`, or without restart, leaves the node down', () => {
     expect(statusOf([plan.crash({ at, node: 'a' })], s(1))).toBe('crashed');
     expect(statusOf([plan.crash({ ...lasts, node: 'a', restart: false })], s(1))).toBe('crashed');
   });
 
-  test('restart crashes and boots at once, and starts a node that was left down', () => {
+  test('restart crashes and boots immediately, and starts a node that was left down', () => {
     expect(statusOf([FELT.restart], ms(101))).toBe('restarting');
     expect(statusOf([FELT.restart], ms(105))).toBe('up');
     expect(statusOf([plan.crash({ at: '50ms', node: 'a' }), FELT.restart], ms(105))).toBe('up');
   });
 
-  test('crash-loop crashes again and again and ends up', () => {
+  test('crash-loop crashes repeatedly and ends with the node up', () => {
     const { counts } = runUnder([FELT['crash-loop']]);
     expect(counts['F1']).toBe(3);
     for (const down of [105, 145, 185]) expect(statusOf([FELT['crash-loop']], ms(down))).toBe('crashed');
@@ -172,7 +172,7 @@ describe('a node fault', () => {
     expect(statusOf([loop], ms(150))).toBe('up');
   });
 
-  test('pause lets everything wait and then happen', () => {
+  test('pause delays all events until it ends', () => {
     const run = runUnder([FELT.pause]);
     expect(within(heardFrom(run, 'a', 'b'), ms(101), ms(199))).toBe(0);
     expect(within(heardFrom(run, 'a', 'b'), ms(199), ms(200))).toBe(ALL);
@@ -184,7 +184,7 @@ describe('a node fault', () => {
     ).toEqual([200, 210].map(ms));
   });
 
-  test('slow stretches work and delays messages', () => {
+  test('slow lengthens work and delays messages', () => {
     const worked = (fault?: Fault): number =>
       runUnder(fault === undefined ? [] : [fault]).seen('a').worked[10] as number;
     expect(worked(FELT.slow) - worked()).toBe(ms(4));
@@ -193,8 +193,8 @@ describe('a node fault', () => {
     expect(heardFrom(run, 'a', 'b')[25]).toBe(ms(261));
   });
 
-  test('slow counts the work in progress that it stretches', () => {
-    // Work of 2 ms has begun at 111 ms, and none begins before the next round.
+  test('slow counts the work in progress that it lengthens', () => {
+    // A 2 ms task starts at 111 ms, and no other starts before the next round.
     expect(runUnder([plan.slow({ at: '111.5ms', for: '1ms', node: 'a', factor: 10 })]).counts['F1']).toBe(1);
   });
 
@@ -209,7 +209,7 @@ describe('a clock fault', () => {
   const tick = (fault: Fault, i: number) =>
     runUnder([fault]).seen('a').ticks[i] as { at: number; wall: number; monotonic: number };
 
-  test('clock-offset makes the wall clock read wrong, which NTP does not see', () => {
+  test('clock-offset skews the wall clock, and NTP does not correct it', () => {
     expect(tick(FELT['clock-offset'], 18).wall).toBe(ms(1_190));
     expect(tick(FELT['clock-offset'], 25).wall).toBe(ms(260));
   });
@@ -220,7 +220,7 @@ describe('a clock fault', () => {
     expect(tick(step, 16).wall).toBe(ms(170));
   });
 
-  test('clock-step with an end jumps back', () => {
+  test('clock-step with a duration jumps back', () => {
     const faults = [plan.ntpLoss({ at: 0, node: 'a' }), plan.clockStep({ ...lasts, node: 'a', by: '-1s' })];
     const { ticks } = runUnder(faults).seen('a');
     expect([ticks[12]?.wall, ticks[22]?.wall]).toEqual([ms(130 - 1_000), ms(230)]);
@@ -234,7 +234,7 @@ describe('a clock fault', () => {
     expect(ticks.find(({ at: time }) => time === ms(140))?.monotonic).toBe(ms(120));
   });
 
-  test('clock-freeze stops one clock: the wall clock alone stops no timer', () => {
+  test('clock-freeze stops one clock, and a frozen wall clock stops no timer', () => {
     const wall = runUnder([
       plan.ntpLoss({ at: 0, node: 'a' }),
       plan.clockFreeze({ ...lasts, node: 'a', clock: 'wall' }),
@@ -266,16 +266,16 @@ describe('a disk fault', () => {
     runUnder([...faults, plan.restart({ at: '155ms', node: 'a' })]).seen('a').recovered;
   const numbers = (n: number): number[] => Array.from({ length: n }, (_, i) => i);
 
-  test('disk-slow stretches flushes', () => {
+  test('disk-slow lengthens flushes', () => {
     expect(runUnder([FELT['disk-slow']]).seen('a').flushed[10]).toBe(ms(115));
   });
 
-  test('disk-full fails writes and keeps what is there', () => {
+  test('disk-full fails writes and keeps existing data', () => {
     expect(new Set(runUnder([FELT['disk-full']]).seen('a').errors)).toEqual(new Set(['disk-full']));
     expect(recovered([FELT['disk-full']])).toEqual(numbers(9));
   });
 
-  test('fsync-fail fails flushes, and what they were for is never durable', () => {
+  test('fsync-fail fails flushes, and their writes never become durable', () => {
     expect(new Set(runUnder([FELT['fsync-fail']]).seen('a').errors)).toEqual(new Set(['fsync-failed']));
     expect(recovered([FELT['fsync-fail']])).toEqual(numbers(9));
   });
@@ -292,7 +292,7 @@ describe('a disk fault', () => {
     expect(runUnder([plan.tornWrite({ at, node: 'a' }), ...crashes]).counts['F1']).toBe(1);
   });
 
-  test('bit-rot damages the share that it says, and the same records every time', () => {
+  test('bit-rot corrupts the given fraction, and the same records every time', () => {
     const rot = plan.bitRot({ at: '2s', node: 'a', probability: 0.25 });
     const damaged = (): string[] =>
       runUnder([rot, plan.restart({ at: '2.001s', node: 'a' })], { until: s(2.1) }).seen('a').damaged;
@@ -302,7 +302,7 @@ describe('a disk fault', () => {
 });
 
 describe('a fault of many nodes', () => {
-  test('zone-outage takes a zone down, or cuts it off with its insides whole', () => {
+  test('zone-outage crashes a zone, or isolates it with its internal links intact', () => {
     const crashed = runUnder([FELT['zone-outage']], { until: ms(150) }).world.nodes.map(({ status }) => status);
     expect(crashed).toEqual(['crashed', 'crashed', 'up']);
     const isolated = runUnder([plan.zoneOutage({ ...lasts, zone: 'z1', mode: 'isolate' })]);
@@ -311,12 +311,12 @@ describe('a fault of many nodes', () => {
     expect(within(heardFrom(isolated, 'a', 'c'), ms(100), ms(200))).toBe(0);
   });
 
-  test('region-outage takes every zone of the region', () => {
+  test('region-outage affects every zone of the region', () => {
     const { world } = runUnder([FELT['region-outage']], { until: ms(150) });
     expect(world.nodes.map(({ status }) => status)).toEqual(['crashed', 'crashed', 'crashed']);
   });
 
-  test('correlated hits one after the other and ends for all at once', () => {
+  test('correlated fails nodes one after another, and ends for all together', () => {
     const states = (mode: 'crash' | 'pause', until: number) =>
       runUnder([plan.correlated({ ...lasts, nodes: ['c', 'a'], mode, stagger: '20ms' })], {
         until: ms(until),
@@ -341,14 +341,14 @@ describe('a load fault', () => {
     expect([rates[5], rates[12], rates[17], rates[22], rates[27]]).toEqual([1, 3, 6, 2, 1]);
   });
 
-  test('hot-key sends its share to one key', () => {
+  test('hot-key sends the given fraction to one key', () => {
     const run = runUnder([plan.hotKey({ at: 0, key: 'hot', share: 0.4, nodes: ['a'] })], { until: s(10) });
     const share = run.seen('a').ticks.filter(({ key }) => key === 'hot').length / run.seen('a').ticks.length;
     expect(Math.abs(share - 0.4)).toBeLessThan(0.05);
     expect(run.seen('b').ticks.every(({ key }) => key === 'own')).toBe(true);
   });
 
-  test('brown-out refuses its share of the requests and slows the rest', () => {
+  test('brown-out rejects the given fraction of requests and slows the rest', () => {
     const run = runUnder([plan.brownOut({ at: 0, node: 'a', probability: 0.5, factor: 3 })], { until: s(10) });
     const refused = run.seen('b').errors.filter((code) => code === 'unavailable').length;
     expect(Math.abs(refused / 500 - 0.5)).toBeLessThan(0.07);

@@ -47,7 +47,9 @@ const FAMILY_OF_KIND: Readonly<Record<string, FaultFamily>> = {
   clog: 'clog',
 };
 
-/** Kinds that the first profiles do not draw, so that a seed keeps its schedules. */
+/**
+ * The kinds that only profiles with `allKinds` generate, so that other profiles keep their schedules for a given seed.
+ */
 const LATER: readonly string[] = [
   'stall',
   'wipe',
@@ -57,7 +59,7 @@ const LATER: readonly string[] = [
   'bad-version',
 ];
 
-/** The family of a fault, or undefined for a crash or restart, which belong to several. */
+/** Returns the family of a fault, or undefined for a crash or restart, which belong to several. */
 function familyOf({ kind }: Fault): FaultFamily | undefined {
   if (kind.startsWith('clock') || kind === 'ntp-loss') return 'clock';
   if (kind.startsWith('partition') || kind === 'flapping' || kind === 'isolate') return 'partition';
@@ -77,7 +79,7 @@ const RESTRICTED = Object.values(PROFILES).filter(({ unrestricted }) => !unrestr
 const anyProfile = fc.constantFrom(...Object.values(PROFILES));
 const anyRestricted = fc.constantFrom(...RESTRICTED);
 
-/** How many nodes of each role are down at every instant at which somebody goes down. */
+/** Returns the largest number of nodes of each role that are down at the same time. */
 function mostDown(planned: readonly Fault[], { nodes }: NemesisTopology): Map<string, number> {
   const taking = [
     'crash',
@@ -105,8 +107,8 @@ function mostDown(planned: readonly Fault[], { nodes }: NemesisTopology): Map<st
   return most;
 }
 
-describe('whatever the world and the profile', () => {
-  test('a drawn schedule is valid, reads back as itself and keeps its budget', () => {
+describe('for any topology and profile', () => {
+  test('a generated schedule is valid, round-trips through JSON and respects its budget', () => {
     fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
@@ -117,7 +119,7 @@ describe('whatever the world and the profile', () => {
     );
   });
 
-  test('the same seed and number give the same schedule, whatever was drawn before', () => {
+  test('the same seed and number give the same schedule, whatever was generated before', () => {
     fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), fc.nat(50), (topology, profile, seed, k) => {
         const once = () => drawSchedule(topology, profile, {}, scheduleStream(`${seed}`, profile, k));
@@ -129,7 +131,7 @@ describe('whatever the world and the profile', () => {
     );
   });
 
-  test('a restricted profile heals in time, lets nothing go for good and leaves most nodes of a role up', () => {
+  test('a restricted profile heals in time, has no permanent fault and keeps a majority of each role up', () => {
     fc.assert(
       fc.property(topologies(), anyRestricted, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
@@ -148,7 +150,7 @@ describe('whatever the world and the profile', () => {
     );
   });
 
-  test('limits on times, numbers, families, roles and nodes are kept', () => {
+  test('limits on times, counts, families, roles and nodes are respected', () => {
     const anyLimits = fc.record({
       quietBefore: fc.integer({ min: 0, max: 300 }).map((n) => ms(n)),
       quietAfter: fc.integer({ min: 0, max: 300 }).map((n) => ms(n)),
@@ -197,20 +199,20 @@ function expectAllowed(fault: Fault, { nodes }: NemesisTopology, limits: Nemesis
   }
 }
 
-describe('what is drawn', () => {
+describe('generated faults', () => {
   const drawn = (profile: string, runs: number, topology = FIVE): Fault[] =>
     Array.from({ length: runs }, (_, k) =>
       drawSchedule(topology, profileNamed(profile), {}, scheduleStream('s', profileNamed(profile), k)),
     ).flat();
 
-  test('the unrestricted profile draws every kind of fault but those that came later', () => {
+  test('the unrestricted profile generates every kind of fault except those that need allKinds', () => {
     const zones: NemesisTopology = { nodes: [...replicas(6, 3), ...clients(2)], end: s(20) };
     const kinds = new Set(
       [zones, { ...zones, nodes: zones.nodes.map((node, i) => ({ ...node, role: 'replica', region: `r${i % 2}` })) }]
         .flatMap((topology) => drawn('safety', 600, topology))
         .map(({ kind }) => kind),
     );
-    // `restart` comes with the disks that failed.
+    // `restart` accompanies disk failures.
     expect([...kinds].toSorted()).toEqual(
       [
         ...Object.keys(FAMILY_OF_KIND).filter((kind) => !LATER.includes(kind)),
@@ -227,7 +229,7 @@ describe('what is drawn', () => {
     );
   });
 
-  test('a profile with all kinds draws also those that came later', () => {
+  test('profiles with allKinds also generate the remaining kinds', () => {
     const kinds = new Set(
       Object.values(PROFILES).flatMap(({ name, allKinds }) =>
         allKinds === true ? drawn(name, 100).map(({ kind }) => kind) : [],
@@ -236,7 +238,7 @@ describe('what is drawn', () => {
     expect([...kinds]).toEqual(expect.arrayContaining([...LATER]));
   });
 
-  test('about half of the families are off in a schedule of a swarm, and never all', () => {
+  test('swarm testing disables about half of the families in a schedule, and never all', () => {
     const profile = { ...profileNamed('mixed'), maxFaults: 40, severity: 4 };
     let on = 0;
     for (let k = 0; k < 60; k++) {
@@ -250,18 +252,19 @@ describe('what is drawn', () => {
     expect(on / 60).toBeLessThan(8);
   });
 
-  test('partitions come in every mode: by a coin, one alone, by size, in halves, with a bridge', () => {
+  test('partitions come in every mode: uniform, one isolated, by size, in halves and with a bridge', () => {
     const sizes = new Set<string>();
     for (const fault of drawn('partitions', 300)) {
       if (fault.kind !== 'partition') continue;
       const replicasIn = fault.groups.map((group) => group.filter((name) => name.startsWith('n')).length).toSorted();
       sizes.add(replicasIn.join('|'));
     }
-    // 5 replicas: a minority of 1 or 2 against the rest; 2 against 2 leaves out the bridge; 0 by a coin.
+    // With 5 replicas, a minority of 1 or 2 faces the rest, and 2 against 2 leaves out the bridge. A uniform split can
+    // give 0.
     expect([...sizes]).toEqual(expect.arrayContaining(['1|4', '2|3', '2|2']));
   });
 
-  test('a swizzled clog takes nodes one after the other and lets them go in another order', () => {
+  test('a swizzle-clog clogs nodes one by one and releases them in another order', () => {
     let swizzled = 0;
     for (let k = 0; k < 400; k++) {
       const limits = resolveLimits({}, FIVE, false);
@@ -281,7 +284,7 @@ describe('what is drawn', () => {
     expect(swizzled).toBeGreaterThan(150);
   });
 
-  test('a disk that does not sync is drawn for a quorum only, and its node starts again when it works', () => {
+  test('a failing fsync is generated only if a quorum survives, and its node restarts afterwards', () => {
     const profile = profileNamed('disks');
     let failing = 0;
     for (let k = 0; k < 200; k++) {
@@ -299,7 +302,7 @@ describe('what is drawn', () => {
     expect(pair.filter(({ kind }) => kind === 'fsync-fail')).toEqual([]);
   });
 
-  test('a zone goes out as a whole when few enough nodes of a role are in it, and in part otherwise', () => {
+  test('a whole zone fails if it holds few enough nodes of each role, and otherwise part of it', () => {
     const spread = drawn('zones', 100, { nodes: replicas(5, 5), end: s(20) });
     expect(spread.some(({ kind }) => kind === 'zone-outage')).toBe(true);
     const narrow = drawn('zones', 100, { nodes: replicas(4, 2), end: s(20) });
@@ -308,7 +311,7 @@ describe('what is drawn', () => {
   });
 });
 
-describe('limits that make no sense', () => {
+describe('invalid limits', () => {
   test.each<[NemesisLimits, string]>([
     [{ spare: ['n9'] }, 'limits.spare[0]: got "n9", expected a node: n1, n2, n3'],
     [{ families: ['crush' as FaultFamily] }, 'limits.families[0]: got "crush"'],
@@ -324,12 +327,12 @@ describe('limits that make no sense', () => {
     [{ quietAfter: 'soon' }, 'limits.quietAfter: got "soon"'],
     [{ maxConcurrentDown: 'most' as never }, 'limits.maxConcurrentDown: got "most", expected a whole number'],
     [{ maxFault: 1 } as NemesisLimits, 'limits.maxFault: got 1, expected one of the fields'],
-  ])('are refused with the field and the value: %j', (limits, message) => {
+  ])('are rejected with the field and the value: %j', (limits, message) => {
     expect(() => draw(FIVE, 'mixed', limits, 1)).toThrow(message);
     expect(() => draw(FIVE, 'mixed', limits, 1)).toThrow(ConfigError);
   });
 
-  test('an unknown profile is met with the one that was meant', () => {
+  test('an unknown profile is rejected with a suggestion', () => {
     expect(() => profileNamed('partition')).toThrow('did you mean "partitions"?');
   });
 });

@@ -11,7 +11,10 @@ interface Peer {
   take(p: object): void;
 }
 
-/** A primary sends 1 MB to a new replica, and at once 100 bytes to its follower. Returns when each arrives, in ms. */
+/**
+ * A primary sends 1 MB to a new replica, and then immediately 100 bytes to its follower. Returns the arrival times in
+ * ms.
+ */
 function arrivals(faults: readonly Fault[], direction: 'out' | 'in' = 'out'): Record<string, number> {
   const at: Record<string, number> = {};
   const world = newWorld();
@@ -51,7 +54,7 @@ function arrivals(faults: readonly Fault[], direction: 'out' | 'in' = 'out'): Re
 describe('the bandwidth of a node', () => {
   const bytesPerSecond = 1_000_000;
 
-  test('is shared by its links: a copy to one replica delays what is for the other', () => {
+  test('is shared by its links, so a transfer to one replica delays messages to the other', () => {
     expect(arrivals([bandwidth({ at: 0, bytesPerSecond })])).toEqual({ replica: 1_011, follower: 11.1 });
     expect(arrivals([nodeBandwidth({ at: 0, node: 'primary', bytesPerSecond })])).toEqual({
       replica: 1_011,
@@ -59,7 +62,7 @@ describe('the bandwidth of a node', () => {
     });
   });
 
-  test('limits what it receives, too, and nobody else', () => {
+  test('also limits incoming traffic, and affects no other node', () => {
     expect(arrivals([nodeBandwidth({ at: 0, node: 'replica', bytesPerSecond })], 'in')).toEqual({ replica: 1_011.1 });
     expect(arrivals([nodeBandwidth({ at: 0, node: 'follower', bytesPerSecond })])).toEqual({
       replica: 11,

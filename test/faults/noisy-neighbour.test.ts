@@ -5,13 +5,13 @@ import { Injector } from '../../sim/faults/inject/injector.ts';
 import { schedule } from '../../sim/faults/core/schedule.ts';
 import { drive, newWorld, runner } from '../support/bare-world.ts';
 
-test('a noisy neighbour slows the nodes of its host at the same times, and leaves the usual request alone', () => {
+test('a noisy neighbour slows all nodes on its host at the same times, and leaves typical requests unaffected', () => {
   const slow: Record<string, number[]> = {};
   const world = newWorld();
   for (const id of ['a', 'b', 'elsewhere']) {
     const late: number[] = (slow[id] = []);
     world.node(id, {
-      // Every 20 ms a request that takes 1 ms.
+      // One request every 20 ms, each taking 1 ms.
       actor: runner(function* (ctx) {
         for (let n = 0; n < 1_000; n++) {
           yield* ctx.sleep(ms(20) * (n + 1) - world.now);
@@ -29,7 +29,7 @@ test('a noisy neighbour slows the nodes of its host at the same times, and leave
   const { a = [], b = [], elsewhere = [] } = slow;
   expect(b).toEqual(a);
   expect(elsewhere).toEqual([]);
-  // Busy for about a sixth of 15 s, in several bursts, and not after its end.
+  // The neighbour is busy for about a sixth of 15 s, in several bursts, and never after the fault ends.
   expect(a.length).toBeGreaterThan(40);
   expect(a.length).toBeLessThan(300);
   expect(a.filter((n, i) => i > 0 && n > (a[i - 1] as number) + 1).length).toBeGreaterThan(4);

@@ -1,4 +1,4 @@
-/** One fault of every kind that a busy world (busy-world.ts) feels, and what tests say about them. */
+/** One fault of every kind that has an effect on the busy world (busy-world.ts), and helpers to test them. */
 import * as plan from '../../sim/faults/constructors/index.ts';
 import type { Fault, FaultKind } from '../../sim/faults/core/fault.ts';
 import { uniform } from '../../sim/random/distribution.ts';
@@ -6,12 +6,12 @@ import { runUnder } from './busy-world.ts';
 
 export const at = '100ms';
 export const lasts = { at, for: '100ms' } as const;
-/** Pings that a node hears from another while a 100 ms fault lasts, without the fault. */
+/** The number of pings that a node receives from another in 100 ms without faults. */
 export const ALL = 10;
 export const statusOf = (faults: readonly Fault[], until: number): string =>
   runUnder(faults, { until }).world.named('a').status;
 
-/** One fault of each kind that a busy world feels. */
+/** One fault of each kind that has an effect on the busy world. */
 export const FELT: Record<FaultKind, Fault> = {
   crash: plan.crash({ ...lasts, node: 'a' }),
   restart: plan.restart({ at, node: 'a' }),
@@ -57,5 +57,5 @@ export const FELT: Record<FaultKind, Fault> = {
   'brown-out': plan.brownOut({ ...lasts, node: 'a', probability: 1 }),
 };
 
-/** Crashes a in the middle of a flush. */
+/** Crashes node a in the middle of a flush. */
 export const withPending = plan.crash({ at: '110.5ms', for: '20ms', node: 'a' });

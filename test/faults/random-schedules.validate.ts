@@ -6,7 +6,7 @@ import { parseSchedule, withoutFault } from '../../sim/faults/core/schedule.ts';
 import { anySchedule, PLACES } from './arbitraries.ts';
 import { runUnder } from './busy-world.ts';
 
-/** Schedules whose faults all begin within 300 ms and last at most that long. */
+/** Schedules whose faults all start within 300 ms and last at most that long. */
 const soon = anySchedule.map((faults) =>
   parseSchedule(faults, PLACES).map((fault) => {
     const at = fault.at % ms(300);
@@ -17,8 +17,8 @@ const soon = anySchedule.map((faults) =>
 );
 const transport = fc.constantFrom('datagram' as const, 'stream' as const);
 
-describe('whatever the schedule', () => {
-  test('messages are conserved, and the same run comes out twice', () => {
+describe('for any schedule', () => {
+  test('messages are conserved, and the run is deterministic', () => {
     fc.assert(
       fc.property(soon, transport, (faults, kind) => {
         const run = () => runUnder(faults, { until: ms(600), links: { transport: kind } });
@@ -32,7 +32,7 @@ describe('whatever the schedule', () => {
     );
   });
 
-  test('a fault that begins later than the run changes nothing of it', () => {
+  test('a fault that starts after the end of the run has no effect', () => {
     fc.assert(
       fc.property(soon, (faults) => {
         const first = faults[0];
@@ -46,7 +46,7 @@ describe('whatever the schedule', () => {
     );
   });
 
-  test('everything is as it was once the last fault has ended', () => {
+  test('all effects are undone once the last fault has ended', () => {
     const instants = ['restart', 'destroy', 'bit-rot', 'connection-reset'];
     const lasting = soon.map((faults) =>
       faults.map((fault) => (instants.includes(fault.kind) ? fault : ({ for: ms(50), ...fault } as Fault))),

@@ -29,7 +29,7 @@ const errorOf = (act: () => unknown): unknown => {
 };
 
 describe('a schedule as JSON', () => {
-  test.each(FAULT_KINDS)('reads back as it was written: %s', (kind) => {
+  test.each(FAULT_KINDS)('round-trips: %s', (kind) => {
     fc.assert(
       fc.property(faultOfKind(kind), (json) => {
         const read = parseSchedule([json], PLACES);
@@ -40,7 +40,7 @@ describe('a schedule as JSON', () => {
     );
   });
 
-  test('as a whole reads back with its order and ids', () => {
+  test('round-trips as a whole, with its order and ids', () => {
     fc.assert(
       fc.property(anySchedule, (json) => {
         const read = parseSchedule(json, PLACES);
@@ -51,7 +51,7 @@ describe('a schedule as JSON', () => {
     );
   });
 
-  test('writes durations as people do', () => {
+  test('writes human-readable durations', () => {
     const faults = schedule([
       plan.clockStep({ node: 'n1', at: '1.5s', by: '-250ms' }),
       plan.jitter({ at: ms(200), extra: exponential({ mean: '10ms' }), from: 'n1' }),
@@ -188,33 +188,36 @@ const MISTAKES: [label: string, fault: unknown, field: string, value: string, ex
   ['an id with a space', { kind: 'pause', at, node: 'n1', id: 'a b' }, '.id', '"a b"', /an id of/],
 ];
 
-describe('a mistake in a schedule', () => {
-  test.each(MISTAKES)('%s is told with field, value and expectation', (_label, fault, field, value, expected) => {
-    const good = { kind: 'pause', at, node: 'n1' };
-    const error = errorOf(() => parseSchedule([good, good, fault], KNOWN));
-    expect(error).toBeInstanceOf(ConfigError);
-    expect((error as Error).message.startsWith(`faults[2]${field}: got ${value}, expected `)).toBe(true);
-    expect((error as ConfigError).expected).toMatch(expected);
-  });
+describe('an error in a schedule', () => {
+  test.each(MISTAKES)(
+    '%s is reported with the field, the value and the expectation',
+    (_label, fault, field, value, expected) => {
+      const good = { kind: 'pause', at, node: 'n1' };
+      const error = errorOf(() => parseSchedule([good, good, fault], KNOWN));
+      expect(error).toBeInstanceOf(ConfigError);
+      expect((error as Error).message.startsWith(`faults[2]${field}: got ${value}, expected `)).toBe(true);
+      expect((error as ConfigError).expected).toMatch(expected);
+    },
+  );
 
-  test('such as an id used twice is told', () => {
+  test('such as a duplicate id is reported', () => {
     const fault = { kind: 'pause', at, node: 'n1', id: 'x' };
     expect(() => parseSchedule([fault, fault])).toThrow(
       'faults[1].id: got "x", expected an id that no other fault has',
     );
   });
 
-  test('such as no list at all is told', () => {
+  test('such as a value that is not a list is reported', () => {
     expect(() => parseSchedule({})).toThrow('faults: got {}, expected a list of faults');
   });
 
-  test('made by an author names the constructor and the field', () => {
+  test('made in code names the constructor and the field', () => {
     expect(() => plan.loss({ at: 0, probability: 2 })).toThrow(
       'loss.probability: got 2, expected a number from 0 to 1',
     );
   });
 
-  test('never ends in anything but a ConfigError, whatever the JSON', () => {
+  test('is always a ConfigError, for any JSON', () => {
     const junk = fc.oneof(
       fc.constantFrom<unknown>(null, true, '', '*', -1, 0.5, 1e300, [], {}, [[]], '__proto__', '5ms', NaN, Infinity),
       fc.jsonValue(),
@@ -227,7 +230,7 @@ describe('a mistake in a schedule', () => {
     const outcomes = { read: 0, refused: 0 };
     fc.assert(
       fc.property(anySchedule, fc.array(mutation, { maxLength: 3 }), (json, mutations) => {
-        // Each cloned on its own: junk that two of them share, put into itself, would be a cycle, which no JSON has.
+        // Clone each one separately. Shared junk inserted into itself would form a cycle, which JSON cannot have.
         const mutated = mutations
           .map((mutation) => structuredClone(mutation))
           .reduce(mutate, JSON.parse(JSON.stringify(json)) as unknown);
@@ -242,7 +245,7 @@ describe('a mistake in a schedule', () => {
   });
 });
 
-/** Puts junk at one place of a JSON value: instead of a part, or as one more field. */
+/** Inserts junk into a JSON value, either replacing a part or as an extra field. */
 function mutate(json: unknown, { where, key, junk }: { where: number; key: string; junk: unknown }): unknown {
   const places: [Record<string, unknown>, string][] = [];
   const walk = (value: unknown): void => {
@@ -268,7 +271,7 @@ describe('a schedule', () => {
     plan.pause({ node: 'n3', at: '1s', id: 'mine' }),
   ]);
 
-  test('is sorted by time, then by the order given, and names what has no name', () => {
+  test('is sorted by time and then by input order, and assigns missing ids', () => {
     expect(three.map(({ id, at }) => [id, at])).toEqual([
       ['F1', s(1)],
       ['mine', s(1)],
@@ -276,16 +279,16 @@ describe('a schedule', () => {
     ]);
   });
 
-  test('keeps the ids of the others when one is taken out', () => {
+  test('keeps the other ids when a fault is removed', () => {
     expect(schedule(withoutFault(three, 'F1')).map(({ id }) => id)).toEqual(['mine', 'F2']);
   });
 
-  test('never gives a name that is taken', () => {
+  test('never assigns an id that is taken', () => {
     const faults = schedule([plan.pause({ node: 'n1', at: 0 }), plan.pause({ node: 'n1', at: 1, id: 'F1' })]);
     expect(faults.map(({ id }) => id)).toEqual(['F2', 'F1']);
   });
 
-  test('refuses a fault that was written by hand and is wrong', () => {
+  test('rejects an invalid hand-written fault', () => {
     expect(() => schedule([{ id: '', kind: 'pause', at: 1.5, node: 'n1' }])).toThrow('faults[0].at: got 1.5');
   });
 
@@ -312,7 +315,7 @@ describe('a schedule', () => {
   });
 });
 
-describe('a fault in one line', () => {
+describe('the description of a fault', () => {
   const lines: [Fault, string][] = [
     [plan.partition({ at, groups: plan.split(['n1', 'n2', 'n3', 'n4', 'n5'], 2) }), 'partition {n1,n2} | {n3,n4,n5}'],
     [plan.partition({ at, groups: [['n1'], ['*']] }), 'partition {n1} | the rest'],
@@ -329,11 +332,11 @@ describe('a fault in one line', () => {
     [plan.correlated({ at, nodes: ['n1', 'n2'], stagger: '2s' }), 'crash {n1,n2} 2s apart'],
     [plan.hotKey({ at, key: 'k7', share: 0.9 }), 'hot key k7: 90 % of all'],
   ];
-  test.each(lines)('%#: says what happens', (fault, text) => {
+  test.each(lines)('%#: describes the fault', (fault, text) => {
     expect(faultText(fault)).toBe(text);
   });
 
-  test('names a few of many, and all where it is asked to', () => {
+  test('abbreviates long lists of nodes, unless all are requested', () => {
     const nodes = Array.from({ length: 40 }, (_, i) => `n${i + 1}`);
     const spike = plan.trafficSpike({ at, nodes, factor: 3 });
     expect(faultText(spike)).toBe('traffic of {n1,n2,n3,n4 and 36 more} ×3');
@@ -342,7 +345,7 @@ describe('a fault in one line', () => {
     expect(faultText(plan.partitionPartial({ at, pairs }))).toMatch(/^partition n1 ↮ hub, .*, n4 ↮ hub and 36 more$/);
   });
 
-  test('has a text of its own for every kind', () => {
+  test('is different for every kind', () => {
     fc.assert(
       fc.property(fc.tuple(...FAULT_KINDS.map(faultOfKind)), (faults) => {
         const texts = schedule(faults as unknown as Fault[]).map(faultText);
@@ -375,7 +378,7 @@ describe('targetsOf', () => {
     expect(targetsOf(plan.zoneOutage({ at, zone: 'z2' }))).toEqual([]);
   });
 
-  test('finds those in a zone when it is told where nodes are', () => {
+  test('finds the nodes in a zone if their locations are given', () => {
     expect(targetsOf(plan.zoneOutage({ at, zone: 'z2' }), places)).toEqual(['b']);
     expect(targetsOf(plan.partition({ at, groups: [['b'], ['*']] }), places)).toEqual(['b', 'a']);
   });

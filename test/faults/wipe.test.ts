@@ -14,7 +14,7 @@ interface Replica {
   get(p: object): string;
 }
 
-/** It answers when the write is durable. */
+/** Responds once the write is durable. */
 const replica = defineActor<{ value: string }, Replica>({
   role: 'replica',
   init: () => ({ value: 'nothing' }),
@@ -29,7 +29,7 @@ const replica = defineActor<{ value: string }, Replica>({
   },
 });
 
-/** Writes to a majority that lacks c, and later reads from a majority that lacks a. */
+/** Writes to a majority without c, and later reads from a majority without a. */
 function readAfter(fault: Fault): readonly string[] {
   const world = newWorld();
   const group = ['a', 'b', 'c'].map((id): NodeRef<Replica> => world.node(id, { actor: replica }));
@@ -64,7 +64,7 @@ describe('a wipe', () => {
     expect(readAfter(wipe(when))).toEqual(['acknowledged', 'nothing,nothing']);
   });
 
-  test('is a crash otherwise: the node comes back at its end, and without an end by a restart', () => {
+  test('otherwise acts like a crash: the node restarts when it ends, or after a restart fault', () => {
     const lasting = [wipe({ node: 'a', at: '100ms', for: '50ms' })];
     expect(statusOf(lasting, ms(149))).toBe('crashed');
     expect(statusOf(lasting, ms(156))).toBe('up');
@@ -73,7 +73,7 @@ describe('a wipe', () => {
     expect(statusOf([...left, restart({ node: 'a', at: '200ms' })], ms(300))).toBe('up');
   });
 
-  test('takes the disk of a node that is down, paused or booting, too', () => {
+  test('also erases the disk of a node that is down, paused or booting', () => {
     const hit = wipe({ node: 'a', at: '152ms', for: '20ms' });
     for (const before of [
       crash({ node: 'a', at: '100ms', for: '100ms' }),
@@ -87,7 +87,7 @@ describe('a wipe', () => {
     expect(runUnder([crash({ node: 'a', at: '100ms', for: '100ms' })]).seen('a').recovered).not.toEqual([]);
   });
 
-  test('has no effect on a node that is gone', () => {
+  test('has no effect on a destroyed node', () => {
     expect(
       runUnder([destroy({ node: 'a', at: '100ms' }), wipe({ node: 'a', at: '150ms', for: '10ms' })]).counts['F2'],
     ).toBe(0);

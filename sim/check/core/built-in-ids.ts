@@ -28,7 +28,10 @@ const ID_BY_TITLE: ReadonlyMap<string, string> = new Map([
   ['no request below the limit is rejected', 'nothing below the limit is refused'],
   ['only a member raises its own incarnation', 'incarnations only grow, by their owners'],
   ['membership updates follow the precedence rules', 'opinions give way to higher precedence only'],
-  ['a dead member rejoins only with a higher incarnation', 'nobody comes back from the dead without a higher incarnation'],
+  [
+    'a dead member rejoins only with a higher incarnation',
+    'nobody comes back from the dead without a higher incarnation',
+  ],
 ]);
 
 /** Returns the `name` of a built-in check, and its `id` if that differs. `group` is appended to both in parentheses. */

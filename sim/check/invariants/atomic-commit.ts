@@ -97,8 +97,7 @@ const WAITS = 'no participant blocks for ever';
 export function atomicCommitInvariants<S>(given: AtomicCommitOptions<S>): readonly Check[] {
   const options = checkOptions(given, ATOMIC_COMMIT_OPTIONS, 'atomicCommitInvariants');
   const { maxWait, mayBlock = true } = options;
-  const bound =
-    maxWait === undefined ? undefined : parseDuration(maxWait, 'atomicCommitInvariants.maxWait');
+  const bound = maxWait === undefined ? undefined : parseDuration(maxWait, 'atomicCommitInvariants.maxWait');
   const decided = ({ decided: count }: CommitReading<S>): string => `${count} transactions decided`;
   return sharedChecks<CommitReading<S>>({
     ...options,

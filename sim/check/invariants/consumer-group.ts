@@ -144,7 +144,10 @@ class GroupReading<S> implements Reading {
     const highest = this.committed.get(partition);
     if (highest === undefined || committed > highest.offset) {
       this.committed.set(partition, { offset: committed, id, generation });
-    } else if (committed < highest.offset && !(this.options.lateConfirmations === true && generation < highest.generation)) {
+    } else if (
+      committed < highest.offset &&
+      !(this.options.lateConfirmations === true && generation < highest.generation)
+    ) {
       this.breaches.report(FORWARD, {
         sentence: `${id} rewinds partition ${partition} to offset ${committed}, although ${highest.id} had committed it up to ${highest.offset}`,
         nodes: [id, highest.id],

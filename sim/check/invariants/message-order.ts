@@ -71,7 +71,8 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
     const aside = new Set(deadLettered(view));
-    const kept = (publish: Operation): string | undefined => (aside.has(idOf(publish)) ? undefined : orderingKey(publish));
+    const kept = (publish: Operation): string | undefined =>
+      aside.has(idOf(publish)) ? undefined : orderingKey(publish);
     const lanes = lanesOf(view.operations, kept, subscriber);
     let compared = 0;
     for (const [which, messages] of lanes) {
