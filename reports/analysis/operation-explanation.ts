@@ -50,7 +50,7 @@ export interface OperationExplanation {
 
 const WORDS: OperationExplanation['words'] = {
   legal: 'valid',
-  evidence: 'conflicts with it',
+  evidence: 'involved in the violation',
   illegal: 'first invalid operation',
   beside: 'concurrent',
 };

@@ -1,10 +1,10 @@
 import type { TraceData } from '../../sim/trace/trace.ts';
 import { staleRead } from '../support/register-result.ts';
 
-/** Length of the run, µs. */
+/** The duration of the run, in µs. */
 export const RUN = 10_000_000;
 
-/** Messages among eleven nodes with payloads that hardly repeat. */
+/** Returns a trace of messages among eleven nodes, with payloads that rarely repeat. */
 export function busyTrace(messages: number): TraceData {
   let state = 1;
   const draw = (below: number): number => (state = (state * 48_271) % 2_147_483_647) % below;

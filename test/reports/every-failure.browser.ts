@@ -7,11 +7,11 @@ import { describeInBrowser } from '../support/browser.ts';
 import { inShard, SHARDS } from '../support/shard.ts';
 import { compared, PageFolder, saidAgain, visit } from './recorded-page.ts';
 
-/** scenarios.test.ts holds each to what it expects. */
+/** scenarios.test.ts verifies that each of these meets its expectation. */
 const failing = inShard(scenarios.filter((one) => one.expect(readParams(one.params)).kind === 'violates'));
 const names = failing.map(({ name }) => name);
 
-/** What becomes of a failing scenario without each of its faults. */
+/** Returns the outcome of a failing scenario without each of its faults. */
 function necessityOf(scenario: Scenario): readonly NecessityRow[] {
   const result = run(scenario, { seed: scenario.seed });
   const { seed, params, schedule } = result;
@@ -19,7 +19,10 @@ function necessityOf(scenario: Scenario): readonly NecessityRow[] {
   return necessity(scenario, { seed, params, faults: parseSchedule(schedule) }, { property });
 }
 
-/** Unticks the first fault that the table calls needed, and ticks it again; undefined when there is none. */
+/**
+ * Disables the first necessary fault, enables it again, and returns the comparison. Returns undefined if no fault is
+ * necessary.
+ */
 const averted = async (page: Page): Promise<string | undefined> => {
   const needed = page.locator('#faults tr', { hasText: '✓ passes' });
   if ((await needed.count()) === 0) return undefined;
@@ -31,14 +34,14 @@ const averted = async (page: Page): Promise<string | undefined> => {
   return text;
 };
 
-describeInBrowser('in its page', (browser) => {
+describeInBrowser('in the HTML report', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
     folder = await PageFolder.of(names);
   });
   afterAll(() => folder.remove());
 
-  test('every bundled scenario that fails comes to its digest; without a fault that is needed it holds, and with it again it fails', async () => {
+  test('every failing bundled scenario replays to its digest, holds without a necessary fault, and fails again with it', async () => {
     const left = [...failing];
     const said: [string, string][] = [];
     const [holds, averts]: [string[], string[]] = [[], []];
@@ -52,7 +55,7 @@ describeInBrowser('in its page', (browser) => {
         said.push([name, await saidAgain(page)]);
         const text = await averted(page);
         if (text?.includes('✓ holds: ') === true) holds.push(name);
-        // As it was: the line on the digest stands there once more.
+        // After the reset, the status line shows the digest result again.
         said.push([name, await saidAgain(page)]);
         complained.push(...complaints.map((complaint) => `${name}: ${complaint}`));
         await close();
@@ -60,7 +63,7 @@ describeInBrowser('in its page', (browser) => {
     };
     await Promise.all([worker(), worker(), worker()]);
     for (const [name, text] of said)
-      expect([name, text]).toEqual([name, expect.stringMatching(/^✓ Run again in this page: digest equal/)]);
+      expect([name, text]).toEqual([name, expect.stringMatching(/^✓ Replayed in the browser: digest matches/)]);
     expect([...new Set(said.map(([name]) => name))].sort()).toEqual(names.toSorted());
     expect(averts.length).toBeGreaterThan(10 / SHARDS);
     expect(holds.sort()).toEqual(averts.sort());

@@ -32,11 +32,11 @@ interface TraceEvent {
   readonly id?: number;
 }
 
-describe("Chrome's trace events", () => {
+describe('Chrome trace events', () => {
   const eventsOf = (result: RunResult): TraceEvent[] =>
     (JSON.parse(chromeTrace(result)) as { traceEvents: TraceEvent[] }).traceEvents;
 
-  test('have an arrow from every sending to its arrival, never backwards in time', () => {
+  test('have an arrow from every send to its delivery, never backwards in time', () => {
     const events = eventsOf(toy);
     const starts = new Map(events.filter(({ ph }) => ph === 's').map((event) => [event.id, event]));
     const ends = events.filter(({ ph }) => ph === 'f');
@@ -45,7 +45,7 @@ describe("Chrome's trace events", () => {
     for (const end of ends) expect(end.ts).toBeGreaterThanOrEqual(starts.get(end.id)?.ts ?? Infinity);
   });
 
-  test('begin and end every operation once, in this order', () => {
+  test('begin and then end every operation exactly once', () => {
     const events = eventsOf(toy);
     const [begun, ended] = ['b', 'e'].map(
       (ph) => new Map(events.filter((one) => one.ph === ph).map((one) => [one.id, one])),
@@ -54,14 +54,14 @@ describe("Chrome's trace events", () => {
     for (const [id, { ts }] of begun ?? []) expect(ended?.get(id)?.ts).toBeGreaterThanOrEqual(ts);
   });
 
-  test('show when a node had crashed, and the fault that did it', () => {
+  test('show when a node was down, and the fault that crashed it', () => {
     const events = eventsOf(toy);
     const down = events.find(({ name, ph }) => name === 'crashed' && ph === 'X');
     expect([down?.ts, down?.dur]).toEqual([3_000_000, 1_000_000]);
     expect(events.some(({ name, ph, ts }) => name.startsWith('F1 crash') && ph === 'X' && ts === 3_000_000)).toBe(true);
   });
 
-  test('keep slices of one track apart or nested, as the format demands', () => {
+  test('keep the slices of a track disjoint or nested, as the format requires', () => {
     const tracks = new Map<string, TraceEvent[]>();
     for (const event of eventsOf(recorded).filter(({ ph }) => ph === 'X')) {
       const key = `${event.pid}/${event.tid}`;
@@ -73,19 +73,19 @@ describe("Chrome's trace events", () => {
   });
 });
 
-describe('a log for ShiViz', () => {
+describe('the ShiViz log', () => {
   const entries = [...shivizLog(recorded).matchAll(/(?<event>.*)\n(?<host>\S*) (?<clock>{.*})/g)].map(({ groups }) => ({
     host: groups?.['host'] ?? '',
     clock: JSON.parse(groups?.['clock'] ?? '{}') as Record<string, number>,
     event: groups?.['event'] ?? '',
   }));
 
-  test('is read whole by the parser that ShiViz has by default', () => {
+  test('is fully parsed by ShiViz’s default regular expression', () => {
     expect(entries.length * 2).toBe(shivizLog(recorded).trimEnd().split('\n').length);
     expect(entries.length).toBeGreaterThan(500);
   });
 
-  test('counts each host in its own entry by one at a time, and knows of no event that has not happened', () => {
+  test('increments each host’s own clock by one, and never refers to a future event', () => {
     const seen = new Map<string, number>();
     for (const { host, clock } of entries) {
       expect(clock[host]).toBe((seen.get(host) ?? 0) + 1);
@@ -94,13 +94,13 @@ describe('a log for ShiViz', () => {
     }
   });
 
-  test('keeps nodes apart whose names differ in spaces only', () => {
+  test('distinguishes nodes whose names differ only in spaces', () => {
     const named = JSON.stringify(toy).replaceAll('"server"', '"a b"').replaceAll('"client"', '"a_b"');
     const hosts = [...shivizLog(JSON.parse(named) as RunResult).matchAll(/^(\S+) \{/gm)].map(([, host]) => host);
     expect([...new Set(hosts)].toSorted()).toEqual(['a%20b', 'a_b']);
   });
 
-  test('hands on what the sender knew', () => {
+  test('propagates the sender’s vector clock', () => {
     const sent = entries.findIndex(({ host, event }) => host === 'n1' && / send append to n2/.test(event));
     const arrived = entries
       .slice(sent)
@@ -125,14 +125,14 @@ describe('OpenTelemetry spans', () => {
       ({ scopeSpans }) => scopeSpans.flatMap(({ spans }) => spans),
     );
 
-  test('are one for each operation and message, with ids of their own', () => {
+  test('include one span with a unique id for each operation and message', () => {
     const spans = spansOf(toy);
     expect(spans.length).toBe(toy.operations.length + countOf(toy, 'send'));
     expect(new Set(spans.map(({ spanId }) => spanId)).size).toBe(spans.length);
     for (const { traceId, spanId } of spans) expect([traceId.length, spanId.length]).toEqual([32, 16]);
   });
 
-  test('put the messages of an operation under it, from request to reply', () => {
+  test('nest the request and the response under their operation', () => {
     const spans = spansOf(toy);
     const operation = spans.find(({ name }) => name.startsWith('add total'));
     const family = spans.filter(({ traceId }) => traceId === operation?.traceId);
@@ -141,7 +141,7 @@ describe('OpenTelemetry spans', () => {
     expect(family.some(({ parentSpanId }) => parentSpanId === request?.spanId)).toBe(true);
   });
 
-  test('never end before they begin, nor begin before their parent', () => {
+  test('never end before they start, or start before their parent', () => {
     const spans = spansOf(recorded);
     const byId = new Map(spans.map((span) => [span.spanId, span]));
     for (const { startTimeUnixNano: start, endTimeUnixNano: end, parentSpanId } of spans) {
@@ -151,15 +151,15 @@ describe('OpenTelemetry spans', () => {
     }
   });
 
-  test('say what was dropped and why', () => {
+  test('report dropped messages with the reason', () => {
     expect(spansOf(recorded).some(({ status }) => status.code === 2 && status.message === 'dropped: partition')).toBe(
       true,
     );
   });
 });
 
-describe('measurements as CSV', () => {
-  test('have a line for each figure, with the whole’s total and its series', () => {
+describe('the metrics CSV', () => {
+  test('has a line for each value, including totals and time series', () => {
     const result = run(retryStorm, { seed: 'retry-storm' });
     const lines = metricsCsv([result]).split('\r\n');
     expect(lines[0]).toBe('scenario,seed,scope,name,kind,statistic,at_us,value');
@@ -176,7 +176,7 @@ describe('measurements as CSV', () => {
     expect(lines.some((line) => line.endsWith(`histogram,p99,,${histogram?.summary.p99}`))).toBe(true);
   });
 
-  test('a mark has a line for each change', () => {
+  test('has a line for each change of a mark', () => {
     const mark = {
       scope: 'n1',
       name: 'breaker',
@@ -190,7 +190,7 @@ describe('measurements as CSV', () => {
     ]);
   });
 
-  test('quote what has commas, quotes and line breaks', () => {
+  test('quotes fields with commas, quotes and line breaks', () => {
     const [, line] = metricsCsv([
       {
         ...toy,
@@ -202,7 +202,7 @@ describe('measurements as CSV', () => {
   });
 });
 
-test('what needs a trace says so for a run that has none', () => {
+test('exports that need a trace reject an unrecorded run', () => {
   const fast = run(splitBrain, { seed: 'split1', faults: parseSchedule([]) });
   for (const exported of [chromeTrace, shivizLog, otlpSpans]) {
     expect(() => exported(fast)).toThrow(/result.*split-brain.*recorded/);

@@ -27,7 +27,7 @@ const lossVerdict: Verdict = {
   witness: { sentence: 'a write is gone', at: ACKNOWLEDGED, operations: [0] },
 };
 
-/** The write that n2 acknowledged is gone, by this or by nobody knows what. */
+/** Returns a run in which the write that n2 acknowledged is lost, with a known or an unknown cause. */
 function lossRun(by: LossCause | undefined, faults = result.faults): RunResult {
   const recorded = new Trace();
   recorded.add('phase', 0, 1, -1, 'primary', 0);
@@ -40,25 +40,25 @@ function lossRun(by: LossCause | undefined, faults = result.faults): RunResult {
 const bySplit = result.faults[0] as FaultOutcome;
 const CRASH_RUN = lossRun({ kind: 'crash', at: CRASHED, node: 'n2', faults: ['F2'] }, [bySplit, crash]);
 
-describe('a loss', () => {
-  test('has two instants: the acknowledgement, and the crash after it of the node that acknowledged', () => {
+describe('data loss', () => {
+  test('has two times: the acknowledgement, and the later crash of the acknowledging node', () => {
     const { at, acknowledged, loss } = headline(CRASH_RUN);
     expect([acknowledged?.completedAt, loss?.at, loss?.fault, at]).toEqual([ACKNOWLEDGED, CRASHED, 'F2', CRASHED]);
     const told = stepsOf(CRASH_RUN).map(({ at, kind, row, text }) => `${at} ${kind} ${row} ${text}`);
     expect(told).toContain(`${ACKNOWLEDGED} operation 0 n2 acknowledges write x = new to c1`);
     expect(told).toContain(
-      `${CRASHED} violation 2 F2: crash n2: what n2 had not synced is gone, write x = new among it: “no acknowledged write is lost” is violated`,
+      `${CRASHED} violation 2 F2: crash n2: n2 loses the data that it had not synced, including write x = new: “no acknowledged write is lost” is violated`,
     );
   });
 
-  test('is told the same without a trace', () => {
+  test('is reported in the same way without a trace', () => {
     const { trace: _trace, ...bare } = CRASH_RUN;
     expect(headline(bare).loss).toEqual({ ...headline(CRASH_RUN).loss, row: 0 });
     const text = textReport([{ result: bare, replayCommand: 'x' }]);
     expect(text).toContain('acknowledged at 0.0043 s, lost at 0.0070 s');
   });
 
-  test('by a primary that steps down is told of that primary', () => {
+  test('names the primary that stepped down', () => {
     const { loss } = headline(
       lossRun({ kind: 'failover', at: HEALED, node: 'n2', faults: ['F1'], was: 'primary', became: 'backup' }),
     );
@@ -66,32 +66,32 @@ describe('a loss', () => {
     expect(loss?.text).toContain('n2 becomes backup (was primary)');
   });
 
-  test('by a disk names the fault of the disk besides the crash', () => {
+  test('names the disk fault as well as the crash', () => {
     const lying: FaultOutcome = { ...crash, id: 'F3', text: 'lost writes n2', at: SPLIT };
     const by: LossCause = { kind: 'disk', at: CRASHED, node: 'n2', faults: ['F2', 'F3'] };
     expect(headline(lossRun(by, [lying, crash])).loss?.text).toBe(
-      'F2: crash n2: what n2 had not on its disk because of F3: lost writes n2 is gone, write x = new among it',
+      'F2: crash n2: n2 loses the data that it had not persisted because of F3: lost writes n2, including write x = new',
     );
   });
 
-  test('when nobody knows what lost it the acknowledgement is the violation, and the loss is open until the end', () => {
+  test('with an unknown cause is reported at the acknowledgement, and its window extends to the end', () => {
     const run = lossRun(undefined);
-    expect(stepsOf(run).find((step) => step.kind === 'violation')?.text).toContain('and at the end it is gone');
-    expect(markdownReport({ result: run, replayCommand: 'x' })).toContain('- gone: by the end of the run');
+    expect(stepsOf(run).find((step) => step.kind === 'violation')?.text).toContain('missing at the end');
+    expect(markdownReport({ result: run, replayCommand: 'x' })).toContain('- lost: by the end of the run');
   });
 
-  test('the faults table marks the fault that lost it and those in force since the acknowledgement', () => {
+  test('marks the fault that caused it, and the faults active since the acknowledgement', () => {
     const page = htmlReport(CRASH_RUN, options);
-    expect(page).toContain('Faults: 2 of 2 in force from acknowledgement to loss');
-    expect(page.match(/<strong>lost it<\/strong>/g)?.length).toBe(1);
+    expect(page).toContain('Faults: 2 of 2 active from acknowledgement to loss');
+    expect(page.match(/<strong>caused the loss<\/strong>/g)?.length).toBe(1);
     const table = markdownReport({ result: CRASH_RUN, replayCommand: 'x' });
-    expect(table).toMatch(/\| F2 .*\| lost it \|/);
-    expect(table).toMatch(/\| F1 .*\| in force \|/);
+    expect(table).toMatch(/\| F2 .*\| caused the loss \|/);
+    expect(table).toMatch(/\| F1 .*\| active \|/);
   });
 });
 
-describe('a result of version 0.1', () => {
-  test('is told with its earliest violation, in the words of its check', () => {
+describe('a result from version 0.1', () => {
+  test('is reported with its earliest violation and the message of that check', () => {
     const late = { ...lossVerdict, check: 'late', witness: { sentence: 'late', at: HEALED, operations: [] } };
     const facts = { ...(lossVerdict.witness as Witness), facts: { lost: 1 } };
     const old = { ...result, verdicts: [late, { ...lossVerdict, witness: facts }] };
@@ -108,7 +108,7 @@ describe('the headline', () => {
   });
   const verdicts = [verdict('late', 900), verdict('early', 100), verdict('wanted', 500)];
 
-  test('is the check that the scenario expects to be violated, of several the one named first', () => {
+  test('is the first check that the scenario expects to be violated', () => {
     const expectation = { text: '', checks: ['other', 'wanted'], met: true, why: '' };
     expect(headline({ ...result, verdicts, expectation }).verdict?.check).toBe('wanted');
     const both = { ...expectation, checks: ['late', 'early'] };
@@ -120,10 +120,10 @@ describe('the headline', () => {
   });
 });
 
-describe('a run that is recorded in part', () => {
+describe('a partly recorded run', () => {
   const partly: RunResult = { ...result, trace: { ...trace, from: 2_500, to: 5_150 } };
 
-  test('says so loudly instead of claiming that nothing is missing', () => {
+  test('shows a warning instead of claiming that the trace is complete', () => {
     const page = htmlReport(partly, options);
     expect(page).toContain('<strong>Only a window was recorded:</strong> 0.0025 s to 0.0052 s of');
     expect(page).toContain('<strong>Only a window was recorded</strong>: 2.65 ms of');
@@ -131,7 +131,7 @@ describe('a run that is recorded in part', () => {
     expect(markdownReport({ result: partly, replayCommand: 'x' })).toContain('**Only this window was recorded.**');
   });
 
-  test('steps outside the window lead to no row, and the page knows the window', () => {
+  test('has no rows for steps outside the window, and passes the window to the report', () => {
     const rows = new Map(stepsOf(partly).map((step) => [step.at, step.row]));
     expect([rows.get(SPLIT), rows.get(WRONG), rows.get(HEALED)]).toEqual([0, 0, 0]);
     expect(rows.get(ACKNOWLEDGED)).toBeGreaterThan(0);
@@ -141,7 +141,7 @@ describe('a run that is recorded in part', () => {
     expect(opening[1]).toBeGreaterThan(2_500);
   });
 
-  test('a service level is recorded from its trigger on, a contradiction up to it, a loss from its acknowledgement on', () => {
+  test('records an SLO violation from its trigger, a safety violation up to the failure, and a loss from its acknowledgement', () => {
     const slo: Verdict = { ...lossVerdict, kind: 'slo', witness: { sentence: '', at: 9_500, operations: [] } };
     const ofService = chooseRecordingWindow({ ...result, verdicts: [slo] }, 1_000);
     expect(ofService.from).toBeLessThanOrEqual(SPLIT);
@@ -155,7 +155,7 @@ describe('a run that is recorded in part', () => {
   });
 });
 
-/** A gauge sampled once a millisecond. */
+/** Returns a gauge that is sampled once per millisecond. */
 const gauge = (name: string, levels: readonly number[]): RunResult['metrics']['gauges'][number] => ({
   scope: 'n1',
   name,
@@ -166,30 +166,30 @@ const gauge = (name: string, levels: readonly number[]): RunResult['metrics']['g
   series: { mode: 'level', bucketUs: 1_000, values: levels, max: levels },
 });
 
-describe('a failed service level', () => {
+describe('an SLO violation', () => {
   const slo: Verdict = { ...lossVerdict, kind: 'slo', witness: { sentence: 'slow', at: 9_500, operations: [] } };
   const told = (levels: readonly number[]): readonly string[] =>
     stepsOf({ ...result, verdicts: [slo], metrics: { ...result.metrics, gauges: [gauge('cpu.queue', levels)] } }).map(
       ({ at, text }) => `${at} ${text}`,
     );
 
-  test('is told with the queue that outgrew everything before and does not drain', () => {
+  test('reports a queue that exceeds its earlier maximum and does not drain', () => {
     expect(told([1, 2, 3, 40, 200, 900, 2_000, 3_000, 4_000, 5_000])).toContain(
-      "4000 n1's CPU queue passes 100 and does not drain",
+      "4000 n1's CPU queue exceeds 100 and does not drain",
     );
   });
 
-  test('a queue that was as long before the faults is not news', () => {
+  test('does not report a queue that was as long before the faults', () => {
     expect(told([900, 2, 3, 40, 200, 900, 900, 900, 900, 900]).join('\n')).not.toContain('queue');
   });
 
-  test('a queue that drains is not said to stay', () => {
-    expect(told([1, 2, 3, 40, 200, 900, 2_000, 300, 4, 0]).join('\n')).toContain('on its way to 2,000');
+  test('reports the peak of a queue that drains', () => {
+    expect(told([1, 2, 3, 40, 200, 900, 2_000, 300, 4, 0]).join('\n')).toContain('peaks at 2,000');
   });
 });
 
-describe('what is left out of the story', () => {
-  test('being busy or idle is no step', () => {
+describe('omitted steps', () => {
+  test('changes between busy and idle are not steps', () => {
     const recorded = new Trace();
     for (const [at, phase] of [
       [0, 'idle'],
@@ -202,7 +202,7 @@ describe('what is left out of the story', () => {
     expect(steps.filter((step) => step.kind === 'phase')).toEqual([]);
   });
 
-  test('faults that are not told are counted', () => {
+  test('omitted faults are counted', () => {
     const faults = Array.from({ length: 9 }, (_, i) => ({ ...crash, id: `F${i}`, text: `crash ${i}`, at: i * 100 }));
     const steps = stepsOf({ ...result, faults });
     const shown = steps.filter((step) => step.kind === 'fault');
@@ -210,19 +210,19 @@ describe('what is left out of the story', () => {
   });
 });
 
-describe('what stays the same from run to run', () => {
-  test('lanes stand in the order of names, n2 before n10', () => {
+describe('consistent presentation', () => {
+  test('lanes are in natural order, with n2 before n10', () => {
     const nodes = ['n10', 'n2', 'n1'].map((id) => ({ ...(result.nodes[0] as (typeof result.nodes)[number]), id }));
     expect(lanesOf({ ...result, nodes, faults: [] }, [], 0).map((lane) => lane.node)).toEqual(['n1', 'n2', 'n10']);
   });
 
-  test('levels of different units stand on different charts', () => {
+  test('gauges with different units have separate charts', () => {
     const gauges = [gauge('cpu.queue', [5]), gauge('cpu.busy', [4]), gauge('sessions', [3])];
     const { levels } = chartsOf({ ...result, metrics: { ...result.metrics, gauges } });
     expect(levels.map(({ title, series }) => [title, series.length])).toEqual([
       ['Queues', 1],
       ['Busy', 1],
-      ['Other levels', 1],
+      ['Other gauges', 1],
     ]);
   });
 

@@ -5,7 +5,7 @@ import { pace } from '../support/pace.ts';
 import { reportTiming } from '../support/report-timing.ts';
 import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
 
-/** Milliseconds until the states at an instant are there; in the page. */
+/** Measures the milliseconds until the states for a given time are shown. It runs in the browser. */
 async function scrubTo(share: number): Promise<number> {
   const scrub = document.getElementById('scrub') as HTMLInputElement;
   const row = 1 + Math.floor((Number(scrub.max) - 1) * share);
@@ -17,14 +17,14 @@ async function scrubTo(share: number): Promise<number> {
   return performance.now() - began;
 }
 
-describeInBrowser('in a page that runs its run again', (browser) => {
+describeInBrowser('replay in the browser', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
     folder = await PageFolder.of(['asymmetric-partition']);
   });
   afterAll(() => folder.remove());
 
-  test('time to show any instant of a run of 100,000 messages, while the page finds out other things', async () => {
+  test('time to show any state of a run with 100,000 messages, during background analysis', async () => {
     const { url } = folder.write(named('asymmetric-partition'), {
       params: { clients: 20, nodes: 7, think: '20ms' },
       record: { maxRows: 800_000 },
@@ -35,8 +35,8 @@ describeInBrowser('in a page that runs its run again', (browser) => {
     await page.locator('#state-nodes .state').first().waitFor();
     const messages = /([\d,]+) messages/.exec((await page.locator('.identity').textContent()) ?? '')?.[1];
     expect(Number(messages?.replaceAll(',', ''))).toBeGreaterThan(100_000);
-    await page.getByRole('button', { name: 'Find out' }).click();
-    // The machine may be busy with other things: the best of three rounds counts, each with instants of its own.
+    await page.getByRole('button', { name: 'Run analysis' }).click();
+    // The machine may be busy, so take the best of three rounds, each with different times.
     let longest = Infinity;
     for (let round = 0; round < 3 && longest >= 1_000; round++) {
       const shares = fc.sample(fc.double({ min: 0, max: 1, noNaN: true }), { numRuns: 20, seed: round });

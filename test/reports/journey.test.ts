@@ -8,7 +8,7 @@ const step: JourneyStep = {
   name: 'alone',
   question: 'Is one enough?',
   cost: 2,
-  text: 'parts:\n  web: { is: store }\n',
+  text: 'components:\n  web: { type: kv store }\n',
   answered: 1,
   p99: 20_000,
   load: 200,
@@ -24,40 +24,40 @@ describe('a journey', () => {
     { ...step, name: 'twins', availability: 0.999, trials: [{ ...trial, name: 'web', lost: 9 }] },
   ];
 
-  test('says what each step survives, what it adds, and where it is worse', () => {
+  test('reports what each step survives, which weak points it adds, and where it is worse', () => {
     const text = journeyText(steps);
-    expect(text).toMatch(/^alone +not yet: web$/m);
-    expect(text).toMatch(/^apart +less available than before; new, and not survived: disk; not yet: web$/m);
-    expect(text).toMatch(/^twins +survives now: web$/m);
+    expect(text).toMatch(/^alone +does not yet survive: web$/m);
+    expect(text).toMatch(/^apart +lower availability than before; new weak point: disk; does not yet survive: web$/m);
+    expect(text).toMatch(/^twins +now survives: web$/m);
   });
 
-  test('says which steps the load does not need', () => {
-    expect(journeyText(steps)).toContain('alone is enough for 200 requests a second');
+  test('reports which steps the load does not need', () => {
+    expect(journeyText(steps)).toContain('alone is enough for 200 requests per second');
     const crowded = [{ ...step, answered: 0.4 }, ...steps.slice(1)];
     expect(journeyText(crowded)).toMatch(/^apart .* needed$/m);
     expect(journeyText(crowded)).toMatch(/^twins .* not needed$/m);
-    expect(journeyText([{ ...step, answered: 0.4 }])).toContain('no step bears 200 requests a second');
+    expect(journeyText([{ ...step, answered: 0.4 }])).toContain('no step sustains 200 requests per second');
   });
 
-  test('has a line for each step as CSV', () => {
+  test('has one CSV line for each step', () => {
     expect(journeyCsv(steps).trimEnd().split('\r\n')).toHaveLength(4);
   });
 
-  test('has no time of answers where nobody is answered', () => {
+  test('shows no latency if no request succeeds', () => {
     const dead = { ...step, answered: 0, p99: NaN };
     const head = { title: 'journey', question: '', seed: '1', command: 'orrery journey' };
     expect(journeyPage(head, [dead], { style: '' }) + journeyText([dead]) + journeyCsv([dead])).not.toContain('NaN');
   });
 
-  test('tells steps of one name apart on its page', () => {
+  test('gives steps with the same name different ids in the HTML report', () => {
     const head = { title: 'journey', question: '', seed: '1', command: 'orrery journey' };
     const ids = [...journeyPage(head, [step, step], { style: '' }).matchAll(/ id="([^"]*)"/g)].map(([, id]) => id);
     expect(new Set(ids).size).toBe(ids.length);
   });
 
-  test('marks on its page what has changed in a design, and escapes what it says', () => {
+  test('highlights and escapes the changes to a design in the HTML report', () => {
     const head = { title: 'journey', question: '', seed: '1', command: 'orrery journey' };
-    const odd = { ...step, name: 'odd', text: 'parts:\n  web: { is: server, works: <b> }\n' };
+    const odd = { ...step, name: 'odd', text: 'components:\n  web: { type: server, works: <b> }\n' };
     const page = journeyPage(head, [step, odd], { style: '' });
     expect(page).toContain('<del>store</del>');
     expect(page).toContain('&lt;b&gt;');
@@ -65,14 +65,14 @@ describe('a journey', () => {
   });
 });
 
-test('changes of words give both texts back', () => {
+test('a word diff reproduces both texts', () => {
   const text = fc
-    .array(fc.constantFrom('web', ' ', '\n', '{', '}', 'copies:', '2'), { maxLength: 30 })
+    .array(fc.constantFrom('web', ' ', '\n', '{', '}', 'instances:', '2'), { maxLength: 30 })
     .map((words) => words.join(''));
   fc.assert(
     fc.property(text, text, (before, after) => {
       const changes = wordChanges(before, after);
-      const without = (is: string): string =>
+      const without = (type: string): string =>
         changes.flatMap((change) => (change.is === is ? [] : [change.text])).join('');
       expect(without('added')).toBe(before);
       expect(without('removed')).toBe(after);

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { describeInBrowser } from '../support/browser.ts';
 import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
-describeInBrowser('the map of a page', (browser) => {
+describeInBrowser('the map in a report', (browser) => {
   let folder: PageFolder;
   let url: string;
   beforeAll(async () => {
@@ -12,7 +12,7 @@ describeInBrowser('the map of a page', (browser) => {
   });
   afterAll(() => folder.remove());
 
-  test('stands above the diagram for a service and below it for a small system, and has no serious fault', async () => {
+  test('is above the diagram for a service and below it for a small system, and has no serious accessibility violations', async () => {
     for (const [address, isFirst] of [
       [url, true],
       [folder.write(named('canary'), { necessity: [] }).url, false],
@@ -23,12 +23,12 @@ describeInBrowser('the map of a page', (browser) => {
       );
       expect((tops[0] as number) < (tops[1] as number)).toBe(isFirst);
       expect(complaints).toEqual([]);
-      expect(await seriousFaults(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       await close();
     }
   });
 
-  test('follows the selected event, and the page follows the slider', async () => {
+  test('follows the selected event, and the other panes follow the slider', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     const clock = page.locator('#map-clock');
     await page.locator('[data-step="1"]').click();
@@ -38,7 +38,7 @@ describeInBrowser('the map of a page', (browser) => {
     await page.keyboard.press('Home');
     await page.waitForFunction(() => location.hash.includes('&t=0'));
     expect(await clock.textContent()).toBe('0.0000 s');
-    expect(await page.locator('#map-words').textContent()).toContain('No fault is in force');
+    expect(await page.locator('#map-words').textContent()).toContain('No active faults');
     await page.keyboard.press('End');
     await page.waitForFunction(() => !location.hash.includes('&t=0'));
     const last = await page.evaluate(() => Number(/#e=(\d+)/.exec(location.hash)?.[1]));
@@ -47,7 +47,7 @@ describeInBrowser('the map of a page', (browser) => {
     await close();
   });
 
-  test('plays, and stands where it is stopped', async () => {
+  test('plays and pauses', async () => {
     const { page, close } = await visit(browser(), url);
     await page.locator('#map-at').focus();
     await page.keyboard.press('Home');
@@ -60,7 +60,7 @@ describeInBrowser('the map of a page', (browser) => {
     await close();
   });
 
-  test('shows the run that its reader has made of it', async () => {
+  test('shows the edited run', async () => {
     const { page, close } = await visit(browser(), url);
     await saidAgain(page);
     const before = await page.locator('#map-figure').innerHTML();
@@ -71,7 +71,7 @@ describeInBrowser('the map of a page', (browser) => {
     await close();
   });
 
-  test('fits a phone without scrolling sideways', async () => {
+  test('fits a phone without horizontal scrolling', async () => {
     const { page, close } = await visit(browser(), url, { viewport: { width: 390, height: 844 } });
     const room = await page.evaluate(() => {
       const figure = document.getElementById('map-figure') as HTMLElement;

@@ -30,7 +30,7 @@ const graphs = fc.integer({ min: 1, max: 12 }).chain((count) => {
 });
 
 describe('the layout of a map', () => {
-  test('lets no two boxes of a layer overlap, and no arrow pass through one', () => {
+  test('has no overlapping boxes, and no arrows through boxes', () => {
     fc.assert(
       fc.property(graphs, ({ boxes, arrows }) => {
         const { boxes: placed, arrows: ways, size } = layoutOf(boxes, arrows, 10);
@@ -47,7 +47,7 @@ describe('the layout of a map', () => {
     );
   });
 
-  test('leads arrows that make no circle along, each past every layer between', () => {
+  test('routes acyclic arrows forwards, through every intermediate layer', () => {
     fc.assert(
       fc.property(graphs, ({ boxes, arrows }) => {
         const onwards = arrows.map(({ from, to, weight }) => ({
@@ -69,7 +69,7 @@ describe('the layout of a map', () => {
 });
 
 describe('the map of a run', () => {
-  test('makes one part of copies, and keeps parts of one kind apart by their names', () => {
+  test('groups instances into a component, and separates components of one role by name', () => {
     const nodes = ['api.1', 'api.2', 'web.1', 'web.2', 'db'].map((id) => ({ id, role: 'server' }));
     expect(groupComponents(nodes).map(({ name, ids }) => [name, ids.length])).toEqual([
       ['api', 2],
@@ -80,7 +80,7 @@ describe('the map of a run', () => {
     expect(groupComponents(numbered).map(({ name }) => name)).toEqual(['store', 'c1']);
   });
 
-  test('puts a system of very many parts into few boxes, and loses no node', () => {
+  test('merges very many components into a few boxes without losing a node', () => {
     const nodes = Array.from({ length: 300 }, (_, i) => ({
       id: `${String.fromCharCode(97 + (i % 26))}x${i}z`,
       role: `r${i}q`,
@@ -90,7 +90,7 @@ describe('the map of a run', () => {
     expect(new Set(parts.flatMap(({ ids }) => ids)).size).toBe(300);
   });
 
-  test('shows of a part with very many nodes those that faults strike, and counts all', () => {
+  test('shows the faulty nodes of a large component, and counts all nodes', () => {
     const result = resultOf('canary');
     const ids = Array.from({ length: 500 }, (_, i) => `web${i + 1}`);
     const nodes = ids.map((id) => ({ id, role: 'web', zone: 'a', region: 'r', phase: 'web', status: 'up' }));
@@ -101,41 +101,41 @@ describe('the map of a run', () => {
     expect(JSON.stringify(map).length).toBeLessThan(20_000);
   });
 
-  test('has all traffic between nodes', () => {
+  test('includes all traffic between nodes', () => {
     const result = resultOf('gray-backend');
     const sent = (result.traffic?.links ?? []).map(({ calls, messages }) => sum(calls) + sum(messages));
     expect(sum((mapOf(result) as MapData).links.map((link) => sum(link.sent)))).toBe(sum(sent));
   });
 
-  test('tells who leads, who is cut off and who is down, when they are', () => {
+  test('shows when nodes are leading, partitioned or down', () => {
     const split = mapFor('split-brain');
     const cut = split.faults[0] as MapData['faults'][number];
     const during = (cut.at + cut.until) / 2;
-    expect(nodeAt(split, nodeOf(split, 'n1'), during).text).toBe('primary, cut off');
+    expect(nodeAt(split, nodeOf(split, 'n1'), during).text).toBe('primary, partitioned');
     expect(nodeAt(split, nodeOf(split, 'n3'), during)).toMatchObject({ text: 'primary', tone: 'lead' });
     expect(nodeAt(split, nodeOf(split, 'n2'), cut.at - s(1)).text).toBe('');
     const dead = mapFor('dead-backend');
     expect(nodeAt(dead, nodeOf(dead, 's1'), (dead.faults[0]?.at ?? 0) + s(0.5)).text).toBe('crashed');
   });
 
-  test('tells which backends a balancer keeps requests from', () => {
+  test('shows which backends a load balancer has ejected', () => {
     const map = mapFor('dead-backend-probed');
     const dead = nodeOf(map, 's1');
     const [from = 0, until = 0] = dead.ejected?.[0] ?? [];
-    // Probes find it dead before its ejection is over, and alive when it is back.
+    // Health checks mark it down before its ejection ends, and up again after it restarts.
     expect(dead.ejected).toHaveLength(1);
     expect(until - from).toBeGreaterThan(s(3));
-    // It has booted, and no probe has come yet.
+    // It has restarted, but no health check has reached it yet.
     expect(nodeAt(map, dead, until - ms(20))).toMatchObject({ text: 'ejected', tone: 'warn' });
     expect(nodeAt(map, dead, until + ms(20)).text).not.toBe('ejected');
   });
 
-  test('opens when clients fare worst', () => {
+  test('opens at the time when the most requests fail', () => {
     const { opening, faults } = mapFor('retry-storm');
     expect(opening).toBeGreaterThan(faults[0]?.at ?? 0);
   });
 
-  test('is drawn from left to right where there is room, and downwards on a phone', () => {
+  test('flows from left to right on a wide screen, and downwards on a phone', () => {
     const map = mapFor('wasted-work');
     const [wide, narrow] = [frameOf(map, 1_300), frameOf(map, 360)];
     expect(wide.width).toBeLessThanOrEqual(1_300);
@@ -144,7 +144,7 @@ describe('the map of a run', () => {
     expect(wide.arrows.every(({ towards }) => towards === 'right')).toBe(true);
   });
 
-  test('leaves names as text, in the figure and in the table', () => {
+  test('escapes names in the drawing and in the table', () => {
     const { bins, end } = mapFor('canary');
     const name = '<img src=x>';
     const zeros = Array.from({ length: bins.count }, () => 1);

@@ -2,14 +2,14 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { septetBytes, septetText } from '../../reports/packing/septets.ts';
 
-/** Bytes as they come, and many of those that do not stand for themselves. */
+/** Generates arbitrary bytes, and arrays with many bytes that need escaping. */
 const anyBytes = fc.oneof(
   fc.uint8Array({ maxLength: 300 }),
   fc.array(fc.constantFrom(0, 13, 60, 120, 26, 255), { maxLength: 60 }).map((bytes) => Uint8Array.from(bytes)),
 );
 
-describe('bytes as text of seven bits a character', () => {
-  test('come back as they were, to the last one', () => {
+describe('the septet encoding', () => {
+  test('round-trips all bytes', () => {
     fc.assert(
       fc.property(anyBytes, (bytes) => {
         expect([...septetBytes(septetText(bytes))]).toEqual([...bytes]);
@@ -18,7 +18,7 @@ describe('bytes as text of seven bits a character', () => {
     );
   });
 
-  test('hold nothing that a parser of HTML changes, and take a seventh more room at most', () => {
+  test('contains nothing that an HTML parser alters, and adds at most one seventh to the size', () => {
     fc.assert(
       fc.property(anyBytes, (bytes) => {
         const text = septetText(bytes);

@@ -11,19 +11,19 @@ import type { TraceData } from '../../sim/trace/trace.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
 const compress = (bytes: Uint8Array): Uint8Array => gzipSync(bytes);
 const EVIL = '</script><img src=x onerror="document.title=1">\u202e\'"<!--';
 
 interface Visit {
   readonly page: Page;
-  /** Console errors, uncaught errors, policy violations, requests other than for the file itself. */
+  /** Console errors, uncaught errors, CSP violations, and requests for anything but the file itself. */
   readonly complaints: string[];
   close(): Promise<void>;
 }
 
-describeInBrowser('the page of a run', (browser) => {
+describeInBrowser('the HTML report of a run', (browser) => {
   let folder = '';
   let assets: PageAssets;
   beforeAll(() => {
@@ -42,7 +42,7 @@ describeInBrowser('the page of a run', (browser) => {
   const ready = (page: Page): Promise<unknown> =>
     page.waitForFunction(() => document.documentElement.dataset['ready'] === 'true');
 
-  test('opens from disk without a complaint, with compressed and with plain data', async () => {
+  test('opens from disk without errors, with compressed and with uncompressed data', async () => {
     for (const packed of [{ compress }, {}]) {
       const url = write('packed.html', htmlReport(staleRead().result, { assets, replayCommand: 'x', ...packed }));
       const visit = await open(browser(), url);
@@ -53,7 +53,7 @@ describeInBrowser('the page of a run', (browser) => {
     }
   });
 
-  test('a step outside the recorded window says so, and Escape closes the keys', async () => {
+  test('warns about a step outside the recorded window, and Escape closes the shortcut help', async () => {
     const { result } = staleRead();
     const partly = { ...result, trace: { ...(result.trace as TraceData), from: 2_500, to: 5_300 } };
     const visit = await open(browser(), report(partly));
@@ -62,7 +62,7 @@ describeInBrowser('the page of a run', (browser) => {
     await page.locator('[data-step="1"]').click();
     await page.waitForFunction(() => document.querySelector('#event-detail .warning') !== null);
     expect(await page.locator('#event-detail').textContent()).toBe(
-      '0.0020 s: not recorded here. The trace covers 0.0025 s to 0.0053 s.',
+      '0.0020 s was not recorded. The trace covers 0.0025 s to 0.0053 s.',
     );
     expect(await page.locator('[data-step="1"]').getAttribute('aria-current')).toBe('true');
     await page.keyboard.press('?');
@@ -73,7 +73,7 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('opens on the violation, and keys move the selection, the window and the hash', async () => {
+  test('opens at the violation, and keys update the selection, the window and the URL fragment', async () => {
     const { result, rows } = staleRead();
     const visit = await open(browser(), report(result));
     const { page } = visit;
@@ -105,7 +105,7 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('a link with a hash opens on that event', async () => {
+  test('a link with a fragment opens at that event', async () => {
     const { result, rows } = staleRead();
     const visit = await open(browser(), `${report(result)}#e=${rows.elected}&v=1000_9000`);
     await ready(visit.page);
@@ -114,7 +114,7 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('search keeps the events in which every word occurs', async () => {
+  test('search keeps the events that contain every word', async () => {
     const visit = await open(browser(), report(staleRead().result));
     const { page } = visit;
     await ready(page);
@@ -134,7 +134,7 @@ describeInBrowser('the page of a run', (browser) => {
     await ready(page);
     const box = await page.locator('#diagram').boundingBox();
     if (box === null) throw new Error('the diagram has no box');
-    // Along the lane of n1 there is nothing at the far left: move until something is under the pointer.
+    // Move the pointer leftwards along the lane of n1 until it is over a message.
     let hit = false;
     for (let x = box.width - 30; x > 80 && !hit; x -= 6) {
       await page.mouse.move(box.x + x, box.y + box.height * 0.4);
@@ -148,7 +148,7 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('hostile names run nothing and change nothing', async () => {
+  test('names that contain markup run no script and add no elements', async () => {
     const harmless = await open(browser(), report(staleRead().result));
     await ready(harmless.page);
     const scripts = await harmless.page.locator('script').count();
@@ -164,7 +164,7 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('names of a megabyte are clipped, and everything still works', async () => {
+  test('very long names are truncated, and the report still works', async () => {
     const long = 'long'.repeat(250_000);
     const visit = await open(browser(), report(staleRead((name) => (name === 'write' ? long : name)).result));
     const { page } = visit;
@@ -176,7 +176,7 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('forced colours and print show what there is', async () => {
+  test('is readable with forced colours and in print', async () => {
     const visit = await open(browser(), report(staleRead().result), { forcedColors: 'active' });
     const { page } = visit;
     await ready(page);
@@ -189,18 +189,18 @@ describeInBrowser('the page of a run', (browser) => {
     await visit.close();
   });
 
-  test('a screen reader finds no serious fault, in light and in dark', async () => {
+  test('has no serious accessibility violations in light or dark mode', async () => {
     for (const colorScheme of ['light', 'dark'] as const) {
       for (const result of [staleRead().result, heldRun()]) {
         const visit = await open(browser(), report(result), { colorScheme, bypassCSP: true });
         await ready(visit.page);
-        expect(await seriousFaults(visit.page)).toEqual([]);
+        expect(await accessibilityViolations(visit.page)).toEqual([]);
         await visit.close();
       }
     }
   });
 
-  test('verdict, steps, faults and limits can be read without scripts', async () => {
+  test('the verdict, steps, faults and limitations are readable without JavaScript', async () => {
     const visit = await open(browser(), report(staleRead().result), { javaScriptEnabled: false });
     const text = await visit.page.locator('body').innerText();
     for (const part of [
@@ -208,14 +208,14 @@ describeInBrowser('the page of a run', (browser) => {
       'n2 becomes primary while n1 still is',
       'had no effect',
       'Not modelled',
-      'which did not run',
+      'requires JavaScript',
     ]) {
       expect(text).toContain(part);
     }
     await visit.close();
   });
 
-  test('verdict, steps, faults and diagram fit a screen of 1440 by 900, in both schemes', async () => {
+  test('the verdict, steps, faults and diagram fit a 1440 × 900 screen in both colour schemes', async () => {
     const pictures: string[] = [];
     for (const colorScheme of ['light', 'dark'] as const) {
       const visit = await open(browser(), report(staleRead().result), { colorScheme });
@@ -233,7 +233,7 @@ describeInBrowser('the page of a run', (browser) => {
     const index = suiteIndex([{ result: staleRead().result, replayCommand: 'x', page: 'run.html' }], { assets });
     for (const url of [report(bare), write('index.html', index)]) {
       const visit = await open(browser(), url, { bypassCSP: true });
-      expect(await seriousFaults(visit.page)).toEqual([]);
+      expect(await accessibilityViolations(visit.page)).toEqual([]);
       expect(visit.complaints).toEqual([]);
       await visit.close();
     }
@@ -249,7 +249,7 @@ async function open(browser: Browser, url: string, options: BrowserContextOption
   });
   page.on('pageerror', (error) => complaints.push(String(error)));
   page.on('request', (request) => {
-    if (request.url().split('#')[0] !== url.split('#')[0]) complaints.push(`asks for ${request.url()}`);
+    if (request.url().split('#')[0] !== url.split('#')[0]) complaints.push(`requests ${request.url()}`);
   });
   await page.goto(url);
   return { page, complaints, close: () => context.close() };

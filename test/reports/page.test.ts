@@ -25,8 +25,8 @@ const sha256 = (text: string): string => createHash('sha256').update(text).diges
 const contents = (document: string, tag: string): string[] =>
   [...document.matchAll(new RegExp(`<${tag}>([\\s\\S]*?)</${tag}>`, 'g'))].map((match) => match[1] as string);
 
-describe('the policy', () => {
-  test('hashes agree with known vectors and with another implementation', () => {
+describe('the Content Security Policy', () => {
+  test('has hashes that match known vectors and another implementation', () => {
     expect(contentSecurityPolicy([''], ['abc'])).toContain(
       "script-src 'sha256-47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU='; style-src 'sha256-ungWv48Bz+pBQUDeXa4iI7ADYaOWF3qctBD/YfIAFa0='",
     );
@@ -37,7 +37,7 @@ describe('the policy', () => {
     );
   });
 
-  test('admits exactly the script and the style of the page', () => {
+  test('allows exactly the script and the style of the report', () => {
     const policy = /http-equiv="Content-Security-Policy" content="([^"]*)"/.exec(page)?.[1];
     expect(contents(page, 'script')).toEqual([assets.script]);
     expect(policy).toBe(
@@ -45,7 +45,7 @@ describe('the policy', () => {
     );
   });
 
-  test('a script that would end its element is refused', () => {
+  test('a script that would close its element is rejected', () => {
     expect(() =>
       htmlReport(staleRead().result, { ...options, assets: { ...assets, script: 'x = "</script>"' } }),
     ).toThrow('</script');
@@ -61,8 +61,8 @@ describe('the policy', () => {
   });
 });
 
-describe('the page', () => {
-  test('says verdict, steps, faults, contradiction, checks and limits in plain HTML', () => {
+describe('the HTML report', () => {
+  test('has the verdict, steps, faults, operations, checks and limitations in static HTML', () => {
     const text = page.replace(/<script[\s\S]*?<\/script>/g, '').replace(/<[^>]*>/g, '');
     for (const part of [
       'c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began',
@@ -71,7 +71,7 @@ describe('the page', () => {
       'n2 becomes primary while n1 still is',
       'had no effect',
       'c1 write x = new must come before c2 read x: real time',
-      'Faults: 1 of 2 in force at the failure',
+      'Faults: 1 of 2 active at the failure',
       'Not modelled',
       'Nothing was truncated',
     ]) {
@@ -79,7 +79,7 @@ describe('the page', () => {
     }
   });
 
-  test('hostile names leave the same elements as harmless ones', () => {
+  test('has the same elements for names with and without markup', () => {
     const tags = (document: string): string[] =>
       [...document.replace(/(<script type[^>]*>)[\s\S]*?(<\/script>)/g, '$1$2').matchAll(/<\/?[a-z][a-z0-9]*/g)].map(
         ([tag]) => tag,
@@ -91,7 +91,8 @@ describe('the page', () => {
       '\u202e\u0000\u2028',
     ]) {
       const attacked = htmlReport(staleRead((name) => name + evil).result, options);
-      // Names change what counts as a leader, so the number of steps may differ: compare the kinds of elements.
+      // Names affect which phases count as leading, so the number of steps may differ. Compare only the kinds of
+      // elements.
       expect(new Set(tags(attacked))).toEqual(new Set(tags(page)));
       expect(attacked).not.toContain('<img');
       expect(contents(attacked, 'script')).toEqual([assets.script]);
@@ -99,7 +100,7 @@ describe('the page', () => {
     }
   });
 
-  test('the embedded repro is plain JSON that replay can read', () => {
+  test('embeds the repro as plain JSON that replay can read', () => {
     const repro = { scenario: '</script>', seed: '7' };
     const text = /<script[^>]*\bid="orrery-repro"[^>]*>([\s\S]*?)<\/script>/.exec(
       htmlReport(staleRead().result, { ...options, repro }),
@@ -107,20 +108,20 @@ describe('the page', () => {
     expect(JSON.parse(text ?? '')).toEqual(repro);
   });
 
-  test('a run without a trace says so instead of showing an empty diagram', () => {
+  test('shows a note instead of an empty diagram for a run without a trace', () => {
     const { trace: _trace, ...bare } = staleRead().result;
     const text = htmlReport(bare, options);
     expect(text).toContain('Not recorded');
     expect(text).not.toContain('<canvas');
   });
 
-  test('a truncated trace is said loudly', () => {
+  test('warns about a truncated trace', () => {
     const { result } = staleRead();
     const text = htmlReport({ ...result, trace: { ...(result.trace as TraceData), omitted: 1234 } }, options);
     expect(text).toContain('The trace is truncated:</strong> 1,234 events did not fit');
   });
 
-  test('what the failure needs is told in plain HTML and in Markdown', () => {
+  test('lists the necessary faults in static HTML and in Markdown', () => {
     const { result } = staleRead();
     const row = (id: string, without: NecessityRow['without']): NecessityRow => ({ id, text: id, fault: {}, without });
     const necessity = [row('F1', 'passes'), row('F2', 'still fails')];
@@ -137,7 +138,7 @@ describe('the page', () => {
     ['passes', 'Faults: 1 of 2 is needed for this failure, 1 more may be'],
     ['still fails', 'Faults: 1 of 2 may be needed for this failure'],
   ] as const)(
-    'a fault without which the run is undecided may be needed, beside one without which it %s',
+    'a fault may be needed if the run is undecided without it (without the other fault: %s)',
     (other, title) => {
       const { result: two } = staleRead();
       const necessity = ([other, 'undecided'] as const).map((without, i) => ({
@@ -150,16 +151,16 @@ describe('the page', () => {
     },
   );
 
-  test('a page with its simulator admits a worker of its own making, and one without says that it has none', () => {
+  test('allows a worker if it embeds the simulator, and otherwise notes that it has none', () => {
     const repro = { scenario: 'x' };
     const able = htmlReport(result(), { ...options, repro, engine: { script: 'self.x = 1;', record: {} } });
     expect(able).toContain('; worker-src blob:; img-src data:');
     expect(able).toContain('id="engine"');
     expect(page).not.toContain('worker-src');
-    expect(page).toContain('This page carries no simulator');
+    expect(page).toContain('does not include the simulator');
   });
 
-  test('a page without a trace but with its simulator and compressed takes less than 130 kB beside the simulator', () => {
+  test('is under 130 kB without a trace, compressed and excluding the simulator', () => {
     const { trace: _trace, ...bare } = result();
     const gzip = (bytes: Uint8Array): Uint8Array => gzipSync(bytes, { level: 9 });
     const engine = { script: 'self.x = 1;', record: {} };
@@ -168,9 +169,9 @@ describe('the page', () => {
     expect(document).toContain('<canvas');
   });
 
-  test('a run that held says what held', () => {
+  test('summarises the checks of a run that held', () => {
     expect(htmlReport(heldRun(), options)).toContain(
-      '2 checks held over 2 operations and 10 ms of virtual time, under 2 faults.',
+      '2 checks held over 2 operations and 10 ms of virtual time, with 2 faults.',
     );
   });
 });
@@ -213,10 +214,10 @@ describe('a suite', () => {
   });
 });
 
-describe('the head of a page', () => {
+describe('the report header', () => {
   const pageOf = (result: RunResult): string => htmlReport(result, options);
 
-  test('says first that a run is not as expected, although every check held', () => {
+  test('leads with an unexpected outcome, even if every check held', () => {
     const expectation = { text: 'violates safety', met: false, why: 'not caught: safety' };
     const head = pageOf({ ...heldRun(), expectation });
     expect(/<h1>.*?<\/h1>/s.exec(head)?.[0]).toContain('unexpected pass');
@@ -225,7 +226,7 @@ describe('the head of a page', () => {
     expect(head).toContain('unexpected pass</title>');
   });
 
-  test('has times as people write them', () => {
+  test('formats durations in readable units', () => {
     const { result } = staleRead();
     const sentence = 'n1 answered 797508us late, within 5s, and "5us" is n2.7us';
     const verdicts = result.verdicts.map((one) => ({
@@ -240,7 +241,7 @@ describe('the head of a page', () => {
 });
 
 describe('embedded data', () => {
-  test('every safe whole number comes back from its varint', () => {
+  test('varints round-trip every integer in range', () => {
     const whole = fc.integer({ min: -(2 ** 51), max: 2 ** 51 });
     fc.assert(
       fc.property(fc.array(whole), (numbers) => {
@@ -252,13 +253,13 @@ describe('embedded data', () => {
     );
   });
 
-  test('base64 agrees with another implementation', () => {
+  test('base64 matches another implementation', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 50 }), (bytes) => base64(bytes) === Buffer.from(bytes).toString('base64')),
     );
   });
 
-  test('a trace comes back as it was', () => {
+  test('a trace round-trips', () => {
     const trace = staleRead().result.trace as TraceData;
     const read = unpackTrace(packTrace(trace));
     for (const column of ['at', 'kind', 'node', 'peer', 'label', 'cause', 'sending'] as const)
@@ -267,7 +268,7 @@ describe('embedded data', () => {
     expect(read.strings).toEqual(trace.strings);
   });
 
-  test('details come back whatever they hold', () => {
+  test('arbitrary payloads round-trip', () => {
     const trace = staleRead().result.trace as TraceData;
     const piece = fc.oneof(
       fc.constantFrom(
@@ -297,7 +298,7 @@ describe('embedded data', () => {
     );
   });
 
-  test('a real trace comes back as it was, in a quarter of its size as JSON', () => {
+  test('a real trace round-trips in a quarter of its JSON size', () => {
     const scenario = scenarios.find(({ name }) => name === 'lease-drift') as Scenario;
     const trace = run(scenario, { seed: scenario.seed, record: true }).trace as TraceData;
     const packed = packTrace(trace);

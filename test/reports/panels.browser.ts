@@ -8,11 +8,11 @@ import { compareDesigns } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { pageAssets } from '../support/page-assets.ts';
 import { named, PageFolder, visit, type Visit } from './recorded-page.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
 const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true };
 
-describeInBrowser('the panels of a page', (browser) => {
+describeInBrowser('the panels of a report', (browser) => {
   let folder: PageFolder;
   const urls = new Map<string, string>();
   beforeAll(async () => {
@@ -27,7 +27,7 @@ describeInBrowser('the panels of a page', (browser) => {
   const frames = (page: Visit['page']): Promise<unknown> =>
     page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
 
-  test('a bar of an operation selects its event, by pointer and by key, and follows the selection', async () => {
+  test('an operation’s bar selects its event by pointer and by keyboard, and follows the selection', async () => {
     const { page, complaints, close } = await opened('canary');
     const illegal = page.locator('.op.illegal').last();
     const row = (await illegal.getAttribute('href'))?.slice('#e='.length);
@@ -37,7 +37,7 @@ describeInBrowser('the panels of a page', (browser) => {
     expect(await selected.getAttribute('data-row')).toBe(row);
     expect(await illegal.getAttribute('aria-current')).toBe('true');
     expect(page.url()).toContain(`#e=${row}&v=`);
-    // The next bar by key; the first is marked no more.
+    // Select another bar by keyboard, which deselects the first.
     const other = page.locator('.op.legal').first();
     await other.focus();
     await page.keyboard.press('Enter');
@@ -49,7 +49,7 @@ describeInBrowser('the panels of a page', (browser) => {
     await close();
   });
 
-  test('a link to an event alone brings its instant into view', async () => {
+  test('a link to an event without a time window scrolls to that event', async () => {
     const { page, close } = await opened('lease-drift', {}, '#event=4000');
     await frames(page);
     const [from, to] = (/v=(\d+)_(\d+)/.exec(page.url()) ?? []).slice(1).map(Number) as [number, number];
@@ -59,12 +59,12 @@ describeInBrowser('the panels of a page', (browser) => {
     await close();
   });
 
-  test('the state at the cursor tells clocks, leases and tokens, changed or not', async () => {
+  test('the state pane shows clocks, leases and tokens, even if they did not change', async () => {
     const { page, complaints, close } = await opened('lease-drift');
-    const card = page.locator('.state', { hasText: 'h1' }).filter({ hasText: 'its clock' });
+    const card = page.locator('.state', { hasText: 'h1' }).filter({ hasText: 'local clock' });
     await card.waitFor();
     expect((await card.locator('dl').innerText()).replace(/\s+/g, ' ')).toMatch(
-      /^its clock 3\.5312 s, 656\.2 ms behind, runs ×0\.7 token 4 validUntil 3\.7880 s, 256\.7 ms left by its clock/,
+      /^local clock 3\.5312 s, 656\.2 ms behind, rate ×0\.7 token 4 validUntil 3\.7880 s, 256\.7 ms left by its clock/,
     );
     const service = page.locator('.state').filter({ hasText: 'lease-service' });
     expect(await service.locator('dt').allTextContents()).toEqual(
@@ -74,7 +74,7 @@ describeInBrowser('the panels of a page', (browser) => {
     await close();
   });
 
-  test('gates show their states, and stay when the page has run its run again', async () => {
+  test('gates show their states, also after an edited run', async () => {
     const { page, complaints, close } = await opened('limiter-fail-open');
     const names = async (): Promise<string[]> => page.locator('.strip-row p > bdi').allTextContents();
     expect(await names()).toEqual(['g1 gate', 'g2 gate', 'g3 gate', 'g4 gate']);
@@ -88,7 +88,7 @@ describeInBrowser('the panels of a page', (browser) => {
     await close();
   });
 
-  test('on a phone nothing but a figure or a table is wider than the screen', async () => {
+  test('on a phone, only charts and tables are wider than the screen', async () => {
     for (const name of urls.keys()) {
       const { page, complaints, close } = await opened(name, PHONE);
       const wide = await page.evaluate(() =>
@@ -99,7 +99,7 @@ describeInBrowser('the panels of a page', (browser) => {
       );
       expect([name, wide]).toEqual([name, []]);
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
-      // The end of the story is in sight.
+      // The violation is visible.
       const figure = page.locator('.table-frame:has(.operations)').first();
       const [end, edge] = await figure.evaluate((frame) => [
         frame.querySelector('.failure-line')?.getBoundingClientRect().left ?? 0,
@@ -111,12 +111,12 @@ describeInBrowser('the panels of a page', (browser) => {
     }
   });
 
-  test('printed, the first page is the verdict, what happened and the faults, and no control is left', async () => {
+  test('in print, the first page has the verdict, steps and faults, and no controls are shown', async () => {
     const { page, close } = await opened('canary');
     await page.emulateMedia({ media: 'print' });
     expect(await page.locator('.summary').evaluate((one) => getComputedStyle(one).breakAfter)).toBe('page');
     const bottom = await page.locator('.summary').evaluate((one) => one.getBoundingClientRect().bottom + scrollY);
-    // A4 with the browser's margins, 96 dots to the inch.
+    // A4 with the browser's margins, at 96 dpi.
     expect(bottom).toBeLessThan(1_040);
     const shown = page.locator('button:visible, input:visible, select:visible');
     const controls = await shown.evaluateAll((all) => all.map((one) => one.outerHTML.slice(0, 80)));
@@ -124,15 +124,15 @@ describeInBrowser('the panels of a page', (browser) => {
     await close();
   });
 
-  test('axe finds nothing serious in the panels, in light, in dark, and in forced colours', async () => {
+  test('has no serious accessibility violations in light, dark or forced colours', async () => {
     for (const options of [{}, { colorScheme: 'dark' }, { forcedColors: 'active' }] as const) {
       const { page, close } = await opened('canary', { ...options, bypassCSP: true });
-      expect(await seriousFaults(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       await close();
     }
   });
 
-  test('a comparison stands side by side, needs no script and no network, and fits a phone', async () => {
+  test('a comparison is side by side, needs no script or network, and fits a phone', async () => {
     const comparison = compareDesigns(
       { scenario: named('lease-drift') },
       { scenario: named('lease-drift-fenced') },
@@ -149,7 +149,7 @@ describeInBrowser('the panels of a page', (browser) => {
       expect(await page.locator('.course').count()).toBe(4);
       expect(await page.locator('.design').first().innerText()).toContain('✗ 3 violated');
       expect(await page.locator('.pair').count()).toBeGreaterThan(4);
-      if (options !== PHONE) expect(await seriousFaults(page)).toEqual([]);
+      if (options !== PHONE) expect(await accessibilityViolations(page)).toEqual([]);
       await context.close();
     }
   });

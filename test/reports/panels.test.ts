@@ -16,7 +16,7 @@ import { NodeClock } from '../../sim/world/node-clock.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
 
 const runs = new Map<string, RunResult>();
-/** The bundled scenario's own run; each is made once. */
+/** Returns the cached default run of a bundled scenario. */
 function recorded(name: string, record = true): RunResult {
   const scenario = scenarios.find((one) => one.name === name) as Scenario;
   const result = runs.get(name) ?? run(scenario, { seed: scenario.seed, record });
@@ -25,13 +25,13 @@ function recorded(name: string, record = true): RunResult {
 }
 const lines = ({ lines: told }: OperationExplanation): Readonly<Record<string, string>> => Object.fromEntries(told);
 
-describe('clients’ operations', () => {
-  test('a history is legal up to the first operation that cannot come next, in an order that can have been', () => {
+describe('client operations', () => {
+  test('a history has a valid prefix in a feasible order, followed by the first invalid operation', () => {
     const [story] = explainOperations(recorded('stale-read')) as [OperationExplanation];
     const illegal = story.bars.filter(({ standing }) => standing === 'illegal');
     expect(illegal.map(({ op }) => [op.client, op.f, op.output])).toEqual([['c2', 'read', 'c1.53']]);
-    expect(lines(story)['because']).toBe('x could only be c1.54 there, not c1.53');
-    expect(lines(story)['legal so far']).toMatch(/^148 operations on x that ended before/);
+    expect(lines(story)['because']).toBe('x could only be c1.54 at that point, not c1.53');
+    expect(lines(story)['valid prefix']).toMatch(/^148 operations on x that completed earlier/);
     const placed = story.bars.filter(({ place }) => place !== undefined).sort((a, b) => a.place! - b.place!);
     expect(placed.length).toBeGreaterThan(20);
     let value: unknown;
@@ -43,7 +43,7 @@ describe('clients’ operations', () => {
     }
   });
 
-  test('of a limit, what is one more than allowed when it ends is one too many', () => {
+  test('a limit is violated by the first operation that completes beyond it', () => {
     const result = recorded('limiter-fail-open', false);
     const [story] = explainOperations(result) as [OperationExplanation];
     const ids = new Set(headline(result).verdict?.witness?.operations);
@@ -52,18 +52,18 @@ describe('clients’ operations', () => {
     const others = story.bars.filter(({ standing }) => standing !== 'illegal');
     for (const { op, standing } of others) expect(standing).toBe(byEnd.indexOf(op) < 100 ? 'legal' : 'evidence');
     expect(story.bars.length + story.omitted).toBe(byEnd.length);
-    expect(story.words).toMatchObject({ illegal: 'one too many', evidence: 'beyond the limit' });
+    expect(story.words).toMatchObject({ illegal: 'first over the limit', evidence: 'over the limit' });
   });
 
-  test('what was acknowledged and lost is called that, and every violated history is told', () => {
+  test('lost writes are labelled as such, and every violated history check is explained', () => {
     const stories = explainOperations(recorded('canary', false));
     expect(stories.map(({ check }) => check)).toEqual(['no acknowledged write is lost', 'linearizable register']);
-    expect(stories[0]?.words.illegal).toBe('acknowledged, and lost');
+    expect(stories[0]?.words.illegal).toBe('acknowledged but lost');
     expect(stories[0]?.bars.every(({ standing }) => standing === 'illegal')).toBe(true);
     expect(lines(stories[0]!)['acknowledged']).toBe('263 operations; 13 of them left no trace at the end');
   });
 
-  test('a check of states is told with what clients were doing then; a run that held, and a service level, with nothing', () => {
+  test('an invariant is explained with nearby operations; a run that held and an SLO have no explanation', () => {
     const result = recorded('lease-drift');
     const [story] = explainOperations(result) as [OperationExplanation];
     const { at } = headline(result);
@@ -79,25 +79,25 @@ describe('clients’ operations', () => {
     expect(explainOperations({ ...failed, verdicts })).toEqual([]);
   });
 
-  test('each bar is a link to the end of its operation, where that was recorded', () => {
+  test('each bar links to the completion of its operation, if that was recorded', () => {
     const result = recorded('stale-read');
     const trace = result.trace!;
     const page = html`${operationsSection(result)}`.text;
     const links = [...page.matchAll(/<a class="op (\w+)" href="#e=(\d+)">\s*<title>([^<]*)/g)];
     expect(links.length).toBe(explainOperations(result).reduce((sum, { bars }) => sum + bars.length, 0));
     const [, , row, title] = links.find(([, standing]) => standing === 'illegal')!;
-    expect(title).toBe('c2 read x → c1.53, 3.0431 s to 3.0435 s (cannot come next)');
+    expect(title).toBe('c2 read x → c1.53, 3.0431 s to 3.0435 s (first invalid operation)');
     expect(trace.kinds[trace.kind[Number(row) - 1]!]).toBe('complete');
     expect(html`${operationsSection({ ...result, trace: undefined as never })}`.text).not.toContain('<a class="op');
   });
 
-  test('the Markdown says it in the same words', () => {
+  test('the Markdown report has the same explanation', () => {
     const markdown = markdownReport({ result: recorded('stale-read'), replayCommand: 'x' });
-    expect(markdown).toContain('- cannot come next: c2 read x → c1.53, 3.0431 s to 3.0435 s');
-    expect(markdown).toContain('- because: x could only be c1.54 there, not c1.53');
+    expect(markdown).toContain('- first invalid operation: c2 read x → c1.53, 3.0431 s to 3.0435 s');
+    expect(markdown).toContain('- because: x could only be c1.54 at that point, not c1.53');
   });
 
-  test('hostile names stay text', () => {
+  test('names that contain markup are escaped', () => {
     const evil = (name: string): string => `${name}</text><script>alert(1)</script>"'\u202e`;
     const page = html`${operationsSection(staleRead(evil).result)}`.text;
     expect(page).not.toContain('<script');
@@ -106,8 +106,8 @@ describe('clients’ operations', () => {
   });
 });
 
-describe('an axis for a few operations', () => {
-  test('keeps the order of all instants, between its ends', () => {
+describe('the axis of the operations chart', () => {
+  test('preserves the order of all times and stays within its range', () => {
     const instants = fc.array(fc.integer({ min: 0, max: 1e9 }), { minLength: 1, maxLength: 120 });
     fc.assert(
       fc.property(instants, fc.array(fc.integer({ min: 0, max: 1e9 })), (marks, asked) => {
@@ -121,7 +121,7 @@ describe('an axis for a few operations', () => {
     );
   });
 
-  test('is bent for few instants, and true to scale for many', () => {
+  test('is nonlinear for few times, and linear for many', () => {
     expect(nonlinearAxis([0, 100, 10_000]).place(100)).toBeGreaterThan(0.05);
     const many = Array.from({ length: 200 }, (_, i) => i * i);
     const end = many.at(-1)!;
@@ -129,14 +129,14 @@ describe('an axis for a few operations', () => {
   });
 });
 
-describe('named states over time', () => {
+describe('state timelines', () => {
   const clock = { now: 0 };
   const at = (now: number, act: () => void): void => {
     clock.now = now;
     act();
   };
 
-  test('marks are told with the share of each state, and the gravest of a moment is seen', () => {
+  test('marks show the fraction of time in each state, and a brief severe state stays visible', () => {
     clock.now = 0;
     const metrics = new Metrics(clock);
     const breaker = metrics.mark('n1', 'breaker');
@@ -159,7 +159,7 @@ describe('named states over time', () => {
     ]);
   });
 
-  test('gates are told by what they count, unless they mark it themselves', () => {
+  test('the states of gates are inferred from their counters, unless they mark them', () => {
     clock.now = 0;
     const metrics = new Metrics(clock);
     const count = (scope: string, name: string): void => metrics.counter(scope, name, { series: true }).add();
@@ -182,7 +182,7 @@ describe('named states over time', () => {
     ]);
   });
 
-  test('they stand in the page with the faults behind them, and hostile states stay text', () => {
+  test('appear in the report with the faults behind them, and state names are escaped', () => {
     const { result } = staleRead();
     clock.now = 0;
     const metrics = new Metrics(clock);
@@ -194,7 +194,7 @@ describe('named states over time', () => {
     expect(statesSection(result)).toBe('');
   });
 
-  test('the outage of a store is seen as the gates failing open', () => {
+  test('a store outage appears as the gates failing open', () => {
     const { strips } = stateStrips(recorded('limiter-fail-open', false).metrics, 15_000_000);
     for (const { spans } of strips) {
       const open = spans.filter(({ state }) => state === 'failing open');
@@ -205,7 +205,7 @@ describe('named states over time', () => {
   });
 });
 
-test('levels with a capacity are told as shares of it, by their mean', () => {
+test('gauges with a capacity are charted as their mean utilisation', () => {
   const clock = { now: 0 };
   const metrics = new Metrics(clock);
   const busy = metrics.gauge('db', 'cpu.busy', { series: true, capacity: 4 });
@@ -219,7 +219,7 @@ test('levels with a capacity are told as shares of it, by their mean', () => {
   ]);
 });
 
-describe('a node’s own clock', () => {
+describe('a node’s local clock', () => {
   const bend = fc.oneof(
     fc.record({ what: fc.constant('drift' as const), by: fc.integer({ min: -900_000, max: 900_000 }) }),
     fc.record({ what: fc.constant('step' as const), by: fc.integer({ min: -5_000_000, max: 5_000_000 }) }),
@@ -227,7 +227,7 @@ describe('a node’s own clock', () => {
     fc.record({ what: fc.constant('freeze' as const), by: fc.constant(0) }),
   );
 
-  test('is told from its turns as it read at every instant', () => {
+  test('is reconstructed from its changes to match every reading', () => {
     const acts = fc.array(fc.tuple(bend, fc.integer({ min: 1, max: 3_000_000 })), { maxLength: 12 });
     fc.assert(
       fc.property(acts, fc.constantFrom(0, 250), fc.constantFrom(0, -7_000), (steps, driftPpm, offset) => {
@@ -245,7 +245,7 @@ describe('a node’s own clock', () => {
         }
         for (const [at, monotonic, wall] of readings) {
           const told = localClock(clock.turns, at);
-          // A turn keeps whole readings: less than a microsecond is lost at each.
+          // Each change stores integer readings, which loses less than 1 µs.
           expect(Math.abs(told.monotonic - monotonic)).toBeLessThanOrEqual(1);
           expect(Math.abs(told.wall - wall)).toBeLessThanOrEqual(1);
         }
@@ -253,7 +253,7 @@ describe('a node’s own clock', () => {
     );
   });
 
-  test('keeps its turns only where a run is recorded, and stays within bounds', () => {
+  test('keeps a bounded history of changes, and only in a recorded run', () => {
     const virtual = { now: 0 };
     expect(new NodeClock(virtual, { driftPpm: 5 }).turns).toBeUndefined();
     const clock = new NodeClock(virtual, {}, true);
@@ -266,14 +266,14 @@ describe('a node’s own clock', () => {
     expect(localClock(clock.turns, virtual.now).wall).toBe(clock.wall);
   });
 
-  test('a lease is told by the clock of who holds it', () => {
+  test('a lease is shown by its holder’s clock', () => {
     const result = recorded('lease-drift');
     const clock = result.nodes.find(({ id }) => id === 'h1')?.clock;
     const at = headline(result).at!;
     const own = localClock(clock, at);
-    expect(clockLines(own, at)).toEqual([['its clock', '3.5312 s, 656.2 ms behind, runs ×0.7']]);
+    expect(clockLines(own, at)).toEqual([['local clock', '3.5312 s, 656.2 ms behind, rate ×0.7']]);
     expect(instantField('validUntil', '3832872', own)).toBe('3.8329 s, 301.7 ms left by its clock');
-    expect(instantField('validUntil', '3000000', own)).toBe('3.0000 s, over for 531.2 ms by its clock');
+    expect(instantField('validUntil', '3000000', own)).toBe('3.0000 s, expired 531.2 ms ago by its clock');
     expect(instantField('heardAt', '3000000', own)).toBe('3.0000 s');
     expect(instantField('term', '3000000', own)).toBeUndefined();
     expect(instantField('validUntil', '0', own)).toBeUndefined();

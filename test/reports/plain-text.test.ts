@@ -1,17 +1,17 @@
-/** Text of users in files that other programs show: it stays text there, and reads as it was written. */
+/** User-supplied text in exported files must be displayed literally by other programs. */
 import { expect, test } from '@jest/globals';
 import { csvLine } from '../../reports/base/csv.ts';
 import { code, md } from '../../reports/base/markdown-text.ts';
 
-test.each(['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', '\r=1'])('a CSV cell with the text %j is no formula', (text) => {
+test.each(['=1+1', '+1', '-1', '@SUM(A1)', '\t=1', '\r=1'])('a CSV cell with the text %j is not a formula', (text) => {
   expect(csvLine([text, 'b'])).toMatch(/^"?'/);
 });
 
-test('numbers and other texts are CSV cells as they are', () => {
+test('numbers and other strings are written to CSV unchanged', () => {
   expect(csvLine([-1.5, 'a=b', 'n-1', ''])).toBe('-1.5,a=b,n-1,\r\n');
 });
 
-test('the Markdown of a search shows quotes as quotes, and no markup of others', () => {
+test('the Markdown of a search keeps quotes and escapes markup', () => {
   expect(md(`k1="ann's" & <b>*x*`)).toBe(String.raw`k1="ann's" & &lt;b>\*x\*`);
   expect(code(`orrery run 'a b'`)).toBe(`<code>orrery run 'a b'</code>`);
 });

@@ -1,4 +1,4 @@
-/** Pages of real runs with their simulator aboard, and visits to them in a real browser. */
+/** Writes HTML reports of real runs with the simulator embedded, and opens them in a real browser. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ export const named = (name: string): Scenario => designOf(scenarios, name);
 
 export interface Visit {
   readonly page: Page;
-  /** Console errors, uncaught errors, policy violations, requests other than for the file itself. */
+  /** Console errors, uncaught errors, CSP violations, and requests for anything but the file itself. */
   readonly complaints: string[];
   close(): Promise<void>;
 }
@@ -27,17 +27,23 @@ export interface Visit {
 export interface PageOptions extends Pick<RunOptions, 'params' | 'faults'> {
   readonly seed?: string;
   readonly record?: TraceOptions;
-  /** False: the page has to make its trace itself. */
+  /** If false, the report has to record its trace itself. */
   readonly trace?: boolean;
-  /** Default: recorded. */
+  /**
+   * The kind of report.
+   * @defaultValue `'recorded'`
+   */
   readonly kind?: keyof typeof REPORTS;
-  /** What becomes of the run without each fault. Default: the page finds it out. */
+  /**
+   * The outcome of the run without each fault.
+   * @defaultValue The report computes it.
+   */
   readonly necessity?: readonly NecessityRow[];
   /** Replaces the recorded digest. */
   readonly digest?: string;
 }
 
-/** A folder of pages. */
+/** A temporary folder of reports. */
 export class PageFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'orrery-pages-'));
   private readonly engines: ReadonlyMap<string, string | undefined>;
@@ -46,14 +52,14 @@ export class PageFolder {
     this.engines = engines;
   }
 
-  /** `names`: the scenarios that it is for. */
+  /** Creates a folder for the named scenarios. */
   static async of(names: readonly string[]): Promise<PageFolder> {
     const chosen = scenarios.filter(({ name }) => names.includes(name));
     const equipped = await withPageEngines(chosen.map((scenario) => ({ scenario })));
     return new PageFolder(new Map(equipped.map((one) => [one.scenario.name, one.pageScript])));
   }
 
-  /** Writes the page of a run and returns its address. */
+  /** Writes the report of a run and returns its URL. */
   write(scenario: Scenario, options: PageOptions = {}): { url: string; digest: string; bytes: number } {
     const {
       seed = scenario.seed,
@@ -101,22 +107,22 @@ export async function visit(browser: Browser, url: string, options: BrowserConte
   page.on('pageerror', (error) => complaints.push(String(error)));
   page.on('request', (request) => {
     const address = request.url();
-    // The page's own engine is the one thing that it loads, from itself.
+    // The only thing that a report may load is its own simulator, from a blob URL.
     if (address.split('#')[0] !== url.split('#')[0] && !address.startsWith('blob:'))
-      complaints.push(`asks for ${address}`);
+      complaints.push(`requests ${address}`);
   });
   await page.goto(url);
   await page.locator('html[data-ready=true]').waitFor({ state: 'attached', timeout: 60_000 });
   return { page, complaints, close: () => context.close() };
 }
 
-/** What the page says of a changed past, once it has run it. */
+/** Waits for an edited run to finish and returns the text of the comparison. */
 export async function compared(page: Page): Promise<string> {
   await page.locator('.compared').waitFor({ timeout: 60_000 });
   return page.locator('.compared').innerText();
 }
 
-/** What the page says when it has run its run again. */
+/** Waits for the replay to finish and returns the status line. */
 export async function saidAgain(page: Page): Promise<string> {
   await page.locator('#rerun-said:not(:empty)').filter({ hasNotText: '…' }).waitFor({ timeout: 60_000 });
   return (await page.locator('#rerun-said').textContent()) ?? '';

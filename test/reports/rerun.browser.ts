@@ -3,23 +3,23 @@ import { readFileSync } from 'node:fs';
 import { parseRepro, replay } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { compared, named, PageFolder, saidAgain, visit } from './recorded-page.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
-describeInBrowser('a page that runs its run again', (browser) => {
+describeInBrowser('replay in the browser', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
     folder = await PageFolder.of(['canary', 'lease-drift', 'lost-message', 'split-brain', 'stale-read']);
   });
   afterAll(() => folder.remove());
 
-  test('a page whose recorded digest is another says that it is not reproduced', async () => {
+  test('a report with a different recorded digest shows that the run was not reproduced', async () => {
     const { url } = folder.write(named('canary'), { digest: '0123456789abcdef' });
     const { page, close } = await visit(browser(), url);
-    expect(await saidAgain(page)).toMatch(/^✗ NOT REPRODUCED: .* recorded was 0123456789abcdef$/);
+    expect(await saidAgain(page)).toMatch(/^✗ NOT REPRODUCED: .* the recording has 0123456789abcdef$/);
     await close();
   });
 
-  test('a page without a trace makes it, and shows the same events', async () => {
+  test('a report without a trace records one, and shows the same events', async () => {
     const scenario = named('lease-drift');
     const rows: (string | null)[] = [];
     for (const trace of [true, false]) {
@@ -34,7 +34,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     expect(rows[0]).toMatch(/^\d,\d{3} events$/);
   });
 
-  test('without a fault that is called needed the property holds, and with it again the page is as it was', async () => {
+  test('disabling a necessary fault makes the check hold, and enabling it restores the report', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('lost-message')).url);
     const before = await saidAgain(page);
     await page.locator('#faults-title', { hasText: 'needed for this failure' }).waitFor();
@@ -47,7 +47,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     expect(text).toContain('✓ holds: ');
     expect(text).toMatch(/Changed without F\d/);
     expect(text).toMatch(/First difference at \d/);
-    expect(await page.locator('#rerun-said').textContent()).toMatch(/^You are looking at a changed past: /);
+    expect(await page.locator('#rerun-said').textContent()).toMatch(/^Showing the run with your changes: /);
     await box.check();
     await page.waitForFunction(() => document.querySelector('.compared') === null);
     expect(await page.locator('#rerun-said').textContent()).toBe(before);
@@ -56,7 +56,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await close();
   });
 
-  test('a moved fault, another seed and another parameter give a repro that replays to the same digest', async () => {
+  test('moving a fault and changing the seed and a parameter gives a repro that replays to the same digest', async () => {
     const scenario = named('lease-drift');
     const { page, complaints, close } = await visit(browser(), folder.write(scenario).url);
     await saidAgain(page);
@@ -73,13 +73,13 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await page.locator('input[name="past.term"]').fill('1500ms');
     await page.keyboard.press('Enter');
     await page.waitForFunction(() => document.querySelector('.compared')?.textContent?.includes('term 1s → 1.5s'));
-    // The old and the new verdict, side by side.
+    // The old and the new verdict are side by side.
     expect(await page.locator('.compared').innerText()).toMatch(
       /✗ violated: at most one holder acts[\s\S]*✗ still violated: at most one holder acts/,
     );
     const [download] = await Promise.all([
       page.waitForEvent('download'),
-      page.getByRole('button', { name: 'Download this as a repro' }).click(),
+      page.getByRole('button', { name: 'Download as a repro file' }).click(),
     ]);
     const repro = parseRepro(JSON.parse(readFileSync(await download.path(), 'utf8')));
     expect(repro).toMatchObject({ seed: 'another', params: { term: 1_500_000 } });
@@ -88,7 +88,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await close();
   });
 
-  test('an edit that makes no sense is refused with its reason', async () => {
+  test('an invalid edit is rejected with the reason', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('lease-drift')).url);
     await saidAgain(page);
     await page.locator('[data-edit]').first().click();
@@ -97,7 +97,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await page.locator('#past .warning').waitFor();
     expect(await page.locator('#past .warning').textContent()).toContain('faults[0].at: got "soon", expected');
     await page.getByRole('button', { name: 'Reset' }).click();
-    expect(await saidAgain(page)).toMatch(/^✓ Run again in this page/);
+    expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser/);
     expect(complaints).toEqual([]);
     await close();
   });
@@ -116,7 +116,7 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await close();
   });
 
-  test('the causal past of an event stands out, and a link keeps it', async () => {
+  test('the causal past of an event is highlighted, and the link preserves it', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('lease-drift')).url);
     await saidAgain(page);
     const plain = (await page.locator('#diagram').screenshot()).toString('base64');
@@ -129,19 +129,19 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await close();
   });
 
-  test('the curve of inevitability is drawn while it is found out, and stops when told', async () => {
+  test('the inevitability curve is drawn incrementally, and the analysis can be stopped', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('canary')).url);
     await saidAgain(page);
-    await page.getByRole('button', { name: 'Find out' }).click();
+    await page.getByRole('button', { name: 'Run analysis' }).click();
     await page.locator('.probability .dot').nth(3).waitFor();
     await page.getByRole('button', { name: 'Stop' }).click();
-    await page.getByRole('button', { name: 'Find out' }).waitFor();
-    expect(await page.locator('#inevitability-said').innerText()).toMatch(/^\d+ redrawn runs: /);
+    await page.getByRole('button', { name: 'Run analysis' }).waitFor();
+    expect(await page.locator('#inevitability-said').innerText()).toMatch(/^\d+ resampled runs: /);
     expect(complaints).toEqual([]);
     await close();
   });
 
-  test('a screen reader finds no serious fault in a page with a changed past', async () => {
+  test('a report with an edited run has no serious accessibility violations', async () => {
     for (const colorScheme of ['light', 'dark'] as const) {
       const { page, close } = await visit(browser(), folder.write(named('lease-drift')).url, {
         colorScheme,
@@ -152,12 +152,12 @@ describeInBrowser('a page that runs its run again', (browser) => {
       await page.locator('.seed-and-parameters summary').click();
       await page.locator('[data-fault]').first().uncheck();
       await compared(page);
-      expect(await seriousFaults(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       await close();
     }
   });
 
-  test('hostile text in an edit runs nothing', async () => {
+  test('markup in an edit runs no script', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('canary')).url);
     await saidAgain(page);
     await page.locator('.seed-and-parameters summary').click();
@@ -173,14 +173,14 @@ describeInBrowser('a page that runs its run again', (browser) => {
     await close();
   });
 
-  test('a fault is dragged in the diagram', async () => {
+  test('a fault can be dragged in the diagram', async () => {
     const { page, complaints, close } = await visit(browser(), folder.write(named('stale-read')).url);
     await saidAgain(page);
     await page.locator('[data-fault]').first().waitFor();
     await page.keyboard.press('0');
     const box = await page.locator('#diagram').boundingBox();
     if (box === null) throw new Error('the diagram has no box');
-    // The bars lie above the lanes: look for one with the pointer.
+    // The bars are above the lanes, so search for one with the pointer.
     let [x, y] = [0, 0];
     for (y = 12; y < 60 && x === 0; y += 4) {
       for (let across = 80; across < box.width && x === 0; across += 12) {

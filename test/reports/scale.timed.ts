@@ -14,10 +14,10 @@ import { staleRead } from '../support/register-result.ts';
 import { busyTrace, RUN } from './busy-trace.ts';
 import { visit } from './recorded-page.ts';
 
-/** The machine may be busy with other things: the best of so many attempts counts. */
+/** The machine may be busy, so the best of this many attempts counts. */
 const ATTEMPTS = 3;
 
-describeInBrowser('large pages', (browser) => {
+describeInBrowser('large reports', (browser) => {
   let folder = '';
   let assets: PageAssets;
   beforeAll(() => {
@@ -37,7 +37,7 @@ describeInBrowser('large pages', (browser) => {
     return pathToFileURL(file).href;
   };
 
-  /** Milliseconds from the start of loading until everything is drawn. */
+  /** Returns the milliseconds from the start of loading until everything is drawn. */
   const readyIn = async (url: string): Promise<number> => {
     let best = Infinity;
     for (let i = 0; i < ATTEMPTS; i++) {
@@ -48,7 +48,7 @@ describeInBrowser('large pages', (browser) => {
     return best;
   };
 
-  /** Frames per second while the wheel turns. */
+  /** Returns the frames per second during wheel zooming. */
   const framesPerSecond = async (page: Page): Promise<number> =>
     page.evaluate(async () => {
       const canvas = document.getElementById('diagram') as HTMLCanvasElement;

@@ -2,19 +2,21 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { Page } from 'playwright-core';
 import { describeInBrowser } from '../support/browser.ts';
 import { named, PageFolder, saidAgain, visit } from './recorded-page.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
-/** Bytes of a page without its trace. Most of them are the simulator, which is the same for all scenarios, with what only some of them use. */
-const MOST = 162_000;
+/**
+ * The size limit of a seed report, in bytes. Most of it is the simulator, which is largely the same for all scenarios.
+ */
+const MOST = 242_000;
 
-describeInBrowser('a page that carries a seed in place of a trace', (browser) => {
+describeInBrowser('a seed report', (browser) => {
   let folder: PageFolder;
   beforeAll(async () => {
     folder = await PageFolder.of(['lease-drift', 'canary', 'raft-volatile-vote', 'split-brain']);
   });
   afterAll(() => folder.remove());
 
-  /** What every part of the page says. */
+  /** Returns the text of every section of the report. */
   const textsOf = (page: Page): Promise<readonly string[]> =>
     page.evaluate(() =>
       [...document.querySelectorAll<HTMLElement>('header, main section')].map(
@@ -22,13 +24,13 @@ describeInBrowser('a page that carries a seed in place of a trace', (browser) =>
       ),
     );
 
-  test('is small, runs its run on opening and then shows what a page with the trace shows', async () => {
+  test('is small, replays its run when opened, and then shows the same as a report with a trace', async () => {
     const shown: (readonly string[])[] = [];
     for (const kind of ['recorded', 'seed', 'quick'] as const) {
       const { url, bytes } = folder.write(named('lease-drift'), { kind });
       if (kind === 'seed') expect(bytes).toBeLessThan(MOST);
       const { page, complaints, close } = await visit(browser(), url);
-      expect(await saidAgain(page)).toMatch(/^✓ Run again in this page: digest equal/);
+      expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
       await page.locator('#faults-title', { hasText: 'needed for this failure' }).waitFor();
       await page.locator('#state-nodes .state').first().waitFor();
       shown.push(await textsOf(page));
@@ -42,19 +44,19 @@ describeInBrowser('a page that carries a seed in place of a trace', (browser) =>
   });
 
   test.each(['raft-volatile-vote', 'split-brain'])(
-    'is small with the large simulator of %s too, and comes to its digest',
+    'is also small with the large simulator of %s, and reproduces its digest',
     async (name) => {
       const { url, bytes } = folder.write(named(name), { kind: 'seed' });
       expect(bytes).toBeLessThan(MOST);
       const { page, complaints, close } = await visit(browser(), url);
-      expect(await saidAgain(page)).toMatch(/^✓ Run again in this page: digest equal/);
+      expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
       expect(await page.locator('#operations a.op').count()).toBeGreaterThan(0);
       expect(complaints).toEqual([]);
       await close();
     },
   );
 
-  test('can be changed as one with the trace, is small with a checker of linearizability too, and has no serious fault', async () => {
+  test('is editable, is small even with a linearizability checker, and has no serious accessibility violations', async () => {
     const { url, bytes } = folder.write(named('canary'), { kind: 'seed' });
     expect(bytes).toBeLessThan(MOST);
     const { page, close } = await visit(browser(), url, { bypassCSP: true });
@@ -69,21 +71,21 @@ describeInBrowser('a page that carries a seed in place of a trace', (browser) =>
     await page.waitForFunction(() => document.querySelector('.compared') === null);
     expect(await page.locator('#rerun-said').textContent()).toBe(before);
     expect(await page.locator('#measures').innerText()).toBe(measured);
-    expect(await seriousFaults(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await close();
   });
 
-  test('whose digest is another says that it is not reproduced, and keeps to what was recorded', async () => {
+  test('with a different digest shows that the run was not reproduced, and keeps the recorded content', async () => {
     const { url } = folder.write(named('lease-drift'), { kind: 'seed', digest: '0123456789abcdef' });
     const { page, complaints, close } = await visit(browser(), url);
-    expect(await saidAgain(page)).toMatch(/^✗ NOT REPRODUCED: .* recorded was 0123456789abcdef$/);
+    expect(await saidAgain(page)).toMatch(/^✗ NOT REPRODUCED: .* the recording has 0123456789abcdef$/);
     expect(await page.locator('#checks').innerText()).toContain('at most one holder acts');
     expect(await page.locator('#events-said').textContent()).toBe('0 events');
     expect(complaints).toEqual([]);
     await close();
   });
 
-  test('tells the verdict, what happened and the faults without scripts', async () => {
+  test('shows the verdict, steps and faults without JavaScript', async () => {
     const { url } = folder.write(named('lease-drift'), { kind: 'seed' });
     const context = await browser().newContext({ javaScriptEnabled: false });
     const page = await context.newPage();

@@ -13,12 +13,12 @@ async function expectRejectedOrIntact(link: string): Promise<void> {
   expect([link, read]).toEqual([link, design]);
 }
 
-test('a link holds its design, also without a checksum as release 0.2.0 wrote it', async () => {
+test('a link round-trips its design, also without a checksum as in release 0.2.0', async () => {
   expect(await decodeShareLink(await encodeShareLink(design))).toEqual(design);
   expect(await decodeShareLink(linkOf([design.file, design.name, text]))).toEqual(design);
 });
 
-test('a link that is cut off at any position is rejected', async () => {
+test('a link that is truncated at any position is rejected', async () => {
   const link = await encodeShareLink(design);
   for (let length = 2; length < link.length; length++)
     await expect(decodeShareLink(link.slice(0, length))).rejects.toThrow();

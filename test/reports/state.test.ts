@@ -25,8 +25,8 @@ const recorded = (name: string, from = 0): RunResult =>
   run(named(name), { seed: named(name).seed, record: from === 0 ? true : { from } });
 const traceOf = (result: RunResult): TraceData => result.trace as TraceData;
 
-describe('states from recorded changes', () => {
-  test.each(['lease-drift', 'canary'])('%s: they are the states that the engine has at that instant', (name) => {
+describe('states reconstructed from patches', () => {
+  test.each(['lease-drift', 'canary'])('%s: match the states in the simulator at the same time', (name) => {
     const whole = traceOf(recorded(name));
     const history = new StateHistory(whole);
     const end = whole.at.at(-1) as number;
@@ -39,7 +39,7 @@ describe('states from recorded changes', () => {
     }
   });
 
-  test('they can be asked for in any order', () => {
+  test('can be requested in any order', () => {
     const trace = traceOf(recorded('lease-drift'));
     const rows = trace.at.length;
     const forwards = new StateHistory(trace);
@@ -48,7 +48,7 @@ describe('states from recorded changes', () => {
       expect(canonicalJson(anyhow.at(0, row))).toBe(canonicalJson(forwards.at(0, row)));
   });
 
-  test('a change says what was there before', () => {
+  test('a change includes the previous value', () => {
     const trace = traceOf(recorded('lease-drift'));
     const history = new StateHistory(trace);
     const row = Number(Object.keys(trace.patches)[40]);
@@ -60,7 +60,7 @@ describe('states from recorded changes', () => {
     expect(changes[0]?.after).toBe(abbreviate(change.after));
   });
 
-  test('a plain field can be followed over time', () => {
+  test('a primitive field can be tracked over time', () => {
     const trace = traceOf(recorded('lease-drift'));
     const history = new StateHistory(trace);
     const { points } = trackOf(history, trace, 'h2', 'token');
@@ -74,7 +74,7 @@ describe('states from recorded changes', () => {
     }
   });
 
-  test('changes of maps, sets and lists are applied as immer means them', () => {
+  test('patches to maps, sets and arrays follow immer’s semantics', () => {
     const trace = traceOf(recorded('canary'));
     const patches = {
       1: [{ op: 'replace', path: [], value: { map: new Map([[3, 'a']]), set: new Set(['x']), list: [1, 2, 3] } }],
@@ -93,7 +93,7 @@ describe('states from recorded changes', () => {
     expect(state).toEqual({ map: new Map([[4, { n: 2 }]]), set: new Set(['y']), list: [9, 1] });
   });
 
-  test('long values are shown by their end', () => {
+  test('long collections show their last items', () => {
     expect(abbreviate([1, 2, 3, 4, 5, 6])).toBe('6 items: … 4, 5, 6');
     expect(abbreviate(new Set(['a', 'b', 'c', 'd', 'e']))).toBe('5 members: … "c", "d", "e"');
     expect(abbreviate('x'.repeat(1_000_000)).length).toBeLessThan(200);
@@ -102,7 +102,7 @@ describe('states from recorded changes', () => {
 });
 
 describe('the causal past', () => {
-  test('it is what can be reached over causes, sendings and what came earlier on the same node', () => {
+  test('is everything reachable through causes, sends and earlier events on the same node', () => {
     const rows = fc.array(fc.record({ node: fc.integer({ min: -1, max: 3 }), back: fc.nat(6), far: fc.nat(6) }), {
       minLength: 1,
       maxLength: 40,
@@ -133,7 +133,7 @@ describe('the causal past', () => {
   });
 });
 
-describe('edits of a plan', () => {
+describe('plan edits', () => {
   const plan: Plan = {
     scenario: 'x',
     seed: 's',
@@ -144,19 +144,19 @@ describe('edits of a plan', () => {
     ],
   };
 
-  test('a fault is taken out and put back, and nothing else changes', () => {
+  test('a fault can be removed and restored without other changes', () => {
     const without = withFaultSwitched(plan, plan, 'F1', false);
     expect(faultsOf(without).map(({ id }) => id)).toEqual(['F2']);
     expect(describeEdits(plan, without)).toEqual(['without F1']);
     expect(describeEdits(plan, withFaultSwitched(without, plan, 'F1', true))).toEqual([]);
   });
 
-  test('a window keeps whether it ends', () => {
+  test('moving a permanent fault keeps it permanent', () => {
     expect(faultsOf(withWindow(plan, 'F1', 2_500_000, 3_000_000))[0]).toMatchObject({ at: '2.5s', for: '500ms' });
     expect(faultsOf(withWindow(plan, 'F2', 2_500_000, 3_000_000))[1]?.['for']).toBeUndefined();
   });
 
-  test('every change has its words', () => {
+  test('every edit has a description', () => {
     const changed = {
       ...withFaultField(plan, 'F1', 'restart', false),
       seed: 't',
@@ -170,7 +170,7 @@ describe('edits of a plan', () => {
     ]);
   });
 
-  test('forms hold numbers, durations and yes or no', () => {
+  test('forms edit numbers, durations and booleans', () => {
     expect(editableFields(faultsOf(plan)[0] as never)).toEqual(['at', 'for', 'restart']);
     expect(parseFieldInput('2', '1s')).toBe('2s');
     expect(parseFieldInput('250ms', '1s')).toBe('250ms');
@@ -180,13 +180,13 @@ describe('edits of a plan', () => {
   });
 });
 
-describe('where two runs part', () => {
-  test('the same run has no difference', () => {
+describe('the first difference between two runs', () => {
+  test('does not exist for identical runs', () => {
     const trace = traceOf(recorded('canary'));
     expect(firstDifference(trace, trace)).toBeUndefined();
   });
 
-  test('the first event that differs is named on both sides, and planned faults do not count', () => {
+  test('names the differing event in both runs, and ignores the start and end of faults', () => {
     const first = traceOf(recorded('lease-drift'));
     const second = traceOf(run(named('lease-drift'), { seed: 'lease-drift', faults: [], record: true }));
     const parting = firstDifference(first, second);
@@ -196,7 +196,7 @@ describe('where two runs part', () => {
   });
 });
 
-describe('the engine in a page', () => {
+describe('the simulator worker of a report', () => {
   const desk = (scenario: Scenario): (<K extends RequestName>(ask: EngineRequest<K>) => EngineResponse<K>) => {
     const replies: Reply[] = [];
     const port: Port = { onmessage: null, postMessage: (reply) => replies.push(reply) };
@@ -209,7 +209,7 @@ describe('the engine in a page', () => {
     };
   };
 
-  test('runs a plan to the digest of the run, and tells its states', () => {
+  test('reproduces the digest of a run, and returns its states', () => {
     const scenario = named('lease-drift');
     const result = recorded('lease-drift');
     const ask = desk(scenario);
@@ -226,9 +226,9 @@ describe('the engine in a page', () => {
     expect(states.states).toHaveLength(1);
   });
 
-  test('a scenario that it does not hold is refused', () => {
+  test('rejects an unknown scenario', () => {
     expect(() => desk(named('canary'))<'describe'>({ name: 'describe', scenario: 'other' })).toThrow(
-      'no scenario other',
+      'the scenario other',
     );
   });
 });

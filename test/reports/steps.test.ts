@@ -9,19 +9,19 @@ import { ACKNOWLEDGED, heldRun, HEALED, SPLIT, staleRead, WRONG } from '../suppo
 
 const { result, rows } = staleRead();
 
-describe('what happened', () => {
-  test('the story of a stale read is the split, the new primary, the write, the answer, the violation and the heal', () => {
+describe('the steps of a run', () => {
+  test('for a stale read are the partition, the new primary, the write, the response, the violation and the heal', () => {
     expect(stepsOf(result).map(({ number, at, text }) => `${number} ${at} ${text}`)).toEqual([
       `1 ${SPLIT} F1: partition {n1,c2} | {n2,c1}`,
       '2 3000 n2 becomes primary while n1 still is',
       `3 ${ACKNOWLEDGED} n2 acknowledges write x = new to c1`,
-      '4 5100 n1 answers read x with old',
+      '4 5100 n1 responds to read x with old',
       `5 ${WRONG} c2 gets old for read x from n1, which violates “linearizable”`,
-      `6 ${HEALED} The last fault has healed`,
+      `6 ${HEALED} The last fault ends`,
     ]);
   });
 
-  test('each step names its row of the trace, so that it can be jumped to', () => {
+  test('each have their trace row, for navigation', () => {
     expect(
       stepsOf(result)
         .slice(0, 5)
@@ -29,7 +29,7 @@ describe('what happened', () => {
     ).toEqual([rows.split, rows.elected, rows.acknowledged, rows.answer, rows.wrong]);
   });
 
-  test('a fault that had no effect is not part of the story', () => {
+  test('omit a fault that had no effect', () => {
     expect(
       stepsOf(result)
         .map((step) => step.text)
@@ -37,18 +37,18 @@ describe('what happened', () => {
     ).not.toContain('crash');
   });
 
-  test('without a trace the faults and the operations are still told', () => {
+  test('include the faults and operations even without a trace', () => {
     const { trace: _trace, ...bare } = result;
     const steps = stepsOf(bare);
     expect(steps.map((step) => step.kind)).toEqual(['fault', 'operation', 'violation', 'heal']);
     expect(steps.every((step) => step.row === 0)).toBe(true);
   });
 
-  test('a run that held tells its faults, its changes of role and its end', () => {
+  test('for a run that held are its faults, its role changes and its end', () => {
     expect(stepsOf(heldRun()).map((step) => step.kind)).toEqual(['fault', 'phase', 'heal', 'end']);
   });
 
-  test('never more than seven steps are told, in the order of time', () => {
+  test('are at most seven, in chronological order', () => {
     const faults = Array.from({ length: 20 }, (_, i) => ({
       id: `F${i}`,
       text: `fault ${i}`,
@@ -73,26 +73,26 @@ describe('what happened', () => {
   });
 });
 
-describe('what the diagram opens with', () => {
-  test('lanes stand by side of the partition, servers before clients', () => {
+describe('the initial view of the diagram', () => {
+  test('orders lanes by side of the partition, with servers before clients', () => {
     expect(lanesOf(result, stepsOf(result), WRONG).map((lane) => lane.node)).toEqual(['n1', 'n2', 'c2', 'c1']);
   });
 
-  test('the first window holds the violation and the steps that led to it', () => {
+  test('includes the violation and the steps that led to it', () => {
     const { opening, failedAt } = pageData(result);
     expect(failedAt).toBe(WRONG);
     expect(opening[0]).toBeLessThan(SPLIT);
     expect(opening[1]).toBeGreaterThan(WRONG);
   });
 
-  test('the chains of the told operations are drawn strong, each back to its invocation', () => {
+  test('highlights the causal chain of each step’s operation, back to its invocation', () => {
     const { highlighted } = pageData(result);
     expect(highlighted).toContain(rows.wrong);
     expect(highlighted).toContain(rows.acknowledged);
     expect(highlighted).not.toContain(rows.split);
   });
 
-  test('of too many nodes those that matter are kept, and the others counted', () => {
+  test('keeps the relevant nodes if there are too many, and counts the rest', () => {
     const crowd = Array.from({ length: 300 }, (_, i) => ({
       ...(result.nodes[0] as (typeof result.nodes)[number]),
       id: `m${i}`,
@@ -104,7 +104,7 @@ describe('what the diagram opens with', () => {
   });
 });
 
-/** Below this many operations a bucket gives no percentiles. */
+/** A bucket with fewer operations has no percentiles. */
 const ENOUGH_OPERATIONS = 200;
 
 describe('charts', () => {
@@ -132,7 +132,7 @@ describe('charts', () => {
     expect(Math.round(sum)).toBe(1_000);
   });
 
-  test('bucket widths are 1, 2 or 5 times a power of ten, and no narrower than asked', () => {
+  test('bucket widths are 1, 2 or 5 times a power of ten, and at least the requested width', () => {
     expect([1, 3, 5, 6, 99, 1_001].map(niceWidth)).toEqual([1, 5, 5, 10, 100, 2_000]);
   });
 });

@@ -15,12 +15,12 @@ import type { RunResult, Verdict } from '../../sim/index.ts';
 import { runDesign } from '../support/run-design.ts';
 
 const base = runDesign(`
-run: 4s
-parts:
-  users: { is: clients, rate: 200/s, calls: { api: { timeout: 300ms, retries: 1 } } }
-  api: { is: server, copies: 2, threads: 4, calls: { db: { cached in: redis, retries: 1 } } }
-  redis: { is: cache, holds: 2 keys }
-  db: { is: store, work: 10ms }`);
+duration: 4s
+components:
+  users: { type: clients, rate: 200/s, calls: { api: { timeout: 300ms, retries: 1 } } }
+  api: { type: server, instances: 2, threads: 4, calls: { db: { cache: redis, retries: 1 } } }
+  redis: { type: cache, holds: 2 keys }
+  db: { type: kv store, service time: 10ms }`);
 
 const verdict = (check: string, status: Verdict['status'], more: Partial<Verdict> = {}): Verdict => ({
   check,

@@ -6,12 +6,12 @@ import { runDesign } from '../support/run-design.ts';
 const warnings = (components: string, faults = ''): readonly string[] =>
   runWarnings(
     runDesign(`
-run: 8s
-parts:
-  users: { is: clients, rate: 30/s, until: 3s, calls: api }
-  api: { is: server, calls: { db: { cached in: redis } } }
-  redis: { is: cache }
-  db: { is: store, replicas: "1, async", work: 1ms }
+duration: 8s
+components:
+  users: { type: clients, rate: 30/s, until: 3s, calls: api }
+  api: { type: server, calls: { db: { cache: redis } } }
+  redis: { type: cache }
+  db: { type: kv store, replicas: "1, async", service time: 1ms }
   ${components}
 faults: [${faults}]`),
   )
@@ -21,23 +21,23 @@ faults: [${faults}]`),
 describe('a component without traffic', () => {
   test.each([
     ['a standby and its operator', '', []],
-    ['a server that is never called', 'other: { is: server, copies: 2 }', ['idle other']],
-    ['a store whose replicas only talk to each other', 'other: { is: store, replicas: "2, sync" }', ['idle other']],
+    ['a server that is never called', 'other: { type: server, instances: 2 }', ['idle other']],
+    ['a store whose replicas only talk to each other', 'other: { type: kv store, replicas: "2, sync" }', ['idle other']],
     [
       'workers that poll an unused queue',
-      'jobs: { is: queue }\n  worker: { is: workers, takes from: jobs }',
+      'jobs: { type: queue }\n  worker: { type: workers, queue: jobs }',
       ['idle jobs', 'idle worker'],
     ],
-    ['an unused log with its helper nodes', 'events: { is: log }', ['idle events']],
+    ['an unused log with its helper nodes', 'events: { type: log }', ['idle events']],
     [
       'a log whose transaction coordinator is idle',
-      'writers: { is: clients, rate: 10/s, reads: 0%, calls: events }\n  events: { is: log }',
+      'writers: { type: clients, rate: 10/s, reads: 0%, calls: events }\n  events: { type: log }',
       [],
     ],
-    ['workers that have their own jobs', 'cron: { is: workers, calls: other }\n  other: { is: server }', []],
+    ['workers that have their own jobs', 'cron: { type: workers, calls: other }\n  other: { type: server }', []],
     [
       'a server that only a monitor calls',
-      'watch: { is: monitor, calls: [api, other] }\n  other: { is: server }',
+      'watch: { type: monitor, calls: [api, other] }\n  other: { type: server }',
       ['idle other'],
     ],
   ])('%s', (_, components, expected) => {
@@ -56,7 +56,7 @@ describe('a fault without an effect', () => {
   });
 
   test('is reported for the crash of an idle component', () => {
-    expect(warnings('other: { is: server }', '{ crash: other, at: 2s }')).toEqual(['no effect', 'idle other']);
+    expect(warnings('other: { type: server }', '{ crash: other, at: 2s }')).toEqual(['no effect', 'idle other']);
   });
 
   test.each([

@@ -43,12 +43,12 @@ function summariseService(
 describe('the summary of a client group', () => {
   test('counts each request once, and jobs with their component', () => {
     const result = runDesign(`
-run: 8s
-parts:
-  users: { is: clients, rate: 40/s, reads: 0%, calls: { api: { timeout: 2s } } }
-  api: { is: server, calls: jobs }
-  jobs: { is: queue }
-  worker: { is: workers, takes from: jobs }
+duration: 8s
+components:
+  users: { type: clients, rate: 40/s, reads: 0%, calls: { api: { timeout: 2s } } }
+  api: { type: server, calls: jobs }
+  jobs: { type: queue }
+  worker: { type: workers, queue: jobs }
 faults: [{ pause: api, at: 4s, for: 1min }]`);
     const summary = summariseRun(result);
     const { requests, errorRate } = users(summary);
@@ -63,21 +63,21 @@ faults: [{ pause: api, at: 4s, for: 1min }]`);
 
   test('measures each group over its own load', () => {
     const { clients } = summarise(`
-run: 20s
-parts:
-  steady: { is: clients, rate: 50/s, calls: api }
-  burst: { is: clients, rate: 200/s, until: 5s, calls: api }
-  api: { is: server, cores: 4 }`);
+duration: 20s
+components:
+  steady: { type: clients, rate: 50/s, calls: api }
+  burst: { type: clients, rate: 200/s, until: 5s, calls: api }
+  api: { type: server, cores: 4 }`);
     expectNear(clients[0]?.throughputPerSecond, (clients[0]?.requests.ok ?? 0) / 18, 0.01);
     expectNear(clients[1]?.throughputPerSecond, (clients[1]?.requests.ok ?? 0) / 4, 0.01);
   });
 
   test('does not count a draining backlog as throughput', () => {
     const summary = summarise(`
-run: 20s
-parts:
-  users: { is: clients, rate: 100/s, until: 6s, calls: { api: { timeout: 1min } } }
-  api: { is: server, work: 20ms }`);
+duration: 20s
+components:
+  users: { type: clients, rate: 100/s, until: 6s, calls: { api: { timeout: 1min } } }
+  api: { type: server, service time: 20ms }`);
     expect(users(summary).errorRate).toBe(0);
     expectNear(users(summary).throughputPerSecond, 50, 0.02);
   });
@@ -93,12 +93,12 @@ parts:
 
   test('has its own recovery time, but none without faults', () => {
     const design = `
-run: 16s
-parts:
-  users: { is: clients, rate: 100/s, calls: { api: { timeout: 100ms } } }
-  api: { is: server }
-  others: { is: clients, rate: 100/s, calls: { web: { timeout: 100ms } } }
-  web: { is: server }
+duration: 16s
+components:
+  users: { type: clients, rate: 100/s, calls: { api: { timeout: 100ms } } }
+  api: { type: server }
+  others: { type: clients, rate: 100/s, calls: { web: { timeout: 100ms } } }
+  web: { type: server }
 faults: [{ crash: web, at: 5s }]`;
     const { clients } = summarise(design);
     expect(clients.map(({ recovery }) => recovery?.status)).toEqual(['recovered', 'not recovered']);
@@ -118,10 +118,10 @@ faults: [{ crash: web, at: 5s }]`;
 describe('the summary of a component', () => {
   test.each([true, false])('agrees with the M/M/1 formulas (traffic counted: %s)', (traffic) => {
     const design = `
-run: 120s
-parts:
-  users: { is: clients, rate: 50/s, calls: api }
-  api: { is: server, work: exponential 10ms }`;
+duration: 120s
+components:
+  users: { type: clients, rate: 50/s, calls: api }
+  api: { type: server, service time: exponential 10ms }`;
     const summary = summariseRun(runDesign(design, { traffic }));
     const { utilisation, throughputPerSecond = NaN, queue } = component(summary, 'api');
     expectNear(throughputPerSecond, 50, 0.04);
@@ -135,20 +135,20 @@ parts:
 
   test('measures utilisation over the loaded interval only', () => {
     const summary = summarise(`
-run: 100s
-parts:
-  users: { is: clients, rate: 100/s, until: 4s, calls: api }
-  api: { is: server, cores: 2, work: 10ms }`);
+duration: 100s
+components:
+  users: { type: clients, rate: 100/s, until: 4s, calls: api }
+  api: { type: server, cores: 2, service time: 10ms }`);
     expectNear(component(summary, 'api').utilisation, (users(summary).requests.ok * 0.01) / 2 / 3, 0.02);
   });
 
   test('groups instances, shards and replicas, and names the busiest', () => {
     const summary = summarise(`
-run: 6s
-parts:
-  users: { is: clients, rate: 100/s, calls: api }
-  api: { is: server, copies: 2, calls: db }
-  db: { is: store, shards: 2, replicas: "1, async", work: 4ms }`);
+duration: 6s
+components:
+  users: { type: clients, rate: 100/s, calls: api }
+  api: { type: server, instances: 2, calls: db }
+  db: { type: kv store, shards: 2, replicas: "1, async", service time: 4ms }`);
     const db = component(summary, 'db');
     expect([component(summary, 'api').instances.length, db.instances.length]).toEqual([2, 4]);
     expectNear(db.throughputPerSecond, users(summary).throughputPerSecond, 0.03);
@@ -157,13 +157,13 @@ parts:
     expect(db.busiest?.utilisation).toBeGreaterThan(db.utilisation ?? NaN);
   });
 
-  test('shows the delay of a message queue and the age of what still waits', () => {
+  test('shows the delay of a message queue and the age of its oldest message', () => {
     const summary = summarise(`
-run: 11s
-parts:
-  users: { is: clients, rate: 40/s, reads: 0%, calls: jobs }
-  jobs: { is: queue }
-  worker: { is: workers, takes from: jobs, work: 50ms }`);
+duration: 11s
+components:
+  users: { type: clients, rate: 40/s, reads: 0%, calls: jobs }
+  jobs: { type: queue }
+  worker: { type: workers, queue: jobs, service time: 50ms }`);
     const { queue } = component(summary, 'jobs');
     expect(queue?.waitingAtEnd).toBe(users(summary).requests.ok - (component(summary, 'worker').jobs?.total ?? NaN));
     expectNear(queue?.delay?.maxUs, s(5), 0.2);
@@ -173,15 +173,15 @@ parts:
 
   test('shows the cache hit rate and the attempts per call of each layer', () => {
     const summary = summarise(`
-run: 8s
-parts:
-  readers: { is: clients, rate: 100/s, keys: 10, calls: web }
-  web: { is: server, calls: { db: { cached in: redis } } }
-  redis: { is: cache }
-  db: { is: store }
-  payers: { is: clients, rate: 10/s, until: 4s, calls: { api: { timeout: 2s, retries: 1 } } }
-  api: { is: server, calls: { bank: { timeout: 10ms, retries: 2 } } }
-  bank: { is: server, cores: 100, work: 100ms }`);
+duration: 8s
+components:
+  readers: { type: clients, rate: 100/s, keys: 10, calls: web }
+  web: { type: server, calls: { db: { cache: redis } } }
+  redis: { type: cache }
+  db: { type: kv store }
+  payers: { type: clients, rate: 10/s, until: 4s, calls: { api: { timeout: 2s, retries: 1 } } }
+  api: { type: server, calls: { bank: { timeout: 10ms, retries: 2 } } }
+  bank: { type: server, cores: 100, service time: 100ms }`);
     expectNear(component(summary, 'redis').cacheHitRate, 1 - 10 / users(summary).requests.total, 0.005);
     expect([summary.clients[1]?.attemptsPerCall, component(summary, 'api').attemptsPerCall]).toEqual([2, 3]);
   });
@@ -210,62 +210,62 @@ parts:
 describe('the bottleneck', () => {
   const chain = (api: string, db: string, faults = '[]'): RunSummary =>
     summarise(`
-run: 12s
-parts:
-  users: { is: clients, rate: 50/s, calls: { api: { timeout: 20s } } }
-  api: { is: server, ${api}, calls: { db: { timeout: 20s } } }
-  db: { is: server, ${db} }
+duration: 12s
+components:
+  users: { type: clients, rate: 50/s, calls: { api: { timeout: 20s } } }
+  api: { type: server, ${api}, calls: { db: { timeout: 20s } } }
+  db: { type: server, ${db} }
 faults: ${faults}`);
 
   test('is a thread pool whose threads wait for a slow call', () => {
-    const summary = chain('threads: 2', 'cores: 100, work: 50ms');
+    const summary = chain('threads: 2', 'cores: 100, service time: 50ms');
     expect(summary.bottleneck).toMatchObject({ component: 'api', resource: 'threads', saturated: true });
     expect(component(summary, 'api').queue?.delay?.maxUs).toBeGreaterThan(s(1));
   });
 
   test('is the saturated CPU behind a full thread pool', () => {
-    expect(chain('threads: 2', 'work: 30ms').bottleneck).toMatchObject({ component: 'db', resource: 'cpu' });
+    expect(chain('threads: 2', 'service time: 30ms').bottleneck).toMatchObject({ component: 'db', resource: 'cpu' });
   });
 
   test('is a resource that was saturated for a while, although another is busier on average', () => {
-    const { bottleneck } = chain('work: 12ms', 'work: 1ms', '[{ slow: db, by: 50x, at: 4s, for: 2s }]');
+    const { bottleneck } = chain('service time: 12ms', 'service time: 1ms', '[{ slow: db, by: 50x, at: 4s, for: 2s }]');
     expect(bottleneck).toMatchObject({ component: 'db', saturated: true });
     expectNear(bottleneck?.during?.fromUs, s(4), 0.05);
   });
 
   test('is the concurrency of workers that wait for a slow call', () => {
     const { bottleneck } = summarise(`
-run: 8s
-parts:
-  users: { is: clients, rate: 40/s, reads: 0%, calls: jobs }
-  jobs: { is: queue }
-  worker: { is: workers, takes from: jobs, at once: 2, calls: mail }
-  mail: { is: server, cores: 100, work: 100ms }`);
+duration: 8s
+components:
+  users: { type: clients, rate: 40/s, reads: 0%, calls: jobs }
+  jobs: { type: queue }
+  worker: { type: workers, queue: jobs, concurrency: 2, calls: mail }
+  mail: { type: server, cores: 100, service time: 100ms }`);
     expect(bottleneck).toMatchObject({ component: 'worker', resource: 'concurrency', saturated: true });
   });
 
-  test('is the consumer of a queue that a burst has flooded', () => {
+  test('is the consumer of a queue with a backlog from a burst', () => {
     const { bottleneck } = summarise(`
-run: 20s
-parts:
-  users: { is: clients, rate: [2/s, 100/s from 5s, 2/s from 6s], reads: 0%, calls: jobs }
-  jobs: { is: queue }
-  worker: { is: workers, takes from: jobs, work: 50ms }`);
+duration: 20s
+components:
+  users: { type: clients, rate: [2/s, 100/s from 5s, 2/s from 6s], reads: 0%, calls: jobs }
+  jobs: { type: queue }
+  worker: { type: workers, queue: jobs, service time: 50ms }`);
     expect(bottleneck).toMatchObject({ component: 'worker', queue: 'jobs', saturated: true });
   });
 
   test.each([
-    ['rate limit', 'gate: { is: limiter, lets in: 20/s, calls: api }\n  api: { is: server }'],
-    ['connection limit', 'gate: { is: database, connections: 2, cores: 64, work: 50ms }'],
+    ['rate limit', 'gate: { type: rate limiter, rate: 20/s, calls: api }\n  api: { type: server }'],
+    ['connection limit', 'gate: { type: sql database, max connections: 2, cores: 64, service time: 50ms }'],
   ])('is a %s that rejects requests', (resource, components) => {
-    const summary = summarise(`run: 6s\nparts:\n  users: { is: clients, rate: 100/s, calls: gate }\n  ${components}`);
+    const summary = summarise(`duration: 6s\ncomponents:\n  users: { type: clients, rate: 100/s, calls: gate }\n  ${components}`);
     expect(summary.bottleneck).toMatchObject({ component: 'gate', resource, saturated: true });
     expect(component(summary, 'gate').rejected?.count).toBe(users(summary).requests.errors);
     expectNear(component(summary, 'gate').throughputPerSecond, users(summary).throughputPerSecond, 0.05);
   });
 
   test('is not a thread pool whose server crashed while it was full', () => {
-    const summary = chain('threads: 1', 'work: 19ms', '[{ crash: api, at: 2s }]');
+    const summary = chain('threads: 1', 'service time: 19ms', '[{ crash: api, at: 2s }]');
     expect(component(summary, 'api').utilisation).toBeLessThan(0.15);
     expect(component(summary, 'api').queue?.waitingAtEnd).toBe(0);
   });

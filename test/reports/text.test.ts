@@ -39,7 +39,7 @@ const broken: ReportEntry = {
 };
 const held: ReportEntry = { result: heldRun(), replayCommand: 'orrery run' };
 
-/** The least that a parser asks of XML 1.0: legal characters, escaped text, tags that nest. */
+/** Checks the basic rules of XML 1.0: legal characters, escaped text and properly nested tags. */
 function wellFormed(xml: string): boolean {
   if (/[^\t\n\r\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/u.test(xml)) return false;
   const open: string[] = [];
@@ -56,22 +56,22 @@ function wellFormed(xml: string): boolean {
   return open.length === 0 && !/[<>]|&(?!(?:amp|lt|gt|quot|#39);)/.test(rest);
 }
 
-describe('foreign text', () => {
-  test('printable text holds no control, no direction mark and no lone surrogate, whatever it is made of', () => {
+describe('untrusted text', () => {
+  test('printable text never contains control characters, direction marks or lone surrogates', () => {
     fc.assert(fc.property(hostile, (text) => !/[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(printable(text))));
   });
 
-  test('ordinary text in any script is left as it is', () => {
+  test('ordinary text in any writing system is unchanged', () => {
     expect(printable('naïve 日本語 عربي 🙂')).toBe('naïve 日本語 عربي 🙂');
   });
 
-  test('a template escapes its values and leaves markup that it made itself', () => {
+  test('the html template escapes its values but not nested markup', () => {
     expect(html`<p>${'<b>&"'}${html`<i>${"'"}</i>`}</p>`.text).toBe('<p>&lt;b&gt;&amp;&quot;<i>&#39;</i></p>');
   });
 });
 
 describe('list', () => {
-  test('one line per run, details only for what is not as expected, and a summary', () => {
+  test('prints one line per run, details only for unexpected outcomes, and a summary', () => {
     const text = textReport([held, entry(), broken]);
     expect(text).toContain('✓ stale-register  PASSED');
     expect(text).toContain('✗ stale-register  FAILED  violated: linearizable  10 ms  20 events  0123456789abcdef');
@@ -82,7 +82,7 @@ describe('list', () => {
     expect(text.split('✓ stale-register')[1]?.split('✗')[0]?.trim().split('\n').length).toBe(1);
   });
 
-  test('colour goes through the paint that is given, around plain text', () => {
+  test('applies the given colours to plain text', () => {
     const mark =
       (name: string) =>
       (text: string): string =>
@@ -91,14 +91,14 @@ describe('list', () => {
     expect(textReport([held], { paint })).toContain('<g>✓</g> <s>stale-register</s>');
   });
 
-  test('no name can smuggle an escape sequence to a terminal', () => {
+  test('names cannot send escape sequences to the terminal', () => {
     const lines = textReport(HOSTILE.map(entry)).split('\n');
     expect(lines.filter((line) => /[\p{Cc}\p{Cf}\p{Cs}]/u.test(line))).toEqual([]);
   });
 });
 
 describe('json', () => {
-  test('one document with a version, without traces unless they are asked for', () => {
+  test('writes one versioned document, and includes traces only on request', () => {
     const document = JSON.parse(jsonReport([entry(), broken])) as {
       schemaVersion: number;
       summary: object;
@@ -121,7 +121,7 @@ describe('junit', () => {
     expect(wellFormed(xml)).toBe(true);
   });
 
-  test('has only what the schema of Jenkins’ xUnit plugin allows', () => {
+  test('follows the schema of the Jenkins xUnit plugin', () => {
     const inside: Readonly<Record<string, readonly string[]>> = {
       testsuites: ['testsuite'],
       testsuite: ['testsuite', 'properties', 'testcase', 'system-out', 'system-err'],
@@ -143,7 +143,7 @@ describe('junit', () => {
     expect([...seen]).toEqual(['testsuites', 'testsuite', 'testcase', 'system-out', 'failure', 'error']);
   });
 
-  test('is well formed whatever the names are', () => {
+  test('is well formed for arbitrary names', () => {
     fc.assert(
       fc.property(hostile, (text) => wellFormed(junitReport([entry(text), { ...broken, error: text }]))),
       { numRuns: 60 },
@@ -152,7 +152,7 @@ describe('junit', () => {
 });
 
 describe('github', () => {
-  test('what is not as expected is an error, a fault without effect a warning, the rest is silent', () => {
+  test('reports unexpected outcomes as errors and ineffective faults as warnings, and nothing else', () => {
     const lines = githubReport([entry()]).split('\n');
     expect(lines[0]).toBe(
       '::error title=stale-register%3A FAILED (violated%3A linearizable)::c2 read x=old from n1, but x=new had been acknowledged 0.7 ms before this read began%0Aseed seed-7%0Areplay: orrery run',
@@ -161,7 +161,7 @@ describe('github', () => {
     expect(githubReport([{ ...held, result: { ...heldRun(), faults: [] } }])).toBe('');
   });
 
-  test('no text can begin a command of its own', () => {
+  test('text cannot start a workflow command', () => {
     fc.assert(
       fc.property(hostile, (text) => {
         const lines = githubReport([entry(text), { ...broken, error: text }]).split('\n');
@@ -176,7 +176,7 @@ describe('github', () => {
 });
 
 describe('markdown', () => {
-  test('holds the verdict, the steps, the faults, the contradiction and the events around the failure', () => {
+  test('contains the verdict, steps, faults, operations and the events around the failure', () => {
     const { result } = staleRead();
     const text = markdownReport({ result, replayCommand: 'orrery run stale-register --seed seed-7' });
     expect(text).toContain('# violated: stale-register · linearizable');
@@ -187,7 +187,7 @@ describe('markdown', () => {
     expect(text).toContain('n1 ✗ n2  append DROPPED: partition');
   });
 
-  test('no name can add markup', () => {
+  test('names cannot add markup', () => {
     const text = markdownReport({
       result: staleRead((name) => name + HOSTILE.join('')).result,
       replayCommand: HOSTILE.join(''),
@@ -196,7 +196,7 @@ describe('markdown', () => {
       .split('\n')
       .filter((line) => !line.startsWith('    '))
       .join('\n')
-      // A code span ends at the next run of exactly as many backticks; an escaped backtick begins none.
+      // A code span ends at the next run of the same number of backticks. An escaped backtick does not start one.
       .replace(/\\`/g, '')
       .replace(/(?<!`)(`+)(?!`)[^\n]*?(?<!`)\1(?!`)/g, '');
     expect(prose).not.toMatch(/[<`]/);
@@ -204,7 +204,7 @@ describe('markdown', () => {
 });
 
 describe('quantities', () => {
-  test('lengths use the unit that fits', () => {
+  test('durations use a suitable unit', () => {
     expect([0, 30, 1_250, 297_100, 2_500_000, 240_000_000].map(length)).toEqual([
       '0 µs',
       '30 µs',
@@ -215,7 +215,7 @@ describe('quantities', () => {
     ]);
   });
 
-  test('windows say when they do not end', () => {
+  test('a time window can be open-ended', () => {
     expect([window(4_800_000, 8_200_000), window(1, undefined)]).toEqual(['4.800–8.200 s', '0.000 s to the end']);
   });
 });

@@ -3,22 +3,22 @@ import { weakPointsText } from '../../reports/index.ts';
 
 const damage = { kind: 'kill', lost: 0, of: 100, takesDown: false, backAfter: 0, broke: [] } as const;
 
-test('nobody is told of pairs that were not tried', () => {
+test('the conclusion makes no claim about pairs that were not tested', () => {
   const alone = [
     { ...damage, nodes: ['a'] },
     { ...damage, nodes: ['b'] },
   ];
-  expect(weakPointsText(alone)).toMatch(/no part takes the service down alone; pairs were not tried$/);
-  expect(weakPointsText([...alone, { ...damage, nodes: ['a', 'b'] }])).toMatch(/nor does any pair$/);
+  expect(weakPointsText(alone)).toMatch(/no single point of failure; pairs were not tested$/);
+  expect(weakPointsText([...alone, { ...damage, nodes: ['a', 'b'] }])).toMatch(/no pair of failures takes the service down either$/);
   expect(weakPointsText([...alone, { ...damage, nodes: ['a', 'b'], takesDown: true }])).toMatch(
-    /these pairs do: a \+ b$/,
+    /these pairs take the service down: a \+ b$/,
   );
 });
 
-test('a zone is a single point of failure, and the whole network is none', () => {
+test('a zone is a single point of failure, but the whole network is not', () => {
   const down = { ...damage, nodes: ['a', 'b'], takesDown: true };
   expect(weakPointsText([{ ...down, shared: { is: 'zone', name: 'east' } }])).toMatch(
-    /zone east takes the service down alone$/,
+    /single point of failure: zone east$/,
   );
   expect(weakPointsText([{ ...down, shared: { is: 'network' } }])).toMatch(/the network .*DOWN[^]*no part takes/);
 });

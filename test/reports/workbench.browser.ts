@@ -10,7 +10,7 @@ import { encodeShareLink } from '../../reports/workbench/share.ts';
 import { run } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { visit } from './recorded-page.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
 const EXAMPLES = 'examples/designs';
 const files = readdirSync(EXAMPLES);
@@ -43,7 +43,7 @@ describeInBrowser('the workbench', (browser) => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  test('is less than 500 kB, and each design comes to the digest that the command line gives', async () => {
+  test('is under 500 kB, and each design has the same digest as on the command line', async () => {
     expect(statSync(join(folder, 'retries.yaml.html')).size).toBeLessThan(500_000);
     const { page, complaints, close } = await visit(browser(), url);
     for (const file of files) {
@@ -54,7 +54,7 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
-  test('has room for a map that is higher than the window leaves it', async () => {
+  test('grows to fit a map that is taller than the window', async () => {
     const address = pathToFileURL(write('bookshop.yaml')).href;
     const { page, close } = await visit(browser(), address, { viewport: { width: 1300, height: 1000 } });
     await said(page, digestOf('bookshop.yaml'));
@@ -63,19 +63,19 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
-  test('says at each instant what is broken, and for whom', async () => {
+  test('describes the faults and their impact at each time', async () => {
     const { page, close } = await visit(browser(), url);
     await scrub(page, 3);
-    expect(await page.locator('#story').innerText()).toMatch(/Nothing has failed yet\. All \d+ requests/);
+    expect(await page.locator('#story').innerText()).toMatch(/No fault has started yet\. All \d+ requests/);
     await scrub(page, 7);
     expect(await page.locator('#story').innerText()).toMatch(/stock is slow\. None of \d+ requests/);
     expect(await page.locator('.of-fault').innerText()).toContain('slow: stock');
     await scrub(page, 16);
-    expect(await page.locator('#story').innerText()).toMatch(/The fault on stock ended 8 s ago\. Still none/);
+    expect(await page.locator('#story').innerText()).toMatch(/The fault on stock ended 8 s ago\. Not recovered: none/);
     await close();
   });
 
-  test('a part that is crashed on the map crashes in the text, and undo takes it back', async () => {
+  test('crashing a component on the map adds the fault to the YAML, and undo removes it', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     const before = await page.locator('#text').inputValue();
     const digest = digestOf('retries.yaml');
@@ -92,7 +92,7 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
-  test('tells every problem at its line, and runs again when they are mended', async () => {
+  test('shows every error at its line, and runs again when they are fixed', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     const text = await page.locator('#text').inputValue();
     await page.locator('#text').fill(text.replace('rate: 110/s', 'rate: often').replace('work: 1ms', 'wrok: 1ms'));
@@ -108,44 +108,44 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
-  test('a design that has never run says so, and the map can be read as a table', async () => {
+  test('shows a hint for a design that has never run, and offers the map as a table', async () => {
     const path = join(folder, 'broken.html');
     writeFileSync(path, workbenchOf([{ file: 'a.yaml', name: 'a', text: 'question: What?\n' }]));
     const { page, complaints, close } = await visit(browser(), pathToFileURL(path).href);
-    expect(await page.locator('#fare').innerText()).toContain('does not run yet');
+    expect(await page.locator('#fare').innerText()).toContain('cannot run yet');
     await page.locator('#text').fill(readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8'));
     await page.locator('#struck', { hasText: 'stock' }).waitFor();
-    await page.getByText('The map as a table').click();
+    await page.getByText('Show as a table').click();
     await page.locator('#map-table td', { hasText: '% fail' }).first().waitFor();
     expect(complaints).toEqual([]);
     await close();
   });
 
-  test('shows variants beside each other, and each on the map', async () => {
+  test('shows variants side by side, and each on the map', async () => {
     const { page, close } = await visit(browser(), url);
     await page.locator('.variant').nth(1).waitFor();
     expect(await page.locator('.variant').allInnerTexts()).toEqual([
-      expect.stringMatching(/retries: 3\s+✗ broken: recovery/),
-      expect.stringMatching(/retries: 1\s+✓ every promise held/),
+      expect.stringMatching(/retries: 3\s+✗ violated: recovery/),
+      expect.stringMatching(/retries: 1\s+✓ all checks held/),
     ]);
     await scrub(page, 20);
     expect(await page.locator('#fare').innerText()).toContain('none of');
     await page.locator('.variant').nth(1).click();
-    expect(await page.locator('#fare').innerText()).toMatch(/^All \d+ requests a second are answered\.$/);
+    expect(await page.locator('#fare').innerText()).toMatch(/^All \d+ requests per second succeed\.$/);
     await close();
   });
 
-  test('finds what breaks a design, and writes it into the text', async () => {
+  test('finds faults that violate a check, and writes them into the YAML', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     await page.getByRole('button', { name: 'Find what breaks it' }).click();
-    await page.getByRole('button', { name: 'Put it into the text' }).click({ timeout: 120_000 });
-    await page.locator('#verdict', { hasText: '1 of 1 promises broken' }).waitFor();
+    await page.getByRole('button', { name: 'Use these faults' }).click({ timeout: 120_000 });
+    await page.locator('#verdict', { hasText: '1 of 1 check violated' }).waitFor();
     expect(await page.locator('#text').inputValue()).not.toContain('by: 12x');
     expect(complaints).toEqual([]);
     await close();
   });
 
-  test('an address holds the design, and users’ text stays text', async () => {
+  test('a share link contains the design, and user text is escaped', async () => {
     const { page, close } = await visit(browser(), url);
     const text = (await page.locator('#text').inputValue()).replace('A stock', '<img src=x onerror=alert(1)> A stock');
     await page.locator('#text').fill(text);
@@ -159,12 +159,12 @@ describeInBrowser('the workbench', (browser) => {
     await Promise.all([close(), other.close()]);
   });
 
-  test('a cut-off share link shows an error instead of a design', async () => {
+  test('a truncated share link shows an error instead of a design', async () => {
     const link = await encodeShareLink(readNamed(join(EXAMPLES, 'cold-cache.yaml')));
     const { page, complaints, close } = await visit(browser(), url + link.slice(0, -40), { bypassCSP: true });
     expect(await page.getByRole('alert').isVisible()).toBe(true);
     expect(await page.locator('#text').isVisible()).toBe(false);
-    expect(await seriousFaults(page)).toEqual([]);
+    expect(await accessibilityViolations(page)).toEqual([]);
     await page.locator('#link-error-action').click();
     await said(page, digestOf('retries.yaml'));
     const navigate = (hash: string) => page.evaluate((to) => void (location.hash = to), hash);
@@ -179,7 +179,7 @@ describeInBrowser('the workbench', (browser) => {
     await close();
   });
 
-  test('has no serious fault, light and dark, wide and on a phone', async () => {
+  test('has no serious accessibility violations in light and dark mode, wide and on a phone', async () => {
     for (const [colorScheme, width] of [
       ['light', 1440],
       ['dark', 390],
@@ -190,14 +190,14 @@ describeInBrowser('the workbench', (browser) => {
         bypassCSP: true,
       });
       await page.getByRole('button', { name: /^stock: / }).click();
-      expect(await seriousFaults(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(width);
       await close();
     }
   });
 });
 
-test('the page needs no more than its own file', () => {
+test('the workbench is self-contained', () => {
   const page = workbenchOf([{ file: 'a.yaml', name: 'a', text: readFileSync(join(EXAMPLES, 'retries.yaml'), 'utf8') }]);
   expect(page).toContain("default-src 'none'");
   expect(page).not.toMatch(/(src|href)="?https?:/);

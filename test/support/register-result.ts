@@ -1,6 +1,6 @@
 /**
- * A recorded run made by hand: a register on two servers, a partition, a write acknowledged by the new primary, a stale read
- * from the old one. `name` dresses up every foreign text, for tests with hostile names.
+ * A hand-built recorded run: a register on two servers, a partition, a write that the new primary acknowledges, and a
+ * stale read from the old primary. `name` transforms every user-supplied string, for tests of escaping.
  */
 import { Metrics } from '../../sim/metrics/metrics.ts';
 import { History } from '../../sim/history/history.ts';
@@ -13,7 +13,7 @@ const NODES = ['n1', 'n2', 'c1', 'c2'] as const;
 type NodeName = (typeof NODES)[number];
 const index = (name: NodeName): number => NODES.indexOf(name);
 
-/** Instants of the story, µs. */
+/** The times of the key events, in µs. */
 export const SPLIT = 2_000;
 export const ACKNOWLEDGED = 4_300;
 export const WRONG = 5_200;
@@ -22,7 +22,7 @@ const END = 10_000;
 
 export interface Recorded {
   readonly result: RunResult;
-  /** Rows of the trace by what they tell. */
+  /** The trace rows of the key events. */
   readonly rows: Readonly<Record<'split' | 'elected' | 'acknowledged' | 'answer' | 'wrong', number>>;
 }
 
@@ -139,7 +139,7 @@ function resultOf(name: Naming, trace: Trace): RunResult {
   };
 }
 
-/** The same system when it is sound. */
+/** Returns the same run with every check held. */
 export function heldRun(): RunResult {
   const { result } = staleRead();
   return {

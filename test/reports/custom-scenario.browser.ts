@@ -9,15 +9,15 @@ import { saidAgain, visit } from './recorded-page.ts';
 
 const BIN = resolve('dist/cli/orrery.js');
 
-/** Two nodes that play ball: until one does not return it. */
+/** A scenario in which two nodes pass a ball until one does not return it. */
 const OWN = `
 import { always, count, defineActor, defineScenario, s, violates } from 'orrery';
 interface Player { balls: number }
 interface Ball { ball(payload: object): void }
 export default defineScenario({
   name: 'own-game',
-  question: 'Does a game end?',
-  params: { most: count(40, { doc: 'balls until it has been too many' }), last: count(100, { doc: 'ball that is not returned' }) },
+  question: 'Does the game end?',
+  params: { most: count(40, { doc: 'the number of balls that violates the check' }), last: count(100, { doc: 'the ball that is not returned' }) },
   duration: s(90),
   recovery: false,
   expect: violates('few balls'),
@@ -42,7 +42,7 @@ export default defineScenario({
 });
 `;
 
-describeInBrowser('the page of one’s own scenario', (browser) => {
+describeInBrowser('the report of a custom scenario', (browser) => {
   let folder = '';
   beforeAll(() => {
     folder = mkdtempSync(join(tmpdir(), 'orrery-own-'));
@@ -56,11 +56,11 @@ describeInBrowser('the page of one’s own scenario', (browser) => {
   };
   const pageOf = (out: string): string => join(folder, out, 'own-game-own-game.html');
 
-  test('carries the simulator, and what is changed in it replays on the command line', async () => {
+  test('embeds the simulator, and its edited runs replay on the command line', async () => {
     for (const pages of ['recorded', 'seed']) {
       expect(orrery('run', 'own.ts', '--reporter', 'html', '--pages', pages, '--out', pages)).toContain('own-game');
       const { page, complaints, close } = await visit(browser(), pathToFileURL(pageOf(pages)).href);
-      expect(await saidAgain(page)).toMatch(/^✓ Run again in this page: digest equal/);
+      expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
       expect(await page.locator('#events-said').textContent()).toMatch(/^[\d,]+ events$/);
       await page.locator('.seed-and-parameters summary').click();
       await page.locator('input[name="past.most"]').fill('30');
@@ -68,7 +68,7 @@ describeInBrowser('the page of one’s own scenario', (browser) => {
       await page.locator('.compared', { hasText: 'most 40 → 30' }).waitFor();
       const [download] = await Promise.all([
         page.waitForEvent('download'),
-        page.getByRole('button', { name: 'Download this as a repro' }).click(),
+        page.getByRole('button', { name: 'Download as a repro file' }).click(),
       ]);
       const repro = join(folder, pages, download.suggestedFilename());
       await download.saveAs(repro);
@@ -80,12 +80,12 @@ describeInBrowser('the page of one’s own scenario', (browser) => {
     expect(statSync(pageOf('seed')).size).toBeLessThan(statSync(pageOf('recorded')).size);
   });
 
-  test('of a run too long to be recorded whole shows the stretch around the violation, and says so', async () => {
+  test('shows the window around the violation, with a warning, if the run is too long to record in full', async () => {
     const long = ['-p', 'most=100000', '-p', 'last=140000'];
     orrery('run', 'own.ts', ...long, '--reporter', 'html', '--out', 'long');
     const name = readdirSync(join(folder, 'long')).find((file) => /^own-game.*\.html$/.test(file)) ?? '';
     const { page, complaints, close } = await visit(browser(), pathToFileURL(join(folder, 'long', name)).href);
-    expect(await saidAgain(page)).toMatch(/^✓ Run again in this page: digest equal/);
+    expect(await saidAgain(page)).toMatch(/^✓ Replayed in the browser: digest matches/);
     const said = (await page.locator('[data-part=missing]').textContent()) ?? '';
     const [, from, to, end] = /Only a window was recorded: ([\d.]+) s to ([\d.]+) s of\s+([\d.]+) s/.exec(said) ?? [];
     const failed = /failed at\s*([\d.]+) s/.exec((await page.locator('.identity').textContent()) ?? '')?.[1];

@@ -4,7 +4,7 @@ import { jsonChunks } from '../../reports/formats/json-chunks.ts';
 
 const replacer = (_key: string, value: unknown): unknown => (value instanceof Map ? { Map: [...value] } : value);
 
-test('JSON in pieces is the text that JSON.stringify gives', () => {
+test('the JSON chunks add up to the output of JSON.stringify', () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 5 },
@@ -31,7 +31,7 @@ test('JSON in pieces is the text that JSON.stringify gives', () => {
   );
 });
 
-test('a text that is too long for one string comes in several', () => {
+test('long output is split into several chunks', () => {
   const long = Array.from({ length: 40 }, (_, i) => `${i}${'x'.repeat(2 ** 20)}`);
   const parts = [...jsonChunks(long, { replacer, indent: 0 }, 1)];
   expect(parts.length).toBeGreaterThan(1);

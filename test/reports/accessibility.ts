@@ -1,4 +1,4 @@
-/** What axe calls serious or critical in a page, opened with `bypassCSP`. */
+/** Lists the accessibility violations that axe rates serious or critical. Open the page with `bypassCSP`. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
@@ -12,7 +12,7 @@ interface Axe {
   }>;
 }
 
-export async function seriousFaults(page: Page): Promise<string[]> {
+export async function accessibilityViolations(page: Page): Promise<string[]> {
   await page.addScriptTag({ content: axe });
   return page.evaluate(async () => {
     const { violations, passes } = await (globalThis as unknown as { axe: Axe }).axe.run();
