@@ -16,6 +16,7 @@ const design = defineVariants({
     'exponential backoff',
     'jitter',
     'load shedding',
+    'start here',
   ],
   seed: 'retry-storm',
   params: {

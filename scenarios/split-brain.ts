@@ -25,6 +25,7 @@ const design = defineVariants({
     'quorum',
     'fencing token',
     'linearizability',
+    'start here',
   ],
   seed: 'split-brain',
   params,

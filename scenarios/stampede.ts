@@ -14,6 +14,7 @@ const design = defineVariants({
     'hot key',
     'request coalescing',
     'stale-while-revalidate',
+    'start here',
   ],
   seed: 'stampede',
   params: { rate: count(240, { min: 1, max: 2_000, doc: 'reads per second; the database can serve 100' }) },

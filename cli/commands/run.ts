@@ -128,7 +128,8 @@ async function runLoaded(
     progress.show(entries.length);
   }
   progress.clear();
-  if (pages !== undefined) (await import('../html/write-reports.ts')).writeSuite(pages, entries, files.write);
+  const labelled = entries.map((entry, i) => ({ ...entry, ...labelsOf(loaded[i] as LoadedScenario) }));
+  if (pages !== undefined) (await import('../html/write-reports.ts')).writeSuite(pages, labelled, files.write);
   reportAll(entries, reporters, terminal, files.write);
   if (files.trouble !== undefined) {
     terminal.err(`orrery: ${files.trouble}`);
@@ -137,6 +138,13 @@ async function runLoaded(
   if (pages !== undefined) terminal.err(`HTML reports: ${join(pages, 'index.html')}`);
   return exitCodeOf(entries);
 }
+
+/** Returns the labels for the HTML index. Variants of a design share a user's file or, if they are bundled, a seed. */
+const labelsOf = ({ scenario, file, isOneOfMany }: LoadedScenario): Pick<ReportEntry, 'title' | 'tags' | 'group'> => ({
+  title: scenario.title,
+  tags: scenario.tags,
+  group: file === undefined ? scenario.seed : isOneOfMany ? file : undefined,
+});
 
 const seedText = (given: string | undefined, loaded: readonly LoadedScenario[]): string => {
   const seeds = new Set(loaded.map(({ scenario }) => given ?? scenario.seed));

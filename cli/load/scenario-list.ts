@@ -1,4 +1,4 @@
-/** What is told of a scenario before it runs. */
+/** Describes scenarios as plain data, for `orrery list` and shell completion. */
 import { questions } from '../../scenarios/index.ts';
 import { durationText, hasOpenParams, type Param, type Scenario } from '../../sim/index.ts';
 
@@ -6,7 +6,7 @@ export interface ListedParam {
   readonly name: string;
   readonly kind: string;
   readonly default: unknown;
-  /** The default as it is typed. */
+  /** The default value as it is typed on the command line. */
   readonly shown: string;
   readonly doc: string;
   readonly choices?: readonly unknown[] | undefined;
@@ -14,31 +14,35 @@ export interface ListedParam {
 
 export interface ListedScenario {
   readonly name: string;
+  readonly title?: string | undefined;
   readonly question: string;
+  readonly tags: readonly string[];
   readonly seed: string;
   readonly params: readonly ListedParam[];
-  /** Present for a YAML design: its other fields are parameters too. */
+  /** Set for a YAML design, in which every field can also be used as a parameter. */
   readonly hasMore?: true;
 }
 
-const asTyped = (param: Param<unknown>): string =>
+const formatDefault = (param: Param<unknown>): string =>
   param.kind === 'duration' ? durationText(param.default as number) : String(param.default);
 
-export const listed = ({ name, question, seed, params }: Scenario): ListedScenario => ({
+export const toListedScenario = ({ name, title, question, tags = [], seed, params }: Scenario): ListedScenario => ({
   name,
+  title,
   question,
+  tags,
   seed,
   ...(hasOpenParams(params) ? { hasMore: true } : {}),
   params: Object.entries(params).map(([param, spec]) => ({
     name: param,
     kind: spec.kind,
     default: spec.default,
-    shown: asTyped(spec),
+    shown: formatDefault(spec),
     doc: spec.doc,
     choices: spec.choices,
   })),
 });
 
-/** Those that come with orrery; designs that answer one question stand together. */
+/** Returns the bundled scenarios, with the variants of each design grouped together. */
 export const bundledList = (): readonly (readonly ListedScenario[])[] =>
-  questions.map((designs) => designs.map(listed));
+  questions.map((variants) => variants.map(toListedScenario));

@@ -1,30 +1,56 @@
+/** The input of every reporter: the result of a run, or the error that prevented it. */
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import type { RunResult } from '../../sim/run/result.ts';
 import type { RunSummary } from '../summary/summary-data.ts';
 import type { RunWarning } from '../summary/warnings.ts';
 
-/** A run to be reported. */
-export interface RunEntry {
+/** The labels by which the suite index presents a scenario. */
+interface ScenarioLabels {
+  /**
+   * The title of the scenario.
+   * @defaultValue Its name.
+   */
+  readonly title?: string | undefined;
+  /**
+   * Search keywords, of which the first is the topic.
+   * @defaultValue No tags.
+   */
+  readonly tags?: readonly string[] | undefined;
+  /**
+   * A key shared by the variants of one design, which the index shows side by side.
+   * @defaultValue Derived from the scenario's name and seed.
+   */
+  readonly group?: string | undefined;
+}
+
+/** A completed run to report. */
+export interface RunEntry extends ScenarioLabels {
   readonly result: RunResult;
-  /** The command that runs it again, as typed. */
+  /** The shell command that reproduces the run. */
   readonly replayCommand: string;
-  /** Host time that the run took, in milliseconds. */
+  /** The wall-clock duration of the run, in milliseconds. */
   readonly elapsedMs?: number;
-  /** What becomes of the run without each of its faults, when that has been found out. */
+  /** The outcome of the run with each of its faults removed in turn, if that was computed. */
   readonly necessity?: readonly NecessityRow[];
-  /** Address of the run's own page, relative to the report. */
+  /** The path of the run's HTML report, relative to the index. */
   readonly page?: string;
-  /** The summary, if it was computed from more data than `result` still has. Default: `summariseRun(result)`. */
+  /**
+   * The summary, if it was computed from more data than `result` retains.
+   * @defaultValue `summariseRun(result)`
+   */
   readonly summary?: RunSummary;
-  /** The warnings, likewise. Default: `runWarnings(result)`. */
+  /**
+   * The warnings, if they were computed from more data than `result` retains.
+   * @defaultValue `runWarnings(result)`
+   */
   readonly warnings?: readonly RunWarning[];
 }
 
-/** A scenario that could not be run: an error of the scenario or of the simulator, not a verdict. */
-export interface BrokenEntry {
+/** A scenario that could not be run because of an error in it or in the simulator. It has no verdict. */
+export interface BrokenEntry extends ScenarioLabels {
   readonly scenario: string;
   readonly seed: string;
-  /** What went wrong, in one line. */
+  /** The error message, in one line. */
   readonly error: string;
   readonly replayCommand: string;
   readonly elapsedMs?: number;
@@ -34,7 +60,7 @@ export type ReportEntry = RunEntry | BrokenEntry;
 
 export const isBroken = (entry: ReportEntry): entry is BrokenEntry => 'error' in entry;
 
-/** Whether the run gave the answer that its scenario expects. */
+/** Returns whether the run had the outcome that its scenario expects. */
 export const isAsExpected = (entry: ReportEntry): boolean => !isBroken(entry) && entry.result.expectation.met;
 
 export const nameOf = (entry: ReportEntry): string => (isBroken(entry) ? entry.scenario : entry.result.scenario);

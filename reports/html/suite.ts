@@ -1,164 +1,193 @@
 /**
- * index.html of a suite: one row per run, under the question that it answers, with what came out and where its page is. No script: what
- * is shown is chosen by the style sheet.
+ * The HTML index of a suite: a gallery of runs by topic, with unexpected results first and each broken design beside
+ * its correct variants. Only the search box needs a script. The style sheet implements the outcome filter.
  */
-import {
-  type BrokenEntry,
-  isAsExpected,
-  isBroken,
-  nameOf,
-  type ReportEntry,
-  type RunEntry,
-  seedOf,
-} from '../formats/entry.ts';
-import { documentOf } from './document.ts';
-import { expectationMark, outcomeMark } from './status-mark.ts';
-import { headline } from '../analysis/headline.ts';
-import type { PageAssets } from './report.ts';
 import { html, isolated, type Markup } from '../base/markup.ts';
-import { outcomeDetail } from '../analysis/outcome.ts';
-import { counted, grouped, length, withUnits } from '../base/quantity.ts';
+import { counted, grouped } from '../base/quantity.ts';
+import { groupByTopic, type Topic } from '../base/scenario-search.ts';
+import { isAsExpected, nameOf, type ReportEntry, seedOf } from '../formats/entry.ts';
+import { documentOf } from './document.ts';
+import type { PageAssets } from './report.ts';
+import { expectationMark } from './status-mark.ts';
+import { type Category, categoryOf, questionOf, suiteCard, titleLink } from './suite-card.ts';
+import { SUITE_SCRIPT } from './suite-script.ts';
 
 export interface SuiteOptions {
+  /** The style sheet to embed. */
   readonly assets: Pick<PageAssets, 'style'>;
+  /**
+   * The title of the index.
+   * @defaultValue `'Orrery scenarios'`
+   */
   readonly title?: string;
 }
 
-/** What came out, as far as a reader chooses by it. */
-type Outcome = 'unmet' | 'broke' | 'held';
+type Entries = readonly ReportEntry[];
 
-const filterOf = (entry: ReportEntry): Outcome =>
-  isBroken(entry) || !isAsExpected(entry) ? 'unmet' : entry.result.status === 'violated' ? 'broke' : 'held';
+/** The tag that puts a scenario among the starting points at the top of the index. */
+const START_HERE = 'start here';
 
-const CHOICES: readonly (readonly [outcome: Outcome | 'all', text: string])[] = [
-  ['all', 'all'],
-  ['unmet', 'not as expected'],
-  ['broke', 'broken, as expected'],
-  ['held', 'held'],
+const FILTERS: readonly (readonly [category: Category, text: string])[] = [
+  ['unexpected', 'unexpected'],
+  ['expected-failure', 'expected failures'],
+  ['passed', 'passed'],
 ];
 
-/** Subjects of which something is not as expected stand first; within that, the order of the entries. */
-export function suiteIndex(entries: readonly ReportEntry[], { assets, title = 'Orrery suite' }: SuiteOptions): string {
-  const subjects = subjectsOf(entries).toSorted(
-    (a, b) => Number(a.every(isAsExpected)) - Number(b.every(isAsExpected)),
-  );
-  const met = entries.filter(isAsExpected).length;
-  const allMet = met === entries.length;
-  const events = entries.reduce((sum, entry) => sum + (isBroken(entry) ? 0 : entry.result.engine.events), 0);
-  const sentence = allMet
-    ? `${entries.length === 1 ? 'The run' : `All ${counted(entries.length, 'run')}`} gave the expected answer.`
-    : `${entries.length - met} of ${counted(entries.length, 'run')} did not give the expected answer.`;
-  const body = html`<header class="verdict is-${allMet ? 'held' : 'violated'}">
-      <h1>${expectationMark(allMet)} <span class="scenario">${isolated(title)}</span></h1>
-      <p class="sentence">${sentence}</p>
-      <p class="quiet">${counted(events, 'event')}</p>
-    </header>
+/** Renders the HTML index of a suite of runs: a searchable gallery by topic that links to each run's report. */
+export function suiteIndex(entries: Entries, { assets, title = 'Orrery scenarios' }: SuiteOptions): string {
+  const unexpected = entries.filter((entry) => !isAsExpected(entry));
+  const expected = entries.filter(isAsExpected);
+  const topics = groupByTopic(expected, ({ tags }) => tags);
+  const groupOf = variantGroups(entries);
+  const isSearchable = entries.length > 1;
+  const untitled = unexpected.length > 0 ? 'Expected results' : 'Results';
+  const body = html`<div class="gallery">
+    ${header(entries, title)}
     <main>
-      ${choices(entries)}
-      <div class="table-frame">
-        <table class="suite">
-          <thead>
-            <tr>
-              <th scope="col">run</th>
-              <th scope="col">outcome</th>
-              ${COLUMNS.map((name) => html`<th scope="col" class="number">${name}</th>`)}
-              <th scope="col">seed</th>
-              <th scope="col">digest</th>
-            </tr>
-          </thead>
-          ${subjects.map(subjectRows)}
-        </table>
-      </div>
-    </main>`;
-  return documentOf({ title, body, assets: { style: assets.style } });
+      ${isSearchable && controls(entries)} ${unexpected.length > 0 && unexpectedSection(unexpected)}
+      ${topics.length > 1 && topicLinks(topics)} ${topics.length > 1 && startingPoints(expected, groupOf)}
+      ${topics.map(
+        ({ heading = untitled, items }, i) =>
+          html`<section class="topic" id="topic-${i + 1}">
+            <h2>${isolated(heading)}</h2>
+            <div class="cards">${topicCards(items, groupOf)}</div>
+          </section>`,
+      )}
+    </main>
+  </div>`;
+  return documentOf({ title, body, assets: { style: assets.style, ...(isSearchable && { script: SUITE_SCRIPT }) } });
 }
 
-const COLUMNS = ['virtual', 'events', 'took'] as const;
+const inCategory = (entries: Entries, category: Category): Entries =>
+  entries.filter((entry) => categoryOf(entry) === category);
 
-function choices(entries: readonly ReportEntry[]): Markup {
-  const outcomes = entries.map(filterOf);
-  const shown = CHOICES.map(([outcome, text]) => {
-    const count = outcome === 'all' ? entries.length : outcomes.filter((one) => one === outcome).length;
-    const checked = outcome === 'all' ? html` checked` : '';
-    return html`<label
-      ><input type="radio" name="shown" id="show-${outcome}" ${checked} />${text}
+function header(entries: Entries, title: string): Markup {
+  const unexpected = inCategory(entries, 'unexpected').length;
+  const failures = inCategory(entries, 'expected-failure').length;
+  const runs = counted(entries.length, 'run');
+  const sentence =
+    unexpected === 0
+      ? `${entries.length === 1 ? 'The run' : `All ${runs}`} had the expected outcome.`
+      : `${grouped(unexpected)} of ${runs} did not have the expected outcome.`;
+  const note = `${counted(failures, 'run')} violated a check as expected, to demonstrate a broken design.`;
+  return html`<header class="verdict is-${unexpected === 0 ? 'held' : 'violated'}">
+    <h1>${expectationMark(unexpected === 0)} <span class="scenario">${isolated(title)}</span></h1>
+    <p class="sentence">${sentence}</p>
+    <p class="quiet">${failures > 0 && note} Open a scenario to see its faults, checks and timeline.</p>
+  </header>`;
+}
+
+/** Renders the search box, which stays hidden until the script runs, and the outcome filter. */
+function controls(entries: Entries): Markup {
+  const choice = (id: string, text: string, count: number): Markup =>
+    html`<label
+      ><input type="radio" name="shown" id="show-${id}" ${id === 'all' && html`checked`} /> ${text}
       <span class="quiet">${grouped(count)}</span></label
-    > `;
+    >`;
+  const filters = FILTERS.flatMap(([category, text]) => {
+    const count = inCategory(entries, category).length;
+    return count === 0 ? [] : [choice(category, text, count)];
   });
-  return html`<fieldset class="choices">
-    <legend class="quiet">Show</legend>
-    ${shown}
-  </fieldset>`;
+  return html`<div class="gallery-controls">
+    <div id="search-box" role="search" hidden>
+      <input
+        type="search"
+        id="scenario-search"
+        aria-label="Search scenarios"
+        placeholder="Search titles, questions and tags"
+        spellcheck="false"
+      />
+    </div>
+    ${
+      filters.length > 1 &&
+      html`<fieldset class="choices">
+        <legend class="quiet">Show</legend>
+        ${choice('all', 'all', entries.length)}${filters}
+      </fieldset>`
+    }
+    <p id="match-count" class="quiet" role="status"></p>
+  </div>`;
 }
+
+const unexpectedSection = (entries: Entries): Markup =>
+  html`<section class="topic" id="unexpected">
+    <h2>Unexpected results</h2>
+    <div class="cards">${entries.map((entry) => suiteCard(entry))}</div>
+  </section>`;
+
+const topicLinks = (topics: readonly Topic<ReportEntry>[]): Markup =>
+  html`<nav class="topic-links" aria-label="Topics">
+    ${topics.map(
+      ({ heading = '', items }, i) =>
+        html`<a href="#topic-${i + 1}">${isolated(heading)} <span class="quiet">${grouped(items.length)}</span></a>`,
+    )}
+  </nav>`;
+
+/** Renders the first variant of each design that is tagged as a starting point, with a link to its fix. */
+function startingPoints(entries: Entries, groupOf: GroupOf): Markup | false {
+  const tagged = entries.filter(({ tags }) => tags?.some((tag) => tag.toLowerCase() === START_HERE));
+  const cards = groupVariants(tagged, groupOf).map((variants) => {
+    const [[broken], [fix]] = [inCategory(variants, 'expected-failure'), inCategory(variants, 'passed')];
+    const first = broken ?? (variants[0] as ReportEntry);
+    return html`<li>
+      <h3>${titleLink(first)}</h3>
+      <p>${isolated(questionOf(first))}</p>
+      ${broken !== undefined && fix !== undefined && html`<p class="quiet">Fix: ${titleLink(fix)}</p>`}
+    </li>`;
+  });
+  return (
+    cards.length > 0 &&
+    html`<section class="starting-points">
+      <h2>Start here</h2>
+      <ul>
+        ${cards}
+      </ul>
+    </section>`
+  );
+}
+
+/** Renders the designs that have both broken and correct variants side by side, followed by all other runs. */
+function topicCards(entries: Entries, groupOf: GroupOf): readonly Markup[] {
+  const pairs: Markup[] = [];
+  const singles: Markup[] = [];
+  for (const variants of groupVariants(entries, groupOf)) {
+    const [broken, correct] = [inCategory(variants, 'expected-failure'), inCategory(variants, 'passed')];
+    if (broken.length === 0 || correct.length === 0) singles.push(...variants.map((entry) => suiteCard(entry)));
+    else {
+      pairs.push(
+        html`<div class="variants">
+          <div>${broken.map((entry) => suiteCard(entry, 'Broken design'))}</div>
+          <div>${correct.map((entry) => suiteCard(entry, 'Correct design'))}</div>
+        </div>`,
+      );
+    }
+  }
+  return [...pairs, ...singles];
+}
+
+/** Returns a key that the variants of one design share. */
+type GroupOf = (entry: ReportEntry) => string;
 
 /**
- * Designs that answer one question stand together. They come with one seed, and their names begin with the same word; where all runs were
- * given the same seed, with the whole name of the first design.
+ * Uses an entry's `group` if it has one. Otherwise variants are recognised by a common seed and the same first word in
+ * their names or, if all runs were given one seed, by a name that extends another, as `shop-fenced` extends `shop`.
  */
-function subjectsOf(entries: readonly ReportEntry[]): readonly (readonly ReportEntry[])[] {
-  const seeds = new Set(entries.map(seedOf));
+function variantGroups(entries: Entries): GroupOf {
+  const hasOneSeed = new Set(entries.map(seedOf)).size === 1;
   const names = entries.map(nameOf);
-  const firstOf = (name: string): string => names.find((other) => name.startsWith(`${other}-`)) ?? name;
-  const subjects = new Map<string, ReportEntry[]>();
+  return (entry) => {
+    if (entry.group !== undefined) return `group ${entry.group}`;
+    const name = nameOf(entry);
+    if (!hasOneSeed) return `seed ${seedOf(entry)}\n${name.split('-')[0]}`;
+    return `name ${names.find((other) => name.startsWith(`${other}-`)) ?? name}`;
+  };
+}
+
+function groupVariants(entries: Entries, groupOf: GroupOf): readonly Entries[] {
+  const groups = new Map<string, ReportEntry[]>();
   for (const entry of entries) {
-    const key = seeds.size > 1 ? `${seedOf(entry)}\n${nameOf(entry).split('-')[0]}` : firstOf(nameOf(entry));
-    const subject = subjects.get(key);
-    if (subject === undefined) subjects.set(key, [entry]);
-    else subject.push(entry);
+    const key = groupOf(entry);
+    groups.set(key, [...(groups.get(key) ?? []), entry]);
   }
-  return [...subjects.values()];
+  return [...groups.values()];
 }
-
-function subjectRows(entries: readonly ReportEntry[]): Markup {
-  const asked = entries.find((entry) => !isBroken(entry));
-  const question = asked === undefined || isBroken(asked) ? '' : asked.result.question;
-  const heading = html`<tr class="subject">
-    <th scope="rowgroup" colspan="7">${isolated(question)}</th>
-  </tr> `;
-  return html`<tbody>
-    ${question === '' ? '' : heading}${entries.map((entry) => (isBroken(entry) ? brokenRow(entry) : runRow(entry, question)))}
-  </tbody>`;
-}
-
-const took = (ms: number | undefined): string => (ms === undefined ? '–' : length(Math.round(ms * 1000)));
-
-/** Only a path beside the index is linked: `javascript:` and other hosts are not. */
-const isLocal = (address: string): boolean => /^[\w.%/-]+$/.test(address) && !address.startsWith('/');
-
-/** `heading`: what stands above it already. */
-function runRow(entry: RunEntry, heading: string): Markup {
-  const { result, page, elapsedMs } = entry;
-  const { engine, status } = result;
-  const name = isolated(result.scenario);
-  const linked = page !== undefined && isLocal(page) ? html`<a href="${page}">${name}</a>` : name;
-  const told = status === 'held' ? result.question : withUnits(headline(result).sentence);
-  const found = told === heading ? '' : html`<p class="quiet">${isolated(told)}</p>`;
-  return html`<tr class="${filterOf(entry)}">
-    <th scope="row">${linked}${found}</th>
-    <td>
-      ${outcomeMark(result)}
-      <p class="quiet">${isolated(outcomeDetail(result))}</p>
-    </td>
-    ${numbers([length(engine.reached), grouped(engine.events), took(elapsedMs)])}
-    <td class="mono">${isolated(result.seed)}</td>
-    <td class="mono">${isolated(result.digest)}</td>
-  </tr> `;
-}
-
-/** On narrow screens each says what it is, since no column does. */
-const numbers = (values: readonly string[]): readonly Markup[] =>
-  values.map((value, i) => html`<td class="number" data-name="${COLUMNS[i] ?? ''}">${value}</td> `);
-
-const brokenRow = ({ scenario, seed, error, elapsedMs }: BrokenEntry): Markup =>
-  html`<tr class="unmet">
-    <th scope="row">
-      ${isolated(scenario)}
-      <p class="quiet">${isolated(error)}</p>
-    </th>
-    <td>
-      <span class="mark violated"><span aria-hidden="true">!</span> error</span>
-    </td>
-    ${numbers(['–', '–', took(elapsedMs)])}
-    <td class="mono">${isolated(seed)}</td>
-    <td class="mono">–</td>
-  </tr> `;

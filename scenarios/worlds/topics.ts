@@ -1,26 +1,23 @@
 /** The topics under which the bundled scenarios are listed. */
+type Topic =
+  | 'APIs and payments'
+  | 'applications'
+  | 'caching'
+  | 'CDN'
+  | 'consensus and coordination'
+  | 'deployment'
+  | 'disaster recovery'
+  | 'event-driven systems'
+  | 'load balancing'
+  | 'observability'
+  | 'overload and resilience'
+  | 'queues and logs'
+  | 'rate limiting'
+  | 'real-time messaging'
+  | 'replication'
+  | 'sharding and unique IDs'
+  | 'storage engines'
+  | 'transactions';
 
-/** The topics in the order of the scenario reference: from the front of a system to its storage, then operations. */
-export const TOPICS = [
-  'load balancing',
-  'overload and resilience',
-  'rate limiting',
-  'caching',
-  'CDN',
-  'replication',
-  'consensus and coordination',
-  'sharding and unique IDs',
-  'transactions',
-  'storage engines',
-  'queues and logs',
-  'event-driven systems',
-  'APIs and payments',
-  'real-time messaging',
-  'deployment',
-  'observability',
-  'disaster recovery',
-  'applications',
-] as const;
-
-/** The tags of a bundled scenario: its topic, then search keywords. */
-export type Tags = readonly [topic: (typeof TOPICS)[number], ...keywords: string[]];
+/** The tags of a bundled scenario: its topic, then search keywords. `start here` features it in the HTML index. */
+export type Tags = readonly [topic: Topic, ...keywords: string[]];

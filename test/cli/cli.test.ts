@@ -315,6 +315,6 @@ describe('a repro of a custom scenario', () => {
 describe('orrery list', () => {
   test('names every bundled scenario with its question', () => {
     const { out } = orrery('list');
-    for (const { name, question } of scenarios) expect(out).toContain(`${name}\n  ${question}`);
+    for (const { name, title, question } of scenarios) expect(out).toContain(`${name}  ${title}\n  ${question}`);
   });
 });

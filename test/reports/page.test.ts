@@ -5,7 +5,6 @@ import fc from 'fast-check';
 import { htmlReport, markdownReport, suiteIndex } from '../../reports/index.ts';
 import type { NecessityRow } from '../../sim/search/necessity.ts';
 import { pageAssets } from '../support/page-assets.ts';
-import type { RunEntry } from '../../reports/formats/entry.ts';
 import { base64 } from '../../reports/base/base64.ts';
 import { contentSecurityPolicy } from '../../reports/html/csp.ts';
 import { packTrace, unpackTrace } from '../../reports/packing/trace-columns.ts';
@@ -173,44 +172,6 @@ describe('the HTML report', () => {
     expect(htmlReport(heldRun(), options)).toContain(
       '2 checks held over 2 operations and 10 ms of virtual time, with 2 faults.',
     );
-  });
-});
-
-describe('a suite', () => {
-  test('puts what is not as expected first and links only to pages beside it', () => {
-    const index = suiteIndex(
-      [
-        { result: { ...heldRun(), scenario: 'fine' }, replayCommand: 'x', page: 'fine.html' },
-        { result: { ...staleRead().result, scenario: 'bad' }, replayCommand: 'x', page: 'javascript:alert(1)' },
-        { scenario: 'broken', seed: '<s>', error: '<b>', replayCommand: 'x' },
-      ],
-      { assets },
-    );
-    expect(index.indexOf('bad')).toBeLessThan(index.indexOf('fine.html'));
-    expect(index).toContain('href="fine.html"');
-    expect(index).not.toContain('javascript:');
-    expect(index).toContain('2 of 3 runs did not give the expected answer.');
-  });
-
-  test('puts designs under the question that they answer, whatever stands between them', () => {
-    const named = (scenario: string, question: string): RunEntry => {
-      return { result: { ...heldRun(), scenario, question }, replayCommand: 'x' };
-    };
-    const index = suiteIndex([named('shop', 'Q1?'), named('bank', 'Q2?'), named('shop-fenced', 'Q3?')], { assets });
-    const order = ['Q1?', 'shop-fenced', 'Q2?', 'bank'].map((text) => index.indexOf(`<bdi>${text}`));
-    expect(order).toEqual(order.toSorted((a, b) => a - b));
-    expect(order).not.toContain(-1);
-    // The heading is not said again.
-    expect(index.split('Q1?')).toHaveLength(2);
-  });
-
-  test('has no red beside green: what was to break and did is as expected', () => {
-    const { result } = staleRead();
-    const met = { ...result, expectation: { ...result.expectation, met: true } };
-    const index = suiteIndex([{ result: met, replayCommand: 'x' }], { assets });
-    const rows = index.slice(index.indexOf('<tbody>'));
-    expect(rows).toContain('mark held');
-    expect(rows).not.toContain('mark violated');
   });
 });
 

@@ -1,0 +1,69 @@
+/** Generates the reference of the bundled scenarios from their registry. */
+import { groupByTopic } from '../../reports/base/scenario-search.ts';
+import { questions } from '../../scenarios/index.ts';
+import { isNamed } from '../../scenarios/worlds/check-ids.ts';
+import { readParams, type Check, type Scenario } from '../../sim/index.ts';
+import { World } from '../../sim/world/world.ts';
+
+type Variants = readonly Scenario[];
+
+const INTRODUCTION = `# Bundled scenarios
+
+Each section is one design problem. Its variants have the same seed and differ in their design. A **broken** variant is
+expected to violate the listed checks, and a **correct** variant to pass all of them.
+
+\`\`\`sh
+orrery list rate limit                           # search names, titles, tags and questions; show parameters
+orrery run dead-backend                          # run one scenario
+orrery compare dead-backend dead-backend-probed  # compare a broken design with its fix
+\`\`\`
+
+The source is in \`scenarios/\`, with one file per design problem. Its comments explain each failure and its fix.`;
+
+const firstOf = (variants: Variants): Scenario => variants[0] as Scenario;
+const titleOf = ({ title, name }: Scenario): string => title ?? name;
+const escapeCell = (text: string): string => text.replace(/[|*_<]/g, '\\$&');
+const anchorOf = (heading: string): string => heading.toLowerCase().replaceAll(' ', '-');
+
+/** Returns the checks of a scenario with its default parameters. The world is built but not run. */
+function checksOf(scenario: Scenario): readonly Check[] {
+  const params = readParams(scenario.params);
+  const duration = scenario.duration(params);
+  const built = scenario.build({ world: new World({ seed: scenario.seed }), params, duration });
+  return scenario.checks({ ...(built as object), params, duration });
+}
+
+/** Describes the expected outcome. An expectation may name a check by its ID, so the current title is looked up. */
+function formatExpectation(scenario: Scenario): string {
+  const expected = scenario.expect(readParams(scenario.params));
+  if (expected.kind === 'holds') return '**Correct**';
+  const checks = checksOf(scenario);
+  const titles = expected.checks.map((name) => checks.find((check) => isNamed(check, name))?.name ?? name);
+  return `**Broken**: violates ${titles.map((title) => `*${escapeCell(title)}*`).join(' and ')}`;
+}
+
+const formatRow = (scenario: Scenario): string =>
+  `| ${escapeCell(titleOf(scenario))}<br>\`${scenario.name}\` | ${escapeCell(scenario.question)} | ${formatExpectation(scenario)} |`;
+
+function formatProblem(variants: Variants): string {
+  const first = firstOf(variants);
+  return [
+    `### ${titleOf(first)}`,
+    '',
+    `Tags: ${first.tags?.slice(1).join(', ')}.`,
+    '',
+    '| Scenario | Question | Expected outcome |',
+    '|---|---|---|',
+    ...variants.map(formatRow),
+  ].join('\n');
+}
+
+/** Returns the generated Markdown pages, by path. */
+export function cataloguePages(): Record<string, string> {
+  const topics = groupByTopic(questions, (variants) => firstOf(variants).tags);
+  const contents = topics.map(
+    ({ heading = '', items }) => `- [${heading}](#${anchorOf(heading)}) (${items.flat().length} scenarios)`,
+  );
+  const sections = topics.flatMap(({ heading, items }) => [`## ${heading}`, ...items.map(formatProblem)]);
+  return { 'docs/reference/scenarios.md': `${[INTRODUCTION, contents.join('\n'), ...sections].join('\n\n')}\n` };
+}

@@ -1,0 +1,131 @@
+/** Titles, tags and check IDs: their validation, the labels of the bundled scenarios, and the generated reference. */
+import { describe, expect, test } from '@jest/globals';
+import { groupByTopic, searchScenarios } from '../../reports/base/scenario-search.ts';
+import { questions, scenarios } from '../../scenarios/index.ts';
+import { CHECK_IDS } from '../../scenarios/worlds/check-ids.ts';
+import { cataloguePages } from '../../scripts/docs/catalogue.ts';
+import { defineScenario, holds, reproOf, run, type Scenario } from '../../sim/index.ts';
+import { released } from '../released/surface.ts';
+
+const spec = { name: 'shop', question: 'Does it work?', build: () => ({}), checks: () => [], expect: holds() };
+const found = (query: string, among: readonly Scenario[] = scenarios): string[] =>
+  searchScenarios(among, query).map(({ name }) => name);
+
+describe('defineScenario', () => {
+  test('keeps the title and the tags, which are optional', () => {
+    expect(defineScenario({ ...spec, title: 'Shop', tags: ['sales'] })).toMatchObject({
+      title: 'Shop',
+      tags: ['sales'],
+    });
+    expect(Object.keys(defineScenario(spec))).not.toContain('title');
+  });
+
+  test.each([
+    ['title', { title: '' }],
+    ['title', { title: 'two\nlines' }],
+    ['title', { title: 7 }],
+    ['tags', { tags: 'caching' }],
+    ['tags[1]', { tags: ['caching', ' '] }],
+    ['tags[0]', { tags: [null] }],
+  ])('rejects an invalid %s: %j', (field, labels) => {
+    expect(() => defineScenario({ ...spec, ...(labels as object) })).toThrow(
+      expect.objectContaining({ field: `scenario shop: ${field}` }),
+    );
+  });
+
+  test('labels change neither the digest nor the repro', () => {
+    const canary = scenarios.find(({ name }) => name === 'canary') as Scenario;
+    const [before, after] = [canary, { ...canary, title: 'Other', tags: [] }].map((one) => run(one, { seed: '1' }));
+    expect(after && reproOf(after)).toEqual(before && reproOf(before));
+    expect(after?.digest).toBe(before?.digest);
+  });
+});
+
+describe('search', () => {
+  const own = [
+    defineScenario({ ...spec, name: 'rate-limiting', question: 'Is a slow client rejected?' }),
+    defineScenario({ ...spec, name: 'gate', title: 'Rate Limiter', tags: ['SLO', 'idempotency key'] }),
+    defineScenario({ ...spec, name: 'other', question: 'Is it accurate? 缓存穿透' }),
+  ];
+
+  test.each([
+    ['rate limit', ['rate-limiting', 'gate']],
+    ['LIMIT-rate', ['rate-limiting', 'gate']],
+    ['rate slow', ['rate-limiting']],
+    ['slo', ['gate']],
+    ['lim', ['rate-limiting', 'gate']],
+    ['idempotency keys', ['gate']],
+    ['穿透', ['other']],
+    ['rate banana', []],
+    ['(.*', ['rate-limiting', 'gate', 'other']],
+  ])('%s finds %j', (query, names) => {
+    expect(found(query, own)).toEqual(names);
+  });
+
+  test('topics are alphabetical and ignore case, with untagged items last', () => {
+    const topics = groupByTopic([[], ['queues'], ['gRPC'], ['Queues', 'x']], (tags) => tags);
+    expect(topics.map(({ heading, items }) => [heading, items.length])).toEqual([
+      ['gRPC', 1],
+      ['Queues', 2],
+      ['Other', 1],
+    ]);
+    expect(groupByTopic([[]], (tags) => tags)).toEqual([{ heading: undefined, items: [[]] }]);
+  });
+});
+
+describe('the bundled scenarios', () => {
+  test('have distinct titles', () => {
+    expect(new Set(scenarios.flatMap(({ title }) => title ?? [])).size).toBe(scenarios.length);
+  });
+
+  test('have one seed per file, by which the HTML index groups variants', () => {
+    expect(new Set(scenarios.map(({ seed }) => seed)).size).toBe(questions.length);
+  });
+
+  test.each([
+    ['linearizability', 'split-brain'],
+    ['load balancer', 'dead-backend'],
+    ['circuit breaker', 'cascading-failure-contained'],
+    ['rate limiter', 'edge-burst'],
+    ['consistent hashing', 'lost-cache-node-ring'],
+    ['leader election', 'raft-partition'],
+    ['quorum', 'stale-read'],
+    ['split brain', 'two-sides-go-on'],
+    ['clock skew', 'skewed-clock-update'],
+    ['cascading failure', 'cascading-failure'],
+    ['retry budget', 'retry-storm-budgeted'],
+    ['backpressure', 'hasty-merge-patient'],
+    ['autoscaling', 'scale-up-lag'],
+    ['replication lag', 'failover-behind'],
+    ['idempotency key', 'double-charge-keys'],
+    ['exactly-once', 'unanswered-order-transactions'],
+    ['outbox', 'unbilled-order-outbox'],
+    ['saga', 'half-done-saga'],
+    ['CQRS', 'missed-sale'],
+    ['MVCC', 'write-skew'],
+    ['WAL', 'early-answer'],
+    ['LSM tree', 'hasty-merge'],
+    ['TTL', 'ignored-age'],
+    ['SLO', 'scale-up-lag'],
+    ['RPO', 'unread-backup'],
+    ['single point of failure', 'lone-balancer'],
+  ])('a search for %s finds %s', (query, name) => {
+    expect(found(query)).toContain(name);
+  });
+
+  test('every check ID is a distinct released title', () => {
+    const titles = Object.values(released<Record<string, { checks: string[] }>>('scenarios.json'));
+    const ids = [...CHECK_IDS.values()];
+    expect(ids.filter((id) => !titles.some(({ checks }) => checks.includes(id)))).toEqual([]);
+    expect(new Set(ids).size).toBe(ids.length);
+  });
+
+  test('the reference lists every scenario with its expected outcome', () => {
+    const page = cataloguePages()['docs/reference/scenarios.md'] ?? '';
+    expect(scenarios.filter(({ name }) => !page.includes(`\`${name}\` |`))).toEqual([]);
+    expect(page).toMatch(
+      /`endless-label` \|.*\| \*\*Broken\*\*: violates \*an alert fires within 2 s of an outage\* \|/,
+    );
+    expect(page).toMatch(/`endless-label-dropped` \|.*\| \*\*Correct\*\* \|/);
+  });
+});
