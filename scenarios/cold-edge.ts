@@ -1,5 +1,5 @@
 /** The edge caches of a CDN restart empty under full load. */
-import { correlated, count, goodputReturns, holds, ms, s, violates } from '../sim/index.ts';
+import { correlated, count, goodputRecovers, holds, ms, s, violates } from '../sim/index.ts';
 import { RECOVERABLE_FAULTS } from './worlds/tolerated-faults.ts';
 import { cdnSite, servesFromCache, SLOW_PAGE, type CdnSiteOptions } from './worlds/cdn-site.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -22,7 +22,7 @@ const design = defineVariants({
       ...own,
     }),
   faults: ({ edges }) => [correlated({ nodes: [...edges], at: s(6), for: ms(300), mode: 'crash' })],
-  checks: ({ edges }) => [goodputReturns({ within: s(3) }), servesFromCache(edges)],
+  checks: ({ edges }) => [goodputRecovers({ within: s(3) }), servesFromCache(edges)],
   nemesis: {
     profiles: ['crashes', 'mixed'],
     limits: {

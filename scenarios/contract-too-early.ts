@@ -2,7 +2,7 @@
  * A column is renamed while two versions of the application use the table. One version needs a column that has been
  * dropped, or reads one that is not yet filled.
  */
-import { ANSWERED_IN_TIME, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
+import { LATENCY_SLO, latencySlo, count, holds, linearizable, ms, register, s, violates } from '../sim/index.ts';
 import { columnTable, rolling, schemaChange, type SchemaStep, type ServerVersion } from '../models/index.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -62,7 +62,7 @@ export default [
     question:
       'Do requests fail when a migration drops a column that the current version no longer reads but still writes?',
     with: { steps: [...EXPAND, ...MIGRATE, { drop: 'name' }, { release: 'new' }] },
-    expect: violates(ANSWERED_IN_TIME),
+    expect: violates(LATENCY_SLO),
   }),
   // During the rollout, the new servers read a column that the old servers do not write.
   design({

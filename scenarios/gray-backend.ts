@@ -2,19 +2,7 @@
  * A gray failure: one of five servers is 20 times slower, but passes every health check and fails no request (P. Huang
  * et al., "Gray failure: the Achilles' heel of cloud-scale systems", HotOS 2017).
  */
-import {
-  ANSWERED_IN_TIME,
-  choice,
-  count,
-  holds,
-  ms,
-  number,
-  s,
-  slow,
-  sometimes,
-  span,
-  violates,
-} from '../sim/index.ts';
+import { LATENCY_SLO, choice, count, holds, ms, number, s, slow, sometimes, span, violates } from '../sim/index.ts';
 import { leastConnections, peakEwma, powerOfChoices, roundRobin } from '../models/index.ts';
 import { balancedService, latencyChecks, slowServerNemesis, type Policy } from './worlds/balanced-service.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -63,7 +51,7 @@ export default [
     question:
       'Does round robin meet the latency SLO when one of five servers is 20 times slower but passes its health checks?',
     with: { policy: roundRobin() as Policy },
-    expect: violates(ANSWERED_IN_TIME),
+    expect: violates(LATENCY_SLO),
   }),
   // Peak EWMA avoids the slow server after its first slow response. Least connections and power of two choices need no
   // timing: a slow server has more requests in flight, so it gets fewer new ones.

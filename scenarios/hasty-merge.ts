@@ -1,5 +1,5 @@
 /** An LSM tree compacts its tables while power fails, rows are deleted and the disk is slow. */
-import { always, diskSlow, goodputReturns, holds, ms, s, violates, type Check } from '../sim/index.ts';
+import { always, diskSlow, goodputRecovers, holds, ms, s, violates, type Check } from '../sim/index.ts';
 import { lsm, type EngineStoreState, type LsmOptions, type LsmState } from '../models/index.ts';
 import { singleNodeStoreNemesis } from './worlds/single-node-store.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -69,7 +69,7 @@ export default [
     with: {},
     recovery: false,
     // After a long partition, a connection retransmits up to 3 s later.
-    checks: (built) => [...checks(built), goodputReturns({ within: ms(3250) })],
+    checks: (built) => [...checks(built), goodputRecovers({ within: ms(3250) })],
     expect: holds(),
   }),
 ];

@@ -1,7 +1,7 @@
 /**
  * A new version leaks memory. It works for ten minutes, and then all servers that run it crash at about the same time.
  */
-import { ANSWERED_IN_TIME, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
+import { LATENCY_SLO, latencySlo, badVersion, count, holds, ms, s, violates } from '../sim/index.ts';
 import { regionByRegion, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -55,7 +55,7 @@ export default [
     question:
       'Does a service stay available when a version with a slow memory leak is rolled out to all regions at once?',
     with: { strategy: () => rolling() },
-    expect: violates(ANSWERED_IN_TIME),
+    expect: violates(LATENCY_SLO),
   }),
   // Two servers crash while the others still run the old version. A crashed server has no responses for the analysis to
   // evaluate.

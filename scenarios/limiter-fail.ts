@@ -1,5 +1,5 @@
 /** Gateways cannot reach the store that holds their counters, while a tenant exceeds its rate limit by 30 %. */
-import { count, goodputReturns, holds, partition, s, span, violates } from '../sim/index.ts';
+import { count, goodputRecovers, holds, partition, s, span, violates } from '../sim/index.ts';
 import { scripted } from '../models/index.ts';
 import { centralService, limitChecks, limitNemesis } from './worlds/limited-service.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -21,7 +21,7 @@ const design = defineVariants({
   ],
   // Only 25 % of goodput is required: a slow gateway keeps consuming quota for requests that it has rejected, because
   // the store counts them too late.
-  checks: (built) => [...limitChecks(built.params.limit, built), goodputReturns({ within: s(2), share: 0.25 })],
+  checks: (built) => [...limitChecks(built.params.limit, built), goodputRecovers({ within: s(2), share: 0.25 })],
   nemesis: limitNemesis,
 });
 

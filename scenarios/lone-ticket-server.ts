@@ -1,5 +1,5 @@
 /** The only server that issues IDs crashes. */
-import { ANSWERED_IN_TIME, latencySlo, holds, number, s, violates } from '../sim/index.ts';
+import { LATENCY_SLO, latencySlo, holds, number, s, violates } from '../sim/index.ts';
 import { ticketChecks, ticketFaults, ticketIds, ticketNemesis } from './worlds/id-group.ts';
 import { defineVariants } from './worlds/variants.ts';
 
@@ -23,7 +23,7 @@ export default [
     title: 'Single ticket server',
     question: 'Can clients get IDs while the only ticket server is down?',
     with: { servers: 1 },
-    expect: violates(ANSWERED_IN_TIME),
+    expect: violates(LATENCY_SLO),
   }),
   // The first server issues odd numbers and the second even numbers.
   design({

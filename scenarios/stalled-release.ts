@@ -1,5 +1,5 @@
 /** A new version starts but never becomes ready, after the old version has been stopped to make room for it. */
-import { ANSWERED_IN_TIME, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
+import { LATENCY_SLO, latencySlo, count, holds, ms, s, violates } from '../sim/index.ts';
 import { recreate, rolling, rollout, type RolloutStrategy } from '../models/index.ts';
 import { isReleased, rolloutService, RELEASE_LIMITS, type Server } from './worlds/rollout-service.ts';
 import { defineVariants } from './worlds/variants.ts';
@@ -40,7 +40,7 @@ export default [
     title: 'Recreate deployment that never becomes ready',
     question: 'Are requests served when all old servers are stopped first and the new version never becomes ready?',
     with: { strategy: recreate(PACE) },
-    expect: violates(ANSWERED_IN_TIME),
+    expect: violates(LATENCY_SLO),
   }),
   // Old servers stop only when new ones are ready, which never happens.
   design({

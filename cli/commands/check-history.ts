@@ -2,7 +2,7 @@
 import { Chalk } from 'chalk';
 import { ConfigError, SimulationError } from '../../sim/base/errors.ts';
 import { canonicalJson } from '../../sim/base/json.ts';
-import { anyHistory, HISTORY_FORMATS, type HistoryFormat } from '../../sim/history/read/history-format.ts';
+import { autoDetectingReader, HISTORY_FORMATS, type HistoryFormat } from '../../sim/history/read/history-format.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
 import { ExitCode } from '../host/exit-codes.ts';
@@ -92,7 +92,7 @@ async function judge(
   settings: Settings,
 ): Promise<JudgedHistory> {
   const name = file === '-' ? 'stdin' : file;
-  const reader = anyHistory(name, given);
+  const reader = autoDetectingReader(name, given);
   for await (const lines of linesOf(file)) for (const line of lines) reader.line(line);
   const history = reader.end();
   const format = reader.format as HistoryFormat;

@@ -3,7 +3,7 @@
  */
 import { ConfigError } from '../../sim/base/errors.ts';
 import { nearest } from '../../sim/base/nearest.ts';
-import { grouped } from '../../sim/check/consistency/group-by.ts';
+import { groupBy } from '../../sim/check/consistency/group-by.ts';
 import type * as Specifications from '../../sim/check/specification.ts';
 import type { Specification } from '../../sim/check/specification.ts';
 import type { Status, Witness } from '../../sim/check/core/verdict.ts';
@@ -157,7 +157,7 @@ async function isolationModel(name: (typeof ISOLATION)[number], settings: Settin
     operations: ['txn'],
     decide(history) {
       // Transactions with different keys belong to independent databases.
-      const parts = [...grouped(history, ({ key }) => key)].map(([key, part]) => ({ ...decide(part), key }));
+      const parts = [...groupBy(history, ({ key }) => key)].map(([key, part]) => ({ ...decide(part), key }));
       const [first] = parts;
       if (first === undefined || parts.length === 1) return first ?? decide(history);
       const told = parts.find(({ status }) => status === 'violated') ?? parts.find(({ status }) => status !== 'held');

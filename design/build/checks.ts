@@ -23,7 +23,7 @@ interface Context extends Kept {
 const CLIENT_CHECKS: Readonly<Record<string, (name: string, target: unknown, use: Models) => Check>> = {
   latency: (name, target, use) => use.latencySlo({ ...(target as Objective), name }),
   recovery: (name, target, use) =>
-    use.goodputReturns({ within: target as number, share: RECOVERY_SHARE.measured, name }),
+    use.goodputRecovers({ within: target as number, share: RECOVERY_SHARE.measured, name }),
 };
 
 /** The components that a check is about, with one entry for a sharded store. */

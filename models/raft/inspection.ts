@@ -1,5 +1,5 @@
 /** A server's state as the invariants of Raft look at it (sim/check/invariants). */
-import { ListedLog, type RaftView } from '../../sim/index.ts';
+import { ArrayLogView, type RaftView } from '../../sim/index.ts';
 import type { LogEntry } from './raft-log.ts';
 import { configurationOf, type RaftState } from './raft-state.ts';
 
@@ -14,7 +14,7 @@ export function raftView(state: RaftState): RaftView {
     term: state.term,
     role: state.role,
     votedFor: state.votedFor,
-    log: new ListedLog(log.entries, termOf, contentOf, log.base.index, snapshotIndex + 1),
+    log: new ArrayLogView(log.entries, termOf, contentOf, log.base.index, snapshotIndex + 1),
     commitIndex: state.commitIndex,
     appliedIndex: state.appliedIndex,
     snapshotIndex,

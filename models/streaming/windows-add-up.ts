@@ -1,5 +1,5 @@
 /** Checks that the result table at the end of a run matches a batch computation over all events. */
-import { checkOptions, oneOf, parseDuration, s, viewIsFold, withPending } from '../../sim/index.ts';
+import { checkOptions, oneOf, parseDuration, s, viewMatchesLog, withPending } from '../../sim/index.ts';
 import type { Check, Duration, Micros, NodeRef, OptionFields, RunView } from '../../sim/index.ts';
 import type { EventSourceState } from './event-source.ts';
 import type { Aggregate } from './keyed-windows.ts';
@@ -84,7 +84,7 @@ export function windowsAddUp(options: WindowsAddUpOptions): Check {
 /** Compares the windows that end by `finalUntil`, and later ones that the table has counted more than once. */
 function compareWindows(options: WindowsAddUpOptions, finalUntil: Micros): Check {
   const isFinal = ({ end }: TimeWindow): boolean => end <= finalUntil;
-  return viewIsFold({
+  return viewMatchesLog({
     name: options.name,
     view: 'table of windows',
     events: 'events',

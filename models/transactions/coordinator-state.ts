@@ -9,7 +9,7 @@ import {
   reject,
   type CommitView,
   type Context,
-  type Coordinated,
+  type CoordinatorState,
   type DiskView,
   type Flow,
 } from '../../sim/index.ts';
@@ -132,7 +132,7 @@ export const coordinatorPhase = ({ broken, epoch }: CommitCoordinatorState): str
  * decisions.
  */
 export function coordinatorView({ transactions, outcomes, lately }: CommitCoordinatorState): CommitView {
-  const coordinates: [string, Coordinated][] = [];
+  const coordinates: [string, CoordinatorState][] = [];
   for (const [id, { participants, stage }] of transactions)
     coordinates.push([id, { participants, decision: stage === 'committed' ? 'commit' : undefined }]);
   for (const { id } of lately) {

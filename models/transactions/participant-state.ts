@@ -9,7 +9,7 @@ import {
   wholeNumber,
   type CommitView,
   type Context,
-  type Coordinated,
+  type CoordinatorState,
   type DiskView,
   type NodeRef,
   type ParticipantState,
@@ -192,7 +192,7 @@ export function participantView({ pending, outcomes, lately, decided }: CommitPa
   for (const [id, { shown }] of pending) takesPart.push([id, shown]);
   for (const { id } of lately) takesPart.push([id, outcomes.get(id) ?? 'aborted']);
   if (decided.size === 0) return { takesPart };
-  const coordinates: [string, Coordinated][] = [];
+  const coordinates: [string, CoordinatorState][] = [];
   for (const { id } of lately) {
     const own = decided.get(id);
     if (own !== undefined) coordinates.push([id, { participants: own.participants, decision: DECISIONS[own.outcome] }]);

@@ -1,5 +1,5 @@
 /** Summarises the user requests of each client group. */
-import type { NeverBegun } from '../../sim/check/core/unsent-requests.ts';
+import type { UnsentRequests } from '../../sim/check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../../sim/history/client-groups.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { latencyStart } from '../../sim/metrics/latency-start.ts';
@@ -75,7 +75,7 @@ const byFrequency = (causes: readonly (readonly [string, number])[]): OutcomeCou
     .filter(({ count }) => count > 0)
     .toSorted((a, b) => b.count - a.count);
 
-function fromHistory(operations: readonly Operation[], unsent: readonly NeverBegun[], end: number): Measured {
+function fromHistory(operations: readonly Operation[], unsent: readonly UnsentRequests[], end: number): Measured {
   const latency = new Histogram();
   for (const operation of operations)
     if (operation.outcome === 'ok') latency.record(Math.max(0, operation.completedAt - latencyStart(operation)));

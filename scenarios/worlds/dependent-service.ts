@@ -3,7 +3,7 @@
  * per second is well below the database's capacity of 250. Variants differ in how clients retry and in whether servers
  * shed load.
  */
-import { always, exponential, goodputReturns, ms, s, sometimes } from '../../sim/index.ts';
+import { always, exponential, goodputRecovers, ms, s, sometimes } from '../../sim/index.ts';
 import type { Check, Micros, NemesisLimits, NodeRef, RetryPolicy, RunView, WorldBuilder } from '../../sim/index.ts';
 import { client, openLoop, serverNode } from '../../models/index.ts';
 import type { RetryBudgetOptions, ServiceProtocol } from '../../models/index.ts';
@@ -85,7 +85,7 @@ function retriesArePaid(clients: readonly NodeRef[], { share = 0.1, initial = 10
 
 /** Checks that the service recovers, and that the fault caused retries, because an undisturbed run proves nothing. */
 export const dependentServiceChecks = ({ clients, budget }: DependentService): readonly Check[] => [
-  goodputReturns({ within: s(5) }),
+  goodputRecovers({ within: s(5) }),
   ...(budget === undefined ? [] : [retriesArePaid(clients, budget)]),
   sometimes('an operation is retried', (view) => total(view, clients, 'retries') > 0, { roles: ['client'] }),
 ];

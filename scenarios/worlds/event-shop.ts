@@ -1,5 +1,5 @@
 /** A shop that records each sale as an event, and a sales report that is a projection of those events. */
-import { crash, fullJitter, ms, s, sometimes, viewIsFold } from '../../sim/index.ts';
+import { crash, fullJitter, ms, s, sometimes, viewMatchesLog } from '../../sim/index.ts';
 import type { Check, Fault, Micros, NodeRef, RunView, WorldBuilder } from '../../sim/index.ts';
 import {
   requestMix,
@@ -71,7 +71,7 @@ export const reportCrashes = ({ report }: EventShop): readonly Fault[] => [
 export const EVERY_SALE = 'the sales report counts every sale once';
 
 export const eventShopChecks = ({ store, report }: EventShop): readonly Check[] => [
-  viewIsFold({
+  viewMatchesLog({
     ...SALES,
     name: EVERY_SALE,
     view: 'sales report',

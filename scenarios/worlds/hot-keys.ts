@@ -4,7 +4,7 @@
  */
 import {
   exponential,
-  goodputReturns,
+  goodputRecovers,
   ms,
   s,
   slow,
@@ -84,7 +84,7 @@ export const slowDatabase = ({ database }: HotKeys): Fault[] => [
  */
 export const hotKeyChecks = ({ cache: front }: HotKeys): readonly Check[] => [
   ...cacheChecks('cache', CAPACITY, { oneLoader: true }),
-  goodputReturns({ within: s(3) }),
+  goodputRecovers({ within: s(3) }),
   sometimes('a value is reloaded', (view) => view.metrics.counter(front.id, 'fills').value > KEYS, {
     roles: ['cache'],
   }),

@@ -3,7 +3,7 @@ import {
   consumerGroupInvariants,
   crash,
   exponential,
-  ListedLog,
+  ArrayLogView,
   messageOrder,
   messageQueueDelivery,
   ms,
@@ -225,7 +225,7 @@ function asReplica({ replicas }: LogBrokerState, partition: string): PrimaryBack
   return {
     epoch: metadata.leaderEpoch,
     isPrimary: role === 'leader',
-    log: new ListedLog(
+    log: new ArrayLogView(
       log,
       ({ epoch }) => epoch,
       ({ message }) => message.id,

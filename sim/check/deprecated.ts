@@ -7,3 +7,51 @@ export {
   /** @deprecated Use `exactlyOnce`. */
   exactlyOnce as takesEffectOnce,
 } from './exactly-once.ts';
+export {
+  /** @deprecated Use `goodputRecovers`. */
+  goodputRecovers as goodputReturns,
+} from './goodput.ts';
+export {
+  /** @deprecated Use `LATENCY_SLO`. */
+  LATENCY_SLO as ANSWERED_IN_TIME,
+} from './latency-slo.ts';
+export type {
+  /** @deprecated Use `LatencySloOptions`. */
+  LatencySloOptions as AnsweredInTimeOptions,
+} from './latency-slo.ts';
+export {
+  /** @deprecated Use `checkLinearizable`. */
+  checkLinearizable as judgeLinearizable,
+} from './linearizable.ts';
+export type {
+  /** @deprecated Use `ExactlyOnceOptions`. */
+  ExactlyOnceOptions as EffectsOptions,
+} from './exactly-once.ts';
+export {
+  /** @deprecated Use `viewMatchesLog`. */
+  viewMatchesLog as viewIsFold,
+} from './view-is-fold.ts';
+export type {
+  /** @deprecated Use `ViewMatchesLogOptions`. */
+  ViewMatchesLogOptions as ViewIsFoldOptions,
+} from './view-is-fold.ts';
+export type {
+  /** @deprecated Use `PredicateResult`. */
+  PredicateResult as Answer,
+} from './core/check.ts';
+export type {
+  /** @deprecated Use `CoordinatorState`. */
+  CoordinatorState as Coordinated,
+} from './invariants/atomic-commit.ts';
+export type {
+  /** @deprecated Use `InvariantOptions`. */
+  InvariantOptions as ReadingOptions,
+} from './invariants/shared-observer.ts';
+export {
+  /** @deprecated Use `ArrayLogView`. */
+  ArrayLogView as ListedLog,
+} from './invariants/log-trie.ts';
+export type {
+  /** @deprecated Use `ProtocolPeriods`. */
+  ProtocolPeriods as OwnPeriods,
+} from './invariants/swim-completeness.ts';

@@ -6,7 +6,7 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface EachHasOneOptions {
@@ -70,7 +70,7 @@ export function eachHasOne(options: EachHasOneOptions): Check {
     const without = open.filter((id) => backlog?.has(id) === false);
     const several = [...counts].filter(([, count]) => count > 1);
     if (counts.size === 0 && strays.length === 0)
-      return nothingJudged({ name, kind: 'history' }, `there was no ${cause}`);
+      return notEvaluated({ name, kind: 'history' }, `there was no ${cause}`);
     const wrong: string[] = [];
     if (without.length > 0) wrong.push(`${cause} ${without[0]} has no ${effect}${others(without.length)}`);
     const [twice] = several;

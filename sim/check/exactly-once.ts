@@ -8,10 +8,10 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
-import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
-export interface EffectsOptions {
+export interface ExactlyOnceOptions {
   /**
    * Returns, for each effect in order, the id of the operation that caused it, as `idOf` defines it. Return undefined
    * if the effects cannot be read because all nodes are down.
@@ -37,7 +37,7 @@ export interface EffectsOptions {
   readonly name?: string;
 }
 
-const EFFECTS_OPTIONS: OptionFields<EffectsOptions> = {
+const EXACTLY_ONCE_OPTIONS: OptionFields<ExactlyOnceOptions> = {
   effects: 'a function from the view of a run to its effects',
   idOf: true,
   pending: true,
@@ -57,8 +57,8 @@ interface Fault {
  * an effect of a failed operation and an effect that no client requested all violate it. An operation with an unknown
  * outcome may have one effect or none.
  */
-export function exactlyOnce(options: EffectsOptions): Check {
-  checkOptions(options, EFFECTS_OPTIONS, 'exactlyOnce');
+export function exactlyOnce(options: ExactlyOnceOptions): Check {
+  checkOptions(options, EXACTLY_ONCE_OPTIONS, 'exactlyOnce');
   const { f, name = 'no operation takes effect twice' } = options;
   const verdict = (view: RunView): Verdict => {
     const base = { check: name, kind: 'history' } as const;
@@ -75,12 +75,12 @@ export function exactlyOnce(options: EffectsOptions): Check {
     // No operation has this name, so the effects cannot be attributed. That is probably a mismatched name, not a
     // violation.
     if (asked === 0 && (view.operations.length > 0 || done === 0))
-      return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+      return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
     if (books.fault === undefined) {
       if (ok === 0)
-        return nothingJudged(
+        return notEvaluated(
           { name, kind: 'history' },
-          asked === 0 ? noneAnswered([f], []) : `no ${f} succeeded (${asked} sent)`,
+          asked === 0 ? noneSucceeded([f], []) : `no ${f} succeeded (${asked} sent)`,
         );
       const message = `${asked} requested, ${ok} succeeded, ${done} took effect, none twice`;
       return withPending({ ...base, status: 'held', message }, { pending, done, isKnown: backlog !== undefined });
@@ -98,7 +98,7 @@ export function exactlyOnce(options: EffectsOptions): Check {
   };
 }
 
-interface Books {
+interface Tally {
   readonly asked: number;
   readonly ok: number;
   readonly done: number;
@@ -109,10 +109,10 @@ interface Books {
 
 function balance(
   view: RunView,
-  { f, idOf = (op) => String(op.input) }: EffectsOptions,
+  { f, idOf = (op) => String(op.input) }: ExactlyOnceOptions,
   effects: Iterable<string>,
   backlog: ReadonlySet<string> | undefined,
-): Books {
+): Tally {
   const counts = new Map<string, number>();
   let done = 0;
   for (const id of effects) {

@@ -13,11 +13,11 @@ import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, FaultlessRun, RunView } from './core/check.ts';
 import { withOperations } from './client-scope.ts';
 import { measureRecovery, RECOVERY_SHARE, type Recovery } from './recovery-time.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** The default title of the recovery check. Pass it to `violates` to expect a violation. */
-export const GOODPUT_RETURNS = 'goodput recovers';
+export const GOODPUT_RECOVERS = 'goodput recovers';
 
 export interface GoodputOptions {
   /** The longest acceptable recovery time. It is counted from the end of the last fault, or from the start of a fault that never heals. */
@@ -42,7 +42,7 @@ const GOODPUT_OPTIONS: OptionFields<GoodputOptions> = {
 };
 
 /** Counts the operations that were invoked in the window or were still open at its start. */
-export const wantedIn = (operations: readonly Operation[], from: Micros, to: Micros): number =>
+export const demandIn = (operations: readonly Operation[], from: Micros, to: Micros): number =>
   operations.filter((op) => op.invokedAt < to && (op.invokedAt >= from || op.completedAt >= from)).length;
 
 /** Returns the user requests, except those left open by a client that is paused at the end of the run: no response can reach it. */
@@ -68,10 +68,10 @@ interface Target {
  * The check does not apply to a run without faults. It is undecided if no request succeeded before the first fault, if
  * the run or its load ends before the outcome is known, or if goodput falls as far in the same run without faults.
  */
-export function goodputReturns(options: GoodputOptions): Check {
+export function goodputRecovers(options: GoodputOptions): Check {
   checkOptions(options, GOODPUT_OPTIONS, 'goodputReturns');
   const within = parseDuration(options.within, 'goodputReturns.within');
-  const { share = RECOVERY_SHARE.scenarioDefault, name = GOODPUT_RETURNS } = options;
+  const { share = RECOVERY_SHARE.scenarioDefault, name = GOODPUT_RECOVERS } = options;
   numberWithin(share, 'goodputReturns.share', { above: 0, most: 1 }, 'a share');
   const target = { name, within, share };
   return {
@@ -95,14 +95,14 @@ function evaluate(view: RunView, target: Target): Verdict {
   const { name, within, share } = target;
   const from = startOf(view);
   const base = { check: name, kind: 'slo' } as const;
-  if (firstFaultAt === undefined) return nothingJudged({ name, kind: 'slo' }, 'the run has no fault');
+  if (firstFaultAt === undefined) return notEvaluated({ name, kind: 'slo' }, 'the run has no fault');
   if (from === undefined) return { ...base, status: 'undecided', message: 'the run ends before the last fault does' };
   const requests = answerableRequests(view);
   const unsent = (longest: Micros) => view.neverBegun(longest, requests);
   const recovery = measureRecovery({ requests, unsent, firstFaultAt, from, end, share });
   if (recovery.status === 'not measured') {
     const isUnaffected = requests.length > 0 && requests.every(({ outcome }) => outcome === 'ok');
-    return { ...nothingJudged({ name, kind: 'slo' }, recovery.reason), ...(isUnaffected ? { irrelevant: true } : {}) };
+    return { ...notEvaluated({ name, kind: 'slo' }, recovery.reason), ...(isUnaffected ? { irrelevant: true } : {}) };
   }
   const { status, time, observedUntil, baselineGoodput } = recovery;
   const goal = `${percentText(share)} of its baseline of ${baselineGoodput.toFixed(1)}/s`;
@@ -115,14 +115,14 @@ function evaluate(view: RunView, target: Target): Verdict {
   const isStuck = requests.some(({ outcome, invokedAt }) => outcome === 'pending' && invokedAt <= from + time);
   if (time <= within && !(isStuck && observedUntil > from + within)) {
     const why = `the load ends less than ${durationText(within)} after the last fault, before goodput is back; make the run longer`;
-    return nothingJudged({ name, kind: 'slo' }, why);
+    return notEvaluated({ name, kind: 'slo' }, why);
   }
   const deadline = from + within;
   const perSecond = (count: number): number => (count * s(1)) / Math.max(1, end - deadline);
   const facts = {
     before: baselineGoodput,
     after: perSecond(successesFrom(requests, deadline)),
-    wanted: perSecond(wantedIn(requests, deadline, end)),
+    wanted: perSecond(demandIn(requests, deadline, end)),
   };
   const sentence = violationText(recovery, goal, from, within);
   const witness = { sentence, at: deadline, operations: [], facts };
@@ -185,5 +185,5 @@ function unlessCausedByFaults(view: RunView, faultless: FaultlessRun, target: Ta
   const without = successesFrom(requests, from + within);
   if (withFaults < share * without) return undefined;
   const why = `goodput falls without the faults too: ${without} requests succeed after the deadline, and ${withFaults} with the faults`;
-  return nothingJudged({ name, kind: 'slo' }, why);
+  return notEvaluated({ name, kind: 'slo' }, why);
 }

@@ -4,8 +4,8 @@
  *
  * @module orrery/check
  */
-export { ANSWERED_IN_TIME, latencySlo, type AnsweredInTimeOptions } from './latency-slo.ts';
-export type { Answer, Check, CheckRun, NodeView, RunView } from './core/check.ts';
+export { LATENCY_SLO, latencySlo, type LatencySloOptions } from './latency-slo.ts';
+export type { PredicateResult, Check, CheckRun, NodeView, RunView } from './core/check.ts';
 export { checkStaleness, checkVersionsBehind } from './consistency/bounded-staleness.ts';
 export type { CausalModel } from './consistency/causal.ts';
 export { checkGuarantee } from './consistency/check-guarantee.ts';
@@ -40,12 +40,12 @@ export {
 export type { SessionGuarantee } from './consistency/session-guarantees.ts';
 export type { SessionOptions } from './consistency/session-steps.ts';
 export type { VersionOptions } from './consistency/session-versions.ts';
-export { goodputReturns, type GoodputOptions } from './goodput.ts';
+export { goodputRecovers, type GoodputOptions } from './goodput.ts';
 export {
   atomicCommitInvariants,
   type AtomicCommitOptions,
   type CommitView,
-  type Coordinated,
+  type CoordinatorState,
   type ParticipantState,
 } from './invariants/atomic-commit.ts';
 export { cacheInvariants, type CacheOptions, type CacheView } from './invariants/cache.ts';
@@ -58,7 +58,7 @@ export {
 } from './invariants/consumer-group.ts';
 export { generatedIds, type GeneratedIdsOptions, type IdFields } from './invariants/generated-ids.ts';
 export { leaseGrantInvariants, type Grant, type LeaseGrantOptions } from './invariants/lease-grants.ts';
-export { ListedLog, type LogView } from './invariants/log-trie.ts';
+export { ArrayLogView, type LogView } from './invariants/log-trie.ts';
 export {
   brokenMergeLaw,
   mergeInvariants,
@@ -93,8 +93,8 @@ export {
   type RateLimitOptions,
 } from './invariants/rate-limit.ts';
 export { sagaCompletion, type Saga, type SagaEffect, type SagaOptions } from './invariants/saga.ts';
-export type { ReadingOptions } from './invariants/shared-observer.ts';
-export type { OwnPeriods } from './invariants/swim-completeness.ts';
+export type { InvariantOptions } from './invariants/shared-observer.ts';
+export type { ProtocolPeriods } from './invariants/swim-completeness.ts';
 export {
   swimInvariants,
   type AccuracyClaim,
@@ -107,7 +107,7 @@ export type { RegisterOptions } from './linearizability/linearizable-register.ts
 export type { Call } from './linearizability/object-model.ts';
 export type { LinearizabilityResult } from './linearizability/per-object.ts';
 export { lastWritesKept, type LastWritesOptions } from './last-writes-kept.ts';
-export { judgeLinearizable, linearizable, type LinearizableOptions } from './linearizable.ts';
+export { checkLinearizable, linearizable, type LinearizableOptions } from './linearizable.ts';
 export type { Loss, LossCause } from './core/loss.ts';
 export { messageQueueDelivery, type QueueContents, type QueueDeliveryOptions } from './message-queue-delivery.ts';
 export { noAcknowledgedWriteLost, type AcknowledgedWritesOptions } from './no-acknowledged-write-lost.ts';
@@ -139,7 +139,7 @@ export {
 } from './specification.ts';
 export { always, eventually, sometimes, type EventuallyOptions, type StateCheckOptions } from './states.ts';
 export { eachHasOne, type EachHasOneOptions } from './each-has-one.ts';
-export { exactlyOnce, type EffectsOptions } from './exactly-once.ts';
+export { exactlyOnce, type ExactlyOnceOptions } from './exactly-once.ts';
 export { checkTransactions, type Anomaly, type IsolationResult } from './transactions/check-transactions.ts';
 export {
   isolation,
@@ -152,7 +152,7 @@ export { implies, LEVELS, type Level } from './transactions/levels.ts';
 export type { TransactionOptions } from './transactions/observations.ts';
 export type { MicroOperation } from './transactions/transaction.ts';
 export type { Edge, Measurement, Status, Verdict, Witness } from './core/verdict.ts';
-export { viewIsFold, type ViewIsFoldOptions } from './view-is-fold.ts';
+export { viewMatchesLog, type ViewMatchesLogOptions } from './view-is-fold.ts';
 export { checkIdOf, isCheckNamed, withId } from './core/check-id.ts';
 export { filterClients, forClients, forEachClient, forEachScope, withOperations } from './client-scope.ts';
 export { RECOVERY_SHARE } from './recovery-time.ts';

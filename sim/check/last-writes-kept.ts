@@ -10,7 +10,7 @@ import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
-import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 export interface LastWritesOptions {
@@ -52,7 +52,7 @@ export function lastWritesKept(options: LastWritesOptions): Check {
       };
     const written = view.operations.filter((op) => op.f === f && op.key !== undefined);
     const last = lastAcknowledged(written);
-    if (last.size === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+    if (last.size === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
     const writers = new Map(written.map((op) => [`${op.key} ${canonicalJson(op.input)}`, op]));
     const lost = [...last.values()].filter((op) => {
       const value = held.get(op.key as string);

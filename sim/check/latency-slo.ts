@@ -13,13 +13,13 @@ import { userRequests } from '../history/client-groups.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, RunView } from './core/check.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** The default title of the latency check. Pass it to `violates` to expect a violation. */
-export const ANSWERED_IN_TIME = 'latency SLO';
+export const LATENCY_SLO = 'latency SLO';
 
-export interface AnsweredInTimeOptions {
+export interface LatencySloOptions {
   /** The latency threshold, measured from the time at which the client intended to send the request. */
   readonly within: Duration;
   /**
@@ -40,7 +40,7 @@ export interface AnsweredInTimeOptions {
   readonly name?: string;
 }
 
-const ANSWERED_IN_TIME_OPTIONS: OptionFields<AnsweredInTimeOptions> = {
+const LATENCY_SLO_OPTIONS: OptionFields<LatencySloOptions> = {
   within: 'a duration such as "250ms"',
   share: true,
   excuse: true,
@@ -52,9 +52,9 @@ const ANSWERED_IN_TIME_OPTIONS: OptionFields<AnsweredInTimeOptions> = {
  * late. It is undecided if no request was due before the end of the run.
  * @throws ConfigError if an option is invalid.
  */
-export function latencySlo(options: AnsweredInTimeOptions): Check {
-  checkOptions(options, ANSWERED_IN_TIME_OPTIONS, 'latencySlo');
-  const { share = 0.99, name = ANSWERED_IN_TIME, excuse } = options;
+export function latencySlo(options: LatencySloOptions): Check {
+  checkOptions(options, LATENCY_SLO_OPTIONS, 'latencySlo');
+  const { share = 0.99, name = LATENCY_SLO, excuse } = options;
   if (excuse !== undefined) oneOf(excuse, ['faults'], 'latencySlo.excuse');
   const within = parseDuration(options.within, 'latencySlo.within');
   numberWithin(share, 'latencySlo.share', { above: 0, most: 1 }, 'a share');
@@ -72,7 +72,7 @@ export function latencySlo(options: AnsweredInTimeOptions): Check {
       for (let i = 0; i < count; i++) if (isDue(first + i * every)) missing++;
     const requests = due.length + missing;
     if (requests === 0)
-      return { ...nothingJudged({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
+      return { ...notEvaluated({ name, kind: 'slo' }, 'no request was due before the end'), irrelevant: true };
     const late = due.filter((one) => one.outcome !== 'ok' || one.completedAt - latencyStart(one) > within);
     const reached = (requests - late.length - missing) / requests;
     const unbegun = missing === 0 ? '' : ` (${missing} of them were due but never sent)`;

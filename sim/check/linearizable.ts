@@ -5,11 +5,11 @@
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
-import { refuseOrder } from './linearizability/order-witness.ts';
+import { orderError } from './linearizability/order-witness.ts';
 import type { LinearizabilityResult } from './linearizability/per-object.ts';
 import { withObservers } from './linearizability/placed-observers.ts';
 import type { Specification } from './specification.ts';
-import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 
 export interface LinearizableOptions {
   /**
@@ -43,34 +43,39 @@ export function linearizable(specification: Specification, options: Linearizable
     begin: (view) => ({
       finish() {
         const judged = view.operations.filter(({ f }) => specification.operations.includes(f));
-        const result = judgeLinearizable(specification, judged, options.order?.(view));
+        const result = checkLinearizable(specification, judged, options.order?.(view));
         const { status, message, witness, steps } = result;
-        if (status === 'held' && !judged.some((one) => isTelling(one, specification)))
-          return nothingJudged({ name, kind: 'history' }, noneAnswered(tellingOf(specification), view.operations));
+        if (status === 'held' && !judged.some((one) => isInformative(one, specification)))
+          return notEvaluated(
+            { name, kind: 'history' },
+            noneSucceeded(informativeOperations(specification), view.operations),
+          );
         return { check: name, kind: 'history', status, message, steps, ...(witness === undefined ? {} : { witness }) };
       },
     }),
   };
 }
 
-const tellingOf = ({ operations, blind = [] }: Specification): readonly string[] =>
+const informativeOperations = ({ operations, blind = [] }: Specification): readonly string[] =>
   operations.filter((f) => !blind.includes(f));
 
 /** Returns whether the operation's result could have revealed a violation. */
-const isTelling = ({ f, outcome, output }: Operation, specification: Specification): boolean =>
-  outcome === 'ok' && tellingOf(specification).includes(f) && (output !== undefined || !specification.observes(f));
+const isInformative = ({ f, outcome, output }: Operation, specification: Specification): boolean =>
+  outcome === 'ok' &&
+  informativeOperations(specification).includes(f) &&
+  (output !== undefined || !specification.observes(f));
 
 /**
  * Checks a list of operations for linearizability against a specification. If `order` is a valid linearization, no
  * search is needed.
  */
-export function judgeLinearizable(
+export function checkLinearizable(
   specification: Specification,
   operations: readonly Operation[],
   order?: readonly number[],
 ): LinearizabilityResult {
   if (order === undefined) return specification.decide(operations);
-  const refused = refuseOrder(operations, withObservers(operations, order, specification), specification);
+  const refused = orderError(operations, withObservers(operations, order, specification), specification);
   if (refused === undefined)
     return {
       status: 'held',

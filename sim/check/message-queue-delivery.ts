@@ -13,7 +13,7 @@ import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
 import { withPending } from './core/pending.ts';
-import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** The messages that a broker holds at the end of a run. */
@@ -125,7 +125,7 @@ export function messageQueueDelivery(options: QueueDeliveryOptions): Check {
         message: `${numbers}; ${late} still queued when the run ended`,
         pending: late,
       };
-    if (acknowledged === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([published], view.operations));
+    if (acknowledged === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([published], view.operations));
     return withPending(
       { ...base, status: 'held', message: numbers },
       { pending: late, done: acknowledged, isKnown: true },

@@ -10,7 +10,7 @@ import { canonicalJson } from '../base/json.ts';
 import { instantText } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Check, RunView } from './core/check.ts';
-import { noneAnswered, nothingJudged } from './core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface AcknowledgedWritesOptions {
@@ -62,13 +62,13 @@ export function noAcknowledgedWriteLost(options: AcknowledgedWritesOptions): Che
     // No operation has this name, so the stored values cannot be attributed. That is probably a mismatched name, not a
     // violation.
     if (written.length === 0 && view.operations.length > 0)
-      return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+      return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
     const lost = acknowledged.filter((op) => !surviving.has(canonicalJson(op.input)));
     const facts = balance(surviving, written, acknowledged, lost);
     const { unacknowledgedPresent, fromNowhere } = facts;
     const numbers = `${facts.acknowledged} acknowledged = ${facts.survivors} survivors − ${unacknowledgedPresent} unacknowledged + ${lost.length} lost`;
     if (acknowledged.length === 0 && fromNowhere === 0)
-      return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+      return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
     if (lost.length === 0 && fromNowhere === 0) return { ...base, status: 'held', message: numbers };
     const witness = lost.length > 0 ? lossWitness(lost, facts, view) : strayWitness(facts, view);
     return { ...base, status: 'violated', message: `${witness.sentence}; ${numbers}`, witness };

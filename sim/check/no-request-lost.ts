@@ -13,7 +13,7 @@ import type { Operation } from '../history/operation.ts';
 import { titleAndId } from './core/built-in-ids.ts';
 import type { Check, CheckRun, NodeView, RunView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
 /** The default title of the `noRequestLost` check. Pass it to `violates` to expect a violation. */
@@ -119,7 +119,7 @@ class Watch implements CheckRun {
     const failed = operations.filter(({ outcome }) => outcome === 'fail' || outcome === 'info');
     const lost = failed.filter((op) => !this.isExcused(op));
     const [first] = lost;
-    if (operations.length === 0) return nothingJudged({ name: this.name, kind: 'history' }, 'there was no request');
+    if (operations.length === 0) return notEvaluated({ name: this.name, kind: 'history' }, 'there was no request');
     if (first === undefined) {
       const excused = failed.length === 0 ? '' : `, ${failed.length} lost during a failover`;
       return { ...base, status: 'held', message: `${operations.length} requests${excused}` };

@@ -9,7 +9,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Check, NodeView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 /** One access that the resource accepted. */
@@ -88,7 +88,7 @@ export function atMostOneActingHolder<S>(options: ActingHolderOptions<S>): Check
         finish(): Verdict {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };
-          if (accesses === 0) return nothingJudged({ name, kind: 'always' }, 'no access was accepted');
+          if (accesses === 0) return notEvaluated({ name, kind: 'always' }, 'no access was accepted');
           return { check: name, kind: 'always', status: 'held', message: `in ${accesses} accesses` };
         },
       };

@@ -6,7 +6,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { instantText } from '../base/time.ts';
 import type { Check, NodeView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
 export interface OneLeaderOptions<S> {
@@ -59,7 +59,7 @@ export function oneLeaderPerTerm<S>(options: OneLeaderOptions<S>): Check {
         finish(): Verdict {
           if (witness !== undefined)
             return { check: name, kind: 'always', status: 'violated', message: witness.sentence, witness };
-          if (leaders.size === 0) return nothingJudged({ name, kind: 'always' }, 'no node ever became leader');
+          if (leaders.size === 0) return notEvaluated({ name, kind: 'always' }, 'no node ever became leader');
           return { check: name, kind: 'always', status: 'held', message: `${leaders.size} terms with a leader` };
         },
       };

@@ -11,14 +11,14 @@
 import { instantText, s, type Micros } from '../base/time.ts';
 import type { Operation } from '../history/operation.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
-import type { NeverBegun } from './core/unsent-requests.ts';
+import type { UnsentRequests } from './core/unsent-requests.ts';
 
 /** The fraction of baseline goodput that counts as recovered. */
 export const RECOVERY_SHARE = {
   /** The value for the `recovery` check of a YAML design, the run summary and `weak-points`. */
   measured: 0.9,
   /**
-   * The value for `goodputReturns` without a `share`, including the check that a TypeScript scenario gets by default.
+   * The value for `goodputRecovers` without a `share`, including the check that a TypeScript scenario gets by default.
    */
   scenarioDefault: 0.5,
 } as const;
@@ -26,7 +26,7 @@ export const RECOVERY_SHARE = {
 export interface RecoveryInput {
   readonly requests: readonly Operation[];
   /** Returns the requests that were due but never sent, because their client waited longer than `longest` for a response. */
-  readonly unsent: (longest: Micros) => readonly NeverBegun[];
+  readonly unsent: (longest: Micros) => readonly UnsentRequests[];
   readonly firstFaultAt: Micros;
   /** The instant from which recovery time is counted. */
   readonly from: Micros;

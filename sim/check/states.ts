@@ -9,7 +9,7 @@ import { requireSynchronous } from '../base/synchronous.ts';
 import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../base/time.ts';
-import type { Answer, Check, CheckRun, RunView } from './core/check.ts';
+import type { PredicateResult, Check, CheckRun, RunView } from './core/check.ts';
 import { nodesOfRoles } from './core/roles.ts';
 import type { Verdict, Witness } from './core/verdict.ts';
 
@@ -28,7 +28,7 @@ const watchedBy =
   (view: RunView): readonly string[] =>
     nodesOfRoles(view, roles, `${name}: roles`).map(({ id }) => id);
 
-const witnessOf = (answer: Answer, name: string, at: Micros): Witness => {
+const witnessOf = (answer: PredicateResult, name: string, at: Micros): Witness => {
   if (typeof answer === 'object') {
     if (typeof answer?.sentence !== 'string')
       throw new ConfigError(
@@ -49,7 +49,11 @@ const witnessOf = (answer: Answer, name: string, at: Micros): Witness => {
  * Checks an invariant (a safety property): `predicate` holds in every state of the run. To explain a violation, return
  * a string, or an object with a sentence and facts, instead of true.
  */
-export function always(name: string, predicate: (view: RunView) => Answer, options: StateCheckOptions = {}): Check {
+export function always(
+  name: string,
+  predicate: (view: RunView) => PredicateResult,
+  options: StateCheckOptions = {},
+): Check {
   checkOptions(options, STATE_CHECK_OPTIONS, 'always');
   return {
     name,

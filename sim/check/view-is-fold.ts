@@ -9,10 +9,10 @@
 import { canonicalJson } from '../base/json.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import type { Check, RunView } from './core/check.ts';
-import { nothingJudged } from './core/not-evaluated.ts';
+import { notEvaluated } from './core/not-evaluated.ts';
 import type { Verdict } from './core/verdict.ts';
 
-export interface ViewIsFoldOptions<V, E> {
+export interface ViewMatchesLogOptions<V, E> {
   /** The title of the check. */
   readonly name: string;
   /** The noun for the view, such as `sales report`. */
@@ -34,7 +34,7 @@ export interface ViewIsFoldOptions<V, E> {
   readonly apply: (view: V, event: E) => void;
 }
 
-const OPTIONS: OptionFields<ViewIsFoldOptions<unknown, unknown>> = {
+const OPTIONS: OptionFields<ViewMatchesLogOptions<unknown, unknown>> = {
   name: 'the name of the check',
   view: 'the noun for the view, such as sales report',
   events: 'the plural noun for the events, such as sales',
@@ -49,7 +49,7 @@ const OPTIONS: OptionFields<ViewIsFoldOptions<unknown, unknown>> = {
  * Checks that a materialised view, such as a CQRS read model, equals the result of replaying its event log at the end
  * of the run.
  */
-export function viewIsFold<V, E>(options: ViewIsFoldOptions<V, E>): Check {
+export function viewMatchesLog<V, E>(options: ViewMatchesLogOptions<V, E>): Check {
   checkOptions(options, OPTIONS, 'viewIsFold');
   const { name, view, events } = options;
   const verdict = (run: RunView): Verdict => {
@@ -77,7 +77,7 @@ export function viewIsFold<V, E>(options: ViewIsFoldOptions<V, E>): Check {
       const witness = { sentence: message, at: run.end, operations: [], facts: { differences: differences.length } };
       return { ...common, status: 'violated', message, witness };
     }
-    if (count === 0) return nothingJudged({ name, kind: 'history' }, `there were no ${events}`);
+    if (count === 0) return notEvaluated({ name, kind: 'history' }, `there were no ${events}`);
     const all = options.count?.(run) ?? count;
     return { ...common, status: 'held', message: `the ${view} matches ${all} ${events}` };
   };

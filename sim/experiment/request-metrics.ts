@@ -1,6 +1,6 @@
 /** The metrics of a run's user requests: success rate, throughput and latency. */
 import { NEVER, type Micros } from '../base/time.ts';
-import type { NeverBegun } from '../check/core/unsent-requests.ts';
+import type { UnsentRequests } from '../check/core/unsent-requests.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
@@ -63,7 +63,7 @@ export function requestMetrics(result: RunResult, options: RequestMetricOptions)
 
 function measure(
   requests: readonly Operation[],
-  unsent: readonly NeverBegun[],
+  unsent: readonly UnsentRequests[],
   end: Micros,
   { warmUp, forObjectives }: RequestMetricOptions,
 ): Metrics {
@@ -101,7 +101,7 @@ function setLatency(metrics: Metrics, latency: Histogram, statistics: readonly (
 }
 
 /** Records how long each unsent request had waited until its client could have sent it. Returns their number. */
-function recordUnsent(unsent: readonly NeverBegun[], warmUp: Micros, latency: Histogram): number {
+function recordUnsent(unsent: readonly UnsentRequests[], warmUp: Micros, latency: Histogram): number {
   let recorded = 0;
   for (const { first, every, count, until } of unsent) {
     for (let i = 0; i < count; i++) {

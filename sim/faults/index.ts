@@ -23,11 +23,12 @@ export {
   type FaultSchedule,
 } from './core/schedule.ts';
 export { Injector } from './inject/injector.ts';
-export type { Sighting } from './inject/phase-coverage.ts';
-export type { Known, Place } from './core/targets.ts';
-export { drawSchedule, scheduleStream } from './nemesis/generate-schedule.ts';
+export type { ObservedPhase } from './inject/phase-coverage.ts';
+export type { KnownTargets, NodeLocation } from './core/targets.ts';
+export { generateSchedule, scheduleStream } from './nemesis/generate-schedule.ts';
 export { FAULT_FAMILIES, type FaultFamily } from './nemesis/family.ts';
 export type { NemesisLimits } from './nemesis/limits.ts';
 export type { NemesisProfile } from './nemesis/profile.ts';
 export { PROFILES, profileNamed } from './nemesis/profiles.ts';
 export type { NemesisNode, NemesisTopology } from './nemesis/topology.ts';
+export * from './deprecated.ts';

@@ -2,7 +2,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { hint } from '../base/nearest.ts';
 import { isCheckNamed } from '../check/core/check-id.ts';
-import { GOODPUT_RETURNS } from '../check/goodput.ts';
+import { GOODPUT_RECOVERS } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import type { RunResult } from './result.ts';
 import type { Expectation } from './scenario.ts';
@@ -56,7 +56,7 @@ export function compareExpectation(
 
 function rejectUnknown(names: readonly string[], known: readonly Named[]): void {
   // The default recovery check exists only in runs whose faults heal, so naming it is never a mistake.
-  const unknown = names.find((name) => name !== GOODPUT_RETURNS && matching(known, name).length === 0);
+  const unknown = names.find((name) => name !== GOODPUT_RECOVERS && matching(known, name).length === 0);
   if (unknown === undefined) return;
   const titles = known.map(({ check }) => check);
   throw new ConfigError('expect', unknown, `the name of a check: ${titles.join(', ')}${hint(unknown, titles)}`);

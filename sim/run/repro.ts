@@ -8,7 +8,7 @@ import { ConfigError } from '../base/errors.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { checkIdOf, isCheckNamed } from '../check/core/check-id.ts';
 import { parseSchedule } from '../faults/core/schedule.ts';
-import type { Alike } from '../faults/schemas/same-type.ts';
+import type { SameFields } from '../faults/schemas/same-type.ts';
 import type { Streams } from '../random/seed-key.ts';
 import type { RunResult } from './result.ts';
 import { run, type RunOptions } from './run.ts';
@@ -204,7 +204,7 @@ export function parseRepro(value: unknown, where = 'repro'): Repro {
     if (error instanceof ConfigError) error.message = `${where}: ${error.message}`;
     throw error;
   }
-  const repro = parsed.output satisfies Alike<Repro, typeof parsed.output>;
+  const repro = parsed.output satisfies SameFields<Repro, typeof parsed.output>;
   return { ...repro, schemaVersion: REPRO_SCHEMA_VERSION, streams: streamsOf(repro) };
 }
 

@@ -5,7 +5,7 @@
 import { ConfigError } from '../base/errors.ts';
 import { durationText, s, type Micros } from '../base/time.ts';
 import type { Check } from '../check/core/check.ts';
-import { GOODPUT_RETURNS, goodputReturns, wantedIn } from '../check/goodput.ts';
+import { GOODPUT_RECOVERS, goodputRecovers, demandIn } from '../check/goodput.ts';
 import type { Verdict } from '../check/core/verdict.ts';
 import { userRequests } from '../history/client-groups.ts';
 import type { Operation } from '../history/operation.ts';
@@ -35,16 +35,16 @@ export class RequiredRecovery {
     if (recovery === false || healed === undefined || healed === 0) return;
     const missing = healed + recovery + SHORTEST_AFTERMATH - end;
     if (missing > 0) this.unjudged = `the run would have to last ${durationText(missing)} longer`;
-    else if (![...names, ...ids].includes(GOODPUT_RETURNS)) {
-      this.checks = [...checks, goodputReturns({ within: recovery })];
+    else if (![...names, ...ids].includes(GOODPUT_RECOVERS)) {
+      this.checks = [...checks, goodputRecovers({ within: recovery })];
       this.from = healed + recovery;
     }
   }
 
   /** Returns the verdicts, without the default recovery check if clients sent no requests after the recovery period. */
   judged(verdicts: readonly Verdict[], operations: readonly Operation[]): readonly Verdict[] {
-    if (this.from === undefined || wantedIn(userRequests(operations), this.from, this.end) > 0) return verdicts;
+    if (this.from === undefined || demandIn(userRequests(operations), this.from, this.end) > 0) return verdicts;
     if (operations.length > 0) this.unjudged = 'clients sent no requests after the recovery period';
-    return verdicts.filter(({ check }) => check !== GOODPUT_RETURNS);
+    return verdicts.filter(({ check }) => check !== GOODPUT_RECOVERS);
   }
 }

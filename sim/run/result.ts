@@ -3,9 +3,9 @@ import type { Micros } from '../base/time.ts';
 import type { Verdict, Status } from '../check/core/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ClientRecovery } from '../check/client-recovery.ts';
-import type { Sighting } from '../faults/inject/phase-coverage.ts';
+import type { ObservedPhase } from '../faults/inject/phase-coverage.ts';
 import type { EngineStatistics } from '../kernel/engine.ts';
-import type { NeverBegun } from '../check/core/unsent-requests.ts';
+import type { UnsentRequests } from '../check/core/unsent-requests.ts';
 import type { MetricsJson } from '../metrics/metrics.ts';
 import type { TraceData } from '../trace/trace.ts';
 import type { ChosenOrder } from '../world/director.ts';
@@ -33,7 +33,7 @@ export interface FaultOutcome {
    */
   readonly effects: number;
   /** The distinct roles and phases of the targets when the fault started and ended. */
-  readonly struck?: readonly Sighting[];
+  readonly struck?: readonly ObservedPhase[];
 }
 
 export interface NetworkTotals {
@@ -96,13 +96,13 @@ export interface RunResult {
     readonly clock?: readonly ClockTurn[];
   }[];
   /** The distinct roles and phases that nodes had when any fault started or ended, and at the end of the run. */
-  readonly phases?: readonly Sighting[];
+  readonly phases?: readonly ObservedPhase[];
   readonly operations: readonly Operation[];
   /**
    * The requests that were due but never sent, because their client was still waiting during an outage. Absent if there
    * are none.
    */
-  readonly neverBegun?: readonly NeverBegun[];
+  readonly neverBegun?: readonly UnsentRequests[];
   /** The run's inputs other than the scenario's code, each with its version or digest. Absent if there are none. */
   readonly uses?: Readonly<Record<string, string>>;
   /** The output that the nodes' programs printed. Absent if there is none. */

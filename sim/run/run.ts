@@ -7,12 +7,12 @@ import { ConfigError, SimulationError } from '../base/errors.ts';
 import { guarded, isConfigOrInternalError } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
 import { startUpVerdicts } from '../check/core/start-up.ts';
-import { CheckBoard, type RunSpan } from '../check/core/check-runner.ts';
+import { CheckRunner, type RunSpan } from '../check/core/check-runner.ts';
 import { applicableChecks, withoutUnmetCoverage, withoutVacuousPasses } from '../check/core/applicability.ts';
 import type { FaultlessRun } from '../check/core/check.ts';
-import { withoutFaults } from '../check/core/not-evaluated.ts';
+import { undecidedIfFaultsMissed } from '../check/core/not-evaluated.ts';
 import type { Verdict } from '../check/core/verdict.ts';
-import { checksFrom } from '../check/core/validation.ts';
+import { validateChecks } from '../check/core/validation.ts';
 import { clientRecoveries, type ClientRecovery } from '../check/client-recovery.ts';
 import { compareExpectation } from './expectation-outcome.ts';
 import type { Fault } from '../faults/core/fault.ts';
@@ -30,7 +30,7 @@ import {
 import { runUntil, type EngineStatistics } from '../kernel/engine.ts';
 import { limitsFrom, type Limits } from '../kernel/limits.ts';
 import { RequiredRecovery } from './required-recovery.ts';
-import { neverBegun } from '../check/core/unsent-requests.ts';
+import { unsentRequests } from '../check/core/unsent-requests.ts';
 import { readParams } from './params.ts';
 import { RESULT_SCHEMA_VERSION, type FaultOutcome, type RunResult } from './result.ts';
 import { seedFor, type Streams } from '../random/seed-key.ts';
@@ -148,12 +148,12 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
   const isBaseline = options.faults?.length === 0 && (options.baseline ?? ownFaults().length > 0);
   const injector = new Injector(world, planned);
   const healed = healedAt(planned, end);
-  const declared = checksFrom(
+  const declared = validateChecks(
     guarded('checks', () => scenario.checks(context)),
     `scenario ${scenario.name}: checks`,
   );
   const recovery = new RequiredRecovery(scenario, declared, healed, end);
-  const board = new CheckBoard(
+  const board = new CheckRunner(
     world,
     spanOf(planned, end, options.owedFrom),
     applicableChecks(recovery.checks, planned.length > 0),
@@ -169,7 +169,7 @@ export function run(scenario: Scenario, options: RunOptions): RunResult {
     world.history.operations,
   );
   const verdicts = withoutVacuousPasses(
-    withoutFaults(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
+    undecidedIfFaultsMissed(isBaseline ? withoutUnmetCoverage(finished) : finished, late),
     world,
     planned[0]?.at,
   );
@@ -297,7 +297,7 @@ function conclude(
   const measured = metrics.toJSON();
   assertConserved(world, measured);
   const { now, nodes, history } = world;
-  const missing = neverBegun({
+  const missing = unsentRequests({
     operations: history.operations,
     waiting: waitingAt(nodes, now),
     end: now,

@@ -3,7 +3,7 @@
  */
 import { guarded } from '../base/guarded.ts';
 import type { Micros } from '../base/time.ts';
-import { scheduleStream, drawSchedule } from '../faults/nemesis/generate-schedule.ts';
+import { scheduleStream, generateSchedule } from '../faults/nemesis/generate-schedule.ts';
 import type { NemesisLimits } from '../faults/nemesis/limits.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { profileNamed } from '../faults/nemesis/profiles.ts';
@@ -55,7 +55,7 @@ export function nemesisOf(scenario: Scenario, given?: Readonly<Record<string, un
     topology,
     limits,
     profiles,
-    draw: (profile, seed, k) => drawSchedule(topology, profile, limits, scheduleStream(seed, profile, k)),
+    draw: (profile, seed, k) => generateSchedule(topology, profile, limits, scheduleStream(seed, profile, k)),
   };
 }
 

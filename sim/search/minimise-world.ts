@@ -3,7 +3,7 @@ import { ConfigError } from '../base/errors.ts';
 import { ms } from '../base/time.ts';
 import { parseFault, type Fault } from '../faults/core/fault.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
-import { checkTargets, knownFrom, type Known } from '../faults/core/targets.ts';
+import { checkTargets, knownTargets, type KnownTargets } from '../faults/core/targets.ts';
 import { readParams } from '../run/params.ts';
 import type { RunResult } from '../run/result.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -62,7 +62,7 @@ export function removeNodes(m: Minimiser): void {
 function acceptSize(m: Minimiser, name: string, size: number): boolean {
   try {
     const params = readParams(m.scenario.params, { ...m.trial.params, [name]: size });
-    const known = knownFrom(topologyOf(m.scenario, params).nodes);
+    const known = knownTargets(topologyOf(m.scenario, params).nodes);
     const smaller: Trial = { ...m.trial, params, faults: pruned(m.trial.faults, known) };
     return m.accept(
       'nodes',
@@ -77,7 +77,7 @@ function acceptSize(m: Minimiser, name: string, size: number): boolean {
 
 function limitsOf(
   { perClient, ...rest }: NonNullable<Trial['limited']>,
-  { nodes }: Known,
+  { nodes }: KnownTargets,
 ): NonNullable<Trial['limited']> {
   if (perClient === undefined) return rest;
   return {
@@ -102,7 +102,7 @@ function sizesOf(scenario: Scenario, params: Trial['params']): string[] {
 }
 
 /** Adapts a schedule to a smaller world: drops the names of missing nodes, and faults that have no target left. */
-export function pruned(faults: FaultSchedule, known: Known): FaultSchedule {
+export function pruned(faults: FaultSchedule, known: KnownTargets): FaultSchedule {
   return faults.flatMap((fault) => {
     try {
       const left = parseFault(prunedFault(fault, new Set(known.nodes)), fault.id);

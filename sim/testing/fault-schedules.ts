@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { ConfigError } from '../base/errors.ts';
 import type { NemesisProfile } from '../faults/nemesis/profile.ts';
 import { profileNamed } from '../faults/nemesis/profiles.ts';
-import { knownFrom } from '../faults/core/targets.ts';
+import { knownTargets } from '../faults/core/targets.ts';
 import { parseSchedule, scheduleJson, type FaultSchedule } from '../faults/core/schedule.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
@@ -62,7 +62,7 @@ class FaultSchedules extends fc.Arbitrary<FaultSchedule> {
 
   override canShrinkWithoutContext(value: unknown): value is FaultSchedule {
     try {
-      parseSchedule(scheduleJson(value as FaultSchedule), knownFrom(this.nemesis.topology.nodes));
+      parseSchedule(scheduleJson(value as FaultSchedule), knownTargets(this.nemesis.topology.nodes));
       return true;
     } catch {
       return false;

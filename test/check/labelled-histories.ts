@@ -1,7 +1,7 @@
 /** Loads third-party histories with known verdicts, if they are present next to the project. */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Operation } from '../../sim/history/operation.ts';
-import { anyHistory } from '../../sim/history/read/history-format.ts';
+import { autoDetectingReader } from '../../sim/history/read/history-format.ts';
 import { historiesFolder } from '../support/shared.ts';
 
 /** Returns the path of a folder of labelled histories. If it is missing, prints a notice and returns undefined. */
@@ -14,7 +14,7 @@ export function labelledHistories(folder: string): string | undefined {
 
 /** Reads the operations of a recorded history in any format. */
 export function readHistory(path: string): readonly Operation[] {
-  const reader = anyHistory(path);
+  const reader = autoDetectingReader(path);
   for (const line of readFileSync(path, 'utf8').split('\n')) reader.line(line);
   return reader.end().operations;
 }

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { NEVER } from '../../sim/base/time.ts';
 import { searchRegister } from '../../sim/check/linearizability/guided-search.ts';
 import { registerSteps, ValueNumbers } from '../../sim/check/linearizability/register-step.ts';
-import { judgeLinearizable } from '../../sim/check/linearizable.ts';
+import { checkLinearizable } from '../../sim/check/linearizable.ts';
 import {
   appendStore,
   counter,
@@ -36,7 +36,7 @@ test('a violation in a queue with repeated values has a small witness, however l
     add('p', 'enqueue', values[i % 3], null);
     if (i >= 4) add('c', 'dequeue', null, values[(i - 4 + (i === 800 ? 1 : 0)) % 3]);
   }
-  const { status, witness } = judgeLinearizable(fifoQueue(), operations);
+  const { status, witness } = checkLinearizable(fifoQueue(), operations);
   expect(status).toBe('violated');
   expect(witness?.operations.length).toBeLessThanOrEqual(4);
   expect(witness?.sentence).toMatch(/; left out: the first \d+ values, which were enqueued and dequeued before$/);
@@ -286,7 +286,7 @@ describe('an order that the model proposes', () => {
   );
 
   test('is accepted without a search if it is valid', () => {
-    expect(judgeLinearizable(register(), operations, [0, 1, 2, 3])).toEqual({
+    expect(checkLinearizable(register(), operations, [0, 1, 2, 3])).toEqual({
       status: 'held',
       message: "linearizable in the model's own order: 5 operations",
       steps: 0,
@@ -301,13 +301,13 @@ describe('an order that the model proposes', () => {
     [[0, 0, 1, 2, 3], 'operation 0 stands in it twice, or is none of those judged'],
     [[2, 3, 0, 1], "operation 0, c1's write, ended before operation 3, which stands earlier, was invoked"],
   ])('is rejected if it is %j, and the search decides', (order, reason) => {
-    const { status, message } = judgeLinearizable(register(), operations, order);
+    const { status, message } = checkLinearizable(register(), operations, order);
     expect(status).toBe('held');
     expect(message).toContain(`the model's own order is not a legal one: ${reason}`);
   });
 
   test('may omit read-only operations, which are inserted where they fit', () => {
-    const message = (order: number[]): string => judgeLinearizable(register(), operations, order).message;
+    const message = (order: number[]): string => checkLinearizable(register(), operations, order).message;
     expect(message([0, 1, 2])).toBe("linearizable in the model's own order: 5 operations");
     expect(message([2, 0, 1])).toContain("operation 3, c4's read, succeeded and is missing");
     expect(message([0, 1, 9])).toContain('operation 9 stands in it twice, or is none of those judged');
@@ -331,7 +331,7 @@ describe('an order that the model proposes', () => {
       const updates = order.filter(({ kind }) => kind !== 'read').map(({ source }) => source.id);
       // The search treats a compare-and-set of a value to itself as a read.
       const all = rows.filter(({ f, input }) => f !== 'cas' || (input as unknown[])[0] !== (input as unknown[])[1]);
-      const { message } = judgeLinearizable(register(), all, updates);
+      const { message } = checkLinearizable(register(), all, updates);
       expect([seed, message]).toEqual([seed, `linearizable in the model's own order: ${all.length} operations`]);
     }
   });
@@ -342,7 +342,7 @@ describe('an order that the model proposes', () => {
       const shape = { operations: 8, clients: 1, indefinite: 0, wrong: seed % 2 === 0 ? 10 : 0, failed: 10 };
       const drawn = drawnHistory(subject as Subject<unknown>, seed, shape);
       const order = drawn.filter(({ outcome }) => outcome === 'ok').map(({ id }) => id);
-      const { status, message } = judgeLinearizable(subject.specification, drawn, order);
+      const { status, message } = checkLinearizable(subject.specification, drawn, order);
       expect([status, message.includes("in the model's own order")]).toEqual(
         status === 'held' ? ['held', true] : ['violated', false],
       );

@@ -13,7 +13,7 @@ import {
   quorumIntersection,
   eachHasOne,
   exactlyOnce,
-  viewIsFold,
+  viewMatchesLog,
   type Check,
   type NodeView,
   type Operation,
@@ -348,7 +348,7 @@ describe('each order has its bill', () => {
 
 describe('a view matches its log', () => {
   const check = (viewed: unknown, sold: readonly string[] | undefined) =>
-    viewIsFold({
+    viewMatchesLog({
       name: 'every sale counts',
       view: 'sales report',
       events: 'sales',

@@ -1,7 +1,7 @@
 /** Compares a register's verdict and witness with brute force. */
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
 import type { LinearizabilityResult } from '../../sim/check/linearizability/per-object.ts';
-import { refused } from '../../sim/check/linearizability/register-step.ts';
+import { isRejectedCas } from '../../sim/check/linearizability/register-step.ts';
 import type { Operation } from '../../sim/history/operation.ts';
 import { explainable, registerSpec } from './brute-force.ts';
 import { numbers, randomHistory } from './register-histories.ts';
@@ -44,7 +44,7 @@ export function judge(operations: readonly Operation[], failedCasObserves: boole
 
 function explains(operations: readonly Operation[], failedCasObserves: boolean): boolean {
   const relevant = operations.filter((op) => op.f !== 'read' || op.outcome === 'ok');
-  return explainable(relevant, registerSpec(null), (op) => failedCasObserves && op.f === 'cas' && refused(op));
+  return explainable(relevant, registerSpec(null), (op) => failedCasObserves && op.f === 'cas' && isRejectedCas(op));
 }
 
 function faultOfWitness(

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { registerSearch, searchRegister } from '../../sim/check/linearizability/guided-search.ts';
 import { checkRegister } from '../../sim/check/linearizability/linearizable-register.ts';
-import { learnNearby } from '../../sim/check/linearizability/conflict-learning.ts';
-import { refused, registerSteps, ValueNumbers } from '../../sim/check/linearizability/register-step.ts';
+import { learnNogood } from '../../sim/check/linearizability/conflict-learning.ts';
+import { isRejectedCas, registerSteps, ValueNumbers } from '../../sim/check/linearizability/register-step.ts';
 import type { RegisterStep } from '../../sim/check/linearizability/register-step.ts';
 import { checkUniqueRegister } from '../../sim/check/linearizability/unique-register.ts';
 import type { Operation } from '../../sim/history/operation.ts';
@@ -42,7 +42,7 @@ test('blocks and search agree with brute force on optional operations with deadl
     const values = new ValueNumbers(null);
     const { ops, changed } = withDeadlines(seed, operations, registerSteps(operations, values, observes));
     const relevant = ops.filter((op) => op.f !== 'read' || op.outcome === 'ok');
-    const expected = explainable(relevant, registerSpec(null), (op) => observes && op.f === 'cas' && refused(op))
+    const expected = explainable(relevant, registerSpec(null), (op) => observes && op.f === 'cas' && isRejectedCas(op))
       ? 'held'
       : 'violated';
     const found = searchRegister(changed, values.size, 100_000).status;
@@ -107,7 +107,7 @@ test('conflict learning changes no result, on 30,000 histories', () => {
     const search = registerSearch(steps, values.size, 1_000_000);
     let found = search.run(1);
     for (let looks = 0; found.status === 'undecided' && looks < 200; looks++) {
-      if (learnNearby(search, values.size, 2_000, 1_000_000).isNew) lessons++;
+      if (learnNogood(search, values.size, 2_000, 1_000_000).isNew) lessons++;
       found = search.run(found.steps + 1 + (seed % 7));
     }
     if (found.status === 'undecided') found = search.run();

@@ -13,7 +13,7 @@ import {
   type PaxosView,
   type PrimaryBackupView,
 } from '../../sim/index.ts';
-import { LogBook, FollowedLog, type LogView } from '../../sim/check/invariants/log-trie.ts';
+import { LogTrie, TrackedLog, type LogView } from '../../sim/check/invariants/log-trie.ts';
 import { Stage } from './stage.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -277,8 +277,8 @@ describe('tracked logs', () => {
   test('share an entry exactly when they share its whole prefix', () => {
     fc.assert(
       fc.property(fc.array(terms, { minLength: 2, maxLength: 8 }), (versions) => {
-        const book = new LogBook();
-        const logs = [new FollowedLog(book, 'a'), new FollowedLog(book, 'b')] as const;
+        const book = new LogTrie();
+        const logs = [new TrackedLog(book, 'a'), new TrackedLog(book, 'b')] as const;
         const shown: [number[], number[]] = [[], []];
         versions.forEach((version, i) => {
           const which = (i % 2) as 0 | 1;
@@ -304,7 +304,7 @@ describe('tracked logs', () => {
     const changes = fc.array(fc.tuple(fc.nat(5), fc.nat(3)), { minLength: 1, maxLength: 10 });
     fc.assert(
       fc.property(changes, (drawn) => {
-        const log = new FollowedLog(new LogBook(), 'a');
+        const log = new TrackedLog(new LogTrie(), 'a');
         let entries: [number, string][] = [];
         let fresh = 0;
         for (const [kept, added] of drawn) {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   latencySlo,
-  goodputReturns,
+  goodputRecovers,
   ms,
   noRequestLost,
   NO_REQUEST_LOST,
@@ -131,7 +131,7 @@ describe('latency SLO', () => {
 describe('goodput recovers', () => {
   /** One request succeeds before the fault, and a second one stays open. No more are sent. */
   const quiet = (): Stage => {
-    const run = new Stage([goodputReturns({ within: s(1) })], {
+    const run = new Stage([goodputRecovers({ within: s(1) })], {
       nodes: ['c', 'c2'],
       end: s(10),
       healedAt: s(3),
@@ -145,7 +145,7 @@ describe('goodput recovers', () => {
 
   /** Records successful requests at these times, in seconds. */
   const served = (instants: readonly number[], firstFaultAt = s(3)): Stage => {
-    const run = new Stage([goodputReturns({ within: s(1) })], { end: s(10), healedAt: s(5), firstFaultAt });
+    const run = new Stage([goodputRecovers({ within: s(1) })], { end: s(10), healedAt: s(5), firstFaultAt });
     for (const at of instants) request(run, s(at), s(at), 'ok');
     return run;
   };

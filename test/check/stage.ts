@@ -1,5 +1,5 @@
 /** A test harness that runs checks on nodes whose states the test sets directly, without a simulation. */
-import { neverBegun } from '../../sim/check/core/unsent-requests.ts';
+import { unsentRequests } from '../../sim/check/core/unsent-requests.ts';
 import type { Check, CheckRun, NodeView, Operation, Outcome, RunView, Verdict } from '../../sim/index.ts';
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
@@ -48,7 +48,7 @@ export class Stage {
       metrics: undefined as never,
       faults: options.faults ?? [],
       neverBegun: (longest) =>
-        neverBegun({ operations: this.operations, waiting: new Map(), end, longest: () => longest }),
+        unsentRequests({ operations: this.operations, waiting: new Map(), end, longest: () => longest }),
       node: (ref) => this.node(typeof ref === 'string' ? ref : ref.id),
       state: <S>(ref: string | { readonly id: string }) => {
         const node = this.node(typeof ref === 'string' ? ref : ref.id);

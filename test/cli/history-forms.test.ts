@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { register } from '../../sim/check/specification.ts';
 import type { Operation } from '../../sim/history/operation.ts';
-import { anyHistory } from '../../sim/history/read/history-format.ts';
+import { autoDetectingReader } from '../../sim/history/read/history-format.ts';
 import { randomHistory } from '../check/register-histories.ts';
 
 interface Event {
@@ -69,7 +69,7 @@ test.each(Object.entries(FORMS))('%s give the same verdict', (_name, written) =>
       const shape = { operations: 12, clients: 3, values, reads: 50, cas: 0, indefinite: 10, failed: 0, wrong };
       const operations = randomHistory(seed, shape);
       const events = operations.flatMap(eventsOf).toSorted((a, b) => a.at - b.at);
-      const reader = anyHistory('x');
+      const reader = autoDetectingReader('x');
       for (const line of written(events, operations).split('\n')) reader.line(line);
       const numbered = operations.map((operation) => ({
         ...operation,

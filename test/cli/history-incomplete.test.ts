@@ -1,7 +1,7 @@
 /** Recorded histories with arbitrary errors, in Jepsen's log layouts, without invocations and without process ids. */
 import { afterAll, describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { anyHistory } from '../../sim/history/read/history-format.ts';
+import { autoDetectingReader } from '../../sim/history/read/history-format.ts';
 import type { RecordedHistory } from '../../sim/history/read/recorded.ts';
 import { HistoryFolder, judgedIn } from './check-history-run.ts';
 
@@ -9,7 +9,7 @@ const histories = new HistoryFolder();
 afterAll(() => histories.remove());
 
 function read(text: string): RecordedHistory {
-  const reader = anyHistory('history');
+  const reader = autoDetectingReader('history');
   for (const line of text.split('\n')) reader.line(line);
   return reader.end();
 }

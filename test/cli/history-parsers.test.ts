@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { TextDecoding } from '../../cli/host/decode.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import { readEdn } from '../../sim/history/read/edn.ts';
-import { anyHistory, HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';
-import { instantOf, numbered, PLACES } from '../../sim/history/read/instants.ts';
+import { autoDetectingReader, HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';
+import { instantOf, numberEvents, PLACES } from '../../sim/history/read/instants.ts';
 import { JsonObjects } from '../../sim/history/read/json-objects.ts';
 
 describe('timestamps', () => {
@@ -52,7 +52,7 @@ describe('timestamps', () => {
             from: BigInt(from),
             to: length === undefined ? undefined : BigInt(from + length),
           }));
-        const numbers = numbered(intervals);
+        const numbers = numberEvents(intervals);
         for (const [i, { to }] of intervals.entries())
           for (const [j, { from }] of intervals.entries()) {
             const isBefore = (numbers[i]?.completed ?? Infinity) < (numbers[j]?.invoked as number);
@@ -144,7 +144,7 @@ test('any input is either parsed or rejected with its location', () => {
   );
   fc.assert(
     fc.property(fc.array(word, { maxLength: 30 }), fc.constantFrom(undefined, ...HISTORY_FORMATS), (words, format) => {
-      const reader = anyHistory('x', format);
+      const reader = autoDetectingReader('x', format);
       try {
         for (const line of words.join('').split('\n')) reader.line(line);
         expect(reader.end().operations.length).toBeGreaterThan(0);

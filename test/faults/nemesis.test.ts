@@ -3,16 +3,16 @@ import fc from 'fast-check';
 import { ms, s } from '../../sim/base/time.ts';
 import { ConfigError } from '../../sim/base/errors.ts';
 import type { Fault } from '../../sim/faults/core/fault.ts';
-import { drawSchedule, scheduleStream } from '../../sim/faults/nemesis/generate-schedule.ts';
+import { generateSchedule, scheduleStream } from '../../sim/faults/nemesis/generate-schedule.ts';
 import { Arena } from '../../sim/faults/nemesis/arena.ts';
-import { DRAWERS } from '../../sim/faults/nemesis/generators.ts';
+import { GENERATORS } from '../../sim/faults/nemesis/generators.ts';
 import { FAULT_FAMILIES, UNRECOVERABLE, type FaultFamily } from '../../sim/faults/nemesis/family.ts';
 import type { FaultKind } from '../../sim/faults/core/fault.ts';
 import { DEFAULT_ROLES, resolveLimits, type NemesisLimits } from '../../sim/faults/nemesis/limits.ts';
 import { PROFILES, profileNamed } from '../../sim/faults/nemesis/profiles.ts';
 import type { NemesisNode, NemesisTopology } from '../../sim/faults/nemesis/topology.ts';
 import { healedAt, parseSchedule, scheduleJson, targetsOf } from '../../sim/faults/core/schedule.ts';
-import { knownFrom } from '../../sim/faults/core/targets.ts';
+import { knownTargets } from '../../sim/faults/core/targets.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { topologies } from '../../sim/testing/topologies.ts';
 
@@ -73,7 +73,7 @@ const clients = (count: number): NemesisNode[] =>
 const FIVE: NemesisTopology = { nodes: [...replicas(5), ...clients(3)], end: s(20) };
 
 const draw = (topology: NemesisTopology, profile: string, limits: NemesisLimits, seed: number) =>
-  drawSchedule(topology, profileNamed(profile), limits, scheduleStream(`seed-${seed}`, profileNamed(profile), 0));
+  generateSchedule(topology, profileNamed(profile), limits, scheduleStream(`seed-${seed}`, profileNamed(profile), 0));
 
 const RESTRICTED = Object.values(PROFILES).filter(({ unrestricted }) => !unrestricted);
 const anyProfile = fc.constantFrom(...Object.values(PROFILES));
@@ -112,7 +112,7 @@ describe('for any topology and profile', () => {
     fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), (topology, profile, seed) => {
         const planned = draw(topology, profile.name, {}, seed);
-        expect(parseSchedule(scheduleJson(planned), knownFrom(topology.nodes))).toEqual(planned);
+        expect(parseSchedule(scheduleJson(planned), knownTargets(topology.nodes))).toEqual(planned);
         expect(planned.length).toBeLessThanOrEqual(profile.maxFaults);
       }),
       { numRuns: 400 },
@@ -122,9 +122,9 @@ describe('for any topology and profile', () => {
   test('the same seed and number give the same schedule, whatever was generated before', () => {
     fc.assert(
       fc.property(topologies(), anyProfile, fc.nat(), fc.nat(50), (topology, profile, seed, k) => {
-        const once = () => drawSchedule(topology, profile, {}, scheduleStream(`${seed}`, profile, k));
+        const once = () => generateSchedule(topology, profile, {}, scheduleStream(`${seed}`, profile, k));
         const first = once();
-        drawSchedule(topology, profile, {}, scheduleStream(`${seed}`, profile, k + 1));
+        generateSchedule(topology, profile, {}, scheduleStream(`${seed}`, profile, k + 1));
         expect(once()).toEqual(first);
       }),
       { numRuns: 100 },
@@ -202,7 +202,7 @@ function expectAllowed(fault: Fault, { nodes }: NemesisTopology, limits: Nemesis
 describe('generated faults', () => {
   const drawn = (profile: string, runs: number, topology = FIVE): Fault[] =>
     Array.from({ length: runs }, (_, k) =>
-      drawSchedule(topology, profileNamed(profile), {}, scheduleStream('s', profileNamed(profile), k)),
+      generateSchedule(topology, profileNamed(profile), {}, scheduleStream('s', profileNamed(profile), k)),
     ).flat();
 
   test('the unrestricted profile generates every kind of fault except those that need allKinds', () => {
@@ -242,11 +242,11 @@ describe('generated faults', () => {
     const profile = { ...profileNamed('mixed'), maxFaults: 40, severity: 4 };
     let on = 0;
     for (let k = 0; k < 60; k++) {
-      const planned = drawSchedule(FIVE, profile, {}, scheduleStream('s', profile, k));
+      const planned = generateSchedule(FIVE, profile, {}, scheduleStream('s', profile, k));
       expect(planned.length).toBeGreaterThan(0);
       on += new Set(planned.map(familyOf)).size;
     }
-    const all = drawSchedule(FIVE, { ...profile, swarm: false, maxFaults: 400 }, {}, new RandomStream('s', 'all'));
+    const all = generateSchedule(FIVE, { ...profile, swarm: false, maxFaults: 400 }, {}, new RandomStream('s', 'all'));
     expect(new Set(all.map(familyOf)).size).toBeGreaterThan(11);
     expect(on / 60).toBeGreaterThan(4);
     expect(on / 60).toBeLessThan(8);
@@ -268,7 +268,7 @@ describe('generated faults', () => {
     let swizzled = 0;
     for (let k = 0; k < 400; k++) {
       const limits = resolveLimits({}, FIVE, false);
-      const clogs = DRAWERS.clog({
+      const clogs = GENERATORS.clog({
         arena: new Arena(FIVE, limits, false),
         random: new RandomStream('s', `clog/${k}`),
         severity: 1,
@@ -288,7 +288,7 @@ describe('generated faults', () => {
     const profile = profileNamed('disks');
     let failing = 0;
     for (let k = 0; k < 200; k++) {
-      const planned = drawSchedule(FIVE, profile, {}, scheduleStream('s', profile, k));
+      const planned = generateSchedule(FIVE, profile, {}, scheduleStream('s', profile, k));
       for (const fault of planned) {
         if (fault.kind !== 'fsync-fail') continue;
         failing++;

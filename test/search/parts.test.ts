@@ -4,7 +4,7 @@ import { parseFault, type Fault } from '../../sim/faults/core/fault.ts';
 import { faultJson } from '../../sim/faults/core/fault-json.ts';
 import { crash, isolate, partition, pause } from '../../sim/faults/constructors/index.ts';
 import { healedAt, parseSchedule, schedule, scheduleJson } from '../../sim/faults/core/schedule.ts';
-import { knownFrom } from '../../sim/faults/core/targets.ts';
+import { knownTargets } from '../../sim/faults/core/targets.ts';
 import { RandomStream } from '../../sim/random/stream.ts';
 import { smallestAccepted } from '../../sim/search/bisect.ts';
 import { ddmin } from '../../sim/search/ddmin.ts';
@@ -133,7 +133,7 @@ describe('a schedule in a smaller world', () => {
       isolate({ at: '4s', node: 'a' }),
     ]);
     const places = ['a', 'c'].map((id) => ({ id, zone: 'z', region: 'r' }));
-    const left = pruned(planned, knownFrom(places));
+    const left = pruned(planned, knownTargets(places));
     expect(left.map(({ id }) => id)).toEqual(['F1', 'F4']);
     expect(left[0]).toMatchObject({ groups: [['a'], ['c']] });
   });

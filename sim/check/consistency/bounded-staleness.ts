@@ -16,9 +16,9 @@ import type { Operation } from '../../history/operation.ts';
 import { checkRegister } from '../linearizability/linearizable-register.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { intervalText, observedText, operationText, placedText } from './format-operation.ts';
+import { intervalText, observedText, operationText, operationWithInterval } from './format-operation.ts';
 import { CountAbove } from './count-above.ts';
-import { grouped } from './group-by.ts';
+import { groupBy } from './group-by.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
 import type { VersionedStep, VersionOptions } from './session-versions.ts';
 
@@ -105,11 +105,11 @@ export function checkVersionsBehind(
   if (history.kind === 'unexplained')
     return {
       status: 'undecided',
-      message: `${placedText(history.read)}: no client wrote this value, so it has no version`,
+      message: `${operationWithInterval(history.read)}: no client wrote this value, so it has no version`,
       steps: 0,
     };
   let worst = 0;
-  for (const part of grouped(history.steps, ({ key }) => key).values()) {
+  for (const part of groupBy(history.steps, ({ key }) => key).values()) {
     for (const [read, behind] of countsBehind(part, options.version !== undefined)) {
       worst = Math.max(worst, behind);
       if (behind <= versions) continue;
@@ -171,7 +171,7 @@ function behindWitness(
   const culprit = original.get(read.op.id) as Operation;
   const last = enough.at(-1)?.op as Operation;
   return {
-    sentence: `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)}), ${behind} versions behind where ${versions} are allowed: ${placedText(original.get(last.id) as Operation)} is newer write number ${versions + 1}`,
+    sentence: `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)}), ${behind} versions behind where ${versions} are allowed: ${operationWithInterval(original.get(last.id) as Operation)} is newer write number ${versions + 1}`,
     at: culprit.completedAt === NEVER ? culprit.invokedAt : culprit.completedAt,
     operations: shown.map(({ id }) => id),
     mandatory: shown.filter(({ outcome }) => outcome === 'ok').map(({ id }) => id),

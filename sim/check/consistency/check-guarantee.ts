@@ -3,7 +3,7 @@ import { checkOptions } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { intervalText, observedText, operationText, placedText } from './format-operation.ts';
+import { intervalText, observedText, operationText, operationWithInterval } from './format-operation.ts';
 import { brokenGuarantee } from './session-guarantees.ts';
 import type { BrokenGuarantee, SessionGuarantee } from './session-guarantees.ts';
 import { VERSION_OPTIONS, versionedHistory } from './session-versions.ts';
@@ -24,7 +24,11 @@ export function checkGuarantee(
   if (history.kind === 'unexplained') {
     const reason =
       history.failed === undefined ? 'no client wrote this value' : `${operationText(history.failed)} failed`;
-    return { status: 'undecided', message: `${placedText(history.read)}: ${reason}, so it has no version`, steps: 0 };
+    return {
+      status: 'undecided',
+      message: `${operationWithInterval(history.read)}: ${reason}, so it has no version`,
+      steps: 0,
+    };
   }
   const broken = brokenGuarantee(history.steps, history.clients, guarantee);
   if (broken === undefined) {
@@ -74,13 +78,13 @@ function edgesOf(steps: readonly VersionedStep[]): Edge[] {
 function sentenceOf({ culprit, newer, through }: BrokenGuarantee, guarantee: SessionGuarantee): string {
   const { op } = culprit;
   if (culprit.saw === undefined)
-    return `${placedText(op)} created a version older than one that its client already knew: ${placedText(newer.op)}`;
+    return `${operationWithInterval(op)} created a version older than one that its client already knew: ${operationWithInterval(newer.op)}`;
   const subject = `${op.client} read ${observedText(op)} (${intervalText(op)})`;
-  const newest = placedText(newer.op);
+  const newest = operationWithInterval(newer.op);
   if (guarantee === 'read your writes') return `${subject} although it had already written a newer value: ${newest}`;
   if (guarantee === 'monotonic reads') return `${subject} although it had already read a newer value: ${newest}`;
   const write = through?.source;
-  const seen = `${subject} although it had already seen ${write === undefined ? 'a later write' : placedText(write.op)}`;
+  const seen = `${subject} although it had already seen ${write === undefined ? 'a later write' : operationWithInterval(write.op)}`;
   if (write === newer) return `${seen}, which overwrote that value`;
   return `${seen}, and before that write its client had ${guarantee === 'monotonic writes' ? 'written' : 'read'} a newer value: ${newest}`;
 }

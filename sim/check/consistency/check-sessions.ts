@@ -12,7 +12,7 @@ import type { Contradiction } from './saturation.ts';
 import { decideSequential } from './sequential-decision.ts';
 import { SESSION_OPTIONS, sessionsOf } from './session-steps.ts';
 import type { Sessions, SessionOptions } from './session-steps.ts';
-import { explained, shrinkHistory } from './shrink-history.ts';
+import { withoutOrphanedReads, shrinkHistory } from './shrink-history.ts';
 import type { Status } from '../core/verdict.ts';
 
 export interface SequentialOptions extends SessionOptions {
@@ -144,7 +144,7 @@ function provingOperations(sessions: Sessions, { edges, read, write }: Contradic
     if (writer >= 0) indexes.add(writer);
   }
   const whole = steps.map(({ op }) => op);
-  return explained(
+  return withoutOrphanedReads(
     steps.filter((step) => indexes.has(step.index)).map(({ op }) => op),
     whole,
   );

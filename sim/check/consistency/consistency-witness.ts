@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Edge, Status, Witness } from '../core/verdict.ts';
-import { assignedText, intervalText, observedText, operationText, placedText } from './format-operation.ts';
+import { assignedText, intervalText, observedText, operationText, operationWithInterval } from './format-operation.ts';
 import type { OrderEdge } from './partial-order.ts';
 import type { UnexplainedRead } from './reads-from.ts';
 import type { Contradiction } from './saturation.ts';
@@ -28,7 +28,7 @@ export function unexplainedWitness({ read, observers, failed }: UnexplainedRead)
   const sentence =
     failed === undefined
       ? `${subject}, but no client wrote that value`
-      : `${subject} although ${placedText(failed)} failed and nothing else wrote it`;
+      : `${subject} although ${operationWithInterval(failed)} failed and nothing else wrote it`;
   const shown = [...(failed === undefined ? [] : [failed]), op, ...observers.map((step) => step.op)];
   return {
     sentence: sentence.replace(',,', ','),
@@ -100,7 +100,7 @@ function sentenceOf({ kind, read, write, edges }: Contradiction, opOf: (index: n
   }
   const culprit = opOf(read);
   const subject = `${culprit.client} read ${observedText(culprit)} (${intervalText(culprit)})`;
-  const newer = placedText(opOf(write));
+  const newer = operationWithInterval(opOf(write));
   if (kind === 'initial')
     return `${subject}, the initial value, although ${newer} comes before that read: ${chainText(edges, opOf)}`;
   return `${subject} although ${newer} had replaced it and comes before that read: ${chainText(edges, opOf)}`;

@@ -4,7 +4,7 @@ import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
-import { nothingJudged } from '../core/not-evaluated.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
 import { checkConvergence, StrongConvergence, type Elements, type ReplicaState } from './convergence.ts';
 
 export interface ConvergesOptions {
@@ -126,7 +126,7 @@ export function stronglyConverges(options: StronglyConvergesOptions): Check {
         },
         finish: () =>
           samples === 0
-            ? nothingJudged({ name, kind: 'always' }, 'no replica was seen')
+            ? notEvaluated({ name, kind: 'always' }, 'no replica was seen')
             : { check: name, kind: 'always', ...watch.result() },
       };
     },

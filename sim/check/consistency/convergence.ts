@@ -14,8 +14,8 @@ import { instantText, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
-import { grouped } from './group-by.ts';
-import { placedText, valueText } from './format-operation.ts';
+import { groupBy } from './group-by.ts';
+import { operationWithInterval, valueText } from './format-operation.ts';
 
 /** The final state of one replica. */
 export interface ReplicaState {
@@ -52,7 +52,7 @@ export function checkConvergence(
 ): ConsistencyResult {
   if (states.length === 0)
     return { status: 'undecided', message: 'no replica was left to compare at the end of the run', steps: 0 };
-  const groups = [...grouped(states, ({ state }) => canonicalJson(state))];
+  const groups = [...groupBy(states, ({ state }) => canonicalJson(state))];
   if (groups.length > 1) {
     const texts = groups.map(
       ([text, replicas]) => `${replicas.map(({ replica }) => replica).join(', ')}: ${cut(text)}`,
@@ -110,11 +110,11 @@ function account(
 ): Books {
   const present = new Map<string, unknown>();
   for (const element of held) present.set(canonicalJson(element), element);
-  const adds = grouped(
+  const adds = groupBy(
     operations.filter((op) => op.f === add),
     (op) => canonicalJson(op.input),
   );
-  const removes = grouped(
+  const removes = groupBy(
     operations.filter((op) => op.f === remove && op.outcome !== 'fail'),
     (op) => canonicalJson(op.input),
   );
@@ -135,17 +135,21 @@ function account(
     if (!isPresent && kept !== undefined)
       wrong ??= {
         kind: 'lost',
-        sentence: `${placedText(kept)} was acknowledged but is missing`,
+        sentence: `${operationWithInterval(kept)} was acknowledged but is missing`,
         operations: [kept.id],
       };
     if (!isPresent) continue;
     const failed = added[0] as Operation;
     if (may.length === 0)
-      wrong ??= { kind: 'failed', sentence: `${placedText(failed)} failed but is present`, operations: [failed.id] };
+      wrong ??= {
+        kind: 'failed',
+        sentence: `${operationWithInterval(failed)} failed but is present`,
+        operations: [failed.id],
+      };
     else if (gone !== undefined)
       wrong ??= {
         kind: 'resurrected',
-        sentence: `${valueText(gone.input)} is present although ${placedText(gone)} was acknowledged, after every ${add} of it had completed`,
+        sentence: `${valueText(gone.input)} is present although ${operationWithInterval(gone)} was acknowledged, after every ${add} of it had completed`,
         operations: [(may[0] as Operation).id, gone.id],
       };
   }

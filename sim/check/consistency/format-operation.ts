@@ -32,7 +32,7 @@ export function operationText(op: Operation): string {
 }
 
 /** Describes an operation, followed by its interval in parentheses. */
-export const placedText = (op: Operation): string => `${operationText(op)} (${intervalText(op)})`;
+export const operationWithInterval = (op: Operation): string => `${operationText(op)} (${intervalText(op)})`;
 
 /** Formats the value that a read or compare-and-set observed. */
 export const observedText = (op: Operation): string =>

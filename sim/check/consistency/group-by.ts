@@ -1,5 +1,5 @@
 /** Groups items by key. Groups and items stay in order of first appearance. */
-export function grouped<T, K>(items: Iterable<T>, nameOf: (item: T) => K): Map<K, T[]> {
+export function groupBy<T, K>(items: Iterable<T>, nameOf: (item: T) => K): Map<K, T[]> {
   const groups = new Map<K, T[]>();
   for (const item of items) {
     const name = nameOf(item);

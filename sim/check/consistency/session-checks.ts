@@ -10,20 +10,20 @@ import type { Check } from '../core/check.ts';
 import { checkStaleness, checkVersionsBehind } from './bounded-staleness.ts';
 import { checkGuarantee } from './check-guarantee.ts';
 import { SEQUENTIAL_OPTIONS, checkCausal, checkSequential, type SequentialOptions } from './check-sessions.ts';
-import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
 import type { ConsistencyResult } from './consistency-witness.ts';
 import { SESSION_OPTIONS, type SessionOptions } from './session-steps.ts';
 import { VERSION_OPTIONS, type VersionOptions } from './session-versions.ts';
 
-const JUDGED: readonly string[] = ['read', 'write', 'cas'];
+const CHECKED: readonly string[] = ['read', 'write', 'cas'];
 /** The operations that can reveal a violation. Writes alone cannot, unless they return version numbers. */
-const TELLING: readonly string[] = ['read', 'cas'];
+const INFORMATIVE: readonly string[] = ['read', 'cas'];
 
 function historyCheck(
   name: string,
   promise: string,
   decide: (operations: readonly Operation[]) => ConsistencyResult,
-  telling = TELLING,
+  telling = INFORMATIVE,
 ): Check {
   return {
     name,
@@ -31,17 +31,18 @@ function historyCheck(
     promise,
     begin: (view) => ({
       finish() {
-        const result = decide(view.operations.filter(({ f }) => JUDGED.includes(f)));
+        const result = decide(view.operations.filter(({ f }) => CHECKED.includes(f)));
         const wasAnswered = view.operations.some(({ f, outcome }) => outcome === 'ok' && telling.includes(f));
         if (result.status === 'held' && !wasAnswered)
-          return nothingJudged({ name, kind: 'history' }, noneAnswered(telling, view.operations));
+          return notEvaluated({ name, kind: 'history' }, noneSucceeded(telling, view.operations));
         return { check: name, kind: 'history', ...result };
       },
     }),
   };
 }
 
-const tellingWith = ({ version }: VersionOptions): readonly string[] => (version === undefined ? TELLING : JUDGED);
+const informativeWith = ({ version }: VersionOptions): readonly string[] =>
+  version === undefined ? INFORMATIVE : CHECKED;
 
 /**
  * Checks sequential consistency (Lamport, 1979): all operations have a total order that respects each session's order
@@ -116,7 +117,7 @@ export function readYourWrites(options: VersionOptions = {}): Check {
     'read your writes',
     'a session never reads a value older than its own writes',
     (ops) => checkGuarantee(ops, 'read your writes', options),
-    tellingWith(options),
+    informativeWith(options),
   );
 }
 
@@ -130,7 +131,7 @@ export function monotonicReads(options: VersionOptions = {}): Check {
     'monotonic reads',
     'a session never reads a value older than one it has already read',
     (ops) => checkGuarantee(ops, 'monotonic reads', options),
-    tellingWith(options),
+    informativeWith(options),
   );
 }
 
@@ -144,7 +145,7 @@ export function monotonicWrites(options: VersionOptions = {}): Check {
     'monotonic writes',
     'a session’s writes are seen in order',
     (ops) => checkGuarantee(ops, 'monotonic writes', options),
-    tellingWith(options),
+    informativeWith(options),
   );
 }
 
@@ -158,7 +159,7 @@ export function writesFollowReads(options: VersionOptions = {}): Check {
     'writes follow reads',
     'a write becomes visible only after the writes that its session had read',
     (ops) => checkGuarantee(ops, 'writes follow reads', options),
-    tellingWith(options),
+    informativeWith(options),
   );
 }
 
@@ -204,6 +205,6 @@ export function boundedStaleness(options: StalenessOptions): Check {
     `staleness within ${bound}`,
     `no read is more than ${bound} behind`,
     (ops) => checkVersionsBehind(ops, versions, others),
-    tellingWith(others),
+    informativeWith(others),
   );
 }

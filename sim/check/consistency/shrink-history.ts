@@ -24,7 +24,7 @@ export function shrinkHistory(
     let smaller = false;
     for (let at = core.length; at > 0 && left > 0; at -= size) {
       const gone = new Set(core.slice(Math.max(0, at - size), at));
-      const candidate = explained(
+      const candidate = withoutOrphanedReads(
         core.filter((op) => !gone.has(op)),
         core,
       );
@@ -41,7 +41,7 @@ export function shrinkHistory(
 }
 
 /** Removes from `part` the operations that read a value which is written in `whole` but not in `part`. */
-export function explained(part: readonly Operation[], whole: readonly Operation[]): readonly Operation[] {
+export function withoutOrphanedReads(part: readonly Operation[], whole: readonly Operation[]): readonly Operation[] {
   const writtenBy = (ops: readonly Operation[]): Set<string> => new Set(ops.flatMap((op) => writtenValue(op) ?? []));
   const everWritten = writtenBy(whole);
   for (let now = part; ;) {

@@ -1,16 +1,16 @@
 /** Runs the checks of one simulation run, and notifies each check of events on the nodes that it watches. */
 import { guarded } from '../../base/guarded.ts';
 import type { Micros } from '../../base/time.ts';
-import { neverBegun, type NeverBegun } from './unsent-requests.ts';
+import { unsentRequests, type UnsentRequests } from './unsent-requests.ts';
 import { waitingAt } from '../../world/load-backlog.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { Node } from '../../world/node.ts';
 import type { Observer, World } from '../../world/world.ts';
 import type { Check, CheckRun, FaultlessRun, NodeView, RunView } from './check.ts';
 import { withCauses, type Disturbance } from './loss.ts';
-import { Setbacks } from './disruptions.ts';
+import { DisruptionRecorder } from './disruptions.ts';
 import type { Verdict } from './verdict.ts';
-import { beginning, verdictFrom } from './validation.ts';
+import { beginCheck, validateVerdict } from './validation.ts';
 
 /** The facts about a run that are known before it starts. */
 export type RunSpan = Pick<RunView, 'end' | 'healedAt' | 'recoveryFrom' | 'firstFaultAt' | 'faults'>;
@@ -48,9 +48,9 @@ class WorldView implements RunView {
     return this.world.metrics;
   }
 
-  neverBegun(longest: Micros, among = this.operations): readonly NeverBegun[] {
+  neverBegun(longest: Micros, among = this.operations): readonly UnsentRequests[] {
     const { now, nodes } = this.world;
-    return neverBegun({
+    return unsentRequests({
       operations: among,
       waiting: waitingAt(nodes, now),
       end: now,
@@ -68,10 +68,10 @@ class WorldView implements RunView {
   }
 }
 
-export class CheckBoard implements Observer {
+export class CheckRunner implements Observer {
   readonly view: RunView;
   private readonly world: World;
-  private readonly setbacks: Setbacks | undefined;
+  private readonly setbacks: DisruptionRecorder | undefined;
   private readonly checks: readonly Check[];
   private readonly runs: CheckRun[];
   /** For each node index, the checks that watch the node. */
@@ -79,12 +79,12 @@ export class CheckBoard implements Observer {
 
   constructor(world: World, span: RunSpan, checks: readonly Check[]) {
     this.world = world;
-    this.setbacks = checks.some(({ findsLosses }) => findsLosses === true) ? new Setbacks(world) : undefined;
+    this.setbacks = checks.some(({ findsLosses }) => findsLosses === true) ? new DisruptionRecorder(world) : undefined;
     const view = new WorldView(world, span);
     this.view = view;
     this.checks = checks;
     this.runs = checks.map((check) => {
-      const run = beginning(check, view);
+      const run = beginCheck(check, view);
       if (run.handled !== undefined) {
         for (const id of check.watches?.(view) ?? []) {
           const node = world.named(id);
@@ -120,7 +120,7 @@ export class CheckBoard implements Observer {
           act,
           () => false,
         );
-      const verdict = verdictFrom(
+      const verdict = validateVerdict(
         asked(() => run.finish()),
         name,
       );

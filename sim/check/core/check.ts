@@ -2,7 +2,7 @@
 import type { DiskView } from '../../world/disk.ts';
 import type { Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { NeverBegun } from './unsent-requests.ts';
+import type { UnsentRequests } from './unsent-requests.ts';
 import type { Metrics } from '../../metrics/metrics.ts';
 import type { NodeRef } from '../../world/actor.ts';
 import type { Lifecycle } from '../../world/node.ts';
@@ -46,7 +46,7 @@ export interface RunView {
    * Returns the requests that were due but never sent, because their client waited longer than `longest` for an earlier
    * response (coordinated omission). Pass `among` to consider only those operations.
    */
-  neverBegun(longest: Micros, among?: readonly Operation[]): readonly NeverBegun[];
+  neverBegun(longest: Micros, among?: readonly Operation[]): readonly UnsentRequests[];
   /**
    * Returns the node with this name.
    * @throws SimulationError if there is no such node.
@@ -109,7 +109,7 @@ export interface Check {
 }
 
 /** The result of a state predicate: true if it holds, otherwise false or an explanation of the violation. */
-export type Answer =
+export type PredicateResult =
   | boolean
   | string
   | {

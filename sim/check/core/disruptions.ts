@@ -4,13 +4,13 @@ import type { Micros } from '../../base/time.ts';
 import type { Node } from '../../world/node.ts';
 import type { CrashLoss, Observer, World } from '../../world/world.ts';
 
-export type Setback = { readonly at: Micros; readonly node: string } & (
+export type Disruption = { readonly at: Micros; readonly node: string } & (
   | ({ readonly kind: 'crash' } & CrashLoss)
   | { readonly kind: 'failover'; readonly was: string; readonly became: string }
 );
 
-export class Setbacks implements Observer {
-  readonly all: Setback[] = [];
+export class DisruptionRecorder implements Observer {
+  readonly all: Disruption[] = [];
   private readonly world: World;
   private readonly ranks = new Map<string, PhaseRank>();
   /** For each node index, the current phase, and the phase in which the node leads or last led. */

@@ -4,7 +4,7 @@
  */
 import { NEVER, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Setback } from './disruptions.ts';
+import type { Disruption } from './disruptions.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Describes operations that were acknowledged to clients but whose effects are missing. */
@@ -57,7 +57,7 @@ export interface Disturbance {
 export function withCauses(
   verdicts: readonly Verdict[],
   operations: readonly Operation[],
-  setbacks: readonly Setback[],
+  setbacks: readonly Disruption[],
   faults: readonly Disturbance[],
 ): readonly Verdict[] {
   return verdicts.map((verdict) => {
@@ -71,7 +71,7 @@ export function withCauses(
 
 function causeOf(
   { node, completedAt }: Operation,
-  setbacks: readonly Setback[],
+  setbacks: readonly Disruption[],
   faults: readonly Disturbance[],
 ): LossCause | undefined {
   const later = setbacks.filter((setback) => setback.node === node && setback.at >= completedAt);

@@ -4,7 +4,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Returns an undecided verdict for a check to which nothing in the run was relevant. `why` states what was missing. */
-export const nothingJudged = ({ name, kind }: { name: string; kind: Verdict['kind'] }, why: string): Verdict => ({
+export const notEvaluated = ({ name, kind }: { name: string; kind: Verdict['kind'] }, why: string): Verdict => ({
   check: name,
   kind,
   status: 'undecided',
@@ -16,7 +16,7 @@ export const nothingJudged = ({ name, kind }: { name: string; kind: Verdict['kin
  * Changes `held` to `undecided` if the run ended before the faults with the ids in `late` started. Violations and
  * `sometimes` checks are unchanged.
  */
-export function withoutFaults(verdicts: readonly Verdict[], late: readonly string[]): readonly Verdict[] {
+export function undecidedIfFaultsMissed(verdicts: readonly Verdict[], late: readonly string[]): readonly Verdict[] {
   if (late.length === 0) return verdicts;
   const why = `${listed(late, 'and')} would have started after the end of the run`;
   return verdicts.map((verdict) =>
@@ -40,7 +40,7 @@ const MOST_NAMES = 6;
  * Explains that none of the `wanted` operations succeeded. It lists the operations that clients did invoke, so that a
  * mismatched name is obvious.
  */
-export function noneAnswered(wanted: readonly string[], operations: readonly Operation[]): string {
+export function noneSucceeded(wanted: readonly string[], operations: readonly Operation[]): string {
   const counts = new Map<string, number>();
   for (const { f } of operations) counts.set(f, (counts.get(f) ?? 0) + 1);
   const none = `no ${listed(wanted, 'or')} succeeded`;

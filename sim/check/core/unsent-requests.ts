@@ -18,7 +18,7 @@ import { latencyStart } from '../../metrics/latency-start.ts';
  * A series of evenly spaced requests that one client never sent. They were due at `first`, `first + every` and so on,
  * and had no response by `until`.
  */
-export interface NeverBegun {
+export interface UnsentRequests {
   readonly client: string;
   readonly first: Micros;
   readonly every: Micros;
@@ -26,7 +26,7 @@ export interface NeverBegun {
   readonly until: Micros;
 }
 
-export interface NeverBegunOptions {
+export interface UnsentRequestsOptions {
   readonly operations: readonly Operation[];
   /** For each open-loop load generator, the times at which its unsent requests were due. */
   readonly waiting: ReadonlyMap<string, readonly Micros[]>;
@@ -42,8 +42,13 @@ export interface NeverBegunOptions {
 const ENOUGH = 3;
 
 /** Returns the requests that were due but never sent. It takes O(n log n) for n operations. */
-export function neverBegun({ operations, waiting, end, longest }: NeverBegunOptions): readonly NeverBegun[] {
-  const found: NeverBegun[] = [];
+export function unsentRequests({
+  operations,
+  waiting,
+  end,
+  longest,
+}: UnsentRequestsOptions): readonly UnsentRequests[] {
+  const found: UnsentRequests[] = [];
   for (const [client, instants] of waiting) {
     for (const first of instants) found.push({ client, first, every: 0, count: 1, until: end });
   }

@@ -13,7 +13,7 @@ const STATUSES: readonly Verdict['status'][] = ['held', 'violated', 'undecided']
  * Returns the value as a list of checks.
  * @throws ConfigError that names the field if it is not one.
  */
-export function checksFrom(value: unknown, field: string): readonly Check[] {
+export function validateChecks(value: unknown, field: string): readonly Check[] {
   if (!Array.isArray(value)) throw new ConfigError(field, value, 'a list of checks');
   for (const [i, check] of (value as readonly unknown[]).entries()) {
     const { name, begin } = (check ?? {}) as Partial<Check>;
@@ -30,7 +30,7 @@ export function checksFrom(value: unknown, field: string): readonly Check[] {
  * @throws ConfigError if the check returns no `finish` function.
  * @throws SimulationError if the check throws.
  */
-export function beginning(check: Check, view: RunView): CheckRun {
+export function beginCheck(check: Check, view: RunView): CheckRun {
   const where = `the check “${check.name}”: begin`;
   const run = guarded(where, () => check.begin(view));
   if (typeof (run as Partial<CheckRun> | undefined)?.finish === 'function') return run;
@@ -41,13 +41,13 @@ export function beginning(check: Check, view: RunView): CheckRun {
  * Returns the value if it is a well-formed verdict.
  * @throws ConfigError that names the invalid field otherwise.
  */
-export function verdictFrom(value: Verdict, name: string): Verdict {
+export function validateVerdict(value: Verdict, name: string): Verdict {
   const where = `the check “${name}”: verdict`;
   const verdict = requireSynchronous(value, where) as Partial<Verdict> | null | undefined;
   if (typeof verdict !== 'object' || verdict === null)
     throw new ConfigError(where, value, 'an object with check, kind, status and message');
-  refuseOthers(verdict.status, STATUSES, `${where}.status`);
-  refuseOthers(verdict.kind, KINDS, `${where}.kind`);
+  rejectOthers(verdict.status, STATUSES, `${where}.status`);
+  rejectOthers(verdict.kind, KINDS, `${where}.kind`);
   const { witness } = verdict;
   for (const [field, text] of Object.entries({ check: verdict.check, message: verdict.message }))
     if (typeof text !== 'string') throw new ConfigError(`${where}.${field}`, text, 'a string');
@@ -60,7 +60,7 @@ export function verdictFrom(value: Verdict, name: string): Verdict {
   return value;
 }
 
-function refuseOthers(value: unknown, choices: readonly string[], field: string): void {
+function rejectOthers(value: unknown, choices: readonly string[], field: string): void {
   if (typeof value === 'string' && choices.includes(value)) return;
   throw new ConfigError(field, value, `one of ${choices.join(', ')}${hint(value, choices)}`);
 }

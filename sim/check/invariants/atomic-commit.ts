@@ -17,12 +17,12 @@ import { checkOptions, renamedTo, type OptionFields } from '../../base/options.t
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /**
@@ -39,18 +39,18 @@ export interface CommitView {
   /** The node's state in each transaction in which it participates. Finished transactions may be omitted. */
   readonly takesPart?: Iterable<readonly [transaction: string, state: ParticipantState]>;
   /** The transactions that the node coordinates. */
-  readonly coordinates?: Iterable<readonly [transaction: string, part: Coordinated]>;
+  readonly coordinates?: Iterable<readonly [transaction: string, part: CoordinatorState]>;
 }
 
 /** A coordinator's record of one transaction. */
-export interface Coordinated {
+export interface CoordinatorState {
   /** The names of the participant nodes. */
   readonly participants: readonly string[];
   /** The coordinator's decision, or undefined if it has not decided yet. */
   readonly decision?: 'commit' | 'abort' | undefined;
 }
 
-export interface AtomicCommitOptions<S> extends ReadingOptions {
+export interface AtomicCommitOptions<S> extends InvariantOptions {
   /** Returns the transactions in a node's state. */
   readonly view: (state: S) => CommitView;
   /**
@@ -76,7 +76,7 @@ export interface AtomicCommitOptions<S> extends ReadingOptions {
 }
 
 const ATOMIC_COMMIT_OPTIONS: OptionFields<AtomicCommitOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   maxWait: true,
   waitsAtMost: renamedTo('maxWait'),
@@ -139,14 +139,14 @@ interface Transaction {
   readonly states: Map<string, { state: ParticipantState; since: Micros }>;
 }
 
-class CommitReading<S> implements Reading {
+class CommitReading<S> implements StateObserver {
   decided = 0;
   waiting = 'no participant is waiting at the end';
   private readonly options: AtomicCommitOptions<S>;
   private readonly bound: Micros | undefined;
   private readonly mayBlock: boolean;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly transactions = new Map<string, Transaction>();
   private readonly lives = new Map<string, number>();
   private readonly upSince = new Map<string, Micros>();
@@ -156,7 +156,7 @@ class CommitReading<S> implements Reading {
     bound: Micros | undefined,
     mayBlock: boolean,
     view: RunView,
-    breaches: Breaches,
+    breaches: Violations,
   ) {
     this.options = options;
     this.bound = bound;
@@ -190,7 +190,7 @@ class CommitReading<S> implements Reading {
     return found;
   }
 
-  private coordinate(id: string, name: string, { participants, decision }: Coordinated): void {
+  private coordinate(id: string, name: string, { participants, decision }: CoordinatorState): void {
     const transaction = this.of(name);
     transaction.coordinator ??= id;
     transaction.participants = participants;

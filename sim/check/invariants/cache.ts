@@ -14,12 +14,12 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** The state of a cache that the checks read. The versions of each key must increase with each write. */
@@ -42,7 +42,7 @@ export interface CacheView {
   readonly invalidated?: Iterable<readonly [key: string, version: number]>;
 }
 
-export interface CacheOptions<S, T> extends ReadingOptions {
+export interface CacheOptions<S, T> extends InvariantOptions {
   /** Returns the entries, loads and invalidations in a cache's state. */
   readonly view: (state: S) => CacheView;
   /**
@@ -63,7 +63,7 @@ export interface CacheOptions<S, T> extends ReadingOptions {
 }
 
 const CACHE_OPTIONS: OptionFields<CacheOptions<never, never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   source: true,
   within: true,
@@ -108,18 +108,18 @@ export function cacheInvariants<S, T = unknown>(options: CacheOptions<S, T>): re
   });
 }
 
-class CacheReading<S, T> implements Reading {
+class CacheReading<S, T> implements StateObserver {
   events = 0;
   private readonly options: CacheOptions<S, T>;
   private readonly bound: Micros | undefined;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   /** For each node, its incarnation and the last version seen for each key. */
   private readonly caches = new Map<string, { life: number; readonly versions: Map<string, number> }>();
   /** For each key, the versions that the source has had and when each appeared, oldest first. */
   private readonly history = new Map<string, { readonly version: number; readonly at: Micros }[]>();
 
-  constructor(options: CacheOptions<S, T>, bound: Micros | undefined, view: RunView, breaches: Breaches) {
+  constructor(options: CacheOptions<S, T>, bound: Micros | undefined, view: RunView, breaches: Violations) {
     this.options = options;
     this.bound = bound;
     this.view = view;

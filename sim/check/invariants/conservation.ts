@@ -10,7 +10,7 @@ import { canonicalJson } from '../../base/json.ts';
 import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 export interface ConservationOptions {
@@ -70,7 +70,7 @@ export function conservation(options: ConservationOptions): Check {
       };
       return { ...base, status: 'violated', message: sentence, witness };
     }
-    if (reads.length === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+    if (reads.length === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
     return { ...base, status: 'held', message: `${total} in ${reads.length} reads of ${accounts.length} accounts` };
   };
   return {

@@ -10,12 +10,12 @@ import { checkOptions, renamedTo, type OptionFields } from '../../base/options.t
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** The state of a group member that the checks read. */
@@ -33,7 +33,7 @@ export interface PartitionProgress {
   readonly committed: number;
 }
 
-export interface ConsumerGroupOptions<S> extends ReadingOptions {
+export interface ConsumerGroupOptions<S> extends InvariantOptions {
   /** Returns the generation and the partitions in a member's state. */
   readonly view: (state: S) => ConsumerView;
   /**
@@ -47,7 +47,7 @@ export interface ConsumerGroupOptions<S> extends ReadingOptions {
 }
 
 const CONSUMER_GROUP_OPTIONS: OptionFields<ConsumerGroupOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   lateConfirmations: true,
   lateNews: renamedTo('lateConfirmations'),
@@ -83,11 +83,11 @@ export function consumerGroupInvariants<S>(given: ConsumerGroupOptions<S>): read
   });
 }
 
-class GroupReading<S> implements Reading {
+class GroupReading<S> implements StateObserver {
   commits = 0;
   private readonly options: ConsumerGroupOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly owners = new Map<string, { readonly id: string; readonly at: Micros }>();
   /** For each partition, the highest committed offset, with the member that committed it and its generation. */
   private readonly committed = new Map<
@@ -97,7 +97,7 @@ class GroupReading<S> implements Reading {
   /** For each member and partition, the last committed offset that the member reported. */
   private readonly seen = new Map<string, number>();
 
-  constructor(options: ConsumerGroupOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: ConsumerGroupOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;

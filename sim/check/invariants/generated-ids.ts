@@ -12,7 +12,7 @@ import { canonicalJson } from '../../base/json.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
 /** The decoded fields of an id. */
@@ -99,7 +99,7 @@ export function generatedIds(given: GeneratedIdsOptions = {}): Check {
     const base = { check: name, kind: 'history' } as const;
     const made = view.operations.filter((op) => op.f === f && op.outcome === 'ok' && op.output !== undefined);
     const fault = faultIn(made);
-    if (made.length === 0) return nothingJudged({ name, kind: 'history' }, noneAnswered([f], view.operations));
+    if (made.length === 0) return notEvaluated({ name, kind: 'history' }, noneSucceeded([f], view.operations));
     if (fault === undefined) return { ...base, status: 'held', message: `${made.length} ids` };
     const operations = fault.operations.map(({ id }) => id);
     const { sentence, facts } = fault;

@@ -10,12 +10,12 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { durationText } from '../../base/time.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** One grant of a lease. Times are on the service's clock. */
@@ -28,13 +28,13 @@ export interface Grant {
   readonly until: number;
 }
 
-export interface LeaseGrantOptions<S> extends ReadingOptions {
+export interface LeaseGrantOptions<S> extends InvariantOptions {
   /** Returns the latest grant of each resource, including expired ones. */
   readonly latest: (state: S) => Iterable<Grant>;
 }
 
 const LEASE_GRANT_OPTIONS: OptionFields<LeaseGrantOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   latest: "a function from a node's state to the latest grants",
 };
 
@@ -66,13 +66,13 @@ export function leaseGrantInvariants<S>(options: LeaseGrantOptions<S>): readonly
   });
 }
 
-class GrantReading<S> implements Reading {
+class GrantReading<S> implements StateObserver {
   grants = 0;
   private readonly options: LeaseGrantOptions<S>;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly known = new Map<string, { grant: Grant; highest: number }>();
 
-  constructor(options: LeaseGrantOptions<S>, breaches: Breaches) {
+  constructor(options: LeaseGrantOptions<S>, breaches: Violations) {
     this.options = options;
     this.breaches = breaches;
   }

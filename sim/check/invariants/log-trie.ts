@@ -32,7 +32,7 @@ export interface LogView {
 /**
  * A `LogView` of an array of entries, whose first element has index `base` + 1. Entries before `firstIndex` are hidden.
  */
-export class ListedLog<E> implements LogView {
+export class ArrayLogView<E> implements LogView {
   readonly firstIndex: number;
   private readonly base: number;
   private readonly entries: readonly E[];
@@ -82,7 +82,7 @@ export interface Entry {
 }
 
 /** Two different entries with the same index and term, which violates log matching. */
-export interface Clash {
+export interface EntryConflict {
   readonly one: Entry;
   readonly other: Entry;
 }
@@ -96,11 +96,11 @@ const textOf = (command: unknown): string => (typeof command === 'string' ? comm
 const isOf = (entry: Entry, command: unknown): boolean =>
   isSameData(command, entry.sample) || textOf(command) === entry.command;
 
-export class LogBook {
+export class LogTrie {
   /** For each index, the entries that any node has held there. There is rarely more than one. */
   private readonly known: Entry[][] = [];
   private readonly root: Entry = { index: 0, term: 0, command: '', sample: '', before: undefined, node: '', at: 0 };
-  clash: Clash | undefined = undefined;
+  clash: EntryConflict | undefined = undefined;
   /** The number of interned entries. */
   size = 0;
 
@@ -135,8 +135,8 @@ export class LogBook {
 }
 
 /** A copy of one node's log, as of the node's last event. */
-export class FollowedLog {
-  private readonly book: LogBook;
+export class TrackedLog {
+  private readonly book: LogTrie;
   private readonly node: string;
   private first = 1;
   private entries: Entry[] = [];
@@ -145,7 +145,7 @@ export class FollowedLog {
   private base: Entry | undefined;
   private turn = 0;
 
-  constructor(book: LogBook, node: string) {
+  constructor(book: LogTrie, node: string) {
     this.book = book;
     this.node = node;
     this.base = book.beginning;

@@ -10,12 +10,12 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { canonicalJson, copyOf } from '../../base/json.ts';
 import type { Check, NodeView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** The merge function of a state-based CRDT, with its notion of equality. */
@@ -60,13 +60,13 @@ export function brokenMergeLaw<T>(laws: MergeLaws<T>, a: T, b: T, c: T): BrokenL
   );
 }
 
-export interface MergeOptions<S, T> extends ReadingOptions, MergeLaws<T> {
+export interface MergeOptions<S, T> extends InvariantOptions, MergeLaws<T> {
   /** Returns the replicated value in a node's state, as plain data. */
   readonly view: (state: S) => T;
 }
 
 const MERGE_OPTIONS: OptionFields<MergeOptions<never, never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   ...MERGE_LAWS_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
 };
@@ -91,13 +91,13 @@ export function mergeInvariants<S, T>(options: MergeOptions<S, T>): readonly Che
   });
 }
 
-class MergeReading<S, T> implements Reading {
+class MergeReading<S, T> implements StateObserver {
   states = 0;
   private readonly options: MergeOptions<S, T>;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly latest = new Map<string, { readonly life: number; readonly state: T; readonly text: string }>();
 
-  constructor(options: MergeOptions<S, T>, breaches: Breaches) {
+  constructor(options: MergeOptions<S, T>, breaches: Violations) {
     this.options = options;
     this.breaches = breaches;
   }

@@ -9,7 +9,7 @@ import { checkOptions, renamedTo, type OptionFields } from '../../base/options.t
 import { canonicalJson } from '../../base/json.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { nothingJudged } from '../core/not-evaluated.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 export interface MessageOrderOptions {
@@ -95,7 +95,7 @@ export function messageOrder(given: MessageOrderOptions = {}): Check {
     }
     if (compared === 0) {
       const whose = subscriber === undefined ? '' : ` for ${subscriber}`;
-      return nothingJudged({ name, kind: 'history' }, `no message was published and processed${whose}`);
+      return notEvaluated({ name, kind: 'history' }, `no message was published and processed${whose}`);
     }
     return { ...base, status: 'held', message: `${compared} messages in ${lanes.size} ordering groups` };
   };

@@ -18,13 +18,13 @@ import { instantText, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import { disjointQuorums } from './quorum-intersection.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
-  readNodes,
+  selectedNodes,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /**
@@ -66,7 +66,7 @@ export interface PaxosView {
   readonly compactedTo?: number;
 }
 
-export interface PaxosOptions<S> extends ReadingOptions {
+export interface PaxosOptions<S> extends InvariantOptions {
   /** Returns the promise and the accepted and learned values in a node's state. */
   readonly view: (state: S) => PaxosView;
   /**
@@ -82,7 +82,7 @@ export interface PaxosOptions<S> extends ReadingOptions {
 }
 
 const PAXOS_OPTIONS: OptionFields<PaxosOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   quorum: true,
   prepareQuorum: true,
@@ -153,22 +153,22 @@ interface Acceptor {
   readonly accepted: Map<number, AcceptedValue>;
 }
 
-class PaxosReading<S> implements Reading {
+class PaxosReading<S> implements StateObserver {
   events = 0;
   chosen = 0;
   readonly sizes: string;
   private readonly options: PaxosOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly quorum: number;
   private readonly acceptors = new Map<string, Acceptor>();
   private readonly ledger = new Map<number, Slot>();
 
-  constructor(options: PaxosOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: PaxosOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;
-    const names = readNodes(options, view);
+    const names = selectedNodes(options, view);
     this.quorum = options.quorum ?? Math.floor(names.length / 2) + 1;
     const prepare = options.prepareQuorum ?? this.quorum;
     this.sizes = `${prepare} and ${this.quorum} of ${names.length}`;

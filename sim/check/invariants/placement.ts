@@ -13,12 +13,12 @@ import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** The shard assignment that a node is acting on. */
@@ -29,7 +29,7 @@ export interface ShardView {
   readonly owns: Iterable<string>;
 }
 
-export interface ShardOptions<S> extends ReadingOptions {
+export interface ShardOptions<S> extends InvariantOptions {
   /** Returns the epoch and the shards in a node's state. */
   readonly view: (state: S) => ShardView;
   /**
@@ -40,7 +40,7 @@ export interface ShardOptions<S> extends ReadingOptions {
 }
 
 const SHARD_OPTIONS: OptionFields<ShardOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   shards: true,
 };
@@ -79,14 +79,14 @@ export function shardInvariants<S>(options: ShardOptions<S>): readonly Check[] {
   });
 }
 
-class ShardReading<S> implements Reading {
+class ShardReading<S> implements StateObserver {
   private readonly options: ShardOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly owners = new Map<string, { readonly id: string; readonly at: Micros }>();
   private readonly epochs = new Map<string, { readonly life: number; readonly epoch: number }>();
 
-  constructor(options: ShardOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: ShardOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;
@@ -153,7 +153,7 @@ export interface RingView {
   ownerOf(key: string): string;
 }
 
-export interface RingOptions<S> extends ReadingOptions {
+export interface RingOptions<S> extends InvariantOptions {
   /** Returns the hash ring in a node's state. */
   readonly view: (state: S) => RingView;
   /** The sample keys to check. A few hundred are enough. */
@@ -161,7 +161,7 @@ export interface RingOptions<S> extends ReadingOptions {
 }
 
 const RING_OPTIONS: OptionFields<RingOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   keys: 'a list of keys',
 };
@@ -192,14 +192,14 @@ interface Placed {
   readonly owners: readonly string[];
 }
 
-class RingReading<S> implements Reading {
+class RingReading<S> implements StateObserver {
   private readonly options: RingOptions<S>;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   /** The key placement for each member list. `latest` holds each node's most recent placement. */
   private readonly placed = new Map<string, Placed>();
   private readonly latest = new Map<string, { readonly name: string; readonly placed: Placed }>();
 
-  constructor(options: RingOptions<S>, breaches: Breaches) {
+  constructor(options: RingOptions<S>, breaches: Violations) {
     this.options = options;
     this.breaches = breaches;
   }

@@ -10,14 +10,14 @@
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import { instantText, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
-import { FollowedLog, LogBook, type Entry, type LogView } from './log-trie.ts';
+import { TrackedLog, LogTrie, type Entry, type LogView } from './log-trie.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** The state of a replica that the checks read. */
@@ -40,7 +40,7 @@ export interface PrimaryBackupView {
   readonly durableIndex?: number;
 }
 
-export interface PrimaryBackupOptions<S> extends ReadingOptions {
+export interface PrimaryBackupOptions<S> extends InvariantOptions {
   /**
    * Returns the view of a replica, or undefined while it is not participating: for example, after a restart, before it
    * has learnt its epoch.
@@ -49,7 +49,7 @@ export interface PrimaryBackupOptions<S> extends ReadingOptions {
 }
 
 const PRIMARY_BACKUP_OPTIONS: OptionFields<PrimaryBackupOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
 };
 
@@ -97,21 +97,21 @@ interface Member {
   epoch: number;
   acknowledged: number;
   durable: number;
-  readonly log: FollowedLog;
+  readonly log: TrackedLog;
 }
 
-class PrimaryReading<S> implements Reading {
+class PrimaryReading<S> implements StateObserver {
   acknowledged = 0;
   private readonly options: PrimaryBackupOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
-  private readonly book = new LogBook();
+  private readonly breaches: Violations;
+  private readonly book = new LogTrie();
   private readonly members = new Map<string, Member>();
   private readonly byEpoch = new Map<number, { readonly id: string; readonly since: Micros }>();
   /** For each epoch, the last entry that its primary acknowledged. */
   private readonly last = new Map<number, { readonly entry: Entry; readonly id: string; readonly at: Micros }>();
 
-  constructor(options: PrimaryBackupOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: PrimaryBackupOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;
@@ -135,7 +135,7 @@ class PrimaryReading<S> implements Reading {
     const { id } = node;
     let member = this.members.get(id);
     if (member === undefined) {
-      member = { life: node.life, epoch: -Infinity, acknowledged: 0, durable: 0, log: new FollowedLog(this.book, id) };
+      member = { life: node.life, epoch: -Infinity, acknowledged: 0, durable: 0, log: new TrackedLog(this.book, id) };
       this.members.set(id, member);
     }
     const isReborn = member.life !== node.life;
@@ -212,7 +212,7 @@ class PrimaryReading<S> implements Reading {
   }
 }
 
-export interface ChainOptions<S> extends ReadingOptions {
+export interface ChainOptions<S> extends InvariantOptions {
   /** Returns a replica's log, oldest entry first. Epochs are optional: `termAt` may always return 0. */
   readonly log: (state: S) => LogView;
   /** Returns the names of the replicas that are currently in the chain, head first. */
@@ -220,7 +220,7 @@ export interface ChainOptions<S> extends ReadingOptions {
 }
 
 const CHAIN_OPTIONS: OptionFields<ChainOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   log: "a function from a replica's state to its log",
   chain: 'a function from the view of a run to the names of the replicas in the chain',
 };
@@ -246,15 +246,15 @@ export function chainInvariants<S>(options: ChainOptions<S>): readonly Check[] {
   });
 }
 
-class ChainReading<S> implements Reading {
+class ChainReading<S> implements StateObserver {
   comparisons = 0;
   private readonly options: ChainOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
-  private readonly book = new LogBook();
-  private readonly logs = new Map<string, { life: number; readonly log: FollowedLog }>();
+  private readonly breaches: Violations;
+  private readonly book = new LogTrie();
+  private readonly logs = new Map<string, { life: number; readonly log: TrackedLog }>();
 
-  constructor(options: ChainOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: ChainOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;
@@ -264,7 +264,7 @@ class ChainReading<S> implements Reading {
     if (!isRunning(node)) return;
     let known = this.logs.get(node.id);
     if (known === undefined) {
-      known = { life: node.life, log: new FollowedLog(this.book, node.id) };
+      known = { life: node.life, log: new TrackedLog(this.book, node.id) };
       this.logs.set(node.id, known);
     }
     known.log.follow(this.options.log(node.state as S), 0, this.view.now, known.life !== node.life);

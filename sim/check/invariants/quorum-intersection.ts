@@ -9,7 +9,7 @@ import { wholeNumber } from '../../base/numbers.ts';
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, RunView } from '../core/check.ts';
-import { nothingJudged } from '../core/not-evaluated.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
 import type { Verdict } from '../core/verdict.ts';
 
 /** The replicas that formed the quorum of one operation. */
@@ -96,10 +96,7 @@ export function quorumIntersection(options: QuorumIntersectionOptions): Check {
       };
     }
     if (reads.length === 0 || writes.size === 0)
-      return nothingJudged(
-        { name, kind: 'history' },
-        `no ${reads.length === 0 ? 'read' : 'write'} quorum was recorded`,
-      );
+      return notEvaluated({ name, kind: 'history' }, `no ${reads.length === 0 ? 'read' : 'write'} quorum was recorded`);
     return { ...base, status: 'held', message: `${reads.length} read quorums intersected every earlier write quorum` };
   };
   return {

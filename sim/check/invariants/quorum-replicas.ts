@@ -13,16 +13,16 @@ import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
-  readNodes,
+  selectedNodes,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
-export interface QuorumReplicasOptions<S, T> extends ReadingOptions {
+export interface QuorumReplicasOptions<S, T> extends InvariantOptions {
   /** Returns a replica's durable timestamp for each key, or for each key that may have changed. */
   readonly stamps: (state: S) => Iterable<readonly [key: string, stamp: T]>;
   /**
@@ -46,7 +46,7 @@ export interface QuorumReplicasOptions<S, T> extends ReadingOptions {
 }
 
 const QUORUM_REPLICAS_OPTIONS: OptionFields<QuorumReplicasOptions<never, never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   stamps: "a function from a replica's state to its timestamps",
   compare: true,
   w: true,
@@ -90,10 +90,10 @@ export function quorumReplicaInvariants<S, T>(options: QuorumReplicasOptions<S, 
   });
 }
 
-class QuorumReading<S, T> implements Reading {
+class QuorumReading<S, T> implements StateObserver {
   private readonly options: QuorumReplicasOptions<S, T>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly replicas: ReadonlySet<string>;
   private readonly compare: (a: T, b: T) => number;
   /** The latest timestamp, by replica and key. */
@@ -103,11 +103,11 @@ class QuorumReading<S, T> implements Reading {
   private updates = 0;
   private acknowledged = 0;
 
-  constructor(options: QuorumReplicasOptions<S, T>, view: RunView, breaches: Breaches) {
+  constructor(options: QuorumReplicasOptions<S, T>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;
-    this.replicas = new Set(readNodes(options, view));
+    this.replicas = new Set(selectedNodes(options, view));
     this.compare = options.compare ?? ((a, b) => (a as number) - (b as number));
   }
 

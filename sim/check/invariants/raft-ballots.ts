@@ -5,9 +5,9 @@
 import type { RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { TERMS, VOTES } from './raft-properties.ts';
-import type { Breaches } from './shared-observer.ts';
+import type { Violations } from './shared-observer.ts';
 
-export function judgeBallots(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Breaches): void {
+export function checkBallots(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Violations): void {
   if (!server.isKnown) return;
   const { id } = server;
   // After a restart, compare with the durable state. The server never exposed the rest, so it may lose it.

@@ -7,7 +7,7 @@ import { ancestor, type Entry } from './log-trie.ts';
 import { durableIndexOf, type RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { COMPLETENESS, DURABLE, ELECTION_SAFETY, OWN_TERM, SNAPSHOTS, STATE_MACHINE } from './raft-properties.ts';
-import type { Breaches } from './shared-observer.ts';
+import type { Violations } from './shared-observer.ts';
 
 interface Committed {
   readonly entry: Entry;
@@ -32,7 +32,7 @@ interface Moment {
 }
 
 export class RaftCommits {
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly servers: ReadonlyMap<string, RaftServer>;
   /** The committed entries, by index. */
   private readonly chosen: (Committed | undefined)[] = [];
@@ -40,7 +40,7 @@ export class RaftCommits {
   private latestTerm = 0;
   committed = 0;
 
-  constructor(breaches: Breaches, servers: ReadonlyMap<string, RaftServer>) {
+  constructor(breaches: Violations, servers: ReadonlyMap<string, RaftServer>) {
     this.breaches = breaches;
     this.servers = servers;
   }

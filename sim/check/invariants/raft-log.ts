@@ -1,22 +1,22 @@
 /** Checks the changes to one Raft server's log and indexes, and log matching between servers (§5.3). */
 import { instantText } from '../../base/time.ts';
-import { firstDifference, type Clash, type LogBook } from './log-trie.ts';
+import { firstDifference, type EntryConflict, type LogTrie } from './log-trie.ts';
 import type { RaftServer } from './raft-server.ts';
 import type { RaftView } from './raft-view.ts';
 import { APPEND_ONLY, INDEXES, LOG_MATCHING, STATE_MACHINE } from './raft-properties.ts';
-import type { Breaches } from './shared-observer.ts';
+import type { Violations } from './shared-observer.ts';
 
 /**
  * Checks a server's log after an event. `lost` is the lowest index whose entry was removed or replaced without a
  * restart.
  */
-export function judgeLog(
+export function checkLog(
   server: RaftServer,
   now: RaftView,
   lost: number | undefined,
   isReborn: boolean,
-  book: LogBook,
-  breaches: Breaches,
+  book: LogTrie,
+  breaches: Violations,
 ): void {
   const { id } = server;
   const leads = server.role === 'leader' && now.role === 'leader' && server.term === now.term;
@@ -38,7 +38,7 @@ export function judgeLog(
   judgeIndexes(server, now, isReborn, breaches);
 }
 
-function reportClash({ one, other }: Clash, id: string, breaches: Breaches): void {
+function reportClash({ one, other }: EntryConflict, id: string, breaches: Violations): void {
   const { index, term } = other;
   const differ = one.command === other.command ? firstDifference(one, other) : { one, other };
   const at = differ.one.index;
@@ -53,7 +53,7 @@ function reportClash({ one, other }: Clash, id: string, breaches: Breaches): voi
   });
 }
 
-function judgeIndexes(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Breaches): void {
+function judgeIndexes(server: RaftServer, now: RaftView, isReborn: boolean, breaches: Violations): void {
   const { id } = server;
   const { commitIndex, appliedIndex, snapshotIndex, log } = now;
   const last = Math.max(log.lastIndex, snapshotIndex);

@@ -1,10 +1,10 @@
 /** A copy of a Raft server's state, as of its last event. */
-import { FollowedLog, type LogBook } from './log-trie.ts';
+import { TrackedLog, type LogTrie } from './log-trie.ts';
 import type { RaftRole, RaftView } from './raft-view.ts';
 
 export class RaftServer {
   readonly id: string;
-  readonly log: FollowedLog;
+  readonly log: TrackedLog;
   life: number;
   term = 0;
   role: RaftRole = 'follower';
@@ -18,10 +18,10 @@ export class RaftServer {
   /** False until the server's first event. */
   isKnown = false;
 
-  constructor(id: string, life: number, book: LogBook) {
+  constructor(id: string, life: number, book: LogTrie) {
     this.id = id;
     this.life = life;
-    this.log = new FollowedLog(book, id);
+    this.log = new TrackedLog(book, id);
   }
 
   remember(now: RaftView, life: number): void {

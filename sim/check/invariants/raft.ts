@@ -13,23 +13,23 @@
  */
 import { checkOptions, type OptionFields } from '../../base/options.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
-import { LogBook } from './log-trie.ts';
-import { judgeBallots } from './raft-ballots.ts';
+import { LogTrie } from './log-trie.ts';
+import { checkBallots } from './raft-ballots.ts';
 import { RaftCommits } from './raft-commits.ts';
-import { judgeLog } from './raft-log.ts';
+import { checkLog } from './raft-log.ts';
 import { RaftServer } from './raft-server.ts';
 import { RAFT } from './raft-properties.ts';
 import type { RaftView } from './raft-view.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
-export interface RaftOptions<S> extends ReadingOptions {
+export interface RaftOptions<S> extends InvariantOptions {
   /** Returns the term, role, log and indexes in a server's state. */
   readonly view: (state: S) => RaftView;
   /**
@@ -41,7 +41,7 @@ export interface RaftOptions<S> extends ReadingOptions {
 }
 
 const RAFT_OPTIONS: OptionFields<RaftOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   voters: true,
 };
@@ -64,16 +64,16 @@ export function raftInvariants<S>(options: RaftOptions<S>): readonly Check[] {
   });
 }
 
-class RaftReading<S> implements Reading {
+class RaftReading<S> implements StateObserver {
   readonly counts = { leaders: 0, entries: 0, committed: 0, events: 0 };
   private readonly options: RaftOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
-  private readonly book = new LogBook();
+  private readonly breaches: Violations;
+  private readonly book = new LogTrie();
   private readonly servers = new Map<string, RaftServer>();
   private readonly commits: RaftCommits;
 
-  constructor(options: RaftOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: RaftOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;
@@ -99,8 +99,8 @@ class RaftReading<S> implements Reading {
     const isReborn = server.life !== node.life;
     const at = this.view.now;
     const lost = server.log.follow(now.log, now.snapshotTerm, at, last || isReborn);
-    judgeBallots(server, now, isReborn, this.breaches);
-    judgeLog(server, now, isReborn ? undefined : lost, isReborn, this.book, this.breaches);
+    checkBallots(server, now, isReborn, this.breaches);
+    checkLog(server, now, isReborn ? undefined : lost, isReborn, this.book, this.breaches);
     const commits = now.role === 'leader' && now.commitIndex > server.commitIndex;
     this.commits.judge(server, now, at, isReborn, commits ? this.options.voters?.(node.state as S) : undefined);
     server.remember(now, node.life);

@@ -16,12 +16,12 @@ import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, s, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
 
 /** The number of requests that a limiter has admitted and rejected since it booted. */
@@ -45,7 +45,7 @@ export type RateBound =
       readonly burst: number;
     };
 
-export interface RateLimitOptions<S> extends ReadingOptions {
+export interface RateLimitOptions<S> extends InvariantOptions {
   /** Returns a limiter's counts, either in total or for each subject that it limits, such as a client or a key. */
   readonly counts: (state: S) => LimiterCounts | Iterable<readonly [subject: string, counts: LimiterCounts]>;
   /** The limit to enforce. */
@@ -58,7 +58,7 @@ export interface RateLimitOptions<S> extends ReadingOptions {
 }
 
 const RATE_LIMIT_OPTIONS: OptionFields<RateLimitOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   counts: "a function from a limiter's state to its counts",
   bound: 'a bound: { limit, window } or { rate, burst }',
   across: true,
@@ -164,16 +164,16 @@ interface Followed {
   readonly seen: Map<string, { life: number; admitted: number; refused: number }>;
 }
 
-class LimitReading<S> implements Reading {
+class LimitReading<S> implements StateObserver {
   admitted = 0;
   refused = 0;
   showsRefusals = false;
   private readonly options: RateLimitOptions<S>;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly followed = new Map<string, Followed>();
 
-  constructor(options: RateLimitOptions<S>, view: RunView, breaches: Breaches) {
+  constructor(options: RateLimitOptions<S>, view: RunView, breaches: Violations) {
     this.options = options;
     this.view = view;
     this.breaches = breaches;

@@ -10,11 +10,11 @@ import type { NodeRef } from '../../world/actor.ts';
 import { titleAndId } from '../core/built-in-ids.ts';
 import type { Check, CheckRun, NodeView, RunView } from '../core/check.ts';
 import { nodesOfRoles } from '../core/roles.ts';
-import { nothingJudged } from '../core/not-evaluated.ts';
+import { notEvaluated } from '../core/not-evaluated.ts';
 import type { Verdict, Witness } from '../core/verdict.ts';
 
 /** Selects the nodes whose states a group of invariants reads. */
-export interface ReadingOptions {
+export interface InvariantOptions {
   /**
    * The roles of the nodes to check.
    * @defaultValue All roles.
@@ -32,10 +32,10 @@ export interface ReadingOptions {
   readonly group?: string;
 }
 
-export const READING_OPTIONS: OptionFields<ReadingOptions> = { roles: true, nodes: true, group: true };
+export const INVARIANT_OPTIONS: OptionFields<InvariantOptions> = { roles: true, nodes: true, group: true };
 
 /** The details of a violation of an invariant. */
-export interface Breach {
+export interface Violation {
   readonly sentence: string;
   readonly nodes: readonly string[];
   readonly facts: Readonly<Record<string, unknown>>;
@@ -52,7 +52,7 @@ export interface Breach {
 }
 
 /** Records the first violation of each invariant. */
-export class Breaches {
+export class Violations {
   private readonly view: RunView;
   private readonly first = new Map<string, Witness>();
 
@@ -65,14 +65,14 @@ export class Breaches {
   }
 
   /** Records a violation, unless the invariant already has one. */
-  report(property: string, { sentence, nodes, facts, operations = [], at = this.view.now }: Breach): void {
+  report(property: string, { sentence, nodes, facts, operations = [], at = this.view.now }: Violation): void {
     if (this.first.has(property)) return;
     this.first.set(property, { sentence, at, operations, nodes: [...new Set(nodes)], facts });
   }
 }
 
 /** Observes the nodes during a run, on behalf of a group of invariants. */
-export interface Reading {
+export interface StateObserver {
   /** Called after a watched node has handled an event, crashed or booted. */
   handled(node: NodeView): void;
   /** Called when the run ends, to check the final state. */
@@ -96,14 +96,14 @@ export interface Property<R> {
   open?(reading: R): string | undefined;
 }
 
-export interface SharedReading<R extends Reading> extends ReadingOptions {
-  begin(view: RunView, breaches: Breaches): R;
+export interface SharedObserver<R extends StateObserver> extends InvariantOptions {
+  begin(view: RunView, breaches: Violations): R;
   readonly properties: readonly Property<R>[];
 }
 
 interface Shared<R> {
   readonly reading: R;
-  readonly breaches: Breaches;
+  readonly breaches: Violations;
   /** Whether the state of at least one running node was read. */
   looked: boolean;
   finished: boolean;
@@ -115,7 +115,7 @@ export const isRunning = ({ status }: NodeView): boolean => status === 'up' || s
  * Returns the names of the selected nodes, in creation order.
  * @throws ConfigError if there are none or a name is unknown.
  */
-export function readNodes({ roles, nodes }: ReadingOptions, view: RunView): readonly string[] {
+export function selectedNodes({ roles, nodes }: InvariantOptions, view: RunView): readonly string[] {
   const named = nodes?.map((node) => (typeof node === 'string' ? node : node.id));
   const known = view.nodes.map(({ id }) => id);
   const stranger = named?.find((id) => !known.includes(id));
@@ -133,13 +133,13 @@ export function readNodes({ roles, nodes }: ReadingOptions, view: RunView): read
 }
 
 /** Creates one check per invariant. In each run, the first check to start feeds the shared observer. */
-export function sharedChecks<R extends Reading>(options: SharedReading<R>): readonly Check[] {
+export function sharedChecks<R extends StateObserver>(options: SharedObserver<R>): readonly Check[] {
   const { group } = options;
   // Keyed by run, because a scenario's checks are created once and may be used in several runs.
   const runs = new WeakMap<RunView, Shared<R>>();
   const begun = (view: RunView): (CheckRun['handled'] & object) | undefined => {
     if (runs.has(view)) return undefined;
-    const breaches = new Breaches(view);
+    const breaches = new Violations(view);
     const reading = options.begin(view, breaches);
     const shared = { reading, breaches, looked: false, finished: false };
     runs.set(view, shared);
@@ -155,7 +155,7 @@ export function sharedChecks<R extends Reading>(options: SharedReading<R>): read
       ...titled,
       kind,
       promise,
-      watches: (view) => readNodes(options, view),
+      watches: (view) => selectedNodes(options, view),
       begin(view): CheckRun {
         const handled = begun(view);
         const finish = (): Verdict => verdictOf(property, runs.get(view) as Shared<R>, titled.name, kind);
@@ -165,7 +165,7 @@ export function sharedChecks<R extends Reading>(options: SharedReading<R>): read
   });
 }
 
-function verdictOf<R extends Reading>(
+function verdictOf<R extends StateObserver>(
   property: Property<R>,
   shared: Shared<R>,
   name: string,
@@ -177,7 +177,7 @@ function verdictOf<R extends Reading>(
   const witness = breaches.of(property.name);
   const base = { check: name, kind };
   if (witness !== undefined) return { ...base, status: 'violated', message: witness.sentence, witness };
-  if (!shared.looked) return nothingJudged({ name, kind }, 'no state of a watched node was seen');
+  if (!shared.looked) return notEvaluated({ name, kind }, 'no state of a watched node was seen');
   const open = property.open?.(reading);
   if (open !== undefined) return { ...base, status: 'undecided', message: open };
   return { ...base, status: 'held', message: property.held(reading) };

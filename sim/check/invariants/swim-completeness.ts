@@ -12,15 +12,15 @@ import { ConfigError } from '../../base/errors.ts';
 import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { RunView } from '../core/check.ts';
-import type { Breach } from './shared-observer.ts';
+import type { Violation } from './shared-observer.ts';
 
 /** A duration in the observer's own protocol periods: an integer of at least 1. */
-export interface OwnPeriods {
+export interface ProtocolPeriods {
   readonly periods: number;
 }
 
 /** The detection bound, in either virtual time or protocol periods. */
-export interface NoticeBound {
+export interface DetectionBound {
   readonly within: Micros | undefined;
   readonly periods: number;
   readonly text: string;
@@ -30,7 +30,7 @@ export interface NoticeBound {
  * Parses the `noticedWithin` option.
  * @throws ConfigError if it is invalid.
  */
-export function readNoticeBound(noticedWithin: Duration | OwnPeriods): NoticeBound {
+export function parseDetectionBound(noticedWithin: Duration | ProtocolPeriods): DetectionBound {
   const field = 'swimInvariants.noticedWithin';
   if (typeof noticedWithin !== 'object') {
     const within = parseDuration(noticedWithin, field);
@@ -51,7 +51,7 @@ interface Watcher {
  * One observer's obligation to detect a crash. `period` is its protocol period at the crash. `from` is the start of its
  * time limit, or undefined until it resumes.
  */
-interface Debt {
+interface Obligation {
   readonly period: number;
   from: Micros | undefined;
 }
@@ -59,7 +59,7 @@ interface Debt {
 interface Crash {
   readonly at: Micros;
   /** The observers that have not detected the crash yet. */
-  readonly debts: Map<string, Debt>;
+  readonly debts: Map<string, Obligation>;
   /** The earliest deadline among the observers, in virtual time. */
   due: Micros;
 }
@@ -67,13 +67,13 @@ interface Crash {
 /** Tracks which members have yet to detect each crash. */
 export class Completeness {
   noticed = 0;
-  private readonly bound: NoticeBound;
+  private readonly bound: DetectionBound;
   private readonly view: RunView;
-  private readonly report: (breach: Breach) => void;
+  private readonly report: (breach: Violation) => void;
   /** The open crashes, by the name of the crashed member. */
   private readonly crashes = new Map<string, Crash>();
 
-  constructor(bound: NoticeBound, view: RunView, report: (breach: Breach) => void) {
+  constructor(bound: DetectionBound, view: RunView, report: (breach: Violation) => void) {
     this.bound = bound;
     this.view = view;
     this.report = report;

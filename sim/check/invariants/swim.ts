@@ -16,14 +16,14 @@ import { ordinal } from '../../base/ordinal.ts';
 import { durationText, instantText, parseDuration, type Duration, type Micros } from '../../base/time.ts';
 import type { Check, NodeView, RunView } from '../core/check.ts';
 import {
-  READING_OPTIONS,
+  INVARIANT_OPTIONS,
   isRunning,
   sharedChecks,
-  type Breaches,
-  type Reading,
-  type ReadingOptions,
+  type Violations,
+  type StateObserver,
+  type InvariantOptions,
 } from './shared-observer.ts';
-import { Completeness, readNoticeBound, type NoticeBound, type OwnPeriods } from './swim-completeness.ts';
+import { Completeness, parseDetectionBound, type DetectionBound, type ProtocolPeriods } from './swim-completeness.ts';
 
 /** One member's view of another member. */
 export interface MemberOpinion {
@@ -68,7 +68,7 @@ export interface AccuracyWatch {
   mistake(observer: string, member: string): string | undefined;
 }
 
-export interface SwimOptions<S> extends ReadingOptions {
+export interface SwimOptions<S> extends InvariantOptions {
   /** Returns the incarnation and the membership table in a member's state. */
   readonly view: (state: S) => SwimView;
   /**
@@ -76,7 +76,7 @@ export interface SwimOptions<S> extends ReadingOptions {
    * faults, and the check is of kind `always`. A bound in virtual time assumes accurate clocks, and the check is of
    * kind `eventually`.
    */
-  readonly noticedWithin: Duration | OwnPeriods;
+  readonly noticedWithin: Duration | ProtocolPeriods;
   /**
    * Defines which declarations of death are false positives.
    * @defaultValue Any against a member that is up, except between the first fault and `settle` after the last.
@@ -95,7 +95,7 @@ export interface SwimOptions<S> extends ReadingOptions {
 }
 
 const SWIM_OPTIONS: OptionFields<SwimOptions<never>> = {
-  ...READING_OPTIONS,
+  ...INVARIANT_OPTIONS,
   view: "a function from a node's state to the view that the check reads",
   noticedWithin: 'a duration such as "250ms", or { periods }',
   accuracy: true,
@@ -115,7 +115,7 @@ const COMPLETE = 'every crash is noticed';
  */
 export function swimInvariants<S>(options: SwimOptions<S>): readonly Check[] {
   checkOptions(options, SWIM_OPTIONS, 'swimInvariants');
-  const bound = readNoticeBound(options.noticedWithin);
+  const bound = parseDetectionBound(options.noticedWithin);
   const settle = options.settle === undefined ? bound.within : parseDuration(options.settle, 'swimInvariants.settle');
   const accuracy = options.accuracy ?? outsideFaults(settle ?? 0);
   const allowed = options.falsePositives ?? 0;
@@ -176,7 +176,7 @@ const outsideFaults = (settle: Micros): AccuracyClaim => ({
 });
 
 interface Claims {
-  readonly bound: NoticeBound;
+  readonly bound: DetectionBound;
   readonly accuracy: AccuracyClaim;
   readonly allowed: number;
 }
@@ -189,7 +189,7 @@ interface Observer {
   readonly opinions: Map<string, MemberOpinion>;
 }
 
-class SwimReading<S> implements Reading {
+class SwimReading<S> implements StateObserver {
   changes = 0;
   mistakes = 0;
   excused = 0;
@@ -198,12 +198,12 @@ class SwimReading<S> implements Reading {
   private readonly claims: Claims;
   private readonly accuracy: AccuracyWatch;
   private readonly view: RunView;
-  private readonly breaches: Breaches;
+  private readonly breaches: Violations;
   private readonly observers = new Map<string, Observer>();
   /** The highest incarnation number that each member has had. */
   private readonly highest = new Map<string, number>();
 
-  constructor(options: SwimOptions<S>, claims: Claims, view: RunView, breaches: Breaches) {
+  constructor(options: SwimOptions<S>, claims: Claims, view: RunView, breaches: Violations) {
     this.options = options;
     this.claims = claims;
     this.view = view;

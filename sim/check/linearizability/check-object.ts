@@ -14,7 +14,7 @@ import {
 } from './counterexample.ts';
 import type { ObjectConflict, ObjectModel, Remainder, Settled } from './object-model.ts';
 import { objectWitness } from './object-witness.ts';
-import { budgetOf, judgeObjects, type LinearizabilityResult } from './per-object.ts';
+import { budgetOf, checkObjects, type LinearizabilityResult } from './per-object.ts';
 import { decideBySearch } from './sequential-search.ts';
 import { spanOf, type Span } from './span.ts';
 
@@ -34,7 +34,7 @@ export function checkObject<S>(
     const decision = decide(model, spans, left);
     return { ...decision, witness: () => witnessOf(model, key, own, spans, decision) };
   };
-  return judgeObjects(operations, model.noun, budgetOf(budget), judge, part);
+  return checkObjects(operations, model.noun, budgetOf(budget), judge, part);
 }
 
 /** Returns the operations that constrain the linearization, in invocation order. */

@@ -1,7 +1,7 @@
 /** A min-heap of spans, ordered by completion. */
 import type { Span } from './span.ts';
 
-export class EarliestFirst {
+export class CompletionHeap {
   private readonly heap: Span[] = [];
 
   add(span: Span): void {

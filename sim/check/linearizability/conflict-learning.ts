@@ -20,7 +20,7 @@ import { FOREVER } from './span.ts';
 const FEWEST = 8;
 const MOST = 1024;
 
-export interface Lesson {
+export interface LearningResult {
   /** Whether a new nogood was recorded. */
   readonly isNew: boolean;
   /** The number of search steps that the analysis took. */
@@ -31,12 +31,12 @@ export interface Lesson {
  * Tries to learn a nogood where the search is stuck. `most` limits the search steps of one attempt, and `budget` those
  * of all attempts.
  */
-export function learnNearby(
+export function learnNogood(
   search: IntervalSearch<RegisterStep>,
   valueCount: number,
   most: number,
   budget: number,
-): Lesson {
+): LearningResult {
   const last = search.stuckAt;
   const none = search.windows.classes.map(() => 0);
   let taken = 0;

@@ -10,7 +10,7 @@ import { ConfigError } from '../../base/errors.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Decision } from './counterexample.ts';
 import type { Automaton, Call, ObjectConflict, ObjectModel } from './object-model.ts';
-import type { ObjectWords } from './object-formatter.ts';
+import type { ObjectFormatter } from './object-formatter.ts';
 import { decideBySearch } from './sequential-search.ts';
 import { withoutDeadlines, type Span } from './span.ts';
 import { unitCounterConflict, type UnitConflict } from './unit-counter.ts';
@@ -84,7 +84,7 @@ const betweenUnits = (read: Span, unit: number): ObjectConflict => ({
   sentence: (words) => `${words.subject(read.source)}, which cannot be reached by additions of ${unit}`,
 });
 
-const backwards = (first: Span, second: Span, words: ObjectWords): string =>
+const backwards = (first: Span, second: Span, words: ObjectFormatter): string =>
   `${words.subject(second.source)} although ${words.subject(first.source)} before, and no addition reverses the count`;
 
 function conflictOf({ kind, reads, count, units }: UnitConflict, additions: readonly Span[]): ObjectConflict {

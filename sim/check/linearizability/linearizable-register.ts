@@ -7,7 +7,7 @@
  */
 import type { OptionFields } from '../../base/options.ts';
 import type { Operation } from '../../history/operation.ts';
-import { budgetOf, judgeObjects, type LinearizabilityResult } from './per-object.ts';
+import { budgetOf, checkObjects, type LinearizabilityResult } from './per-object.ts';
 import { decideRegister } from './register-decision.ts';
 import { registerSteps, ValueNumbers } from './register-step.ts';
 import { registerWitness } from './register-witness.ts';
@@ -40,7 +40,7 @@ export const REGISTER_OPTIONS: OptionFields<RegisterOptions> = { initial: true, 
  * @throws ConfigError for an operation that registers do not support, or if the budget is not a positive integer.
  */
 export function checkRegister(operations: readonly Operation[], options: RegisterOptions = {}): LinearizabilityResult {
-  return judgeObjects(operations, 'register', budgetOf(options.budget), (key, part, budget) => {
+  return checkObjects(operations, 'register', budgetOf(options.budget), (key, part, budget) => {
     const values = new ValueNumbers(options.initial);
     const steps = registerSteps(part, values, options.failedCasObserves ?? false);
     const decision = decideRegister(steps, values.size, budget);

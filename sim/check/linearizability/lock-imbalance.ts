@@ -4,14 +4,14 @@
  * others that overlap it is a violation, whatever happened earlier.
  */
 import type { ObjectConflict } from './object-model.ts';
-import type { ObjectWords } from './object-formatter.ts';
+import type { ObjectFormatter } from './object-formatter.ts';
 import type { Span } from './span.ts';
 
 /**
  * Returns the shortest unbalanced window that ends with the last completion, or undefined if there is none. It takes
  * O(n log n).
  */
-export function crowdedWindow(spans: readonly Span[]): ObjectConflict | undefined {
+export function unbalancedWindow(spans: readonly Span[]): ObjectConflict | undefined {
   const last = spans.reduce<Span | undefined>(
     (latest, span) => (span.required && (latest === undefined || span.ret > latest.ret) ? span : latest),
     undefined,
@@ -39,7 +39,7 @@ const crowded = (within: readonly Span[], between: readonly Span[], last: Span):
   sentence: (words) => sentenceOf(within, between, last, words),
 });
 
-function sentenceOf(within: readonly Span[], between: readonly Span[], last: Span, words: ObjectWords): string {
+function sentenceOf(within: readonly Span[], between: readonly Span[], last: Span, words: ObjectFormatter): string {
   const subject = words.subject(last.source);
   const [one, other] = last.source.f === 'acquire' ? ['acquisition', 'release'] : ['release', 'acquisition'];
   const rest = within.filter((span) => span !== last);

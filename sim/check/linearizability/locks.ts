@@ -11,10 +11,10 @@
  * violation (lock-imbalance.ts), or the search decides.
  */
 import { contradictingBlocks, type Block } from './blocks.ts';
-import { crowdedWindow } from './lock-imbalance.ts';
+import { unbalancedWindow } from './lock-imbalance.ts';
 import type { Decision } from './counterexample.ts';
 import type { Call, ObjectConflict, ObjectModel } from './object-model.ts';
-import type { ObjectWords } from './object-formatter.ts';
+import type { ObjectFormatter } from './object-formatter.ts';
 import { decideBySearch } from './sequential-search.ts';
 import { FOREVER, valueKey, type Span } from './span.ts';
 
@@ -32,7 +32,7 @@ export const mutexModel: ObjectModel<boolean> = {
   decide(spans, budget) {
     const owned = decideByBlocks(spans, true);
     if (owned?.status === 'held' || owned?.conflict?.kind === HELD_AT_ONCE) return owned;
-    const conflict = crowdedWindow(spans);
+    const conflict = unbalancedWindow(spans);
     if (conflict !== undefined) return { status: 'violated', steps: 0, conflict };
     return decideBySearch(spans, mutexModel, budget);
   },
@@ -159,7 +159,7 @@ const heldAtOnce = (a: Holding, b: Holding): ObjectConflict => ({
 });
 
 /** Describes when a client held the lock: `c1 from 0.0100 s at the latest to 0.0500 s at least`. */
-function stay({ acquire, release, l, r }: Holding, words: ObjectWords): string {
+function stay({ acquire, release, l, r }: Holding, words: ObjectFormatter): string {
   const { client, completedAt, invokedAt } = acquire.source;
   if (r <= l) {
     const end = release?.source.completedAt ?? completedAt;

@@ -1,8 +1,8 @@
 /** Formats the operations of any object for witness sentences. */
 import type { Operation } from '../../history/operation.ts';
-import { Words } from './value-formatter.ts';
+import { ValueFormatter } from './value-formatter.ts';
 
-export class ObjectWords extends Words {
+export class ObjectFormatter extends ValueFormatter {
   /** The object's key, or a phrase such as `the queue` if it has none. */
   readonly object: string;
   private readonly on: string;

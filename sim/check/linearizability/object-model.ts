@@ -4,7 +4,7 @@
  */
 import type { Operation } from '../../history/operation.ts';
 import type { Conflict, Decision } from './counterexample.ts';
-import type { ObjectWords } from './object-formatter.ts';
+import type { ObjectFormatter } from './object-formatter.ts';
 import type { Span } from './span.ts';
 
 /**
@@ -32,7 +32,7 @@ export interface ObjectConflict extends Conflict {
    * Describes the conflict. `operations` is the object's whole history. If it is absent, the witness says only that no
    * order explains the operations.
    */
-  sentence?(words: ObjectWords, operations: readonly Operation[]): string;
+  sentence?(words: ObjectFormatter, operations: readonly Operation[]): string;
 }
 
 export interface Remainder {

@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Witness } from '../core/verdict.ts';
 import type { FailingPrefix, Trials } from './counterexample.ts';
 import type { ObjectConflict, ObjectModel, Settled } from './object-model.ts';
-import { ObjectWords } from './object-formatter.ts';
+import { ObjectFormatter } from './object-formatter.ts';
 import { explainedPrefix, ORDER_BUDGET } from './linearizable-prefix.ts';
 import { indefiniteReasons, lastEventBefore, realTimeEdges } from './ordering.ts';
 import { searchSequential } from './sequential-search.ts';
@@ -34,7 +34,7 @@ export function objectWitness<S>(violated: ViolatedObject<S>): Witness {
   const conflict = trials.decide(violated.core).conflict ?? prefix.decision.conflict;
   const core = shownSpans(violated.core, conflict);
   const shown = core.map(({ source }) => source);
-  const words = new ObjectWords(model.noun, key, shown);
+  const words = new ObjectFormatter(model.noun, key, shown);
   const legal = legalOutputs(violated);
   const explained =
     prefix.steps.length > MOST_ORDERED
@@ -81,7 +81,7 @@ function shownSpans(core: readonly Span[], conflict: ObjectConflict | undefined)
  * Describes a violation that matches no pattern: the number of operations involved, and the outputs that would have
  * been valid.
  */
-function unexplained(words: ObjectWords, culprit: Operation, shown: number, legal: readonly unknown[]): string {
+function unexplained(words: ObjectFormatter, culprit: Operation, shown: number, legal: readonly unknown[]): string {
   const tried = shown === 1 ? 'but that is impossible' : `but no order of the ${shown} operations shown explains it`;
   const instead =
     legal.length === 0 ? '' : `; it could have returned ${legal.map((value) => words.value(value)).join(' or ')}`;

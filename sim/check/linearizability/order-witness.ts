@@ -26,7 +26,7 @@ interface Replayed {
  * Returns the reason why `order`, a list of operation ids, is not a linearization of `operations`, or undefined if it
  * is one.
  */
-export function refuseOrder(
+export function orderError(
   operations: readonly Operation[],
   order: readonly number[],
   replay: Replay,

@@ -2,7 +2,7 @@
 import type { Operation } from '../../history/operation.ts';
 import type { Edge } from '../core/verdict.ts';
 import type { Span } from './span.ts';
-import type { Words } from './value-formatter.ts';
+import type { ValueFormatter } from './value-formatter.ts';
 
 /** The maximum number of indefinite operations to explain individually. */
 const MOST_INDEFINITE = 8;
@@ -10,7 +10,7 @@ const MOST_INDEFINITE = 8;
 const MOST_ORDERED = 60;
 
 /** Returns the real-time order of the operations, without transitive edges. */
-export function realTimeEdges(all: readonly Span[], words: Words): Edge[] {
+export function realTimeEdges(all: readonly Span[], words: ValueFormatter): Edge[] {
   const core = all.length > MOST_ORDERED ? all.filter(({ required }) => required).slice(-MOST_ORDERED) : all;
   const edges: Edge[] = [];
   for (const a of core) {
@@ -41,7 +41,7 @@ export function lastEventBefore(event: number, operations: readonly Operation[])
 export function indefiniteReasons(
   relevant: readonly Span[],
   named: (op: Operation) => string,
-  words: Words,
+  words: ValueFormatter,
   others: number,
   whyOthers: string,
 ): unknown[] {

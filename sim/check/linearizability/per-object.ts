@@ -20,7 +20,7 @@ export interface LinearizabilityResult {
 }
 
 /** The result for one object. Its witness is computed on demand. */
-export interface JudgedObject {
+export interface ObjectResult {
   readonly status: Status;
   readonly steps: number;
   witness(): Witness;
@@ -40,14 +40,14 @@ export function budgetOf(budget: number | undefined): number {
 }
 
 /** Checks every object in a history. If several are violated, it reports the violation that occurred first. */
-export function judgeObjects(
+export function checkObjects(
   operations: readonly Operation[],
   noun: string,
   budget: number,
-  judge: (key: string, part: readonly Operation[], budget: number) => JudgedObject,
+  judge: (key: string, part: readonly Operation[], budget: number) => ObjectResult,
   partOf: (operation: Operation) => string = ({ key }) => key,
 ): LinearizabilityResult {
-  const violated: [string, JudgedObject][] = [];
+  const violated: [string, ObjectResult][] = [];
   let undecided: string | undefined;
   let steps = 0;
   const objects = objectsOf(operations, partOf);
@@ -83,7 +83,7 @@ function objectsOf(
   return objects;
 }
 
-function earliest(violated: readonly [string, JudgedObject][]): Omit<LinearizabilityResult, 'steps'> {
+function earliest(violated: readonly [string, ObjectResult][]): Omit<LinearizabilityResult, 'steps'> {
   let key = '';
   let first: Witness | undefined;
   for (const [name, object] of violated) {

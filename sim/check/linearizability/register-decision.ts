@@ -1,7 +1,7 @@
 /** Decides one register: by comparing blocks if its values are unique, and by the guided search otherwise. */
 import type { Decision } from './counterexample.ts';
 import { registerSearch } from './guided-search.ts';
-import { learnNearby } from './conflict-learning.ts';
+import { learnNogood } from './conflict-learning.ts';
 import type { RegisterStep } from './register-step.ts';
 import { checkUniqueRegister } from './unique-register.ts';
 import type { UniqueConflict } from './unique-register.ts';
@@ -31,7 +31,7 @@ export function decideRegister(
   for (let limit = portion; ;) {
     const { status, steps: taken, reached } = search.run(Math.min(limit, budget - aside));
     if (status !== 'undecided' || taken + aside >= budget) return { status, steps: taken + aside, reached };
-    const lesson = learnNearby(search, valueCount, portion, budget - aside - taken);
+    const lesson = learnNogood(search, valueCount, portion, budget - aside - taken);
     aside += lesson.steps;
     portion = lesson.isNew ? first : 2 * portion;
     limit = taken + portion;

@@ -3,10 +3,10 @@ import type { Operation } from '../../history/operation.ts';
 import type { Evidence } from './register-evidence.ts';
 import { casArguments } from './register-step.ts';
 import type { RegisterStep, ValueNumbers } from './register-step.ts';
-import { Words } from './value-formatter.ts';
+import { ValueFormatter } from './value-formatter.ts';
 
 /** Describes the operations of one register. */
-export class RegisterWords extends Words {
+export class RegisterFormatter extends ValueFormatter {
   private readonly key: string;
   private readonly values: ValueNumbers;
 

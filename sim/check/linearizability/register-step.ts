@@ -70,7 +70,7 @@ export function casArguments({ id, input }: Pick<Operation, 'input'> & { id?: nu
 }
 
 /** Returns whether the server rejected a compare-and-set because the register held a different value. */
-export const refused = (operation: Operation): boolean =>
+export const isRejectedCas = (operation: Operation): boolean =>
   operation.outcome === 'fail' && (operation.output === PRECONDITION_FAILED || operation.error === PRECONDITION_FAILED);
 
 /**
@@ -113,7 +113,7 @@ function registerStep(
       const [a, b] = casArguments(operation);
       const from = values.of(a);
       if (operation.outcome === 'fail') {
-        if (!failedCasObserves || !refused(operation)) return undefined;
+        if (!failedCasObserves || !isRejectedCas(operation)) return undefined;
         return stepOf('mismatch', from, NOTHING, { ...common, ret: operation.completed, required: true });
       }
       const to = values.of(b);

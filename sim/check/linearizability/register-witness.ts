@@ -13,7 +13,7 @@ import { evidenceAgainst, provingIds } from './register-evidence.ts';
 import type { Evidence } from './register-evidence.ts';
 import { withoutSuperseded } from './conflict-learning.ts';
 import { registerReduction } from './register-reduction.ts';
-import { RegisterWords } from './register-formatter.ts';
+import { RegisterFormatter } from './register-formatter.ts';
 import { INITIAL, NOTHING } from './register-step.ts';
 import type { RegisterStep, ValueNumbers } from './register-step.ts';
 import type { UniqueConflict } from './unique-register.ts';
@@ -42,7 +42,7 @@ export function registerWitness(register: ViolatedRegister): Witness {
   const core = withoutSuperseded(coreOf(prefix, evidence && provingIds(culprit, evidence), trials));
   const legal = legalValues(prefix, trials);
   const shown = shownOperations(core, evidence);
-  const words = new RegisterWords(key, values, shown);
+  const words = new RegisterFormatter(key, values, shown);
   const mandatory = core.filter((step) => step.required).map((step) => step.source.id);
   const explained = explainedPrefix(prefix, trials.reduction, (part) =>
     searchRegister(part, values.size, ORDER_BUDGET),
@@ -103,7 +103,7 @@ function legalValues(prefix: RegisterPrefix, trials: RegisterTrials): number[] {
 }
 
 /** Returns the real-time edges, plus a reads-from edge for each value that has a single writer. */
-function edgesOf(core: readonly RegisterStep[], words: RegisterWords): Edge[] {
+function edgesOf(core: readonly RegisterStep[], words: RegisterFormatter): Edge[] {
   const edges = realTimeEdges(core, words);
   for (const reader of core) {
     if (!reader.required || reader.from === NOTHING || reader.kind === 'mismatch') continue;
@@ -117,7 +117,7 @@ function edgesOf(core: readonly RegisterStep[], words: RegisterWords): Edge[] {
 }
 
 /** Returns the edge that the evidence proves: the culprit must precede the step that shows the newer value. */
-function replacements(culprit: RegisterStep, evidence: Evidence | undefined, words: RegisterWords): Edge[] {
+function replacements(culprit: RegisterStep, evidence: Evidence | undefined, words: RegisterFormatter): Edge[] {
   if (evidence === undefined) return [];
   const by = evidence.kind === 'lost-cas' ? evidence.cas : 'newer' in evidence ? evidence.newer : undefined;
   if (by === undefined) return [];
@@ -127,7 +127,7 @@ function replacements(culprit: RegisterStep, evidence: Evidence | undefined, wor
 }
 
 /** Explains why the operations with an unknown outcome cannot resolve the violation. */
-function indefiniteOf({ steps, culprit }: RegisterPrefix, words: RegisterWords): unknown[] {
+function indefiniteOf({ steps, culprit }: RegisterPrefix, words: RegisterFormatter): unknown[] {
   const open = steps.filter((step) => !step.required);
   const ofValue = open.filter((step) => step.to === culprit.from);
   const others = `they write values other than ${words.assigned(culprit.from)}, so they cannot explain it`;

@@ -11,7 +11,7 @@
  * has no deadline and need not be used. An addition that completed before the window of its slot, or before the last
  * read, is a violation if it is still unused.
  */
-import { EarliestFirst } from './completion-heap.ts';
+import { CompletionHeap } from './completion-heap.ts';
 import { FOREVER, type Span } from './span.ts';
 
 /** A read, with the number of units that it returned. */
@@ -44,7 +44,7 @@ export function unitCounterConflict(additions: readonly Span[], reads: readonly 
   const most = byUnits.at(-1)?.units ?? 0;
   if (most > additions.length) return missing(byUnits, additions.length, most);
   const deadline = firstCompletions(byUnits);
-  const open = new EarliestFirst();
+  const open = new CompletionHeap();
   let next = 0;
   let passed = 0;
   let latest: Span | undefined;

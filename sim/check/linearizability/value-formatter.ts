@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 /** Values longer than this number of characters are truncated. */
 const LONGEST_VALUE = 40;
 
-export class Words {
+export class ValueFormatter {
   private readonly decimals: number;
 
   /** `operations` are those that will be described. Times get enough decimals to distinguish their events. */

@@ -12,7 +12,7 @@ import type { PairAnomaly } from './update-anomalies.ts';
 /** Values longer than this number of characters are truncated. A list keeps its end. */
 const LONGEST = 40;
 
-export class TransactionWords {
+export class AnomalyFormatter {
   private readonly transactions: readonly Transaction[];
   private readonly keys: readonly KeyHistory[];
 

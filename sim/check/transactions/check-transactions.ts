@@ -19,9 +19,9 @@ import { implies, LEVELS, refutedBy, weakestOf } from './levels.ts';
 import type { Level } from './levels.ts';
 import { observe, TRANSACTION_OPTIONS } from './observations.ts';
 import { possibleOrders } from './possible-orders.ts';
-import { smallestPart } from './minimal-subset.ts';
+import { minimalSubset } from './minimal-subset.ts';
 import type { Observations, ReadAnomaly, ReadAnomalyName, TransactionOptions } from './observations.ts';
-import { TransactionWords } from './anomaly-formatter.ts';
+import { AnomalyFormatter } from './anomaly-formatter.ts';
 import { transactionsOf } from './transaction.ts';
 import { pairAnomalies } from './update-anomalies.ts';
 import type { PairAnomaly } from './update-anomalies.ts';
@@ -109,7 +109,7 @@ function inNoOrder(
   level: Level,
   options: TransactionOptions,
 ): IsolationResult {
-  const part = smallestPart(
+  const part = minimalSubset(
     operations.filter(({ f }) => f === 'txn'),
     level,
     options,
@@ -121,7 +121,7 @@ function inNoOrder(
   const inPart = judged(observations, level);
   const told = inPart.result.status === 'violated' ? inPart.result : inSomeOrder(observations, inPart, level, options);
   if (told?.witness !== undefined) return { ...told, ...common };
-  const words = new TransactionWords(transactions, [...keys.values()]);
+  const words = new AnomalyFormatter(transactions, [...keys.values()]);
   const sentence = `no order of these ${transactions.length} transactions explains what they read`;
   const witness = witnessOf(
     transactions.map(({ index }) => index),
@@ -146,7 +146,7 @@ function judged(observations: Observations, level: Level): Judged {
     return { result, unordered: [] };
   }
   const { graph, keys, unordered, loose } = dependenciesOf(observations);
-  const words = new TransactionWords(transactions, keys);
+  const words = new AnomalyFormatter(transactions, keys);
   const anomalies = [
     ...firstOfEach(observations.anomalies).map((anomaly) => readAnomaly(anomaly, observations, words)),
     ...pairAnomalies(observations).map((anomaly) => pairAnomaly(anomaly, observations, words)),
@@ -265,7 +265,7 @@ function witnessOf(
   indexes: readonly number[],
   sentence: string,
   { transactions }: Observations,
-  words: TransactionWords,
+  words: AnomalyFormatter,
   facts: Readonly<Record<string, unknown>>,
 ): Witness {
   const distinct = [...new Set(indexes)].toSorted((a, b) => a - b);
@@ -279,7 +279,7 @@ function witnessOf(
   };
 }
 
-function readAnomaly(anomaly: ReadAnomaly, observations: Observations, words: TransactionWords): Anomaly {
+function readAnomaly(anomaly: ReadAnomaly, observations: Observations, words: AnomalyFormatter): Anomaly {
   const { name, key, reader, other, value } = anomaly;
   const witness = witnessOf(
     other === undefined ? [reader] : [reader, other],
@@ -292,7 +292,7 @@ function readAnomaly(anomaly: ReadAnomaly, observations: Observations, words: Tr
   return { name, refutes: [anomaly.isMisplaced === true ? 'read uncommitted' : READ_REFUTES[name]], witness };
 }
 
-function pairAnomaly(anomaly: PairAnomaly, observations: Observations, words: TransactionWords): Anomaly {
+function pairAnomaly(anomaly: PairAnomaly, observations: Observations, words: AnomalyFormatter): Anomaly {
   const { name, key, first, second } = anomaly;
   const witness = witnessOf([first, second], words.pair(anomaly), observations, words, { kind: name, key });
   return {
@@ -302,7 +302,7 @@ function pairAnomaly(anomaly: PairAnomaly, observations: Observations, words: Tr
   };
 }
 
-function cycleAnomaly(cycle: Cycle, observations: Observations, words: TransactionWords): Anomaly {
+function cycleAnomaly(cycle: Cycle, observations: Observations, words: AnomalyFormatter): Anomaly {
   const name = `${cycle.name}${cycle.order}`;
   const edges = cycle.edges.map((edge) => words.edge(edge));
   const witness = witnessOf(

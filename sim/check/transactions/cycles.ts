@@ -10,7 +10,7 @@
  * A search with an edge budget then finds one short cycle of each kind. It finds a cycle even if the budget is too
  * small to find the shortest.
  */
-import { components, follow, KINDS, maskOf, WayFinder } from './typed-graph.ts';
+import { components, follow, KINDS, maskOf, PathFinder } from './typed-graph.ts';
 import type { Kind, TypedGraph, Walk } from './typed-graph.ts';
 
 export type CycleName = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item' | 'G2';
@@ -92,7 +92,7 @@ function cyclesLike(graph: TypedGraph, pattern: Pattern, extra: readonly Kind[])
   const through = maskOf([...pattern.through, ...extra]);
   const candidates = candidateEdges(graph, walk, component, through);
   if (candidates.length === 0) return [];
-  const finder = new WayFinder(graph, BUDGET);
+  const finder = new PathFinder(graph, BUDGET);
   const shortest = shortestThrough(graph, finder, walk, component, candidates);
   const cycles = shortest === undefined ? [] : [shortest];
   if (!pattern.layered) return cycles;
@@ -101,7 +101,7 @@ function cyclesLike(graph: TypedGraph, pattern: Pattern, extra: readonly Kind[])
   const whole = { mask: walk.mask, layered: false };
   const single = shortestThrough(
     graph,
-    new WayFinder(graph, BUDGET),
+    new PathFinder(graph, BUDGET),
     plain,
     components(graph, whole),
     candidates.filter(({ state }) => state < graph.size),
@@ -138,7 +138,7 @@ function candidateEdges(graph: TypedGraph, walk: Walk, component: Int32Array, th
 /** Returns the shortest cycle through one of the candidates that the budget allows to be found. */
 function shortestThrough(
   graph: TypedGraph,
-  finder: WayFinder,
+  finder: PathFinder,
   walk: Walk,
   component: Int32Array,
   candidates: readonly Candidate[],

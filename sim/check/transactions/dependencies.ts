@@ -9,7 +9,7 @@
  * Where many transactions precede many others (readers before unread writes, or completions before later invocations),
  * an auxiliary node keeps the number of edges linear.
  */
-import { grouped } from '../consistency/group-by.ts';
+import { groupBy } from '../consistency/group-by.ts';
 import type { KeyHistory } from './key-history.ts';
 import type { Observations } from './observations.ts';
 import { nameOfValue } from './transaction.ts';
@@ -107,7 +107,7 @@ function addLatecomers(
 /** Adds the edges for a register whose version order is not given. Returns whether the inferred order is complete. */
 function addInferred(graph: TypedGraph, key: KeyHistory, topic: number, { committed }: Observations): boolean {
   const all = [...new Set(key.writers.values())].filter((writer) => committed[writer] === 1);
-  const overwriters = grouped(
+  const overwriters = groupBy(
     all.filter((writer) => key.overwrote.has(writer)),
     (writer) => nameOfVersion(key.overwrote.get(writer)),
   );

@@ -1,7 +1,7 @@
 /** Isolation levels as scenario checks. They consider `txn` operations and ignore all others. */
 import { checkOptions } from '../../base/options.ts';
 import type { Check } from '../core/check.ts';
-import { noneAnswered, nothingJudged } from '../core/not-evaluated.ts';
+import { noneSucceeded, notEvaluated } from '../core/not-evaluated.ts';
 import { checkTransactions } from './check-transactions.ts';
 import type { Level } from './levels.ts';
 import { TRANSACTION_OPTIONS, type TransactionOptions } from './observations.ts';
@@ -19,7 +19,7 @@ export function isolation(level: Level, options: TransactionOptions = {}): Check
     begin: (view) => ({
       finish() {
         if (!view.operations.some(({ f }) => f === 'txn'))
-          return nothingJudged({ name: level, kind: 'history' }, noneAnswered(['txn'], view.operations));
+          return notEvaluated({ name: level, kind: 'history' }, noneSucceeded(['txn'], view.operations));
         const { status, message, witness, weakest, refuted } = checkTransactions(view.operations, level, options);
         const facts = { ...witness?.facts, weakest, refuted };
         return {

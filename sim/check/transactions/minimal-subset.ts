@@ -18,7 +18,7 @@ interface Step {
  * Removes whatever the violation does not need: first whole transactions, then micro-operations. Removing a write also
  * removes all reads of it, so any order that explains the history explains the subset too.
  */
-export function smallestPart(
+export function minimalSubset(
   operations: readonly Operation[],
   level: Level,
   options: TransactionOptions,

@@ -190,7 +190,7 @@ function close(root: number, open: number[], component: Int32Array, found: numbe
 }
 
 /** Finds shortest paths by breadth-first search, with one edge budget for all searches. Link edges have length zero. */
-export class WayFinder {
+export class PathFinder {
   private readonly graph: TypedGraph;
   private readonly stamp: Int32Array;
   private readonly via: Int32Array;

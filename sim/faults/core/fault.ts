@@ -16,7 +16,7 @@ import type { NetworkFault } from '../kinds/network.ts';
 import type { NodeFault } from '../kinds/node.ts';
 import type { PlaceFault } from '../kinds/place.ts';
 import type { ReleaseFault } from '../kinds/release.ts';
-import type { Alike } from '../schemas/same-type.ts';
+import type { SameFields } from '../schemas/same-type.ts';
 import { clockFaults } from '../schemas/clock.ts';
 import { diskFaults } from '../schemas/disk.ts';
 import { loadFaults } from '../schemas/load.ts';
@@ -110,7 +110,7 @@ export function parseFault(value: unknown, field: string): Fault {
   }
   const result = v.safeParse(faultSchema, given, { abortEarly: true });
   if (!result.success) refuse(field, form, result.issues[0]);
-  const fault: Fault = result.output satisfies Alike<Types, Schemas>;
+  const fault: Fault = result.output satisfies SameFields<Types, Schemas>;
   if (fault.stays === true && fault.for !== undefined) {
     throw new ConfigError(`${field}.stays`, true, 'a fault without `for`, because `stays` means that it never ends');
   }

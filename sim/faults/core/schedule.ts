@@ -3,7 +3,7 @@ import { ConfigError } from '../../base/errors.ts';
 import type { Micros } from '../../base/time.ts';
 import { parseFault, type Fault } from './fault.ts';
 import { faultJson } from './fault-json.ts';
-import { checkTargets, type Known } from './targets.ts';
+import { checkTargets, type KnownTargets } from './targets.ts';
 
 export { faultText, wholeFaultText } from './fault-text.ts';
 export { targetsOf } from './targets.ts';
@@ -41,7 +41,7 @@ function arrange(faults: readonly Fault[]): FaultSchedule {
  * be in it.
  * @throws ConfigError that names the invalid field by its position in the input, such as `faults[2].groups[0][1]`.
  */
-export function parseSchedule(json: unknown, known?: Known): FaultSchedule {
+export function parseSchedule(json: unknown, known?: KnownTargets): FaultSchedule {
   if (!Array.isArray(json)) throw new ConfigError('faults', json, 'a list of faults');
   const faults = Array.from(json as unknown[], (value, i) => parseFault(value, `faults[${i}]`));
   if (known !== undefined) faults.forEach((fault, i) => checkTargets(fault, `faults[${i}]`, known));

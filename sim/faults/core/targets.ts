@@ -4,21 +4,21 @@ import type { Fault } from './fault.ts';
 import { hint } from '../../base/nearest.ts';
 
 /** The name and location of a node, which faults use to target it. */
-export interface Place {
+export interface NodeLocation {
   readonly id: string;
   readonly zone: string;
   readonly region: string;
 }
 
 /** The names of the nodes, zones and regions that faults may target. */
-export interface Known {
+export interface KnownTargets {
   readonly nodes: readonly string[];
   readonly zones: readonly string[];
   readonly regions: readonly string[];
 }
 
 /** Collects the names of the nodes, zones and regions, in order of first appearance. */
-export const knownFrom = (places: readonly Place[]): Known => ({
+export const knownTargets = (places: readonly NodeLocation[]): KnownTargets => ({
   nodes: places.map(({ id }) => id),
   zones: [...new Set(places.map(({ zone }) => zone))],
   regions: [...new Set(places.map(({ region }) => region))],
@@ -57,7 +57,7 @@ const oneOf = (names: readonly string[]): string =>
  * Checks that all of a fault's targets exist. `field` is the fault's name in error messages.
  * @throws ConfigError if a target is unknown.
  */
-export function checkTargets(fault: Fault, field: string, known: Known): void {
+export function checkTargets(fault: Fault, field: string, known: KnownTargets): void {
   for (const { what, field: part, name } of mentions(fault)) {
     const names = known[`${what}s`];
     if (names.includes(name)) continue;
@@ -66,7 +66,7 @@ export function checkTargets(fault: Fault, field: string, known: Known): void {
 }
 
 /** Returns the nodes that a zone or region outage affects. */
-export const nodesInside = <T extends Place>(
+export const nodesInside = <T extends NodeLocation>(
   fault: { zone?: string; region?: string | undefined },
   places: readonly T[],
 ): T[] =>
@@ -80,7 +80,7 @@ export const nodesInside = <T extends Place>(
  * Returns the distinct names of the nodes that a fault targets. If `places` is given, this includes the nodes selected
  * by a zone, a region, or '*' in `nodes` and `groups`.
  */
-export function targetsOf(fault: Fault, places: readonly Place[] = []): string[] {
+export function targetsOf(fault: Fault, places: readonly NodeLocation[] = []): string[] {
   const names = mentions(fault).flatMap(({ what, name }) => (what === 'node' ? [name] : []));
   if (fault.kind === 'zone-outage' || fault.kind === 'region-outage')
     names.push(...nodesInside(fault, places).map(({ id }) => id));

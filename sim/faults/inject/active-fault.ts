@@ -10,7 +10,7 @@ import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
 import { faultText } from '../core/fault-text.ts';
 
-export class InForce {
+export class ActiveFault {
   readonly world: World;
   readonly id: string;
   readonly effect: Effect;

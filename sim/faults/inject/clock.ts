@@ -2,15 +2,15 @@
 import type { Node } from '../../world/node.ts';
 import type { ClockFace } from '../../world/node-clock.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 
 /**
  * Injects a clock fault. The effect is registered before the clock changes and removed after it changes back, so that
  * rescheduled timers count as effects of the fault.
  */
-export function bendClock(
+export function injectClockFault(
   fault: FaultOf<'clock-offset' | 'clock-step' | 'clock-drift' | 'clock-freeze' | 'ntp-loss'>,
-  force: InForce,
+  force: ActiveFault,
   node: Node,
 ): void {
   const { clock } = node;
@@ -44,7 +44,7 @@ export function bendClock(
   }
 }
 
-function bendBoth(force: InForce, node: Node, bend: () => void, straighten: () => void): void {
+function bendBoth(force: ActiveFault, node: Node, bend: () => void, straighten: () => void): void {
   const { wallEffects, monotonicEffects } = node.clock;
   wallEffects.push(force.effect);
   monotonicEffects.push(force.effect);
@@ -56,7 +56,7 @@ function bendBoth(force: InForce, node: Node, bend: () => void, straighten: () =
   });
 }
 
-function freeze(force: InForce, node: Node, face: ClockFace): void {
+function freeze(force: ActiveFault, node: Node, face: ClockFace): void {
   const { clock } = node;
   const effects = face === 'wall' ? clock.wallEffects : clock.monotonicEffects;
   effects.push(force.effect);

@@ -2,12 +2,12 @@
 import type { Disk } from '../../world/disk.ts';
 import type { Node } from '../../world/node.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 import type { Factors } from './outages.ts';
 
 type DiskFault = FaultOf<'disk-slow' | 'disk-full' | 'fsync-fail' | 'lost-writes' | 'torn-write' | 'bit-rot'>;
 
-export function harmDisk(fault: DiskFault, force: InForce, node: Node, factors: Factors<Disk>): void {
+export function injectDiskFault(fault: DiskFault, force: ActiveFault, node: Node, factors: Factors<Disk>): void {
   const { effect, id } = force;
   if (fault.kind === 'bit-rot') {
     // A node that has never used its disk has no records to corrupt.

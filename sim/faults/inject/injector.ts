@@ -15,18 +15,18 @@ import type { Effect } from '../../world/effect.ts';
 import type { Node } from '../../world/node.ts';
 import type { World } from '../../world/world.ts';
 import type { Fault } from '../core/fault.ts';
-import { InForce } from './active-fault.ts';
-import { bendClock } from './clock.ts';
-import { harmDisk } from './disk.ts';
-import { brownOut, loadNodes } from './load.ts';
-import { bendLinks, cutOff } from './network.ts';
-import { makeNoise } from './noisy-neighbour.ts';
-import { breakDown, hitNode, hitTogether, holdDown } from './node.ts';
-import { checkVersion, spread } from './release.ts';
+import { ActiveFault } from './active-fault.ts';
+import { injectClockFault } from './clock.ts';
+import { injectDiskFault } from './disk.ts';
+import { injectBrownOut, injectLoadFault } from './load.ts';
+import { injectNetworkFault, isolateNodes } from './network.ts';
+import { injectNoisyNeighbour } from './noisy-neighbour.ts';
+import { injectBreakdowns, injectNodeFault, injectCorrelated, holdDown } from './node.ts';
+import { checkVersion, injectBadVersion } from './release.ts';
 import { Factors, Outages } from './outages.ts';
 import { schedule, type FaultSchedule } from '../core/schedule.ts';
-import { Sightings } from './phase-coverage.ts';
-import { checkTargets, knownFrom, nodesInside } from '../core/targets.ts';
+import { PhaseCoverage } from './phase-coverage.ts';
+import { checkTargets, knownTargets, nodesInside } from '../core/targets.ts';
 
 interface Counted extends Effect {
   readonly id: string;
@@ -43,7 +43,7 @@ export class Injector {
   readonly cpus = new Factors<Cpu>();
   readonly disks = new Factors<Disk>();
   /** The phases that nodes were in when faults started and ended. */
-  readonly sightings: Sightings;
+  readonly sightings: PhaseCoverage;
   private armed = false;
 
   /**
@@ -55,8 +55,8 @@ export class Injector {
     this.planned = schedule(planned);
     this.counts = this.planned.map(({ id }) => ({ id, count: 0 }));
     this.outages = new Outages(world);
-    this.sightings = new Sightings(world);
-    const known = knownFrom(world.nodes);
+    this.sightings = new PhaseCoverage(world);
+    const known = knownTargets(world.nodes);
     for (const [i, fault] of this.planned.entries()) {
       checkTargets(fault, `faults[${i}]`, known);
       if (fault.kind === 'zone-outage' && nodesInside(fault, world.nodes).length === 0) {
@@ -89,7 +89,7 @@ export class Injector {
   private begin(fault: Fault, effect: Effect): void {
     const { world, sightings } = this;
     sightings.look(fault);
-    const force = new InForce(world, fault, effect);
+    const force = new ActiveFault(world, fault, effect);
     this.apply(fault, force);
     this.tellObservers();
     if (fault.for === undefined || fault.at + fault.for >= NEVER) return;
@@ -106,7 +106,7 @@ export class Injector {
     for (const observer of this.world.observers) observer.disturbed?.();
   }
 
-  private apply(fault: Fault, force: InForce): void {
+  private apply(fault: Fault, force: ActiveFault): void {
     const { world, outages } = this;
     const node = (): Node => world.named((fault as { node: string }).node);
     const all = (names: readonly string[]): readonly Node[] => names.map((name) => world.named(name));
@@ -119,38 +119,38 @@ export class Injector {
       case 'stall':
       case 'slow':
       case 'destroy':
-        return hitNode(fault, force, node(), outages, this.cpus);
+        return injectNodeFault(fault, force, node(), outages, this.cpus);
       case 'isolate':
-        return cutOff(force, [node()]);
+        return isolateNodes(force, [node()]);
       case 'zone-outage':
       case 'region-outage':
         return this.takeOut(force, nodesInside(fault, world.nodes), fault.mode);
       case 'correlated':
-        return hitTogether(fault, force, all(fault.nodes), outages);
+        return injectCorrelated(fault, force, all(fault.nodes), outages);
       case 'breakdowns':
-        return breakDown(fault, force, all(fault.nodes), outages);
+        return injectBreakdowns(fault, force, all(fault.nodes), outages);
       case 'noisy-neighbour':
-        return makeNoise(fault, force, all(fault.nodes), this);
+        return injectNoisyNeighbour(fault, force, all(fault.nodes), this);
       case 'traffic-spike':
       case 'hot-key':
-        return loadNodes(fault, force, fault.nodes === '*' ? world.nodes : all(fault.nodes));
+        return injectLoadFault(fault, force, fault.nodes === '*' ? world.nodes : all(fault.nodes));
       case 'bad-version':
-        return spread(fault, force, fault.nodes === '*' ? world.nodes : all(fault.nodes), this);
+        return injectBadVersion(fault, force, fault.nodes === '*' ? world.nodes : all(fault.nodes), this);
       case 'brown-out':
-        return brownOut(fault, force, node(), this.cpus);
+        return injectBrownOut(fault, force, node(), this.cpus);
       case 'clock-offset':
       case 'clock-step':
       case 'clock-drift':
       case 'clock-freeze':
       case 'ntp-loss':
-        return bendClock(fault, force, node());
+        return injectClockFault(fault, force, node());
       case 'disk-slow':
       case 'disk-full':
       case 'fsync-fail':
       case 'lost-writes':
       case 'torn-write':
       case 'bit-rot':
-        return harmDisk(fault, force, node(), this.disks);
+        return injectDiskFault(fault, force, node(), this.disks);
       case 'partition':
       case 'partition-one-way':
       case 'partition-partial':
@@ -164,14 +164,14 @@ export class Injector {
       case 'reorder':
       case 'bandwidth':
       case 'node-bandwidth':
-        return bendLinks(fault, force);
+        return injectNetworkFault(fault, force);
       default:
         return unreachable(fault);
     }
   }
 
-  private takeOut(force: InForce, nodes: readonly Node[], mode: 'crash' | 'isolate'): void {
-    if (mode === 'isolate') cutOff(force, nodes);
+  private takeOut(force: ActiveFault, nodes: readonly Node[], mode: 'crash' | 'isolate'): void {
+    if (mode === 'isolate') isolateNodes(force, nodes);
     else for (const node of nodes) holdDown(force, node, this.outages);
   }
 }

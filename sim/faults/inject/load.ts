@@ -2,11 +2,15 @@
 import type { Brownout, Node } from '../../world/node.ts';
 import type { Cpu } from '../../world/cpu.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 import { slowCpu } from './node.ts';
 import type { Factors } from './outages.ts';
 
-export function loadNodes(fault: FaultOf<'traffic-spike' | 'hot-key'>, force: InForce, nodes: readonly Node[]): void {
+export function injectLoadFault(
+  fault: FaultOf<'traffic-spike' | 'hot-key'>,
+  force: ActiveFault,
+  nodes: readonly Node[],
+): void {
   const { effect } = force;
   for (const node of nodes) {
     if (fault.kind === 'traffic-spike') force.join(node.load.spikes, { factor: fault.factor, effect });
@@ -14,7 +18,12 @@ export function loadNodes(fault: FaultOf<'traffic-spike' | 'hot-key'>, force: In
   }
 }
 
-export function brownOut(fault: FaultOf<'brown-out'>, force: InForce, node: Node, factors: Factors<Cpu>): void {
+export function injectBrownOut(
+  fault: FaultOf<'brown-out'>,
+  force: ActiveFault,
+  node: Node,
+  factors: Factors<Cpu>,
+): void {
   const brownout: Brownout = { probability: fault.probability, random: force.stream(node), effect: force.effect };
   force.join(node.brownouts, brownout);
   node.reconsider();

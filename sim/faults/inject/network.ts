@@ -4,12 +4,12 @@ import { breakConnections } from '../../world/broken-connection.ts';
 import type { Condition, Disturbance } from '../../world/link.ts';
 import type { Node } from '../../world/node.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 
 type Applies = Condition['applies'];
 
 /** Applies a disturbance to links until the fault ends. Returns a function that removes it earlier. */
-function impose(force: InForce, disturbance: Disturbance, applies: Applies): () => void {
+function impose(force: ActiveFault, disturbance: Disturbance, applies: Applies): () => void {
   const { network } = force.world;
   const condition: Condition = { name: force.id, disturbance, effect: force.effect, applies };
   network.impose(condition);
@@ -46,7 +46,7 @@ function acrossPairs(pairs: FaultOf<'partition-partial'>['pairs']): Applies {
 }
 
 /** Partitions these nodes from all others. They can still reach each other. */
-export function cutOff(force: InForce, nodes: readonly Node[]): void {
+export function isolateNodes(force: ActiveFault, nodes: readonly Node[]): void {
   const inside = new Set(nodes);
   impose(force, DROP, (from, to) => inside.has(from) !== inside.has(to));
 }
@@ -55,11 +55,11 @@ export function cutOff(force: InForce, nodes: readonly Node[]): void {
  * Calls `stop` before the node sends a message to another node. Messages sent while the node is paused are held until
  * it resumes.
  */
-export function stopBeforeSending(force: InForce, node: Node, stop: () => void): void {
+export function stopBeforeSending(force: ActiveFault, node: Node, stop: () => void): void {
   impose(force, { kind: 'stop', stop }, (from) => from === node);
 }
 
-function flap(fault: FaultOf<'flapping'>, force: InForce): void {
+function flap(fault: FaultOf<'flapping'>, force: ActiveFault): void {
   const applies = acrossGroups(fault.groups);
   let lift = (): void => undefined;
   force.atEnd(() => lift());
@@ -101,7 +101,7 @@ type NetworkFault =
   | FaultOf<'connection-reset' | 'node-bandwidth'>
   | FaultOf<'partition' | 'partition-one-way' | 'partition-partial' | 'flapping' | 'clog'>;
 
-export function bendLinks(fault: NetworkFault, force: InForce): void {
+export function injectNetworkFault(fault: NetworkFault, force: ActiveFault): void {
   switch (fault.kind) {
     case 'partition':
       impose(force, DROP, acrossGroups(fault.groups));
@@ -130,7 +130,7 @@ export function bendLinks(fault: NetworkFault, force: InForce): void {
 }
 
 /** Creates one shared bandwidth limit for the node's outgoing traffic, and one for its incoming traffic. */
-function shareWires({ node, bytesPerSecond }: FaultOf<'node-bandwidth'>, force: InForce): void {
+function shareWires({ node, bytesPerSecond }: FaultOf<'node-bandwidth'>, force: ActiveFault): void {
   const wire = (): Disturbance => ({ kind: 'shared-bandwidth', wire: { bytesPerSecond, busyUntil: 0 } });
   impose(force, wire(), (from) => from.id === node);
   impose(force, wire(), (_, to) => to.id === node);

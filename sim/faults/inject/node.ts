@@ -6,12 +6,18 @@ import type { RandomStream } from '../../random/stream.ts';
 import type { Cpu } from '../../world/cpu.ts';
 import type { Node, Sluggishness } from '../../world/node.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 import type { NodeFault } from '../kinds/node.ts';
 import { stopBeforeSending } from './network.ts';
 import type { Factors, Outages } from './outages.ts';
 
-export function hitNode(fault: NodeFault, force: InForce, node: Node, outages: Outages, factors: Factors<Cpu>): void {
+export function injectNodeFault(
+  fault: NodeFault,
+  force: ActiveFault,
+  node: Node,
+  outages: Outages,
+  factors: Factors<Cpu>,
+): void {
   switch (fault.kind) {
     case 'crash':
       return crashNode(fault, force, node, outages);
@@ -34,25 +40,25 @@ export function hitNode(fault: NodeFault, force: InForce, node: Node, outages: O
   }
 }
 
-function crashNode(fault: FaultOf<'crash'>, force: InForce, node: Node, outages: Outages): void {
+function crashNode(fault: FaultOf<'crash'>, force: ActiveFault, node: Node, outages: Outages): void {
   if (fault.for === undefined || fault.restart === false) outages.leave(node, force.effect);
   else holdDown(force, node, outages);
 }
 
 /** Takes a node down and erases its disk. */
-function wipeNode(fault: FaultOf<'wipe'>, force: InForce, node: Node, outages: Outages): void {
+function wipeNode(fault: FaultOf<'wipe'>, force: ActiveFault, node: Node, outages: Outages): void {
   outages.wipe(node, force.effect);
   if (fault.for === undefined) outages.leave(node, force.effect);
   else holdDown(force, node, outages);
 }
 
 /** Holds a node down until the fault ends. */
-export function holdDown(force: InForce, node: Node, outages: Outages): void {
+export function holdDown(force: ActiveFault, node: Node, outages: Outages): void {
   outages.hold(node, force.effect);
   force.atEnd(() => outages.letGo(node, force.effect));
 }
 
-function crashInLoop(fault: FaultOf<'crash-loop'>, force: InForce, node: Node, outages: Outages): void {
+function crashInLoop(fault: FaultOf<'crash-loop'>, force: ActiveFault, node: Node, outages: Outages): void {
   const down = (): void => {
     outages.hold(node, force.effect);
     force.after(fault.down, () => outages.letGo(node, force.effect));
@@ -62,12 +68,12 @@ function crashInLoop(fault: FaultOf<'crash-loop'>, force: InForce, node: Node, o
   force.atEnd(() => outages.letGo(node, force.effect));
 }
 
-function pauseNode(force: InForce, node: Node, outages: Outages): void {
+function pauseNode(force: ActiveFault, node: Node, outages: Outages): void {
   outages.pause(node, force.effect);
   force.atEnd(() => outages.resume(node, force.effect));
 }
 
-function stallNode(force: InForce, node: Node, outages: Outages): void {
+function stallNode(force: ActiveFault, node: Node, outages: Outages): void {
   let hasStopped = false;
   stopBeforeSending(force, node, () => {
     // The host of a crashed process can still send messages on its behalf, which must not trigger the stall.
@@ -78,7 +84,7 @@ function stallNode(force: InForce, node: Node, outages: Outages): void {
   force.atEnd(() => outages.resume(node, force.effect));
 }
 
-function slowNode(fault: FaultOf<'slow'>, force: InForce, node: Node, factors: Factors<Cpu>): void {
+function slowNode(fault: FaultOf<'slow'>, force: ActiveFault, node: Node, factors: Factors<Cpu>): void {
   if (fault.factor !== undefined) slowCpu(fault.factor, force, node, factors);
   if (fault.delay === undefined) return;
   const draws = new Map<Node, KeyedRandom>();
@@ -93,7 +99,7 @@ function slowNode(fault: FaultOf<'slow'>, force: InForce, node: Node, factors: F
   force.atEnd(() => node.reconsider());
 }
 
-export function slowCpu(factor: number, force: InForce, node: Node, factors: Factors<Cpu>): void {
+export function slowCpu(factor: number, force: ActiveFault, node: Node, factors: Factors<Cpu>): void {
   const { cpu } = node;
   // Register the effect first, so that slowing down work in progress counts as an effect.
   force.join(cpu.slowEffects, force.effect);
@@ -103,9 +109,9 @@ export function slowCpu(factor: number, force: InForce, node: Node, factors: Fac
   });
 }
 
-export function hitTogether(
+export function injectCorrelated(
   fault: FaultOf<'correlated'>,
-  force: InForce,
+  force: ActiveFault,
   nodes: readonly Node[],
   outages: Outages,
 ): void {
@@ -120,9 +126,9 @@ export function hitTogether(
  * Injects random failures and repairs. All nodes start up, and each has its own random stream unless they fail
  * together.
  */
-export function breakDown(
+export function injectBreakdowns(
   { mtbf, mttr, together }: FaultOf<'breakdowns'>,
-  force: InForce,
+  force: ActiveFault,
   nodes: readonly Node[],
   outages: Outages,
 ): void {

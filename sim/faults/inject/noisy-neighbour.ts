@@ -5,7 +5,7 @@ import type { Disk } from '../../world/disk.ts';
 import type { Effect } from '../../world/effect.ts';
 import type { Node } from '../../world/node.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 import type { Factors } from './outages.ts';
 
 interface Shared {
@@ -13,9 +13,9 @@ interface Shared {
   readonly disks: Factors<Disk>;
 }
 
-export function makeNoise(
+export function injectNoisyNeighbour(
   fault: FaultOf<'noisy-neighbour'>,
-  force: InForce,
+  force: ActiveFault,
   nodes: readonly Node[],
   shared: Shared,
 ): void {

@@ -8,7 +8,7 @@ import type { Fault } from '../core/fault.ts';
 import { targetsOf } from '../core/targets.ts';
 
 /** A role, and a phase that one of its nodes was observed in. */
-export interface Sighting {
+export interface ObservedPhase {
   readonly role: string;
   readonly phase: string;
 }
@@ -16,10 +16,10 @@ export interface Sighting {
 /** With more nodes than this, all nodes are inspected only once per instant: one fault on each would take quadratic time. */
 const MANY_NODES = 500;
 
-export class Sightings {
+export class PhaseCoverage {
   private readonly world: World;
-  private readonly seen = new Map<string, Sighting>();
-  private readonly struck = new Map<string, Map<string, Sighting>>();
+  private readonly seen = new Map<string, ObservedPhase>();
+  private readonly struck = new Map<string, Map<string, ObservedPhase>>();
   private lookedAt = -1;
 
   constructor(world: World) {
@@ -50,17 +50,17 @@ export class Sightings {
   }
 
   /** All role and phase pairs observed so far, in order of first observation. */
-  get all(): readonly Sighting[] {
+  get all(): readonly ObservedPhase[] {
     return [...this.seen.values()];
   }
 
   /** Returns the phases that a fault's targets were in when it started and ended. */
-  of(fault: string): readonly Sighting[] {
+  of(fault: string): readonly ObservedPhase[] {
     return [...(this.struck.get(fault)?.values() ?? [])];
   }
 
-  private note({ role, phase }: Node): Sighting {
-    const sighting: Sighting = { role, phase };
+  private note({ role, phase }: Node): ObservedPhase {
+    const sighting: ObservedPhase = { role, phase };
     const key = keyOf(sighting);
     const known = this.seen.get(key);
     if (known === undefined) this.seen.set(key, sighting);
@@ -68,4 +68,4 @@ export class Sightings {
   }
 }
 
-const keyOf = ({ role, phase }: Sighting): string => `${role}\n${phase}`;
+const keyOf = ({ role, phase }: ObservedPhase): string => `${role}\n${phase}`;

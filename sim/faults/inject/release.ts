@@ -4,7 +4,7 @@ import type { Cpu } from '../../world/cpu.ts';
 import type { Node } from '../../world/node.ts';
 import type { Spoiling } from '../../world/release.ts';
 import type { FaultOf } from '../core/fault.ts';
-import type { InForce } from './active-fault.ts';
+import type { ActiveFault } from './active-fault.ts';
 import type { Factors, Outages } from './outages.ts';
 
 type BadVersion = FaultOf<'bad-version'>;
@@ -23,7 +23,7 @@ export function checkVersion({ version }: BadVersion, field: string, nodes: read
   if (version !== undefined && known.length > 0) oneOf(version, known, `${field}.version`);
 }
 
-export function spread(fault: BadVersion, force: InForce, nodes: readonly Node[], shared: Shared): void {
+export function injectBadVersion(fault: BadVersion, force: ActiveFault, nodes: readonly Node[], shared: Shared): void {
   for (const [i, node] of nodes.entries()) {
     const reach = (): void => follow(fault, force, node, shared);
     if (i === 0 || fault.stagger === 0) reach();
@@ -32,7 +32,7 @@ export function spread(fault: BadVersion, force: InForce, nodes: readonly Node[]
 }
 
 /** Applies the fault's effects whenever the node runs the bad version. */
-function follow(fault: BadVersion, force: InForce, node: Node, shared: Shared): void {
+function follow(fault: BadVersion, force: ActiveFault, node: Node, shared: Shared): void {
   const spoiling: Spoiling = { probability: fault.errors ?? 0, random: force.stream(node), effect: force.effect };
   let stop: (() => void) | undefined;
   const look = (): void => {
@@ -49,7 +49,7 @@ function follow(fault: BadVersion, force: InForce, node: Node, shared: Shared): 
 }
 
 /** Applies the effects of a bad version to a node. Returns a function that removes them. */
-function harm(fault: BadVersion, force: InForce, node: Node, spoiling: Spoiling, shared: Shared): () => void {
+function harm(fault: BadVersion, force: ActiveFault, node: Node, spoiling: Spoiling, shared: Shared): () => void {
   const undoing: (() => void)[] = [];
   const { spoilings } = node.release;
   if (spoiling.probability > 0) {
@@ -61,13 +61,13 @@ function harm(fault: BadVersion, force: InForce, node: Node, spoiling: Spoiling,
     });
   }
   if (fault.factor !== undefined) undoing.push(slowDown(fault.factor, force, node, shared.cpus));
-  if (fault.diesAfter !== undefined) undoing.push(dieAgainAndAgain(fault.diesAfter, fault.down, force, node, shared));
+  if (fault.diesAfter !== undefined) undoing.push(crashRepeatedly(fault.diesAfter, fault.down, force, node, shared));
   return () => {
     for (const undo of undoing) undo();
   };
 }
 
-function slowDown(factor: number, { effect }: InForce, { cpu }: Node, cpus: Factors<Cpu>): () => void {
+function slowDown(factor: number, { effect }: ActiveFault, { cpu }: Node, cpus: Factors<Cpu>): () => void {
   cpu.slowEffects.push(effect);
   cpu.slowdown = cpus.add(cpu, factor);
   return () => {
@@ -76,7 +76,7 @@ function slowDown(factor: number, { effect }: InForce, { cpu }: Node, cpus: Fact
   };
 }
 
-function dieAgainAndAgain(after: number, down: number, force: InForce, node: Node, { outages }: Shared): () => void {
+function crashRepeatedly(after: number, down: number, force: ActiveFault, node: Node, { outages }: Shared): () => void {
   let isOver = false;
   const die = (): void => {
     if (isOver) return;

@@ -1,7 +1,7 @@
 /** Generates clock faults (offset, step, drift, freeze and NTP loss) on any node, including clients. */
 import { ms, s } from '../../base/time.ts';
 import { clockDrift, clockFreeze, clockOffset, clockStep, ntpLoss } from '../constructors/index.ts';
-import { upTo, type Drawer } from './generator.ts';
+import { pickBySeverity, type FaultGenerator } from './generator.ts';
 
 const SHIFTS = [ms(10), ms(100), ms(500), s(2), s(10)] as const;
 /** Drift rates, from a poor oscillator (about 200 ppm) to a virtual machine that is starved of CPU time. */
@@ -13,7 +13,7 @@ const PPM = [200, 2_000, 20_000, 100_000, 300_000] as const;
  */
 const MODES = ['offset', 'step', 'drift', 'drift', 'freeze', 'freeze', 'ntp'] as const;
 
-export const drawClock: Drawer = ({ arena, random, severity }) => {
+export const generateClock: FaultGenerator = ({ arena, random, severity }) => {
   const node = random.pick(arena.targets('clock')).id;
   const window = arena.window(random, severity);
   if (window === undefined) return [];
@@ -21,11 +21,11 @@ export const drawClock: Drawer = ({ arena, random, severity }) => {
   const either = (size: number): number => (random.chance(0.5) ? size : -size);
   switch (random.pick(MODES)) {
     case 'offset':
-      return [clockOffset({ ...hit, by: either(upTo(random, severity, SHIFTS)) })];
+      return [clockOffset({ ...hit, by: either(pickBySeverity(random, severity, SHIFTS)) })];
     case 'step':
-      return [clockStep({ ...hit, by: either(upTo(random, severity, SHIFTS)) })];
+      return [clockStep({ ...hit, by: either(pickBySeverity(random, severity, SHIFTS)) })];
     case 'drift':
-      return [clockDrift({ ...hit, ppm: either(upTo(random, severity, PPM)) })];
+      return [clockDrift({ ...hit, ppm: either(pickBySeverity(random, severity, PPM)) })];
     case 'freeze':
       return [clockFreeze({ ...hit, clock: random.pick(['wall', 'monotonic', 'both'] as const) })];
     case 'ntp':

@@ -20,7 +20,7 @@ import {
   wipe,
 } from '../constructors/index.ts';
 import type { Fault } from '../core/fault.ts';
-import { idsOf, some, upTo, type Draw, type Drawer } from './generator.ts';
+import { idsOf, randomSubset, pickBySeverity, type GeneratorContext, type FaultGenerator } from './generator.ts';
 import type { FaultFamily } from './family.ts';
 import type { Window } from './arena.ts';
 import type { NemesisNode } from './topology.ts';
@@ -30,7 +30,11 @@ interface Hit extends Window {
 }
 
 /** Samples a target node and an interval. If the fault takes the node `down`, the limits must allow that. */
-function aim({ arena, random, severity }: Draw, family: FaultFamily, options: { down: boolean; least?: number }) {
+function pickTarget(
+  { arena, random, severity }: GeneratorContext,
+  family: FaultFamily,
+  options: { down: boolean; least?: number },
+) {
   const node: NemesisNode = random.pick(arena.targets(family));
   const window = arena.window(random, severity, options.least);
   if (window === undefined || (options.down && !arena.claim([node], window))) return undefined;
@@ -38,10 +42,10 @@ function aim({ arena, random, severity }: Draw, family: FaultFamily, options: { 
   return { node, hit, window };
 }
 
-export const drawCrash: Drawer = (draw) => {
+export const generateCrash: FaultGenerator = (draw) => {
   const { arena, random } = draw;
   const loops = random.chance(0.25);
-  const aimed = aim(draw, 'crash', { down: true, least: loops ? ms(20) : 1 });
+  const aimed = pickTarget(draw, 'crash', { down: true, least: loops ? ms(20) : 1 });
   if (aimed === undefined) return [];
   const { hit } = aimed;
   if (!loops) return [crash(hit)];
@@ -49,36 +53,39 @@ export const drawCrash: Drawer = (draw) => {
   return [crashLoop({ ...hit, every, down: arena.whole(Math.floor(every / random.between(2, 4)), ms(1)) })];
 };
 
-export const drawPause: Drawer = (draw) => {
-  const aimed = aim(draw, 'pause', { down: true });
+export const generatePause: FaultGenerator = (draw) => {
+  const aimed = pickTarget(draw, 'pause', { down: true });
   return aimed === undefined ? [] : [pause(aimed.hit)];
 };
 
 /** Generates either a pause or a stall. */
-export const drawStop: Drawer = (draw) => {
-  const aimed = aim(draw, 'pause', { down: true });
+export const generatePauseOrStall: FaultGenerator = (draw) => {
+  const aimed = pickTarget(draw, 'pause', { down: true });
   if (aimed === undefined) return [];
   return [draw.random.chance(0.5) ? pause(aimed.hit) : stall(aimed.hit)];
 };
 
-export const drawSlow: Drawer = (draw) => {
+export const generateSlow: FaultGenerator = (draw) => {
   const { random, severity } = draw;
-  const aimed = aim(draw, 'slow', { down: false });
+  const aimed = pickTarget(draw, 'slow', { down: false });
   if (aimed === undefined) return [];
-  const factor = upTo(random, severity, [2, 5, 10, 50]);
-  const delay = { kind: 'exponential', mean: upTo(random, severity, [ms(1), ms(5), ms(20), ms(100)]) } as const;
+  const factor = pickBySeverity(random, severity, [2, 5, 10, 50]);
+  const delay = {
+    kind: 'exponential',
+    mean: pickBySeverity(random, severity, [ms(1), ms(5), ms(20), ms(100)]),
+  } as const;
   // Sometimes add a message delay, because it also affects nodes that do no CPU work.
   return [slow(random.chance(0.5) ? { ...aimed.hit, factor } : { ...aimed.hit, factor, delay })];
 };
 
 /** Generates either a slow node or a noisy neighbour that affects up to two nodes. */
-export const drawSlowHost: Drawer = (draw) => {
+export const generateSlowHost: FaultGenerator = (draw) => {
   const { arena, random, severity } = draw;
-  if (random.chance(0.5)) return drawSlow(draw);
+  if (random.chance(0.5)) return generateSlow(draw);
   const window = arena.window(random, severity);
   if (window === undefined) return [];
-  const nodes = idsOf(some(random, arena.targets('slow'), 2));
-  return [noisyNeighbour({ ...window, nodes, factor: upTo(random, severity, [5, 20, 100]) })];
+  const nodes = idsOf(randomSubset(random, arena.targets('slow'), 2));
+  return [noisyNeighbour({ ...window, nodes, factor: pickBySeverity(random, severity, [5, 20, 100]) })];
 };
 
 const DISK_MODES = ['slow', 'full', 'fsync', 'torn'] as const;
@@ -88,13 +95,13 @@ const DISK_MODES = ['slow', 'full', 'fsync', 'torn'] as const;
  * careful node stops after a failed write or sync. The node is therefore restarted when the fault ends. A failing
  * `fsync` may lose data, so it is generated only if a quorum survives without the node.
  */
-export const drawDisk: Drawer = (draw) => {
+export const generateDisk: FaultGenerator = (draw) => {
   const { arena, random, severity, room } = draw;
   const mode = random.pick(DISK_MODES);
-  const aimed = aim(draw, 'disk', { down: mode !== 'slow', least: 4 });
+  const aimed = pickTarget(draw, 'disk', { down: mode !== 'slow', least: 4 });
   if (aimed === undefined) return [];
   const { node, hit, window } = aimed;
-  if (mode === 'slow') return [diskSlow({ ...hit, factor: upTo(random, severity, [2, 10, 50, 200]) })];
+  if (mode === 'slow') return [diskSlow({ ...hit, factor: pickBySeverity(random, severity, [2, 10, 50, 200]) })];
   if (room < 2 || !arena.targets('crash').includes(node)) return [];
   if (mode === 'torn') {
     const { at, ...rest } = arena.within(window, 0.5, 1);
@@ -109,38 +116,38 @@ export const drawDisk: Drawer = (draw) => {
  * Generates lost writes or bit rot, followed by a crash where allowed. Lost writes show only after a crash, and bit rot
  * shows at the latest when a restart reads the disk.
  */
-export const drawCorruption: Drawer = (draw) => {
+export const generateCorruption: FaultGenerator = (draw) => {
   const { arena, random, severity, room } = draw;
-  const aimed = aim(draw, 'corruption', { down: true, least: 4 });
+  const aimed = pickTarget(draw, 'corruption', { down: true, least: 4 });
   if (aimed === undefined) return [];
   const { node, hit, window } = aimed;
   const harm: Fault = random.chance(0.5)
     ? lostWrites(hit)
-    : bitRot({ node: hit.node, at: hit.at, probability: upTo(random, severity, [0.01, 0.1, 0.5, 1]) });
+    : bitRot({ node: hit.node, at: hit.at, probability: pickBySeverity(random, severity, [0.01, 0.1, 0.5, 1]) });
   if (room < 2 || !arena.targets('crash').includes(node)) return [harm];
   const { at, ...rest } = arena.within(window, 0.5, 1);
   return [harm, crash({ node: hit.node, at, ...rest })];
 };
 
 /** Generates either disk corruption or a wiped disk. */
-export const drawAmnesia: Drawer = (draw) => {
-  if (draw.random.chance(0.5)) return drawCorruption(draw);
-  const aimed = aim(draw, 'corruption', { down: true });
+export const generateAmnesia: FaultGenerator = (draw) => {
+  if (draw.random.chance(0.5)) return generateCorruption(draw);
+  const aimed = pickTarget(draw, 'corruption', { down: true });
   return aimed === undefined ? [] : [wipe(aimed.hit)];
 };
 
 /** Generates a permanent failure: a destroyed node, or a crash without a restart. */
-export const drawPermanent: Drawer = (draw) => {
-  const aimed = aim(draw, 'permanent', { down: true });
+export const generatePermanent: FaultGenerator = (draw) => {
+  const aimed = pickTarget(draw, 'permanent', { down: true });
   if (aimed === undefined) return [];
   const { node, at } = aimed.hit;
   return [draw.random.chance(0.5) ? destroy({ node, at }) : crash({ node, at })];
 };
 
-export const drawBrownOut: Drawer = (draw) => {
+export const generateBrownOut: FaultGenerator = (draw) => {
   const { random, severity } = draw;
-  const aimed = aim(draw, 'load', { down: false });
+  const aimed = pickTarget(draw, 'load', { down: false });
   if (aimed === undefined || aimed.node.role === 'client') return [];
-  const probability = upTo(random, severity, [0.05, 0.2, 0.5, 0.9]);
-  return [brownOut({ ...aimed.hit, probability, factor: upTo(random, severity, [1, 2, 5, 10]) })];
+  const probability = pickBySeverity(random, severity, [0.05, 0.2, 0.5, 0.9]);
+  return [brownOut({ ...aimed.hit, probability, factor: pickBySeverity(random, severity, [1, 2, 5, 10]) })];
 };

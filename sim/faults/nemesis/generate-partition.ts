@@ -7,7 +7,7 @@ import { ms } from '../../base/time.ts';
 import type { RandomStream } from '../../random/stream.ts';
 import { flapping, isolate, partition, partitionOneWay, partitionPartial } from '../constructors/index.ts';
 import type { Window } from './arena.ts';
-import { idsOf, some, upTo, type Draw, type Drawer } from './generator.ts';
+import { idsOf, randomSubset, pickBySeverity, type GeneratorContext, type FaultGenerator } from './generator.ts';
 import type { NemesisNode } from './topology.ts';
 
 type Nodes = readonly NemesisNode[];
@@ -58,7 +58,7 @@ const MODES = ['uniform', 'isolate', 'minority', 'halves', 'one-way', 'bridge', 
 const anySides = (random: RandomStream, nodes: Nodes): Sides =>
   random.pick([uniform, minority, halves])(random, nodes) ?? uniform(random, nodes);
 
-export const drawPartition: Drawer = (draw) => {
+export const generatePartition: FaultGenerator = (draw) => {
   const { arena, random, severity } = draw;
   const nodes = arena.targets('partition');
   if (nodes.length < 2) return [];
@@ -89,11 +89,11 @@ export const drawPartition: Drawer = (draw) => {
   }
 };
 
-const flap = ({ arena, random }: Draw, window: Window): number =>
+const flap = ({ arena, random }: GeneratorContext, window: Window): number =>
   arena.whole(Math.floor(window.for / random.between(2, 8)), ms(1));
 
 /** Generates a one-way partition. In half of the cases, one side is a single node. */
-function oneWay({ random }: Draw, nodes: Nodes, window: Window) {
+function oneWay({ random }: GeneratorContext, nodes: Nodes, window: Window) {
   const lone = random.pick(nodes);
   const others = nodes.filter((node) => node !== lone);
   const [a, b]: Sides = random.chance(0.5) ? [[lone], others] : anySides(random, nodes);
@@ -102,7 +102,7 @@ function oneWay({ random }: Draw, nodes: Nodes, window: Window) {
 }
 
 /** Generates a bridge partition. The bridge node is in no group, so it can reach all nodes. */
-function bridge({ random }: Draw, nodes: Nodes, window: Window) {
+function bridge({ random }: GeneratorContext, nodes: Nodes, window: Window) {
   const roles = [...new Set(nodes.map(({ role }) => role))];
   const large = roles.filter((role) => nodes.filter((node) => node.role === role).length >= 3);
   if (large.length === 0) return [];
@@ -115,7 +115,9 @@ function bridge({ random }: Draw, nodes: Nodes, window: Window) {
   return [partition({ ...window, groups: [inOrder(nodes, a), inOrder(nodes, b)] })];
 }
 
-function pairs({ random, severity }: Draw, nodes: Nodes, window: Window) {
+function pairs({ random, severity }: GeneratorContext, nodes: Nodes, window: Window) {
   const every = nodes.flatMap((a, i) => nodes.slice(i + 1).map((b): [string, string] => [a.id, b.id]));
-  return [partitionPartial({ ...window, pairs: some(random, every, upTo(random, severity, [1, 2, 3, 5])) })];
+  return [
+    partitionPartial({ ...window, pairs: randomSubset(random, every, pickBySeverity(random, severity, [1, 2, 3, 5])) }),
+  ];
 }

@@ -13,13 +13,13 @@ import { RandomStream } from '../../random/stream.ts';
 import { parseSchedule, schedule, scheduleJson, type FaultSchedule } from '../core/schedule.ts';
 import type { Fault } from '../core/fault.ts';
 import { Arena } from './arena.ts';
-import { drawerOf } from './generators.ts';
+import { generatorFor } from './generators.ts';
 import { UNRECOVERABLE, type FaultFamily } from './family.ts';
 import type { NemesisLimits } from './limits.ts';
 import { resolveLimits, type ResolvedLimits } from './limits.ts';
 import type { NemesisProfile } from './profile.ts';
 import type { NemesisTopology } from './topology.ts';
-import { knownFrom } from '../core/targets.ts';
+import { knownTargets } from '../core/targets.ts';
 
 /** The number of attempts to generate an incident that the limits allow, before it is skipped. */
 const ATTEMPTS = 4;
@@ -34,7 +34,7 @@ export const scheduleStream = (seed: string, profile: NemesisProfile, k: number)
  * Generates a random fault schedule. It may be empty if the limits or chance leave nothing to target.
  * @throws ConfigError if the limits cannot be met in this topology.
  */
-export function drawSchedule(
+export function generateSchedule(
   topology: NemesisTopology,
   profile: NemesisProfile,
   limits: NemesisLimits,
@@ -52,14 +52,14 @@ export function drawSchedule(
   for (const [i, severity] of severities.entries()) {
     for (let attempt = 0; attempt < ATTEMPTS && drawn.length < most; attempt++) {
       const own = stream(`${i}/${attempt}`);
-      const draw = drawerOf(own.pick(families), profile);
+      const draw = generatorFor(own.pick(families), profile);
       const accident = draw({ arena, random: own, severity, room: most - drawn.length });
       if (accident.length === 0) continue;
       drawn.push(...accident);
       break;
     }
   }
-  return parseSchedule(scheduleJson(schedule(drawn)), knownFrom(topology.nodes));
+  return parseSchedule(scheduleJson(schedule(drawn)), knownTargets(topology.nodes));
 }
 
 function possible(profile: NemesisProfile, limits: ResolvedLimits, arena: Arena): FaultFamily[] {

@@ -3,14 +3,14 @@
  * bad deployment.
  */
 import { correlated, regionOutage, zoneOutage } from '../constructors/index.ts';
-import { idsOf, some, type Draw, type Drawer } from './generator.ts';
+import { idsOf, randomSubset, type GeneratorContext, type FaultGenerator } from './generator.ts';
 import type { Window } from './arena.ts';
 import type { NemesisNode } from './topology.ts';
 
 type Place = (node: NemesisNode) => string;
 
 /** Returns the nodes of a random zone or region, or undefined if there is only one. */
-function insideOne({ arena, random }: Draw, place: Place): readonly NemesisNode[] | undefined {
+function insideOne({ arena, random }: GeneratorContext, place: Place): readonly NemesisNode[] | undefined {
   const places = [...new Set(arena.nodes.map(place))];
   if (places.length < 2) return undefined;
   const name = random.pick(places);
@@ -22,9 +22,9 @@ function insideOne({ arena, random }: Draw, place: Place): readonly NemesisNode[
  * together.
  */
 function outage(
-  draw: Draw,
+  draw: GeneratorContext,
   place: Place,
-  all: (node: NemesisNode, window: Window, mode: 'crash' | 'isolate') => ReturnType<Drawer>,
+  all: (node: NemesisNode, window: Window, mode: 'crash' | 'isolate') => ReturnType<FaultGenerator>,
 ) {
   const { arena, random, severity } = draw;
   const window = arena.window(random, severity);
@@ -37,7 +37,7 @@ function outage(
   return arena.claim(targets, window) ? all(first, window, random.pick(['crash', 'isolate'] as const)) : [];
 }
 
-function together({ arena, random }: Draw, nodes: readonly NemesisNode[], window: Window) {
+function together({ arena, random }: GeneratorContext, nodes: readonly NemesisNode[], window: Window) {
   // Limit each role to the number of nodes that may be down at the same time.
   const hit = nodes.filter(
     ({ role }, i) => nodes.slice(0, i).filter((other) => other.role === role).length < arena.mayBeDown(role),
@@ -48,7 +48,7 @@ function together({ arena, random }: Draw, nodes: readonly NemesisNode[], window
   return [correlated({ ...window, nodes: idsOf(hit), mode, stagger })];
 }
 
-export const drawZone: Drawer = (draw) => {
+export const generateZone: FaultGenerator = (draw) => {
   const { arena, random, severity } = draw;
   const mode = random.pick(['zone', 'region', 'cause'] as const);
   const drawn =
@@ -67,5 +67,5 @@ export const drawZone: Drawer = (draw) => {
         : [];
   if (drawn.length > 0) return drawn;
   const window = arena.window(random, severity);
-  return window === undefined ? [] : together(draw, some(random, arena.targets('zone')), window);
+  return window === undefined ? [] : together(draw, randomSubset(random, arena.targets('zone')), window);
 };

@@ -4,7 +4,7 @@ import type { Fault } from '../core/fault.ts';
 import type { Arena } from './arena.ts';
 import type { NemesisNode } from './topology.ts';
 
-export interface Draw {
+export interface GeneratorContext {
   readonly arena: Arena;
   readonly random: RandomStream;
   /** The severity of the incident, above 0 and at most 1. */
@@ -17,14 +17,14 @@ export interface Draw {
  * Generates the faults of one incident: a single fault or several related ones. Returns none if the limits or the
  * topology forbid the sampled incident.
  */
-export type Drawer = (draw: Draw) => readonly Fault[];
+export type FaultGenerator = (draw: GeneratorContext) => readonly Fault[];
 
 export const idsOf = (nodes: readonly NemesisNode[]): string[] => nodes.map(({ id }) => id);
 
 /** Returns a random subset of the items, with 1 to `most` elements, in random order. */
-export const some = <T>(random: RandomStream, items: readonly T[], most = items.length): T[] =>
+export const randomSubset = <T>(random: RandomStream, items: readonly T[], most = items.length): T[] =>
   random.shuffle(items).slice(0, random.between(1, Math.max(1, Math.min(most, items.length))));
 
 /** Samples a value from a scale that runs from mild to severe. The severity limits how far up the scale it can be. */
-export const upTo = <T>(random: RandomStream, severity: number, scale: readonly T[]): T =>
+export const pickBySeverity = <T>(random: RandomStream, severity: number, scale: readonly T[]): T =>
   scale[random.int(Math.max(1, Math.ceil(severity * scale.length)))] as T;

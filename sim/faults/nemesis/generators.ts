@@ -1,62 +1,62 @@
 /** The generator for each fault family. */
-import { drawClock } from './generate-clock.ts';
+import { generateClock } from './generate-clock.ts';
 import {
-  drawAnyBandwidth,
-  drawBandwidth,
-  drawClog,
-  drawDelay,
-  drawDuplicate,
-  drawLoss,
-  drawLossOrReset,
-  drawReorder,
+  generateAnyBandwidth,
+  generateBandwidth,
+  generateClog,
+  generateDelay,
+  generateDuplicate,
+  generateLoss,
+  generateLossOrReset,
+  generateReorder,
 } from './generate-links.ts';
-import { drawLoad } from './generate-load.ts';
+import { generateLoad } from './generate-load.ts';
 import {
-  drawAmnesia,
-  drawCorruption,
-  drawCrash,
-  drawDisk,
-  drawPause,
-  drawPermanent,
-  drawSlow,
-  drawSlowHost,
-  drawStop,
+  generateAmnesia,
+  generateCorruption,
+  generateCrash,
+  generateDisk,
+  generatePause,
+  generatePermanent,
+  generateSlow,
+  generateSlowHost,
+  generatePauseOrStall,
 } from './generate-nodes.ts';
-import { drawPartition } from './generate-partition.ts';
-import { drawRelease } from './generate-release.ts';
-import { drawZone } from './generate-zone.ts';
-import type { Drawer } from './generator.ts';
+import { generatePartition } from './generate-partition.ts';
+import { generateRelease } from './generate-release.ts';
+import { generateZone } from './generate-zone.ts';
+import type { FaultGenerator } from './generator.ts';
 import type { FaultFamily } from './family.ts';
 import type { NemesisProfile } from './profile.ts';
 
-export const DRAWERS: Readonly<Record<FaultFamily, Drawer>> = {
-  crash: drawCrash,
-  pause: drawPause,
-  slow: drawSlow,
-  partition: drawPartition,
-  clog: drawClog,
-  delay: drawDelay,
-  loss: drawLoss,
-  duplicate: drawDuplicate,
-  reorder: drawReorder,
-  bandwidth: drawBandwidth,
-  clock: drawClock,
-  disk: drawDisk,
-  zone: drawZone,
-  load: drawLoad,
-  release: drawRelease,
-  corruption: drawCorruption,
-  permanent: drawPermanent,
+export const GENERATORS: Readonly<Record<FaultFamily, FaultGenerator>> = {
+  crash: generateCrash,
+  pause: generatePause,
+  slow: generateSlow,
+  partition: generatePartition,
+  clog: generateClog,
+  delay: generateDelay,
+  loss: generateLoss,
+  duplicate: generateDuplicate,
+  reorder: generateReorder,
+  bandwidth: generateBandwidth,
+  clock: generateClock,
+  disk: generateDisk,
+  zone: generateZone,
+  load: generateLoad,
+  release: generateRelease,
+  corruption: generateCorruption,
+  permanent: generatePermanent,
 };
 
 /** The generators that cover more kinds of fault, for profiles with `allKinds`. */
-const WIDER: Readonly<Partial<Record<FaultFamily, Drawer>>> = {
-  pause: drawStop,
-  slow: drawSlowHost,
-  loss: drawLossOrReset,
-  bandwidth: drawAnyBandwidth,
-  corruption: drawAmnesia,
+const WIDER: Readonly<Partial<Record<FaultFamily, FaultGenerator>>> = {
+  pause: generatePauseOrStall,
+  slow: generateSlowHost,
+  loss: generateLossOrReset,
+  bandwidth: generateAnyBandwidth,
+  corruption: generateAmnesia,
 };
 
-export const drawerOf = (family: FaultFamily, { allKinds = false }: NemesisProfile): Drawer =>
-  (allKinds ? WIDER[family] : undefined) ?? DRAWERS[family];
+export const generatorFor = (family: FaultFamily, { allKinds = false }: NemesisProfile): FaultGenerator =>
+  (allKinds ? WIDER[family] : undefined) ?? GENERATORS[family];

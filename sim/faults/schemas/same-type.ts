@@ -10,7 +10,7 @@ type Same<A, B> = (<T>() => T extends A ? 1 : 2) extends <T>() => T extends B ? 
  * A constraint for `satisfies` on a parsed value. It requires an impossible value for each field whose type in `Read`
  * differs from that in `Written`, and is empty if all match.
  */
-export type Alike<Written, Read> = {
+export type SameFields<Written, Read> = {
   readonly [
     K in keyof Written | keyof Read as Same<Pick<Written, K & keyof Written>, Pick<Read, K & keyof Read>> extends true
       ? never

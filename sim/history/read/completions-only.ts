@@ -3,7 +3,7 @@
  * operation.
  */
 import { ConfigError } from '../../base/errors.ts';
-import { ASKING, isPair } from './keyed-values.ts';
+import { WITHOUT_INPUT, isPair } from './keyed-values.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
 
 /** Operations whose completion must repeat the input. */
@@ -16,7 +16,7 @@ const NEED_INPUT = ['write', 'put', 'cas', 'add', 'append', 'remove', 'enqueue',
 export function withInvocations(completions: readonly RecordedEvent[], name: string): RecordedEvent[] {
   const valued = completions.filter(({ value }) => (value ?? null) !== null);
   const isKeyed =
-    valued.some(({ f }) => ASKING.includes(f)) && valued.every(({ key, value }) => key === '' && isPair(value));
+    valued.some(({ f }) => WITHOUT_INPUT.includes(f)) && valued.every(({ key, value }) => key === '' && isPair(value));
   return completions.flatMap((completion): RecordedEvent[] => {
     const { f, value, line, type } = completion;
     // A failed operation had no effect, so its input is not required.
@@ -31,6 +31,6 @@ export function withInvocations(completions: readonly RecordedEvent[], name: str
         'an earlier invocation, or a completion with f and its input as the value',
       );
     const asked = isKeyed && isPair(value) ? [value[0], null] : undefined;
-    return [{ ...completion, type: 'invoke', value: ASKING.includes(f) ? asked : value }, completion];
+    return [{ ...completion, type: 'invoke', value: WITHOUT_INPUT.includes(f) ? asked : value }, completion];
   });
 }

@@ -11,17 +11,17 @@ import { canonicalJson } from '../../base/json.ts';
 import { clockOf } from './clock.ts';
 import { EdnReader } from './edn.ts';
 import { errorOf } from './error-text.ts';
-import { outputOf, Pairing, type Answer } from './pairing.ts';
+import { outputOf, Pairing, type OutputReader } from './pairing.ts';
 import { isEventType, NEMESIS, placeOf, type HistoryReader, type RecordedEvent } from './recorded.ts';
 import { operationName } from './transaction-name.ts';
 
 /** Operations whose completion value is a result, even if it equals the invocation's value. */
-const ANSWERS = ['read', 'get', 'dequeue'];
+const HAS_OUTPUT = ['read', 'get', 'dequeue'];
 
 /** Returns the output of a Jepsen operation. */
-export const jepsenAnswer: Answer = ({ f, value: input }, { value }) => {
+export const jepsenOutput: OutputReader = ({ f, value: input }, { value }) => {
   const given = value ?? undefined;
-  const output = ANSWERS.includes(f) ? given : outputOf(input, given);
+  const output = HAS_OUTPUT.includes(f) ? given : outputOf(input, given);
   // A dequeue that returned nil found the queue empty, but a read that returned nil has an unknown result.
   return f === 'dequeue' ? (output ?? null) : output;
 };
@@ -31,7 +31,7 @@ export const clientOf = (process: number | string): Pick<RecordedEvent, 'client'
   typeof process === 'number' ? { client: `c${process}` } : { client: process, isNamed: true };
 
 export function ednHistory(name: string): HistoryReader {
-  const pairing = new Pairing(name, jepsenAnswer);
+  const pairing = new Pairing(name, jepsenOutput);
   const reader = new EdnReader(name, (value, line) => {
     const isMap = typeof value === 'object' && value !== null && !Array.isArray(value);
     const { process, type, key, error, ...rest } = (isMap ? value : {}) as Readonly<Record<string, unknown>>;

@@ -6,10 +6,10 @@
  */
 import { clientOf } from './edn-history.ts';
 import { OperationLines } from './jepsen-line.ts';
-import { outputOf, Pairing, type Answer } from './pairing.ts';
+import { outputOf, Pairing, type OutputReader } from './pairing.ts';
 import type { HistoryReader } from './recorded.ts';
 
-const answer: Answer = ({ f, value: input }, { value }) =>
+const answer: OutputReader = ({ f, value: input }, { value }) =>
   f === 'read' || f === 'dequeue' ? value : outputOf(input, value);
 
 export function etcdLog(name: string): HistoryReader {

@@ -4,7 +4,7 @@
  */
 import { ConfigError } from '../../base/errors.ts';
 import { unitOf } from './clock.ts';
-import { compared, microsOf, NANOSECOND, type Instant } from './instants.ts';
+import { compareInstants, microsOf, NANOSECOND, type Instant } from './instants.ts';
 import { placeOf, type RecordedEvent } from './recorded.ts';
 
 export interface Ordered {
@@ -17,7 +17,7 @@ export interface Ordered {
  * Returns the events in chronological order.
  * @throws ConfigError if only some events have a timestamp and the order depends on it.
  */
-export function ordered(events: readonly RecordedEvent[], name: string): Ordered {
+export function orderEvents(events: readonly RecordedEvent[], name: string): Ordered {
   const timed = events.some(({ at }) => at !== undefined) ? events : withoutGaps(events, name);
   let isBackwards = false;
   let before = timed[0]?.at;
@@ -33,7 +33,7 @@ export function ordered(events: readonly RecordedEvent[], name: string): Ordered
   }
   if (!isBackwards) return { events: timed, isSorted: false };
   // The sort is stable, so a client's events with the same timestamp keep their order.
-  return { events: timed.toSorted((a, b) => compared(a.at as Instant, b.at as Instant)), isSorted: true };
+  return { events: timed.toSorted((a, b) => compareInstants(a.at as Instant, b.at as Instant)), isSorted: true };
 }
 
 /**

@@ -39,7 +39,7 @@ function logFormatOf(line: string): HistoryFormat | undefined {
 const OPEN = /^[[{\s]*$/;
 
 /** Creates a history reader that detects the format, unless one is given. */
-export function anyHistory(
+export function autoDetectingReader(
   name: string,
   given?: HistoryFormat,
 ): HistoryReader & { readonly format: HistoryFormat | undefined } {

@@ -74,9 +74,9 @@ export interface Numbered {
  * Assigns sequence numbers to the starts and ends of intervals, which must be sorted by start. At equal times, starts
  * come first, so that the intervals are concurrent.
  */
-export function numbered(intervals: readonly Interval[]): Numbered[] {
+export function numberEvents(intervals: readonly Interval[]): Numbered[] {
   const ends = intervals.flatMap(({ to }, id) => (to === undefined ? [] : [{ id, to }]));
-  ends.sort((a, b) => compared(a.to, b.to));
+  ends.sort((a, b) => compareInstants(a.to, b.to));
   const invoked: number[] = [];
   const completed = new Map<number, number>();
   let sequence = 0;
@@ -89,4 +89,4 @@ export function numbered(intervals: readonly Interval[]): Numbered[] {
   return invoked.map((number, id) => ({ invoked: number, completed: completed.get(id) }));
 }
 
-export const compared = (a: Instant, b: Instant): number => (a < b ? -1 : a > b ? 1 : 0);
+export const compareInstants = (a: Instant, b: Instant): number => (a < b ? -1 : a > b ? 1 : 0);

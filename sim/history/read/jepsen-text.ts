@@ -2,7 +2,7 @@
  * Reads the operations that Jepsen prints in `history.txt` (`4<tab>:invoke<tab>:write<tab>1`), or among other output in
  * `jepsen.log` or on the console. They have the same meaning as in `history.edn`.
  */
-import { clientOf, jepsenAnswer } from './edn-history.ts';
+import { clientOf, jepsenOutput } from './edn-history.ts';
 import { errorOf } from './error-text.ts';
 import { OperationLines } from './jepsen-line.ts';
 import { Pairing } from './pairing.ts';
@@ -10,7 +10,7 @@ import type { HistoryReader } from './recorded.ts';
 import { operationName } from './transaction-name.ts';
 
 export function jepsenText(name: string): HistoryReader {
-  const pairing = new Pairing(name, jepsenAnswer);
+  const pairing = new Pairing(name, jepsenOutput);
   const lines = new OperationLines(name);
   return {
     line(text) {

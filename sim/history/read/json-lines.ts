@@ -20,7 +20,7 @@ import { NEVER } from '../../base/time.ts';
 import type { Operation, Outcome } from '../operation.ts';
 import { clockOf } from './clock.ts';
 import { errorOf } from './error-text.ts';
-import { compared, instantOf, microsOf, numbered, PLACES, type Instant, type Numbered } from './instants.ts';
+import { compareInstants, instantOf, microsOf, numberEvents, PLACES, type Instant, type Numbered } from './instants.ts';
 import { JsonObjects, type Fields } from './json-objects.ts';
 import { keyNotes, withKeys } from './keyed-values.ts';
 import { Pairing } from './pairing.ts';
@@ -188,9 +188,9 @@ function rowOf(line: Checked, number: number): Row {
 
 /** Sorts whole operations by invocation and renumbers their events. At equal numbers, invocations come first. */
 function assembled(rows: readonly Row[], name: string): RecordedHistory {
-  const sorted = rows.toSorted((a, b) => compared(a.invoked, b.invoked));
+  const sorted = rows.toSorted((a, b) => compareInstants(a.invoked, b.invoked));
   const byInvocation = withKeysOut(sorted, name);
-  const numbers = numbered(byInvocation.map(({ invoked, completed }) => ({ from: invoked, to: completed })));
+  const numbers = numberEvents(byInvocation.map(({ invoked, completed }) => ({ from: invoked, to: completed })));
   const operations = byInvocation.map((row, id) => operationOf(row, id, numbers[id] as Numbered));
   return { operations, lines: byInvocation.map(({ line }) => line), notes: keyNotes(byInvocation !== sorted) };
 }

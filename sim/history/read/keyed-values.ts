@@ -11,7 +11,7 @@ import { placeOf, type RecordedEvent } from './recorded.ts';
  * Operations that have no input, so a pair in their invocation can only be `[key nil]`. An unkeyed transaction has a
  * list of lists instead.
  */
-export const ASKING = ['read', 'get', 'dequeue', 'acquire', 'release', 'generate', 'timestamp'];
+export const WITHOUT_INPUT = ['read', 'get', 'dequeue', 'acquire', 'release', 'generate', 'timestamp'];
 
 type Pair = readonly [key: unknown, value: unknown];
 
@@ -22,7 +22,7 @@ const isAsking = ({ f, type, key, value }: RecordedEvent): boolean =>
   type === 'invoke' &&
   key === '' &&
   isPair(value) &&
-  (f === 'txn' ? !Array.isArray(value[0]) : ASKING.includes(f) && (value[1] ?? null) === null);
+  (f === 'txn' ? !Array.isArray(value[0]) : WITHOUT_INPUT.includes(f) && (value[1] ?? null) === null);
 
 /** Returns whether a compare-and-set has a key. Its plain input is a pair, so a nested pair indicates a key. */
 const isKeyedCas = ({ f, type, key, value }: RecordedEvent): boolean =>

@@ -5,14 +5,14 @@ import { NEVER } from '../../base/time.ts';
 import type { Operation } from '../operation.ts';
 import { withClients } from './anonymous-events.ts';
 import { withInvocations } from './completions-only.ts';
-import { ordered } from './event-order.ts';
-import { microsOf, numbered, type Instant } from './instants.ts';
+import { orderEvents } from './event-order.ts';
+import { microsOf, numberEvents, type Instant } from './instants.ts';
 import { keyNotes, withKeys } from './keyed-values.ts';
 import { NEMESIS, placeOf, type RecordedEvent, type RecordedHistory } from './recorded.ts';
 import { concurrent, invokedEarlier } from './relaxed-order.ts';
 
 /** Derives an operation's output from its invocation and completion. */
-export type Answer = (invocation: RecordedEvent, completion: RecordedEvent) => unknown;
+export type OutputReader = (invocation: RecordedEvent, completion: RecordedEvent) => unknown;
 
 interface Pair {
   readonly invocation: RecordedEvent;
@@ -24,11 +24,11 @@ interface Pair {
 /** Builds operations from events, in line order or, if the timestamps decrease, in time order. */
 export class Pairing {
   private readonly name: string;
-  private readonly answer: Answer;
+  private readonly answer: OutputReader;
   private readonly events: RecordedEvent[] = [];
 
   /** `name` is the file name for error messages. */
-  constructor(name: string, answer: Answer = (_invocation, { value }) => value) {
+  constructor(name: string, answer: OutputReader = (_invocation, { value }) => value) {
     this.name = name;
     this.answer = answer;
   }
@@ -45,7 +45,7 @@ export class Pairing {
     const bystanders = bystandersAmong(this.events);
     const own = bystanders.size === 0 ? this.events : this.events.filter(({ client }) => !bystanders.has(client));
     if (own.length === 0) throw new ConfigError(this.name, '', 'at least one operation');
-    const { events, isSorted } = ordered(own, this.name);
+    const { events, isSorted } = orderEvents(own, this.name);
     const isCompletionsOnly = events.every(({ type }) => type !== 'invoke');
     const isAnonymous = events.some(({ client }) => client === '');
     const whole = isCompletionsOnly ? withInvocations(events, this.name) : events;
@@ -78,7 +78,7 @@ export class Pairing {
 
   /** Numbers events by timestamp. The line order of merged logs says nothing about events with the same timestamp. */
   private byInstant(pairs: readonly Pair[]): Operation[] {
-    const numbers = numbered(
+    const numbers = numberEvents(
       pairs.map(({ invocation, completion }) => ({
         from: invocation.at as Instant,
         to: completion === undefined || completion.type === 'info' ? undefined : completion.at,

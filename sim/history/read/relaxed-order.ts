@@ -1,6 +1,6 @@
 /** Removes the real-time order that a recorded history does not determine, by moving invocations earlier. */
 import type { Operation } from '../operation.ts';
-import { numbered, type Numbered } from './instants.ts';
+import { numberEvents, type Numbered } from './instants.ts';
 
 /** Makes all operations concurrent, by moving every invocation before the first completion. */
 export const concurrent = (operations: readonly Operation[]): Operation[] => renumbered(operations, () => -1);
@@ -14,7 +14,7 @@ export const invokedEarlier = (operations: readonly Operation[], earliest: Reado
 
 function renumbered(operations: readonly Operation[], invokedOf: (operation: Operation) => number): Operation[] {
   const sorted = operations.toSorted((a, b) => invokedOf(a) - invokedOf(b));
-  const numbers = numbered(
+  const numbers = numberEvents(
     sorted.map((operation) => ({
       from: BigInt(invokedOf(operation)),
       to: operation.completed === Number.MAX_SAFE_INTEGER ? undefined : BigInt(operation.completed),

@@ -10,7 +10,7 @@ import {
   ConfigError,
   defineScenario,
   holds,
-  judgeLinearizable,
+  checkLinearizable,
   ms,
   partition,
   register,
@@ -37,7 +37,7 @@ import {
 type Judge = (operations: readonly Operation[]) => { readonly status: string };
 
 const MODELS: Readonly<Record<string, Judge>> = {
-  linearizable: (operations) => judgeLinearizable(register(), operations),
+  linearizable: (operations) => checkLinearizable(register(), operations),
   sequential: (operations) => checkSequential(operations),
   causal: (operations) => checkCausal(operations, 'causal'),
   PRAM: (operations) => checkCausal(operations, 'pram'),
