@@ -16,6 +16,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   checkFraction,
   wholeNumber,
 } from '../../sim/index.ts';
@@ -37,6 +38,8 @@ export interface CardMerchantOptions {
    * declined.
    * @defaultValue `'same-payment'`
    */
+  readonly onTimeout?: OnSilence;
+  /** @deprecated Use `onTimeout`. */
   readonly onSilence?: OnSilence;
   /**
    * The fraction of orders that are returned and refunded, from 0 to 1. The order id determines which ones.
@@ -74,19 +77,23 @@ export interface CardMerchantOptions {
    * The timeout for each call to the provider. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
 const OPTIONS: OptionFields<CardMerchantOptions> = {
   provider: 'a card provider node',
-  onSilence: true,
+  onTimeout: true,
+  onSilence: renamedTo('onTimeout'),
   returns: true,
   price: true,
   capturesAfter: true,
   soldWhen: true,
   files: true,
   concurrentDuplicates: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 export interface CardMerchantState {
@@ -117,8 +124,8 @@ const MOST_PAYMENTS = 3;
  * `receivable` and `bank`.
  * @throws ConfigError if an option is invalid.
  */
-export function cardMerchant(options: CardMerchantOptions): Actor<CardMerchantState, CardMerchantProtocol> {
-  checkOptions(options, OPTIONS, 'cardMerchant');
+export function cardMerchant(given: CardMerchantOptions): Actor<CardMerchantState, CardMerchantProtocol> {
+  const options = checkOptions(given, OPTIONS, 'cardMerchant');
   const till = new CardTill(options);
   return defineActor<CardMerchantState, CardMerchantProtocol>({
     role: 'merchant',
@@ -167,17 +174,17 @@ class CardTill {
 
   constructor({
     provider,
-    onSilence = 'same-payment',
+    onTimeout = 'same-payment',
     returns = 0,
     price = 100,
     capturesAfter = 0,
     soldWhen = 'captured',
     files = 'once',
     concurrentDuplicates = 'reject',
-    deadline,
+    timeout,
   }: CardMerchantOptions) {
     this.provider = provider;
-    this.onSilence = oneOf(onSilence, ['same-payment', 'new-payment', 'no'], 'cardMerchant.onSilence');
+    this.onSilence = oneOf(onTimeout, ['same-payment', 'new-payment', 'no'], 'cardMerchant.onTimeout');
     this.returns = checkFraction(returns, 'cardMerchant.returns');
     this.price = wholeNumber(price, 'cardMerchant.price');
     this.capturesAfter = parseDuration(capturesAfter, 'cardMerchant.capturesAfter');
@@ -185,7 +192,7 @@ class CardTill {
     this.postsOnce = oneOf(files, ['once', 'as-they-come'], 'cardMerchant.files') === 'once';
     this.duplicatesWait =
       oneOf(concurrentDuplicates, ['reject', 'wait'], 'cardMerchant.concurrentDuplicates') === 'wait';
-    this.deadline = parsePeriod(deadline ?? '200ms', 'cardMerchant.deadline');
+    this.deadline = parsePeriod(timeout ?? '200ms', 'cardMerchant.timeout');
   }
 
   *sell(asked: ComponentRequest, ctx: MerchantContext): Flow<ComponentResponse> {

@@ -17,6 +17,7 @@ import {
   defineActor,
   parsePeriod,
   reject,
+  renamedTo,
   s,
   checkFraction,
 } from '../../sim/index.ts';
@@ -102,6 +103,8 @@ export interface CardProviderOptions {
    * The CPU time per request.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
 }
 
@@ -110,7 +113,8 @@ const OPTIONS: OptionFields<CardProviderOptions> = {
   declines: true,
   merchant: true,
   settleEvery: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
 };
 
 export interface CardPayment {
@@ -152,8 +156,8 @@ const DAY: Micros = s(86_400);
  * settlement files. Counters: `authorised`, `captured`, `refunded`.
  * @throws ConfigError if an option is invalid.
  */
-export function cardProvider(options: CardProviderOptions = {}): Actor<CardProviderState, CardProtocol> {
-  checkOptions(options, OPTIONS, 'cardProvider');
+export function cardProvider(given: CardProviderOptions = {}): Actor<CardProviderState, CardProtocol> {
+  const options = checkOptions(given, OPTIONS, 'cardProvider');
   const desk = new CardDesk(options);
   return defineActor<CardProviderState, CardProtocol>({
     role: 'provider',
@@ -226,11 +230,11 @@ class CardDesk {
   private readonly settleEvery: Micros;
   private readonly service: Sampler | undefined;
 
-  constructor({ holdFor, declines = 0, settleEvery, service }: CardProviderOptions) {
+  constructor({ holdFor, declines = 0, settleEvery, serviceTime }: CardProviderOptions) {
     this.holdFor = parsePeriod(holdFor ?? 7 * DAY, 'cardProvider.holdFor');
     this.declines = checkFraction(declines, 'cardProvider.declines');
     this.settleEvery = parsePeriod(settleEvery ?? DAY, 'cardProvider.settleEvery');
-    this.service = service === undefined ? undefined : compile(service, 'cardProvider.service');
+    this.service = serviceTime === undefined ? undefined : compile(serviceTime, 'cardProvider.serviceTime');
   }
 
   *authorise({ payment, amount }: { payment: string; amount: number }, ctx: ProviderContext): Flow {

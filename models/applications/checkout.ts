@@ -12,7 +12,7 @@
  * The outcome of each order can be published to an event store, for shipping and email services, before the customer
  * gets a response.
  */
-import { CallError, checkOptions, defineActor, oneOf, parsePeriod, reject } from '../../sim/index.ts';
+import { CallError, checkOptions, defineActor, oneOf, parsePeriod, reject, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { EventStoreProtocol } from '../event-sourcing/stored-event.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
@@ -50,6 +50,8 @@ export interface CheckoutOptions {
    * The timeout for each call to the warehouse or the provider. Must be positive.
    * @defaultValue `'200ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
 }
 
@@ -60,7 +62,8 @@ const OPTIONS: OptionFields<CheckoutOptions> = {
   shownBy: true,
   oneOrder: true,
   events: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
 };
 
 export interface CheckoutState {
@@ -99,8 +102,8 @@ const LONGEST_PAUSE: Micros = 1_000_000;
  * a crash.
  * @throws ConfigError if an option is invalid.
  */
-export function checkout(options: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
-  checkOptions(options, OPTIONS, 'checkout');
+export function checkout(given: CheckoutOptions): Actor<CheckoutState, ComponentProtocol> {
+  const options = checkOptions(given, OPTIONS, 'checkout');
   const desk = new CheckoutDesk(options);
   return defineActor<CheckoutState, ComponentProtocol>({
     role: 'checkout',
@@ -140,14 +143,14 @@ class CheckoutDesk {
   private readonly deadline: Micros;
 
   constructor(options: CheckoutOptions) {
-    const { warehouse, provider, goods = 'reserve', oneOrder = 'name', deadline } = options;
+    const { warehouse, provider, goods = 'reserve', oneOrder = 'name', timeout } = options;
     this.warehouse = warehouse;
     this.provider = provider;
     this.shownBy = options.shownBy;
     this.events = options.events;
     this.knowsNames = oneOf(oneOrder, ['name', 'request'], 'checkout.oneOrder') === 'name';
     this.reserves = oneOf(goods, ['reserve', 'look-first'], 'checkout.goods') === 'reserve';
-    this.deadline = parsePeriod(deadline ?? '200ms', 'checkout.deadline');
+    this.deadline = parsePeriod(timeout ?? '200ms', 'checkout.timeout');
   }
 
   *buy(asked: ComponentRequest, ctx: CheckoutContext): Flow<ComponentResponse> {

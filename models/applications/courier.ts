@@ -3,7 +3,7 @@
  * acknowledged shipment survives any crash. A generic `ask` request sends a shipment whose id is the request's
  * idempotency key.
  */
-import { checkOptions, compile, constant, defineActor, ms } from '../../sim/index.ts';
+import { checkOptions, compile, constant, defineActor, ms, renamedTo } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, OptionFields } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
@@ -14,6 +14,8 @@ export interface CourierOptions {
    * The CPU time to accept one shipment.
    * @defaultValue A constant 1 ms.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role of the node.
@@ -22,7 +24,7 @@ export interface CourierOptions {
   readonly role?: string;
 }
 
-const OPTIONS: OptionFields<CourierOptions> = { service: true, role: true };
+const OPTIONS: OptionFields<CourierOptions> = { serviceTime: true, service: renamedTo('serviceTime'), role: true };
 
 export interface Sending {
   /** The idempotency key, which is the same for all attempts. */
@@ -51,9 +53,9 @@ const JOURNAL = new Journal<CourierState, Sending>(
  * Counter: `sent`.
  * @throws ConfigError if an option is invalid.
  */
-export function courier(options: CourierOptions = {}): Actor<CourierState, CourierProtocol> {
-  checkOptions(options, OPTIONS, 'courier');
-  const service = compile(options.service ?? constant(ms(1)), 'courier.service');
+export function courier(given: CourierOptions = {}): Actor<CourierState, CourierProtocol> {
+  const options = checkOptions(given, OPTIONS, 'courier');
+  const service = compile(options.serviceTime ?? constant(ms(1)), 'courier.serviceTime');
   function* send({ id, of }: Sending, ctx: Context<CourierState>): Flow {
     yield* ctx.work(service.sample(ctx.random));
     yield* JOURNAL.perform(ctx, ({ sent }) => {

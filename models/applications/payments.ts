@@ -21,6 +21,7 @@ import {
   oneOf,
   parseDuration,
   reject,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, DiskView, Distribution, Duration, Flow, Micros } from '../../sim/index.ts';
@@ -42,6 +43,8 @@ export interface PaymentsOptions {
    * The CPU time per charge.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role of the node.
@@ -53,7 +56,8 @@ export interface PaymentsOptions {
 const PAYMENTS_OPTIONS: OptionFields<PaymentsOptions> = {
   keys: true,
   keepFor: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -111,12 +115,12 @@ const LOG = 'charges';
  * retries. Counters: `charged`, `repeated`.
  * @throws ConfigError if an option is invalid.
  */
-export function payments(options: PaymentsOptions = {}): Actor<PaymentsState, PaymentsProtocol> {
-  checkOptions(options, PAYMENTS_OPTIONS, 'payments');
+export function payments(given: PaymentsOptions = {}): Actor<PaymentsState, PaymentsProtocol> {
+  const options = checkOptions(given, PAYMENTS_OPTIONS, 'payments');
   const { keys = 'durable' } = options;
   oneOf(keys, ['ignored', 'in-memory', 'durable'], 'payments.keys');
   const keepFor = parseDuration(options.keepFor ?? '24h', 'payments.keepFor');
-  const service = options.service === undefined ? undefined : compile(options.service, 'payments.service');
+  const service = options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'payments.serviceTime');
 
   function* pay(payment: Payment, ctx: Context<PaymentsState>): Flow<Receipt> {
     if (!Number.isInteger(payment.amount) || payment.amount <= 0)

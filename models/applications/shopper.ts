@@ -17,6 +17,7 @@ import {
   ms,
   parseDuration,
   parsePeriod,
+  renamedTo,
   wholeNumber,
   type Actor,
   type Context,
@@ -67,6 +68,8 @@ export interface ShopperOptions {
    * The timeout for each attempt. Must be positive.
    * @defaultValue `'600ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly attempt?: Duration;
 }
 
@@ -76,7 +79,8 @@ const SHOPPER_OPTIONS: OptionFields<ShopperOptions> = {
   think: true,
   until: true,
   attempts: true,
-  attempt: true,
+  timeout: true,
+  attempt: renamedTo('timeout'),
 };
 
 type ShopperContext = Context<ShopperState>;
@@ -85,8 +89,8 @@ type ShopperContext = Context<ShopperState>;
  * Creates a client that adds items to shopping carts in a Dynamo-style store and merges conflicting versions.
  * @throws ConfigError if an option is invalid.
  */
-export function shopper(options: ShopperOptions): Actor<ShopperState, Record<never, never>> {
-  checkOptions(options, SHOPPER_OPTIONS, 'shopper');
+export function shopper(given: ShopperOptions): Actor<ShopperState, Record<never, never>> {
+  const options = checkOptions(given, SHOPPER_OPTIONS, 'shopper');
   const { nodes, carts, attempts = 3 } = options;
   if (nodes.length === 0) throw new ConfigError('shopper.nodes', nodes, 'at least one node');
   if (carts.length === 0) throw new ConfigError('shopper.carts', carts, 'at least one cart');
@@ -96,7 +100,7 @@ export function shopper(options: ShopperOptions): Actor<ShopperState, Record<nev
     nodes,
     carts,
     attempts,
-    deadline: parsePeriod(options.attempt ?? ms(600), 'shopper.attempt'),
+    deadline: parsePeriod(options.timeout ?? ms(600), 'shopper.timeout'),
   };
   const pause = compile(options.think ?? exponential({ mean: ms(150) }));
   const begin = (session: string): ShopperState => ({ session, items: 0, target: 0, merged: 0, latest: null });

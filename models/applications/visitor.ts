@@ -11,6 +11,7 @@ import {
   compile,
   defineActor,
   parseDuration,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -27,6 +28,8 @@ export interface VisitorOptions {
    * The timeout for each attempt.
    * @defaultValue `'300ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /** The time on the visitor's clock after which no request starts. */
   readonly until: Duration;
@@ -40,7 +43,8 @@ export interface VisitorOptions {
 const VISITOR_OPTIONS: OptionFields<VisitorOptions> = {
   servers: 'a list of servers',
   think: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   until: 'a duration such as "250ms"',
   role: true,
 };
@@ -59,12 +63,12 @@ type VisitorContext = Context<VisitorState>;
  * `logged-out`.
  * @throws ConfigError if an option is invalid.
  */
-export function visitor(options: VisitorOptions): Actor<VisitorState, Record<never, never>> {
-  checkOptions(options, VISITOR_OPTIONS, 'visitor');
+export function visitor(given: VisitorOptions): Actor<VisitorState, Record<never, never>> {
+  const options = checkOptions(given, VISITOR_OPTIONS, 'visitor');
   const { servers } = options;
   if (servers.length === 0) throw new ConfigError('visitor.servers', servers, 'at least one server');
   const think = compile(options.think ?? { kind: 'exponential', mean: '200ms' }, 'visitor.think');
-  const deadline = parseDuration(options.deadline ?? '300ms', 'visitor.deadline');
+  const deadline = parseDuration(options.timeout ?? '300ms', 'visitor.timeout');
   const until = parseDuration(options.until, 'visitor.until');
   return defineActor<VisitorState, Record<never, never>>({
     role: options.role ?? 'client',

@@ -7,7 +7,15 @@
  *
  * Guarantee: with stateless servers and a durable store, a user stays logged in whichever servers crash.
  */
-import { ConfigError, checkOptions, defineActor, parseDuration, reject, type OptionFields } from '../../sim/index.ts';
+import {
+  ConfigError,
+  checkOptions,
+  defineActor,
+  parseDuration,
+  reject,
+  renamedTo,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef } from '../../sim/index.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 
@@ -18,11 +26,15 @@ export interface WebServerOptions {
    * The timeout for each call to the store.
    * @defaultValue `'100ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The CPU time per request.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Duration;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Duration;
   /**
    * The role of the node.
@@ -33,8 +45,10 @@ export interface WebServerOptions {
 
 const WEB_SERVER_OPTIONS: OptionFields<WebServerOptions> = {
   sessions: 'in-memory, or a store node',
-  deadline: true,
-  service: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -57,10 +71,10 @@ export interface WebServerState {
  * `pages`, and `strangers` for requests with an unknown session.
  * @throws ConfigError if an option is invalid.
  */
-export function webServer(options: WebServerOptions): Actor<WebServerState, WebProtocol> {
-  checkOptions(options, WEB_SERVER_OPTIONS, 'webServer');
-  const deadline = parseDuration(options.deadline ?? '100ms', 'webServer.deadline');
-  const service = parseDuration(options.service ?? '1ms', 'webServer.service');
+export function webServer(given: WebServerOptions): Actor<WebServerState, WebProtocol> {
+  const options = checkOptions(given, WEB_SERVER_OPTIONS, 'webServer');
+  const deadline = parseDuration(options.timeout ?? '100ms', 'webServer.timeout');
+  const service = parseDuration(options.serviceTime ?? '1ms', 'webServer.serviceTime');
   if (options.sessions !== 'in-memory' && typeof options.sessions !== 'object')
     throw new ConfigError('webServer.sessions', options.sessions, 'in-memory, or a store node');
   const store = options.sessions === 'in-memory' ? undefined : options.sessions;

@@ -17,6 +17,7 @@ import {
   numberWithin,
   parseDuration,
   parsePeriod,
+  renamedTo,
   checkFraction,
   wholeNumber,
   type OptionFields,
@@ -34,6 +35,8 @@ export interface PassiveHealth {
    * Whether rejected requests count as failures. A backend that rejects requests is alive, but may be useless.
    * @defaultValue `false`
    */
+  readonly countRejections?: boolean;
+  /** @deprecated Use `countRejections`. */
   readonly refusals?: boolean;
   /**
    * The duration of the first ejection. The second in a row lasts twice as long, and the third three times as long.
@@ -45,6 +48,8 @@ export interface PassiveHealth {
    * The maximum duration of an ejection.
    * @defaultValue `'60s'` (Envoy uses 300 s).
    */
+  readonly maxEjectFor?: Duration;
+  /** @deprecated Use `maxEjectFor`. */
   readonly longest?: Duration;
   /**
    * The maximum fraction of backends that are ejected at once, from 0 to 1. If this is less than one backend, none is
@@ -119,9 +124,11 @@ export interface ActiveHealth {
 
 const PASSIVE_OPTIONS: OptionFields<PassiveHealth> = {
   failures: true,
-  refusals: true,
+  countRejections: true,
+  refusals: renamedTo('countRejections'),
   ejectFor: true,
-  longest: true,
+  maxEjectFor: true,
+  longest: renamedTo('maxEjectFor'),
   maxEjected: true,
   interval: true,
   successRate: true,
@@ -193,18 +200,18 @@ export const isUsable = ({ up, ejectedUntil }: BackendState, now: Micros): boole
  * Validates the passive health check options.
  * @throws ConfigError if an option is invalid.
  */
-export function passiveRules(options: PassiveHealth): PassiveRules {
+export function passiveRules(given: PassiveHealth): PassiveRules {
   const field = 'balancer.passive';
-  checkOptions(options, PASSIVE_OPTIONS, field);
+  const options = checkOptions(given, PASSIVE_OPTIONS, field);
   const failures = wholeNumber(options.failures ?? 3, `${field}.failures`);
   const ejectFor = parsePeriod(options.ejectFor ?? '5s', `${field}.ejectFor`);
-  const longest = parseDuration(options.longest ?? '60s', `${field}.longest`);
+  const longest = parseDuration(options.maxEjectFor ?? '60s', `${field}.maxEjectFor`);
   const interval = parsePeriod(options.interval ?? '10s', `${field}.interval`);
-  const { maxEjected = 0.5, refusals = false, successRate } = options;
+  const { maxEjected = 0.5, countRejections = false, successRate } = options;
   checkFraction(maxEjected, `${field}.maxEjected`);
   const isOutlier = successRate === undefined ? () => [] : rateOutliers(successRate);
   return {
-    refusals,
+    refusals: countRejections,
     interval,
     comparesRates: successRate !== undefined,
     failed(backend) {

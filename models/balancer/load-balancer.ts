@@ -24,6 +24,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   checkFraction,
   wholeNumber,
   checkMethods,
@@ -53,6 +54,8 @@ export interface LoadBalancerOptions<P, S> {
    * The timeout for each attempt on a backend.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The maximum number of backends to try for one request, at least 1.
@@ -137,7 +140,8 @@ const LOAD_BALANCER_OPTIONS: OptionFields<LoadBalancerOptions<never, never>> = {
   backends: 'a list of at least one backend',
   policy: 'a policy, such as roundRobin()',
   weights: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   attempts: true,
   idempotent: true,
   keyOf: true,
@@ -179,8 +183,8 @@ export interface LoadBalancerState<S> {
  * `handshakes`, `resumptions`, `cached`.
  * @throws ConfigError if an option is invalid.
  */
-export function loadBalancer<P, S>(options: LoadBalancerOptions<P, S>): Actor<LoadBalancerState<S>, P> {
-  checkOptions(options, LOAD_BALANCER_OPTIONS, 'balancer');
+export function loadBalancer<P, S>(given: LoadBalancerOptions<P, S>): Actor<LoadBalancerState<S>, P> {
+  const options = checkOptions(given, LOAD_BALANCER_OPTIONS, 'balancer');
   const desk = new BalancerDesk<P, S>(options);
   const { active, passive, router } = desk;
   const actor: Actor<LoadBalancerState<S>, { vrrpAdvertisement(payload: VrrpAdvertisement): void }> = {
@@ -264,7 +268,7 @@ class BalancerDesk<P, S> {
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;
-    this.deadline = parsePeriod(options.deadline ?? '1s', 'balancer.deadline');
+    this.deadline = parsePeriod(options.timeout ?? '1s', 'balancer.timeout');
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
     const { idempotent = [] } = options;
     if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');

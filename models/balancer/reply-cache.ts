@@ -3,7 +3,7 @@
  * plus those that arrive before its response. Responses can be stale by up to the TTL, even for the client that made
  * the change, so use it only where that is acceptable. A crash empties the cache.
  */
-import { checkOptions, copyOf, parsePeriod, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, copyOf, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Micros, OptionFields } from '../../sim/index.ts';
 
 export interface ReplyCacheOptions {
@@ -18,13 +18,16 @@ export interface ReplyCacheOptions {
    * The maximum number of cached responses, at least 1. The oldest is evicted first.
    * @defaultValue `1_000`
    */
+  readonly maxEntries?: number;
+  /** @deprecated Use `maxEntries`. */
   readonly most?: number;
 }
 
 const OPTIONS: OptionFields<ReplyCacheOptions> = {
   keyOf: 'a function of a message and its payload',
   for: true,
-  most: true,
+  maxEntries: true,
+  most: renamedTo('maxEntries'),
 };
 
 interface KeptReply {
@@ -46,11 +49,11 @@ export class ReplyCache {
   private readonly most: number;
 
   /** @throws ConfigError if an option is invalid. */
-  constructor(options: ReplyCacheOptions) {
-    checkOptions(options, OPTIONS, 'balancer.cached');
+  constructor(given: ReplyCacheOptions) {
+    const options = checkOptions(given, OPTIONS, 'balancer.cached');
     this.keyOf = options.keyOf;
     this.life = parsePeriod(options.for ?? '1s', 'balancer.cached.for');
-    this.most = wholeNumber(options.most ?? 1_000, 'balancer.cached.most');
+    this.most = wholeNumber(options.maxEntries ?? 1_000, 'balancer.cached.maxEntries');
   }
 
   /**

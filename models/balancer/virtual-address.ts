@@ -6,7 +6,7 @@
  * It does no health checks: traffic to a dead owner is lost until the next claim. If two nodes claim the address, the
  * most recent claim wins.
  */
-import { checkOptions, defineActor, parsePeriod, reject, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, defineActor, parsePeriod, reject, renamedTo, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Duration, NodeRef } from '../../sim/index.ts';
 
 export interface VirtualAddressOptions {
@@ -14,6 +14,8 @@ export interface VirtualAddressOptions {
    * The timeout for a forwarded request. It should be longer than any caller's timeout.
    * @defaultValue `'30s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -22,7 +24,11 @@ export interface VirtualAddressOptions {
   readonly role?: string;
 }
 
-const VIRTUAL_ADDRESS_OPTIONS: OptionFields<VirtualAddressOptions> = { deadline: true, role: true };
+const VIRTUAL_ADDRESS_OPTIONS: OptionFields<VirtualAddressOptions> = {
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  role: true,
+};
 
 export interface VirtualAddressProtocol {
   claim(payload: { readonly owner: NodeRef }): void;
@@ -39,10 +45,10 @@ export interface VirtualAddressState {
  * @throws ConfigError if an option is invalid.
  */
 export function virtualAddress<P>(
-  options: VirtualAddressOptions = {},
+  given: VirtualAddressOptions = {},
 ): Actor<VirtualAddressState, P & VirtualAddressProtocol> {
-  checkOptions(options, VIRTUAL_ADDRESS_OPTIONS, 'virtualAddress');
-  const deadline = parsePeriod(options.deadline ?? '30s', 'virtualAddress.deadline');
+  const options = checkOptions(given, VIRTUAL_ADDRESS_OPTIONS, 'virtualAddress');
+  const deadline = parsePeriod(options.timeout ?? '30s', 'virtualAddress.timeout');
   const actor = defineActor<VirtualAddressState, VirtualAddressProtocol>({
     role: options.role ?? 'address',
     init: () => ({ owner: undefined }),

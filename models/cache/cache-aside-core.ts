@@ -2,7 +2,7 @@
  * The cache-aside logic that is shared by the `cacheAside` actor and by a server's cached downstream calls. See
  * cache-aside.ts for its race conditions and how `strict` and lease tokens prevent them.
  */
-import { oneOf, parseDuration, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { oneOf, parseDuration, renamedTo, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
 import { AsideReads } from './cache-aside-reads.ts';
 import { AsideWrites } from './cache-aside-writes.ts';
@@ -26,6 +26,8 @@ export interface AsideOptions {
    * The timeout for each call to a cache server.
    * @defaultValue `'20ms'`
    */
+  readonly cacheTimeout?: Duration;
+  /** @deprecated Use `cacheTimeout`. */
   readonly cacheDeadline?: Duration;
   /**
    * The polling interval of a reader that waits for another reader to fill the key. Must be positive.
@@ -36,6 +38,8 @@ export interface AsideOptions {
    * The maximum time that a read spends waiting and retrying.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The number of consecutive failed calls after which a cache server is marked as down, at least 1.
@@ -46,6 +50,8 @@ export interface AsideOptions {
    * How long a cache server stays marked as down before one call probes it again.
    * @defaultValue `'1s'`
    */
+  readonly ejectFor?: Duration;
+  /** @deprecated Use `ejectFor`. */
   readonly awayFor?: Duration;
   /**
    * An integer that selects which replica of a key this client reads first.
@@ -58,11 +64,14 @@ export const ASIDE_OPTIONS: OptionFields<AsideOptions> = {
   tier: 'a tier, such as singleCache(…)',
   onWrite: true,
   strict: true,
-  cacheDeadline: true,
+  cacheTimeout: true,
+  cacheDeadline: renamedTo('cacheTimeout'),
   poll: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   failures: true,
-  awayFor: true,
+  ejectFor: true,
+  awayFor: renamedTo('ejectFor'),
   reader: true,
 };
 
@@ -96,12 +105,12 @@ export class Aside {
     const { onWrite = 'drop', failures = 3, strict = false } = options;
     oneOf(onWrite, ['drop', 'drop-first', 'set'], `${where}.onWrite`);
     wholeNumber(failures, `${where}.failures`);
-    const awayFor = parseDuration(options.awayFor ?? '1s', `${where}.awayFor`);
+    const awayFor = parseDuration(options.ejectFor ?? '1s', `${where}.ejectFor`);
     const desk: AsideDesk = {
       options,
       strict,
       health: new TierHealth(options.tier, strict ? Infinity : failures, awayFor, options.reader),
-      cacheDeadline: parseDuration(options.cacheDeadline ?? '20ms', `${where}.cacheDeadline`),
+      cacheDeadline: parseDuration(options.cacheTimeout ?? '20ms', `${where}.cacheTimeout`),
     };
     this.reads = new AsideReads(desk, where);
     this.writes = new AsideWrites(desk, onWrite);

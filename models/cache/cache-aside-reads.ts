@@ -14,10 +14,10 @@ export class AsideReads {
   private readonly patience: Micros;
 
   constructor(desk: AsideDesk, where: string) {
-    const { poll = '5ms', patience = '1s' } = desk.options;
+    const { poll = '5ms', maxWait = '1s' } = desk.options;
     this.desk = desk;
     this.poll = parsePeriod(poll, `${where}.poll`);
-    this.patience = parseDuration(patience, `${where}.patience`);
+    this.patience = parseDuration(maxWait, `${where}.maxWait`);
   }
 
   /** Reads a key through the cache. On a miss, `ask` reads it from the store. */

@@ -17,7 +17,7 @@
  * keys. In strict mode no server is marked as down, because applications that disagreed about that would see different
  * values.
  */
-import { checkOptions, compile, defineActor, parseDuration, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, compile, defineActor, parseDuration, renamedTo, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, NodeRef, Op, Payload } from '../../sim/index.ts';
 import type { KvFound, KvProtocol, KvValue } from '../storage/kv-protocol.ts';
 import { ASIDE_OPTIONS, Aside, type AsideOptions, type AsideState } from './cache-aside-core.ts';
@@ -28,11 +28,15 @@ export interface CacheAsideOptions extends AsideOptions {
    * The timeout for each call to the store.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The CPU time per request.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role of the node.
@@ -44,8 +48,10 @@ export interface CacheAsideOptions extends AsideOptions {
 const CACHE_ASIDE_OPTIONS: OptionFields<CacheAsideOptions> = {
   ...ASIDE_OPTIONS,
   store: 'a store node',
-  deadline: true,
-  service: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -56,12 +62,13 @@ export type CacheAsideState = AsideState;
  * store. Counters: `hits`, `misses`, `waited`, `loads`, `refused`, `past-the-cache`, `away`, `undropped`.
  * @throws ConfigError if an option is invalid.
  */
-export function cacheAside(options: CacheAsideOptions): Actor<CacheAsideState, KvProtocol> {
-  checkOptions(options, CACHE_ASIDE_OPTIONS, 'cacheAside');
+export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvProtocol> {
+  const options = checkOptions(given, CACHE_ASIDE_OPTIONS, 'cacheAside');
   const { store } = options;
   const aside = new Aside(options, 'cacheAside');
-  const deadline = parseDuration(options.deadline ?? '1s', 'cacheAside.deadline');
-  const service = options.service === undefined ? undefined : compile(options.service, 'cacheAside.service');
+  const deadline = parseDuration(options.timeout ?? '1s', 'cacheAside.timeout');
+  const service =
+    options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheAside.serviceTime');
 
   function* get(key: string, ctx: Context<CacheAsideState>): Flow<KvFound> {
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));

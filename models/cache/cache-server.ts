@@ -13,7 +13,16 @@
  *
  * A crash loses all data. Tokens are random, so none is valid after a crash.
  */
-import { checkOptions, compile, copyOf, defineActor, oneOf, parsePeriod, type OptionFields } from '../../sim/index.ts';
+import {
+  checkOptions,
+  compile,
+  copyOf,
+  defineActor,
+  oneOf,
+  parsePeriod,
+  renamedTo,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros } from '../../sim/index.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import { CacheShape, type CacheTable } from './cache-table.ts';
@@ -60,6 +69,8 @@ export interface CacheServerOptions<S> extends ExpiryOptions {
    * The CPU time per message.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role of the node.
@@ -74,7 +85,8 @@ const CACHE_SERVER_OPTIONS: OptionFields<CacheServerOptions<never>> = {
   policy: 'an eviction policy, such as lru()',
   tokens: true,
   tokenFor: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
 
@@ -94,10 +106,11 @@ export interface CacheServerState<S> {
  * `misses`, `waits`, `fills`, `refused`, `evicted`, `drops`.
  * @throws ConfigError if an option is invalid.
  */
-export function cacheServer<S>(options: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
-  checkOptions(options, CACHE_SERVER_OPTIONS, 'cacheServer');
+export function cacheServer<S>(given: CacheServerOptions<S>): Actor<CacheServerState<S>, CacheServerProtocol> {
+  const options = checkOptions(given, CACHE_SERVER_OPTIONS, 'cacheServer');
   const desk = new ServerDesk(options);
-  const service = options.service === undefined ? undefined : compile(options.service, 'cacheServer.service');
+  const service =
+    options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheServer.serviceTime');
   type ServerContext = Context<CacheServerState<S>>;
   function* served<R>(ctx: ServerContext, act: (state: CacheServerState<S>) => R): Flow<R> {
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));

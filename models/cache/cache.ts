@@ -23,6 +23,7 @@ import {
   defineActor,
   oneOf,
   parseDuration,
+  renamedTo,
   checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -89,11 +90,15 @@ export interface CacheOptions<S> extends ExpiryOptions {
    * The CPU time per request.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The timeout for each call to the store.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -112,8 +117,10 @@ const CACHE_OPTIONS: OptionFields<CacheOptions<never>> = {
   fillGuard: true,
   feed: true,
   warm: true,
-  service: true,
-  deadline: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -132,16 +139,16 @@ export interface CacheState<S> {
  * `misses`, `shared`, `stale`, `refreshed`, `fills`, `voided`, `evicted`, `invalidated`.
  * @throws ConfigError if an option is invalid.
  */
-export function cache<S>(options: CacheOptions<S>): Actor<CacheState<S>, CacheProtocol> {
-  checkOptions(options, CACHE_OPTIONS, 'cache');
+export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProtocol> {
+  const options = checkOptions(given, CACHE_OPTIONS, 'cache');
   const shape = new CacheShape<KvFound, S>(options.capacity, options.policy);
   const feed = new InvalidationFeed(options.feed);
   const desk = {
     shape,
     expiry: new Expiry(options, 'cache'),
     store: options.store,
-    deadline: parseDuration(options.deadline ?? '1s', 'cache.deadline'),
-    service: options.service === undefined ? undefined : compile(options.service, 'cache.service'),
+    deadline: parseDuration(options.timeout ?? '1s', 'cache.timeout'),
+    service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cache.serviceTime'),
     refresh: checkMethods(
       options.refresh ?? loadOnMiss(),
       ['step'],

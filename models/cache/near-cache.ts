@@ -20,6 +20,7 @@ import {
   defineActor,
   oneOf,
   parseDuration,
+  renamedTo,
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
@@ -54,6 +55,8 @@ export interface NearCacheOptions<S> extends Omit<ExpiryOptions, 'renewOnHit'> {
    * The timeout for each call to the shared cache.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -70,7 +73,8 @@ const NEAR_CACHE_OPTIONS: OptionFields<NearCacheOptions<never>> = {
   policy: 'an eviction policy, such as lru()',
   coherence: true,
   trust: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -91,8 +95,8 @@ export interface NearCacheState<S> {
  * `hits`, `misses`, `distrusted`, `invalidated`, `missed`, `cleared`.
  * @throws ConfigError if an option is invalid.
  */
-export function nearCache<S>(options: NearCacheOptions<S>): Actor<NearCacheState<S>, NearCacheProtocol> {
-  checkOptions(options, NEAR_CACHE_OPTIONS, 'nearCache');
+export function nearCache<S>(given: NearCacheOptions<S>): Actor<NearCacheState<S>, NearCacheProtocol> {
+  const options = checkOptions(given, NEAR_CACHE_OPTIONS, 'nearCache');
   const desk = new NearDesk(options);
   return defineActor<NearCacheState<S>, NearCacheProtocol>({
     role: options.role ?? 'near-cache',
@@ -134,7 +138,7 @@ class NearDesk<S> {
     this.expiry = new Expiry(options, 'nearCache');
     this.trust = parseDuration(options.trust ?? '1s', 'nearCache.trust');
     if (this.trust < 3) throw new ConfigError('nearCache.trust', options.trust, 'a duration of at least 3 µs');
-    this.deadline = parseDuration(options.deadline ?? '1s', 'nearCache.deadline');
+    this.deadline = parseDuration(options.timeout ?? '1s', 'nearCache.timeout');
   }
 
   initial(): NearCacheState<S> {

@@ -26,6 +26,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -60,16 +61,22 @@ export interface WriteBehindOptions<S> {
    * The number of dirty keys at which writes to other keys must wait (backpressure), at least 1.
    * @defaultValue `1_000`
    */
+  readonly maxDirty?: number;
+  /** @deprecated Use `maxDirty`. */
   readonly mostDirty?: number;
   /**
    * The CPU time per request.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The timeout for each call to the store, and for a write that waits because of `maxDirty`.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -85,9 +92,12 @@ const WRITE_BEHIND_OPTIONS: OptionFields<WriteBehindOptions<never>> = {
   journal: true,
   every: true,
   batch: true,
-  mostDirty: true,
-  service: true,
-  deadline: true,
+  maxDirty: true,
+  mostDirty: renamedTo('maxDirty'),
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -109,8 +119,8 @@ type BehindContext<S> = Context<WriteBehindState<S>>;
  * `hits`, `misses`, `writes`, `coalesced`, `flushed`, `flush-failed`, `held-up`.
  * @throws ConfigError if an option is invalid.
  */
-export function writeBehind<S>(options: WriteBehindOptions<S>): Actor<WriteBehindState<S>, KvProtocol> {
-  checkOptions(options, WRITE_BEHIND_OPTIONS, 'writeBehind');
+export function writeBehind<S>(given: WriteBehindOptions<S>): Actor<WriteBehindState<S>, KvProtocol> {
+  const options = checkOptions(given, WRITE_BEHIND_OPTIONS, 'writeBehind');
   const desk = new BehindDesk(options);
   return defineActor<WriteBehindState<S>, KvProtocol>({
     role: options.role ?? 'cache',
@@ -175,9 +185,10 @@ class BehindDesk<S> {
     this.keys = new DirtyKeys(this.durable);
     this.every = parsePeriod(options.every ?? '1s', 'writeBehind.every');
     this.batch = wholeNumber(options.batch ?? 100, 'writeBehind.batch');
-    this.mostDirty = wholeNumber(options.mostDirty ?? 1_000, 'writeBehind.mostDirty');
-    this.deadline = parseDuration(options.deadline ?? '1s', 'writeBehind.deadline');
-    this.service = options.service === undefined ? undefined : compile(options.service, 'writeBehind.service');
+    this.mostDirty = wholeNumber(options.maxDirty ?? 1_000, 'writeBehind.maxDirty');
+    this.deadline = parseDuration(options.timeout ?? '1s', 'writeBehind.timeout');
+    this.service =
+      options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'writeBehind.serviceTime');
   }
 
   initial(keys: DirtyState): WriteBehindState<S> {

@@ -10,7 +10,7 @@
  * and fresh. Otherwise the URL is marked as uncacheable for a while, so that later requests do not queue in vain
  * (Varnish's hit-for-miss). A crash empties the cache.
  */
-import { checkOptions, compile, defineActor, oneOf, reject, s } from '../../sim/index.ts';
+import { checkOptions, compile, defineActor, oneOf, reject, renamedTo, s } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Flow, Micros, OptionFields, Sampler } from '../../sim/index.ts';
 import type { EvictionPolicy } from '../cache/policy.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
@@ -100,6 +100,8 @@ export interface CdnCacheOptions<S> extends HttpRulesOptions, RequestRulesOption
    * The CPU time per request.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The role of the node.
@@ -122,9 +124,19 @@ const OPTIONS: OptionFields<CdnCacheOptions<never>> = {
   updatesHeaders: true,
   staleIfUnreachable: true,
   purges: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   role: true,
 };
+
+/** Presets use the current option names. A deprecated name that is given beside a preset overrides the preset's value. */
+function withPresetOverrides<S>(given: CdnCacheOptions<S>): CdnCacheOptions<S> {
+  if (typeof given !== 'object' || given === null) return given;
+  const options: Record<string, unknown> = { ...given };
+  if (options['deadline'] !== undefined) delete options['timeout'];
+  if (options['overlooks'] !== undefined) delete options['ignoreDirectives'];
+  return options as unknown as CdnCacheOptions<S>;
+}
 
 export interface CdnCacheState<S> {
   table: StoredTable<S>;
@@ -152,8 +164,8 @@ const ALONE_FOR = s(120);
  * in µs.
  * @throws ConfigError if an option is invalid.
  */
-export function cdnCache<S>(options: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
-  checkOptions(options, OPTIONS, 'cdnCache');
+export function cdnCache<S>(given: CdnCacheOptions<S>): Actor<CdnCacheState<S>, CdnCacheProtocol> {
+  const options = checkOptions(withPresetOverrides(given), OPTIONS, 'cdnCache');
   const desk = new CdnDesk(options);
   return defineActor<CdnCacheState<S>, CdnCacheProtocol>({
     role: options.role ?? 'edge',
@@ -227,7 +239,7 @@ class CdnDesk<S> {
     this.upstreams = new Upstreams(options, 'cdnCache');
     this.sync = options.purges && new PurgeSync(options.purges, this.forget);
     this.keepsPieces = oneOf(options.ranges ?? 'whole', ['whole', 'pieces', 'ignore'], 'cdnCache.ranges') === 'pieces';
-    this.service = options.service === undefined ? undefined : compile(options.service, 'cdnCache.service');
+    this.service = options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cdnCache.serviceTime');
   }
 
   /** Handles a generic `ask` request. The key `k1` maps to the URL `/k1`. */

@@ -12,6 +12,7 @@ import {
   ms,
   parseDuration,
   parsePeriod,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type {
@@ -41,6 +42,8 @@ export interface DownloaderOptions {
    * Whether to send `If-Range`, which detects a change during the download.
    * @defaultValue `true`
    */
+  readonly ifRange?: boolean;
+  /** @deprecated Use `ifRange`. */
   readonly checks?: boolean;
   /**
    * The delay between two range requests.
@@ -51,6 +54,8 @@ export interface DownloaderOptions {
    * The timeout for each range request. Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The time on the client's clock after which no download starts.
@@ -68,9 +73,11 @@ const OPTIONS: OptionFields<DownloaderOptions> = {
   from: 'a cache or origin node',
   urls: 'a list of at least one URL',
   size: true,
-  checks: true,
+  ifRange: true,
+  checks: renamedTo('ifRange'),
   pause: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   until: true,
   role: true,
 };
@@ -87,8 +94,8 @@ type OwnContext = Context<DownloaderState>;
  * whose output is the body. Counters: `pieces`, and `anew` for downloads restarted because the resource changed.
  * @throws ConfigError if an option is invalid.
  */
-export function downloader(options: DownloaderOptions): Actor<DownloaderState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'downloader');
+export function downloader(given: DownloaderOptions): Actor<DownloaderState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'downloader');
   const loader = new Loader(options);
   return defineActor<DownloaderState, Record<never, never>>({
     role: options.role ?? 'reader',
@@ -106,12 +113,12 @@ class Loader {
   private readonly until: Micros;
 
   constructor(options: DownloaderOptions) {
-    const { size = 65_536, pause, deadline, until } = options;
+    const { size = 65_536, pause, timeout, until } = options;
     this.options = options;
     wholeNumber(options.urls.length, 'downloader.urls.length');
     this.size = wholeNumber(size, 'downloader.size');
     this.pause = compile(pause ?? constant(ms(20)), 'downloader.pause');
-    this.deadline = parsePeriod(deadline ?? '1s', 'downloader.deadline');
+    this.deadline = parsePeriod(timeout ?? '1s', 'downloader.timeout');
     this.until = until === undefined ? Infinity : parseDuration(until, 'downloader.until');
   }
 
@@ -137,7 +144,7 @@ class Loader {
     let text = '';
     let tag: string | undefined;
     for (;;) {
-      const condition = this.options.checks === false || tag === undefined ? {} : { 'if-range': tag };
+      const condition = this.options.ifRange === false || tag === undefined ? {} : { 'if-range': tag };
       const range = `bytes=${text.length}-${text.length + this.size - 1}`;
       const response = yield* this.get(url, { range, ...condition }, ctx);
       const headers = lowerCased(response.headers);

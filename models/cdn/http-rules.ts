@@ -10,6 +10,7 @@ import {
   numberWithin,
   oneOf,
   parseDuration,
+  renamedTo,
   s,
   type Duration,
   type Micros,
@@ -71,6 +72,8 @@ export interface HttpRulesOptions {
    * The `Cache-Control` response directives to ignore.
    * @defaultValue None.
    */
+  readonly ignoreDirectives?: readonly string[];
+  /** @deprecated Use `ignoreDirectives`. */
   readonly overlooks?: readonly string[];
   /**
    * The status codes of the responses that may be stored.
@@ -145,7 +148,8 @@ export const HTTP_RULES_OPTIONS: OptionFields<HttpRulesOptions> = {
   age: true,
   vary: true,
   targeted: true,
-  overlooks: true,
+  ignoreDirectives: true,
+  overlooks: renamedTo('ignoreDirectives'),
   statuses: true,
   heuristic: true,
   apparentAge: true,
@@ -194,8 +198,9 @@ export class HttpRules {
   /** @throws ConfigError if an option is invalid. `field` is the prefix of the field name. */
   constructor(options: HttpRulesOptions, field: string) {
     this.options = options;
-    const { overlooks = [] } = options;
-    if (!Array.isArray(overlooks)) throw new ConfigError(`${field}.overlooks`, overlooks, 'a list of directives');
+    const { ignoreDirectives = [] } = options;
+    if (!Array.isArray(ignoreDirectives))
+      throw new ConfigError(`${field}.ignoreDirectives`, ignoreDirectives, 'a list of directives');
     checkStorageOptions(options, field);
     this.leastHeuristic = parseDuration((options.heuristic || {}).minTtl ?? 0, `${field}.heuristic.minTtl`);
     const { defaultTtl, minTtl = 0, errorTtl = 0, keep, age = true } = options;
@@ -266,11 +271,11 @@ export class HttpRules {
 
   /** Returns the directives that apply to this cache. */
   private control(headers: HttpResponse['headers']): Directives {
-    const { targeted = true, overlooks = [] } = this.options;
+    const { targeted = true, ignoreDirectives = [] } = this.options;
     const own = targeted ? targetedDirectives(headers['cdn-cache-control']) : undefined;
     if (own !== undefined) return new Map([...own, [TARGETED, true]]);
     const all = directivesOf(headers['cache-control']);
-    return overlooks.length === 0 ? all : new Map([...all].filter(([name]) => !overlooks.includes(name)));
+    return ignoreDirectives.length === 0 ? all : new Map([...all].filter(([name]) => !ignoreDirectives.includes(name)));
   }
 
   /** Returns whether the response may be stored (RFC 9111, 3). */

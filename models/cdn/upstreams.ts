@@ -1,5 +1,5 @@
 /** The upstream calls of a CDN cache: to a shield or the origin, with failover to a secondary origin. */
-import { CallError, ConfigError, parsePeriod, wholeNumber } from '../../sim/index.ts';
+import { CallError, ConfigError, parsePeriod, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { isSafe, isServerError, type HttpProtocol, type HttpRequest, type HttpResponse } from './http-message.ts';
@@ -22,6 +22,8 @@ export interface UpstreamOptions {
    * The timeout for each upstream call. Must be positive.
    * @defaultValue `'10s'`, as in CloudFront.
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * Whether the upstreams speak the generic `ask` protocol instead of HTTP. Their responses have no caching headers, so
@@ -34,7 +36,8 @@ export interface UpstreamOptions {
 export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
   upstreams: 'a list of at least one node',
   attempts: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   asks: true,
 };
 
@@ -46,14 +49,14 @@ export class Upstreams {
   private readonly asks: boolean;
 
   /** @throws ConfigError if an option is invalid. */
-  constructor({ upstreams, attempts = 1, deadline = '10s', asks = false }: UpstreamOptions, field: string) {
+  constructor({ upstreams, attempts = 1, timeout = '10s', asks = false }: UpstreamOptions, field: string) {
     if (upstreams.length === 0 || upstreams.some((node) => typeof node?.id !== 'string'))
       throw new ConfigError(`${field}.upstreams`, upstreams, 'a list of at least one node');
     this.nodes = upstreams;
     if (typeof asks !== 'boolean') throw new ConfigError(`${field}.asks`, asks, 'true or false');
     this.asks = asks;
     this.attempts = wholeNumber(attempts, `${field}.attempts`);
-    this.deadline = parsePeriod(deadline, `${field}.deadline`);
+    this.deadline = parsePeriod(timeout, `${field}.timeout`);
   }
 
   /** Sends a safe request, with failover. Returns undefined if no upstream responded. */

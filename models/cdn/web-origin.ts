@@ -8,7 +8,7 @@
  *
  * `versioned` needs no purges. `/k1` is then an uncacheable redirect to an immutable URL that contains the version.
  */
-import { CallError, checkOptions, compile, defineActor, parsePeriod, textDigest } from '../../sim/index.ts';
+import { CallError, checkOptions, compile, defineActor, parsePeriod, renamedTo, textDigest } from '../../sim/index.ts';
 import type {
   Actor,
   Context,
@@ -61,11 +61,15 @@ export interface WebOriginOptions {
    * The CPU time per request.
    * @defaultValue None.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * The timeout for each call to the target. Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -80,8 +84,10 @@ const OPTIONS: OptionFields<WebOriginOptions> = {
   variesBy: true,
   versioned: true,
   purges: true,
-  service: true,
-  deadline: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -96,8 +102,8 @@ type OriginContext = Context<WebOriginState>;
  * `requests`, `writes`, and `unchanged` for 304 responses.
  * @throws ConfigError if an option is invalid.
  */
-export function webOrigin(options: WebOriginOptions): Actor<WebOriginState, WebOriginProtocol> {
-  checkOptions(options, OPTIONS, 'webOrigin');
+export function webOrigin(given: WebOriginOptions): Actor<WebOriginState, WebOriginProtocol> {
+  const options = checkOptions(given, OPTIONS, 'webOrigin');
   const desk = new OriginDesk(options);
   return defineActor<WebOriginState, WebOriginProtocol>({
     role: options.role ?? 'origin',
@@ -124,15 +130,15 @@ class OriginDesk {
   private readonly service: Sampler | undefined;
   private readonly deadline: Micros;
 
-  constructor({ target, headers, variesBy, versioned = false, purges, service, deadline = '1s' }: WebOriginOptions) {
+  constructor({ target, headers, variesBy, versioned = false, purges, serviceTime, timeout = '1s' }: WebOriginOptions) {
     this.feed = new InvalidationFeed(purges);
     this.target = target;
     this.headers = lowerCased(headers);
     this.variesBy = variesBy?.toLowerCase();
     this.purges = purges !== undefined;
     this.isVersioned = versioned;
-    this.service = service === undefined ? undefined : compile(service, 'webOrigin.service');
-    this.deadline = parsePeriod(deadline, 'webOrigin.deadline');
+    this.service = serviceTime === undefined ? undefined : compile(serviceTime, 'webOrigin.serviceTime');
+    this.deadline = parsePeriod(timeout, 'webOrigin.timeout');
   }
 
   *ask(ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> {

@@ -21,6 +21,7 @@ import {
   oneOf,
   parseDuration,
   parsePeriod,
+  renamedTo,
   checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -102,11 +103,15 @@ export interface ClientOptions<P> {
    * The timeout for each attempt, on the client's clock. Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The timeout for a whole operation, including all attempts and backoff. Must be positive.
    * @defaultValue No limit.
    */
+  readonly overallTimeout?: Duration;
+  /** @deprecated Use `overallTimeout`. */
   readonly overall?: Duration;
   /**
    * The retry policy, such as `fullJitter()`.
@@ -158,8 +163,10 @@ const CLIENT_OPTIONS: OptionFields<ClientOptions<never>> = {
   outcome: true,
   routing: true,
   redirect: true,
-  deadline: true,
-  overall: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  overallTimeout: true,
+  overall: renamedTo('overallTimeout'),
   retry: true,
   policies: true,
   propagates: true,
@@ -183,8 +190,8 @@ type ClientContext = Context<ClientState>;
  * successful operations in µs, measured from the intended start.
  * @throws ConfigError if an option is invalid.
  */
-export function client<P>(options: ClientOptions<P>): Actor<ClientState, NoMessages> {
-  checkOptions(options, CLIENT_OPTIONS, 'client');
+export function client<P>(given: ClientOptions<P>): Actor<ClientState, NoMessages> {
+  const options = checkOptions(given, CLIENT_OPTIONS, 'client');
   const operations = new OperationRunner(options);
   const { workload } = options;
   if (typeof workload?.arrivals !== 'object')
@@ -270,8 +277,9 @@ class OperationRunner<P> {
     if (options.routing !== undefined) oneOf(options.routing, ROUTINGS, 'client.routing');
     if (options.retry !== undefined)
       checkMethods(options.retry, ['delay'], 'client.retry', 'a retry policy, such as fullJitter({ attempts: 3 })');
-    this.deadline = parsePeriod(options.deadline ?? '1s', 'client.deadline');
-    this.overall = options.overall === undefined ? Infinity : parsePeriod(options.overall, 'client.overall');
+    this.deadline = parsePeriod(options.timeout ?? '1s', 'client.timeout');
+    this.overall =
+      options.overallTimeout === undefined ? Infinity : parsePeriod(options.overallTimeout, 'client.overallTimeout');
     this.warmUp = parseDuration(options.warmUp ?? 0, 'client.warmUp');
     this.budget = options.budget && retryBudget(options.budget);
     const { policies, propagates, cancels } = options;

@@ -3,7 +3,7 @@
  * is unique in the run, so a check can tell which write a read has seen. Each operation has an idempotency key that all
  * its attempts share.
  */
-import { checkOptions, checkFraction, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { checkOptions, renamedTo, checkFraction, wholeNumber, type OptionFields } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { namesOfKeys } from './kv-operations.ts';
 import type { ClientOptions, RequestOf } from './client.ts';
@@ -29,16 +29,28 @@ export interface RequestMixOptions {
    * Whether to send `do` operations, such as charges or messages, instead of reads and writes.
    * @defaultValue `false`
    */
+  readonly sideEffects?: boolean;
+  /** @deprecated Use `sideEffects`. */
   readonly does?: boolean;
   /**
    * The number of users that the client represents. The idempotency key names the user: `shoppers.7-12` belongs to
    * `shoppers.7`.
    * @defaultValue The client is a single user.
    */
+  readonly users?: number;
+  /** @deprecated Use `users`. */
   readonly people?: number;
 }
 
-const ASKS_OPTIONS: OptionFields<RequestMixOptions> = { keys: true, skew: true, reads: true, does: true, people: true };
+const ASKS_OPTIONS: OptionFields<RequestMixOptions> = {
+  keys: true,
+  skew: true,
+  reads: true,
+  sideEffects: true,
+  does: renamedTo('sideEffects'),
+  users: true,
+  people: renamedTo('users'),
+};
 
 /** Above this count, key names are generated when sampled instead of in advance. */
 const MAX_LISTED_KEYS = 10_000;
@@ -51,21 +63,21 @@ export type Asks = Required<Pick<ClientOptions<ComponentProtocol>, 'operation' |
  * operations, and the input of a write or `do` is its idempotency key.
  * @throws ConfigError if an option is invalid.
  */
-export function requestMix(options: RequestMixOptions = {}): Asks {
-  checkOptions(options, ASKS_OPTIONS, 'requestMix');
-  const { skew = 0, reads = 0.5, does = false, people } = options;
+export function requestMix(given: RequestMixOptions = {}): Asks {
+  const options = checkOptions(given, ASKS_OPTIONS, 'requestMix');
+  const { skew = 0, reads = 0.5, sideEffects = false, users } = options;
   checkFraction(reads, 'requestMix.reads');
-  if (people !== undefined) wholeNumber(people, 'requestMix.people');
+  if (users !== undefined) wholeNumber(users, 'requestMix.users');
   const { keys = 1 } = options;
   const names = typeof keys === 'number' && keys > MAX_LISTED_KEYS ? undefined : namesOfKeys(keys, 'requestMix.keys');
   const popularity = zipf(names?.length ?? wholeNumber(keys as number, 'requestMix.keys'), skew);
-  const opOf = (u: number): ComponentRequest['op'] => (does ? 'do' : u < reads ? 'read' : 'write');
+  const opOf = (u: number): ComponentRequest['op'] => (sideEffects ? 'do' : u < reads ? 'read' : 'write');
   return {
     operation(ctx, n, draws): RequestOf<ComponentProtocol> {
       const op = opOf(draws.next());
       const rank = popularity.count === 1 ? 0 : popularity.sample(draws);
       const key = ctx.load.key(names?.[rank] ?? `k${rank + 1}`);
-      const who = people === undefined ? '' : `.${Math.floor(draws.next() * people) + 1}`;
+      const who = users === undefined ? '' : `.${Math.floor(draws.next() * users) + 1}`;
       const operation = `${ctx.self.id}${who}-${n}`;
       const payload: ComponentRequest = { op, key, operation, ...(op === 'write' ? { value: operation } : {}) };
       return { message: 'ask', payload, f: op, key, ...(op === 'read' ? {} : { input: operation }) };

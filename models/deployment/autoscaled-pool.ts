@@ -23,6 +23,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -64,12 +65,16 @@ export interface AutoscaledPoolOptions<P> {
    * The timeout for each forwarded request.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The number of replicas to add at each evaluation while an alert is firing. If it is set, the pool handles `alert`
    * messages itself.
    * @defaultValue Alerts are forwarded like any other message.
    */
+  readonly scaleOnAlert?: number;
+  /** @deprecated Use `scaleOnAlert`. */
   readonly adds?: number;
   /**
    * The names of the alerts that trigger `scaleOnAlert`.
@@ -91,8 +96,10 @@ const AUTOSCALED_POOL_OPTIONS: OptionFields<AutoscaledPoolOptions<never>> = {
   startUp: true,
   stabilise: true,
   tolerance: true,
-  deadline: true,
-  adds: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  scaleOnAlert: true,
+  adds: renamedTo('scaleOnAlert'),
   alerts: true,
   role: true,
 };
@@ -124,8 +131,8 @@ const SUSPECT_FOR = 1_000_000;
  * Pod Autoscaler. Counters: `forwarded`, `scaled`. Gauges: `replicas`, `ready`.
  * @throws ConfigError if an option is invalid.
  */
-export function autoscaledPool<P>(options: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
-  checkOptions(options, AUTOSCALED_POOL_OPTIONS, 'pool');
+export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<AutoscaledPoolState, P> {
+  const options = checkOptions(given, AUTOSCALED_POOL_OPTIONS, 'pool');
   const { replicas, target, min = 1, tolerance = 0.1 } = options;
   wholeNumber(min, 'pool.min', { most: replicas.length }, 'an integer number of replicas');
   numberWithin(target, 'pool.target', { above: 0 });
@@ -139,8 +146,11 @@ export function autoscaledPool<P>(options: AutoscaledPoolOptions<P>): Actor<Auto
     every,
     startUp: parseDuration(options.startUp ?? '30s', 'pool.startUp'),
     stabilise: parseDuration(options.stabilise ?? '5m', 'pool.stabilise'),
-    deadline: parsePeriod(options.deadline ?? '1s', 'pool.deadline'),
-    adds: options.adds === undefined ? 0 : wholeNumber(options.adds, 'pool.adds', {}, 'an integer number of replicas'),
+    deadline: parsePeriod(options.timeout ?? '1s', 'pool.timeout'),
+    adds:
+      options.scaleOnAlert === undefined
+        ? 0
+        : wholeNumber(options.scaleOnAlert, 'pool.scaleOnAlert', {}, 'an integer number of replicas'),
   });
   const listening = {
     on: {
@@ -155,7 +165,7 @@ export function autoscaledPool<P>(options: AutoscaledPoolOptions<P>): Actor<Auto
   };
   const actor: Actor<AutoscaledPoolState, Record<never, never>> = {
     role: options.role ?? 'pool',
-    ...(options.adds === undefined ? {} : listening),
+    ...(options.scaleOnAlert === undefined ? {} : listening),
     init: (ctx) => pool.initial(ctx.clock.monotonic),
     start(state, ctx) {
       pool.show(state, ctx);

@@ -26,20 +26,20 @@ export class InPlace {
   private readonly from: string;
   private readonly to: string;
   private readonly at: Micros;
-  private readonly atOnce: number;
+  private readonly batchSize: number;
   private readonly canary: Required<CanaryOptions> | undefined;
-  private readonly patience: Micros;
+  private readonly maxWait: Micros;
   private readonly calledOff: CalledOff;
 
-  constructor({ servers, from, to, at, atOnce = 1, canary, patience = s(10) }: RolloutOptions, calledOff: CalledOff) {
+  constructor({ servers, from, to, at, batchSize = 1, canary, maxWait = s(10) }: RolloutOptions, calledOff: CalledOff) {
     if (servers.length === 0) throw new ConfigError('rollout.servers', servers, 'at least one server');
     this.servers = servers;
     this.calledOff = calledOff;
     this.from = from;
     this.to = to;
     this.at = parseDuration(at, 'rollout.at');
-    this.atOnce = wholeNumber(atOnce, 'rollout.atOnce', { most: servers.length });
-    this.patience = parsePeriod(patience, 'rollout.patience');
+    this.batchSize = wholeNumber(batchSize, 'rollout.batchSize', { most: servers.length });
+    this.maxWait = parsePeriod(maxWait, 'rollout.maxWait');
     if (canary === undefined) return;
     checkOptions(canary, CANARY, 'rollout.canary');
     const { servers: first = 1, requests = 100, failures = 0.01 } = canary;
@@ -65,8 +65,8 @@ export class InPlace {
       if (!isGood) return 'bad';
     }
     this.enter('rolling', ctx);
-    for (let next = first; next < this.servers.length; next += this.atOnce) {
-      const areReady = yield* this.give(next, Math.min(next + this.atOnce, this.servers.length), ctx);
+    for (let next = first; next < this.servers.length; next += this.batchSize) {
+      const areReady = yield* this.give(next, Math.min(next + this.batchSize, this.servers.length), ctx);
       if (!areReady && this.canary !== undefined) return 'bad';
     }
     return 'done';
@@ -111,7 +111,7 @@ export class InPlace {
     ctx: RolloutContext,
     isSo: (report: VersionReport, server: NodeRef) => boolean,
   ): Flow<boolean> {
-    const end = ctx.clock.monotonic + this.patience;
+    const end = ctx.clock.monotonic + this.maxWait;
     for (const server of servers) {
       for (;;) {
         if (ctx.clock.monotonic > end) return false;

@@ -3,6 +3,7 @@ import {
   ConfigError,
   parseDuration,
   parsePeriod,
+  renamedTo,
   type Duration,
   type Flow,
   type OptionFields,
@@ -25,10 +26,17 @@ export interface PaceOptions {
    * Whether to roll back when the progress deadline is exceeded. If false, the release stays where it is.
    * @defaultValue `false`
    */
+  readonly rollBack?: boolean;
+  /** @deprecated Use `rollBack`. */
   readonly takesBack?: boolean;
 }
 
-export const PACE: OptionFields<PaceOptions> = { minReady: true, progressDeadline: true, takesBack: true };
+export const PACE: OptionFields<PaceOptions> = {
+  minReady: true,
+  progressDeadline: true,
+  rollBack: true,
+  takesBack: renamedTo('rollBack'),
+};
 
 export interface ReadPace extends Pace {
   /** The result of a release that exceeds its progress deadline. */
@@ -39,8 +47,8 @@ export interface ReadPace extends Pace {
  * Validates the progress options. `where` names the strategy in errors.
  * @throws ConfigError if an option is invalid.
  */
-export function paceOf({ minReady, progressDeadline, takesBack = false }: PaceOptions, where: string): ReadPace {
-  if (typeof takesBack !== 'boolean') throw new ConfigError(`${where}.takesBack`, takesBack, 'true or false');
+export function paceOf({ minReady, progressDeadline, rollBack = false }: PaceOptions, where: string): ReadPace {
+  if (typeof rollBack !== 'boolean') throw new ConfigError(`${where}.rollBack`, rollBack, 'true or false');
   const least = parseDuration(minReady ?? 0, `${where}.minReady`);
   const deadline = parsePeriod(progressDeadline ?? '10m', `${where}.progressDeadline`);
   // Waiting for `minReady` does not count as progress, so no release or rollback could ever finish.
@@ -48,7 +56,7 @@ export function paceOf({ minReady, progressDeadline, takesBack = false }: PaceOp
   return {
     minReady: least,
     progressDeadline: deadline,
-    late: takesBack ? 'bad' : 'stuck',
+    late: rollBack ? 'bad' : 'stuck',
   };
 }
 

@@ -12,8 +12,8 @@ export type RecreateOptions = PaceOptions;
  * Creates Kubernetes' recreate deployment strategy, which stops all old servers before it starts new ones.
  * @throws ConfigError if an option is invalid.
  */
-export function recreate(options: RecreateOptions = {}): RolloutStrategy {
-  checkOptions(options, PACE, 'recreate');
+export function recreate(given: RecreateOptions = {}): RolloutStrategy {
+  const options = checkOptions(given, PACE, 'recreate');
   return {
     name: 'recreate',
     fits: () => undefined,

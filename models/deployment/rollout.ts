@@ -8,7 +8,7 @@
  *
  * With any method, an alert from a monitor triggers a rollback (see alert-rollback.ts).
  */
-import { checkOptions, ConfigError, defineActor, parseDuration, s, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, defineActor, parseDuration, renamedTo, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { AlertProtocol } from '../monitoring/monitor.ts';
 import { CalledOff, type CalledOffOptions } from './alert-rollback.ts';
@@ -46,6 +46,8 @@ export interface RolloutOptions extends CalledOffOptions {
    * The number of servers that are updated at a time.
    * @defaultValue `1`
    */
+  readonly batchSize?: number;
+  /** @deprecated Use `batchSize`. */
   readonly atOnce?: number;
   /**
    * Deploys to a few canary servers first, and rolls back if they fail.
@@ -57,6 +59,8 @@ export interface RolloutOptions extends CalledOffOptions {
    * Must be positive.
    * @defaultValue `'10s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Duration;
   /**
    * The deployment strategy, such as `rolling()`. It cannot be combined with `batchSize`, `canary` or `maxWait`.
@@ -75,9 +79,11 @@ const OPTIONS: OptionFields<RolloutOptions> = {
   from: 'the current version',
   to: 'the version to release',
   at: 'the start time',
-  atOnce: true,
+  batchSize: true,
+  atOnce: renamedTo('batchSize'),
   canary: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   strategy: true,
   replicas: true,
   alerts: true,
@@ -104,8 +110,8 @@ const AGAIN = s(1);
  * progress survive a crash.
  * @throws ConfigError if an option is invalid.
  */
-export function rollout(options: RolloutOptions): Actor<RolloutState, AlertProtocol> {
-  checkOptions(options, OPTIONS, 'rollout');
+export function rollout(given: RolloutOptions): Actor<RolloutState, AlertProtocol> {
+  const options = checkOptions(given, OPTIONS, 'rollout');
   const calledOff = new CalledOff(options);
   const work =
     options.strategy === undefined
@@ -131,7 +137,7 @@ class ByStrategy {
 
   constructor(options: RolloutOptions, strategy: RolloutStrategy, calledOff: CalledOff) {
     const { servers, at } = options;
-    for (const field of ['atOnce', 'canary', 'patience'] as const)
+    for (const field of ['batchSize', 'canary', 'maxWait'] as const)
       if (options[field] !== undefined)
         throw new ConfigError(
           `rollout.${field}`,

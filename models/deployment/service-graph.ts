@@ -19,7 +19,16 @@
  * needed, and 1 − (1 − a)^k if any one is enough. Graphs are simulated to study overload, which spreads upstream
  * through blocked threads (cascading failure).
  */
-import { ConfigError, checkOptions, nearest, oneOf, wholeNumber, type OptionFields, byName } from '../../sim/index.ts';
+import {
+  ConfigError,
+  checkOptions,
+  nearest,
+  oneOf,
+  renamedTo,
+  wholeNumber,
+  type OptionFields,
+  byName,
+} from '../../sim/index.ts';
 import type { NodeRef, WorldBuilder } from '../../sim/index.ts';
 import { PROPAGATIONS, SERVER_OPTIONS, type DownstreamCall, type ServerOptions } from '../server/server-options.ts';
 import { serverNode } from '../server/server.ts';
@@ -58,7 +67,8 @@ const SERVICE_CALL: OptionFields<ServiceCall> = {
   to: 'the name of a service',
   replicas: true,
   times: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   retry: true,
   optional: true,
   policies: true,

@@ -18,6 +18,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   s,
   checkMethods,
 } from '../../sim/index.ts';
@@ -55,11 +56,15 @@ export interface TrafficSplitOptions extends Partial<TrafficRoute> {
    * The timeout for each forwarded request. Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The latency above which a response counts as a failure in the statistics. Must be positive.
    * @defaultValue No limit other than the timeout.
    */
+  readonly maxLatency?: Duration;
+  /** @deprecated Use `maxLatency`. */
   readonly late?: Duration;
 }
 
@@ -71,8 +76,10 @@ const OPTIONS: OptionFields<TrafficSplitOptions> = {
   sessionOf: true,
   isTester: true,
   copy: true,
-  deadline: true,
-  late: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  maxLatency: true,
+  late: renamedTo('maxLatency'),
 };
 
 export interface TrafficRoute {
@@ -115,9 +122,9 @@ const ABOUT = 'a function of a message and its payload';
  * @throws ConfigError if an option is invalid.
  */
 export function trafficSplit<P = ComponentProtocol>(
-  options: TrafficSplitOptions,
+  given: TrafficSplitOptions,
 ): Actor<TrafficSplitState, TrafficSplitProtocol & P> {
-  checkOptions(options, OPTIONS, 'trafficSplit');
+  const options = checkOptions(given, OPTIONS, 'trafficSplit');
   const desk = new SplitDesk(options);
   const initial = (route: TrafficRoute): TrafficSplitState => ({ route, seen: desk.nothingSeen() });
   const actor: Actor<TrafficSplitState, TrafficSplitProtocol> = {
@@ -154,14 +161,14 @@ class SplitDesk {
   private readonly late: Micros;
 
   constructor(options: TrafficSplitOptions) {
-    const { sides, testers, mirror, deadline = s(1), late } = options;
+    const { sides, testers, mirror, timeout = s(1), maxLatency } = options;
     this.options = options;
     this.sides = Object.keys(sides);
     if (this.sides.length === 0) throw new ConfigError('trafficSplit.sides', sides, 'at least one side');
     for (const field of ['sessionOf', 'isTester', 'copy'] as const)
       if (options[field] !== undefined) checkMethods(options, [field], `trafficSplit.${field}`, ABOUT);
-    this.deadline = parsePeriod(deadline, 'trafficSplit.deadline');
-    this.late = late === undefined ? Infinity : parsePeriod(late, 'trafficSplit.late');
+    this.deadline = parsePeriod(timeout, 'trafficSplit.timeout');
+    this.late = maxLatency === undefined ? Infinity : parsePeriod(maxLatency, 'trafficSplit.maxLatency');
     this.first = {
       weights: options.weights ?? { [this.sides[0] as string]: 1 },
       ...(testers === undefined ? {} : { testers }),

@@ -19,6 +19,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   s,
   checkFraction,
 } from '../../sim/index.ts';
@@ -41,6 +42,8 @@ export interface ServerVersion {
    * The CPU time per request.
    * @defaultValue A constant 1 ms.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * Whether the version ever becomes ready after it starts.
@@ -62,19 +65,25 @@ export interface ServerVersion {
 }
 
 /** The error rate and service time of a version while a feature flag is on. */
-export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'service'> {
+export interface FlaggedBehaviour extends Pick<ServerVersion, 'errorRate' | 'serviceTime' | 'service'> {
   readonly flag: string;
 }
 
 const VERSION: OptionFields<ServerVersion> = {
   errorRate: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   getsReady: true,
   reads: true,
   writes: true,
   flagged: true,
 };
-const FLAGGED: OptionFields<FlaggedBehaviour> = { flag: 'the name of a flag', errorRate: true, service: true };
+const FLAGGED: OptionFields<FlaggedBehaviour> = {
+  flag: 'the name of a flag',
+  errorRate: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+};
 
 export interface WarmUpOptions {
   /** The duration of the warm-up, from the start of a version. Must be positive. */
@@ -122,6 +131,8 @@ export interface VersionedServerOptions {
    * The latency above which a response counts as a failure in the server's reports. Must be positive.
    * @defaultValue Only errors count as failures.
    */
+  readonly maxLatency?: Duration;
+  /** @deprecated Use `maxLatency`. */
   readonly late?: Duration;
   /**
    * The table that holds the server's data. Each version specifies the columns that it uses.
@@ -148,7 +159,8 @@ const OPTIONS: OptionFields<VersionedServerOptions> = {
   drain: true,
   grace: true,
   warmUp: true,
-  late: true,
+  maxLatency: true,
+  late: renamedTo('maxLatency'),
   table: true,
   calls: true,
   flags: true,
@@ -203,9 +215,9 @@ const LONG = s(1_000_000);
  * @throws ConfigError if an option is invalid.
  */
 export function versionedServer(
-  options: VersionedServerOptions,
+  given: VersionedServerOptions,
 ): Actor<VersionedServerState, ComponentProtocol & DeployProtocol> {
-  checkOptions(options, OPTIONS, 'versionedServer');
+  const options = checkOptions(given, OPTIONS, 'versionedServer');
   const desk = new VersionDesk(options);
   const { initial } = desk;
   return defineActor<VersionedServerState, ComponentProtocol & DeployProtocol>({
@@ -277,13 +289,13 @@ class VersionDesk {
   readonly downstream: Downstream<VersionedServerState>;
 
   constructor(options: VersionedServerOptions) {
-    const { startUp = s(1), drain = 0, grace, warmUp, late, table, calls = [] } = options;
+    const { startUp = s(1), drain = 0, grace, warmUp, maxLatency, table, calls = [] } = options;
     this.versions = versionsOf(options);
     this.table = table;
     this.downstream = new Downstream(calls, false, 0, 'versionedServer.calls');
     if (table !== undefined && calls.length > 0)
       throw new ConfigError('versionedServer.calls', calls, 'either calls or a table, not both');
-    this.late = late === undefined ? Infinity : parsePeriod(late, 'versionedServer.late');
+    this.late = maxLatency === undefined ? Infinity : parsePeriod(maxLatency, 'versionedServer.maxLatency');
     this.warmUp = warmUp && warmUpOf(warmUp);
     this.flags = options.flags && new FlagReader(options.flags, 'versionedServer.flags');
     this.first = oneOf(options.version, Object.keys(options.versions), 'versionedServer.version');
@@ -386,16 +398,16 @@ function warmUpOf(options: WarmUpOptions) {
 
 type Behaviour = ReturnType<typeof behaviourOf>;
 
-const behaviourOf = ({ errorRate = 0, service = constant(ms(1)) }: ServerVersion, where: string) => ({
+const behaviourOf = ({ errorRate = 0, serviceTime = constant(ms(1)) }: ServerVersion, where: string) => ({
   errorRate: checkFraction(errorRate, `${where}.errorRate`),
-  service: compile(service, `${where}.service`),
+  service: compile(serviceTime, `${where}.serviceTime`),
 });
 
 function versionsOf(options: VersionedServerOptions) {
   return new Map(
-    Object.entries(options.versions).map(([name, version]) => {
+    Object.entries(options.versions).map(([name, given]) => {
       const where = `versionedServer.versions.${name}`;
-      checkOptions(version, VERSION, where);
+      const version = checkOptions(given, VERSION, where);
       const { getsReady = true, reads, writes = [], flagged } = version;
       for (const [field, needed] of [
         ['table', reads ?? writes[0]],
@@ -403,7 +415,7 @@ function versionsOf(options: VersionedServerOptions) {
       ] as const)
         if (needed !== undefined && options[field] === undefined)
           throw new ConfigError(`versionedServer.${field}`, undefined, `a value, because version ${name} needs it`);
-      if (flagged !== undefined) checkOptions(flagged, FLAGGED, `${where}.flagged`);
+      const whenOn = flagged === undefined ? undefined : checkOptions(flagged, FLAGGED, `${where}.flagged`);
       return [
         name,
         {
@@ -412,7 +424,7 @@ function versionsOf(options: VersionedServerOptions) {
           getsReady,
           reads,
           writes,
-          flagged: flagged && { flag: flagged.flag, ...behaviourOf(flagged, `${where}.flagged`) },
+          flagged: whenOn && { flag: whenOn.flag, ...behaviourOf(whenOn, `${where}.flagged`) },
         },
       ] as const;
     }),

@@ -4,13 +4,17 @@
  *
  * Checkers are not coordinated, and each starts at a random offset.
  */
-import { CallError, checkOptions, defineActor, parsePeriod, s, wholeNumber } from '../../sim/index.ts';
+import { CallError, checkOptions, defineActor, parsePeriod, renamedTo, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { CheckedProtocol, NameServerProtocol } from './dns-protocol.ts';
 
 export interface HealthCheckerOptions {
+  /** The addresses to check. */
   readonly targets: readonly NodeRef<CheckedProtocol>[];
-  readonly tells: readonly NodeRef<NameServerProtocol>[];
+  /** The name servers that receive the results. Required. */
+  readonly notify?: readonly NodeRef<NameServerProtocol>[];
+  /** @deprecated Use `notify`. */
+  readonly tells?: readonly NodeRef<NameServerProtocol>[];
   /**
    * The interval between checks. Route 53's fast interval is 10 s. Must be positive.
    * @defaultValue `'30s'`
@@ -40,7 +44,8 @@ export interface HealthCheckerOptions {
 
 const OPTIONS: OptionFields<HealthCheckerOptions> = {
   targets: 'a list of addresses',
-  tells: 'a list of name servers',
+  notify: 'a list of name servers',
+  tells: renamedTo('notify'),
   interval: true,
   timeout: true,
   threshold: true,
@@ -58,9 +63,9 @@ export interface HealthCheckerState {
  * 53. Counters: `checks`, `failures`.
  * @throws ConfigError if an option is invalid.
  */
-export function healthChecker(options: HealthCheckerOptions): Actor<HealthCheckerState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'healthChecker');
-  const { targets, tells, role = 'checker' } = options;
+export function healthChecker(given: HealthCheckerOptions): Actor<HealthCheckerState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'healthChecker');
+  const { targets, notify = [], role = 'checker' } = options;
   const interval = parsePeriod(options.interval ?? s(30), 'healthChecker.interval');
   const timeout = parsePeriod(options.timeout ?? s(6), 'healthChecker.timeout');
   const threshold = wholeNumber(options.threshold ?? 3, 'healthChecker.threshold');
@@ -83,7 +88,7 @@ export function healthChecker(options: HealthCheckerOptions): Actor<HealthChecke
       if (own.against >= (answers ? up : threshold)) Object.assign(own, { isHealthy: answers, against: 0 });
       return own.isHealthy;
     });
-    for (const server of tells) ctx.send(server, 'report', { checker: ctx.self.id, target: target.id, isHealthy });
+    for (const server of notify) ctx.send(server, 'report', { checker: ctx.self.id, target: target.id, isHealthy });
   }
 
   function* watch(index: number, ctx: Context<HealthCheckerState>): Flow {

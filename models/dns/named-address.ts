@@ -6,7 +6,7 @@
  * After a failure, the stub resolves the name again and prefers an address other than the one that failed. It never
  * retries a request that may have taken effect.
  */
-import { CallError, checkOptions, defineActor, parsePeriod, reject, s } from '../../sim/index.ts';
+import { CallError, checkOptions, defineActor, parsePeriod, reject, renamedTo, s } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { ResolverProtocol } from './dns-protocol.ts';
 
@@ -25,6 +25,8 @@ export interface NamedAddressOptions {
    * Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -38,7 +40,8 @@ const OPTIONS: OptionFields<NamedAddressOptions> = {
   resolver: 'a resolver node',
   region: 'the name of a region',
   connectedFor: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -53,10 +56,10 @@ export interface NamedAddressState {
  * `connections`, `failures`.
  * @throws ConfigError if an option is invalid.
  */
-export function namedAddress<P>(options: NamedAddressOptions): Actor<NamedAddressState, P> {
-  checkOptions(options, OPTIONS, 'namedAddress');
+export function namedAddress<P>(given: NamedAddressOptions): Actor<NamedAddressState, P> {
+  const options = checkOptions(given, OPTIONS, 'namedAddress');
   const { name, region, role = 'name' } = options;
-  const deadline = parsePeriod(options.deadline ?? s(1), 'namedAddress.deadline');
+  const deadline = parsePeriod(options.timeout ?? s(1), 'namedAddress.timeout');
   const life =
     options.connectedFor === undefined ? Infinity : parsePeriod(options.connectedFor, 'namedAddress.connectedFor');
   type Own = Context<NamedAddressState>;

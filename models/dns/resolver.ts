@@ -12,6 +12,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   s,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
@@ -24,6 +25,8 @@ export interface ResolverOptions {
    * The minimum time for which answers are cached, regardless of their TTL.
    * @defaultValue `0`
    */
+  readonly minTtl?: Duration;
+  /** @deprecated Use `minTtl`. */
   readonly holds?: Duration;
   /**
    * How long expired answers are served while no name server responds (RFC 8767). Many resolvers use a day.
@@ -34,6 +37,8 @@ export interface ResolverOptions {
    * The timeout for each query to a name server. Must be positive.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The role of the node.
@@ -44,9 +49,11 @@ export interface ResolverOptions {
 
 const OPTIONS: OptionFields<ResolverOptions> = {
   servers: 'a list of name servers',
-  holds: true,
+  minTtl: true,
+  holds: renamedTo('minTtl'),
   staleFor: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   role: true,
 };
 
@@ -60,12 +67,12 @@ export interface ResolverState {
  * `stale`.
  * @throws ConfigError if an option is invalid.
  */
-export function resolver(options: ResolverOptions): Actor<ResolverState, ResolverProtocol> {
-  checkOptions(options, OPTIONS, 'resolver');
+export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverProtocol> {
+  const options = checkOptions(given, OPTIONS, 'resolver');
   const { servers, role = 'resolver' } = options;
-  const holds = parseDuration(options.holds ?? 0, 'resolver.holds');
+  const holds = parseDuration(options.minTtl ?? 0, 'resolver.minTtl');
   const staleFor = parseDuration(options.staleFor ?? 0, 'resolver.staleFor');
-  const deadline = parsePeriod(options.deadline ?? s(1), 'resolver.deadline');
+  const deadline = parsePeriod(options.timeout ?? s(1), 'resolver.timeout');
 
   function* asked(question: NameQuestion, ctx: Context<ResolverState>): Flow<NameAnswer> {
     let failure = reject('unreachable', 'no name server');

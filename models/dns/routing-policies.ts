@@ -2,7 +2,7 @@
  * DNS routing policies, which select the records for an answer. A policy chooses among the healthy records as if the
  * others did not exist. This matches Route 53, which chooses again if the chosen record is unhealthy.
  */
-import { checkOptions, ConfigError, numberWithin, wholeNumber } from '../../sim/index.ts';
+import { checkOptions, ConfigError, numberWithin, renamedTo, wholeNumber } from '../../sim/index.ts';
 import type { NodeRef, OptionFields, RandomStream } from '../../sim/index.ts';
 
 export interface AddressRecord {
@@ -101,19 +101,21 @@ export interface MultivalueOptions {
    * The maximum number of addresses in an answer, at least 1.
    * @defaultValue `8`
    */
+  readonly max?: number;
+  /** @deprecated Use `max`. */
   readonly most?: number;
 }
 
-const MULTIVALUE_OPTIONS: OptionFields<MultivalueOptions> = { most: true };
+const MULTIVALUE_OPTIONS: OptionFields<MultivalueOptions> = { max: true, most: renamedTo('max') };
 
 /**
  * Creates a multivalue routing policy, which returns several addresses in random order so that clients can fail over
  * themselves.
  * @throws ConfigError if an option is invalid.
  */
-export function multivalueRouting(options: MultivalueOptions = {}): RoutingPolicy {
-  checkOptions(options, MULTIVALUE_OPTIONS, 'multivalueRouting');
-  const most = wholeNumber(options.most ?? 8, 'multivalueRouting.most');
+export function multivalueRouting(given: MultivalueOptions = {}): RoutingPolicy {
+  const options = checkOptions(given, MULTIVALUE_OPTIONS, 'multivalueRouting');
+  const most = wholeNumber(options.max ?? 8, 'multivalueRouting.max');
   return {
     name: 'multivalue',
     choose: (records, _from, random) => random.shuffle([...records]).slice(0, most),

@@ -15,6 +15,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   checkMethods,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -36,6 +37,8 @@ export interface CentralLimiterOptions<P> extends GateOptions<P> {
    * The timeout for each call to the store. Must be positive.
    * @defaultValue `'50ms'`
    */
+  readonly storeTimeout?: Duration;
+  /** @deprecated Use `storeTimeout`. */
   readonly storeDeadline?: Duration;
 }
 
@@ -44,7 +47,8 @@ const CENTRAL_LIMITER_OPTIONS: OptionFields<CentralLimiterOptions<never>> = {
   store: 'a limit store node',
   counting: 'a counting method, such as scripted()',
   onStoreFailure: true,
-  storeDeadline: true,
+  storeTimeout: true,
+  storeDeadline: renamedTo('storeTimeout'),
 };
 
 /**
@@ -52,12 +56,12 @@ const CENTRAL_LIMITER_OPTIONS: OptionFields<CentralLimiterOptions<never>> = {
  * `limited`, `enqueued`, `failed-open`, `failed-closed`.
  * @throws ConfigError if an option is invalid.
  */
-export function centralLimiter<P>(options: CentralLimiterOptions<P>): Actor<GateState, P> {
-  checkOptions(options, CENTRAL_LIMITER_OPTIONS, 'centralLimiter');
+export function centralLimiter<P>(given: CentralLimiterOptions<P>): Actor<GateState, P> {
+  const options = checkOptions(given, CENTRAL_LIMITER_OPTIONS, 'centralLimiter');
   const { store, counting, onStoreFailure = 'closed' } = options;
   oneOf(onStoreFailure, ['open', 'closed'], 'centralLimiter.onStoreFailure');
   checkMethods(counting, ['decide'], 'centralLimiter.counting', 'a counting method, such as scripted()');
-  const deadline = parsePeriod(options.storeDeadline ?? '50ms', 'centralLimiter.storeDeadline');
+  const deadline = parsePeriod(options.storeTimeout ?? '50ms', 'centralLimiter.storeTimeout');
 
   function* decide({ key, cost }: Arrival, ctx: Context<GateState>): Flow<Decision> {
     try {

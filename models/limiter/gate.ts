@@ -14,6 +14,7 @@ import {
   parseDuration,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
   type OptionFields,
 } from '../../sim/index.ts';
@@ -49,6 +50,8 @@ export interface GateOptions<P> {
    * The timeout for the call to the service.
    * @defaultValue `'30s'`, so that the caller's timeout normally applies first.
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * Makes the limit soft: requests over the limit are counted but still forwarded. `true` always allows them, and
@@ -80,7 +83,8 @@ export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
   keyOf: true,
   costOf: true,
   exempt: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   soft: true,
   enqueue: true,
   headers: true,
@@ -88,16 +92,25 @@ export const GATE_OPTIONS: OptionFields<GateOptions<never>> = {
 };
 
 export interface EnqueueOptions {
-  /** The maximum number of queued requests per key, as an integer of at least 1. */
-  readonly places: number;
+  /** The maximum number of queued requests per key, as an integer of at least 1. Required. */
+  readonly capacity?: number;
+  /** @deprecated Use `capacity`. */
+  readonly places?: number;
   /**
    * The maximum time that a request waits in the queue.
    * @defaultValue `'1s'`
    */
+  readonly maxWait?: Duration;
+  /** @deprecated Use `maxWait`. */
   readonly longest?: Duration;
 }
 
-const ENQUEUE_OPTIONS: OptionFields<EnqueueOptions> = { places: 'an integer of at least 1', longest: true };
+const ENQUEUE_OPTIONS: OptionFields<EnqueueOptions> = {
+  capacity: 'an integer of at least 1',
+  places: renamedTo('capacity'),
+  maxWait: true,
+  longest: renamedTo('maxWait'),
+};
 
 /**
  * The equivalents of X-RateLimit-Limit, -Remaining and -Reset, which `headers` adds to responses. The reset time is a
@@ -167,18 +180,19 @@ export class Gate<S extends GateState> {
   private readonly targets: readonly NodeRef[];
   private readonly deadline: Micros;
   private readonly grace: Micros;
-  private readonly places: number;
-  private readonly longest: Micros;
+  private readonly capacity: number;
+  private readonly maxWait: Micros;
 
   constructor(options: GateOptions<unknown>, decide: Decide<S>) {
-    const { soft = false, enqueue, exempt = ['health'] } = options;
+    const { soft = false, exempt = ['health'] } = options;
     if (!Array.isArray(exempt)) throw new ConfigError('limiter.exempt', exempt, 'a list of messages');
     for (const field of ['keyOf', 'costOf'] as const) {
       const given = options[field];
       if (given !== undefined && typeof given !== 'function')
         throw new ConfigError(`limiter.${field}`, given, 'a function of a message and its payload');
     }
-    if (enqueue !== undefined) checkOptions(enqueue, ENQUEUE_OPTIONS, 'limiter.enqueue');
+    const enqueue =
+      options.enqueue === undefined ? undefined : checkOptions(options.enqueue, ENQUEUE_OPTIONS, 'limiter.enqueue');
     if (soft === true && enqueue !== undefined)
       throw new ConfigError('limiter.enqueue', enqueue, 'no queue with soft: true, which never makes a request wait');
     oneOf(options.routing ?? 'rotate', ['rotate', 'failover'], 'limiter.routing');
@@ -188,11 +202,11 @@ export class Gate<S extends GateState> {
     if (this.targets.length === 0 || this.targets.some((one) => typeof one?.id !== 'string'))
       throw new ConfigError('limiter.target', options.target, 'a node, or a list of at least one');
     this.exempt = new Set(exempt as readonly string[]);
-    this.deadline = parsePeriod(options.deadline ?? '30s', 'limiter.deadline');
+    this.deadline = parsePeriod(options.timeout ?? '30s', 'limiter.timeout');
     this.grace = typeof soft === 'boolean' ? (soft ? Infinity : 0) : parseDuration(soft, 'limiter.soft');
-    this.places = enqueue?.places ?? 0;
-    if (enqueue !== undefined) wholeNumber(this.places, 'limiter.enqueue.places');
-    this.longest = parseDuration(enqueue?.longest ?? '1s', 'limiter.enqueue.longest');
+    this.capacity = enqueue?.capacity ?? 0;
+    if (enqueue !== undefined) wholeNumber(this.capacity, 'limiter.enqueue.capacity');
+    this.maxWait = parseDuration(enqueue?.maxWait ?? '1s', 'limiter.enqueue.maxWait');
   }
 
   *forward(message: string, payload: unknown, ctx: Context<S>): Flow<unknown> {
@@ -227,7 +241,7 @@ export class Gate<S extends GateState> {
 
   /** Returns the decision that let the request through, or throws the rejection. */
   private *pass(arrival: Arrival, ctx: Context<S>): Flow<Decision> {
-    const behind = this.places > 0 ? ctx.state.lines.get(arrival.key) : undefined;
+    const behind = this.capacity > 0 ? ctx.state.lines.get(arrival.key) : undefined;
     let decision = behind === undefined ? yield* this.ask(arrival, ctx) : { ...behind.refusal };
     if (behind === undefined && decision.admitted) {
       ctx.count('admitted');
@@ -237,7 +251,7 @@ export class Gate<S extends GateState> {
       ctx.count('limited');
       return { ...decision, delay: 0 };
     }
-    if (this.places > 0) decision = yield* this.wait(arrival, decision, ctx);
+    if (this.capacity > 0) decision = yield* this.wait(arrival, decision, ctx);
     ctx.count(decision.admitted ? 'admitted' : 'limited');
     if (decision.admitted) return decision;
     const { limit, remaining, resetAfter, retryAfter } = decision;
@@ -271,8 +285,8 @@ export class Gate<S extends GateState> {
   /** Queues the request until it is admitted or can no longer be admitted in time. */
   private *wait(arrival: Arrival, refusal: Decision, ctx: Context<S>): Flow<Decision> {
     const { key } = arrival;
-    const until = ctx.clock.monotonic + this.longest;
-    const ticket = ctx.update((state) => enter(state, key, refusal, this.places));
+    const until = ctx.clock.monotonic + this.maxWait;
+    const ticket = ctx.update((state) => enter(state, key, refusal, this.capacity));
     if (ticket === 0) return refusal;
     ctx.count('enqueued');
     try {

@@ -120,8 +120,8 @@ interface Ruling<S> {
  * `limited`, `enqueued`.
  * @throws ConfigError if an option is invalid.
  */
-export function limiter<P, S>(options: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {
-  checkOptions(options, LIMITER_OPTIONS, 'limiter');
+export function limiter<P, S>(given: LimiterOptions<P, S>): Actor<LimiterState<S>, P> {
+  const options = checkOptions(given, LIMITER_OPTIONS, 'limiter');
   const policy = checkMethods(
     options.policy,
     ['init', 'admit'],
@@ -138,8 +138,8 @@ export function limiter<P, S>(options: LimiterOptions<P, S>): Actor<LimiterState
  * updates.
  * @throws ConfigError if an option is invalid.
  */
-export function ruleLimiter<P>(options: RuleLimiterOptions<P>): Actor<LimiterState<unknown>, P> {
-  checkOptions(options, RULE_LIMITER_OPTIONS, 'limiter');
+export function ruleLimiter<P>(given: RuleLimiterOptions<P>): Actor<LimiterState<unknown>, P> {
+  const options = checkOptions(given, RULE_LIMITER_OPTIONS, 'limiter');
   const { rules, descriptorsOf, policyOf = countInWindows, updates } = options;
   checkMethods(rules, ['match'], 'limiter.rules', 'the result of parseLimitRules(…)');
   const rulingBy = (some: LimitRules): Ruling<unknown> => rulingOf(some, descriptorsOf, policyOf);

@@ -9,7 +9,15 @@
  *
  * It uses fixed windows on each gateway's monotonic clock. See fixed-window.ts for their weakness.
  */
-import { CallError, NEVER, checkOptions, defineActor, parsePeriod, type OptionFields } from '../../sim/index.ts';
+import {
+  CallError,
+  NEVER,
+  checkOptions,
+  defineActor,
+  parsePeriod,
+  renamedTo,
+  type OptionFields,
+} from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
@@ -26,6 +34,8 @@ export interface SyncedLimiterOptions<P> extends GateOptions<P>, WindowOptions {
    * The timeout for each call to the store.
    * @defaultValue The value of `every`.
    */
+  readonly storeTimeout?: Duration;
+  /** @deprecated Use `storeTimeout`. */
   readonly storeDeadline?: Duration;
 }
 
@@ -34,7 +44,8 @@ const SYNCED_LIMITER_OPTIONS: OptionFields<SyncedLimiterOptions<never>> = {
   ...WINDOW_OPTIONS,
   store: 'a limit store node',
   every: true,
-  storeDeadline: true,
+  storeTimeout: true,
+  storeDeadline: renamedTo('storeTimeout'),
 };
 
 interface Share {
@@ -59,8 +70,8 @@ export interface SyncedLimiterState extends GateState {
  * the background. Counters: `admitted`, `limited`, `enqueued`, `exchanges`, `exchanges-failed`.
  * @throws ConfigError if an option is invalid.
  */
-export function syncedLimiter<P>(options: SyncedLimiterOptions<P>): Actor<SyncedLimiterState, P> {
-  checkOptions(options, SYNCED_LIMITER_OPTIONS, 'syncedLimiter');
+export function syncedLimiter<P>(given: SyncedLimiterOptions<P>): Actor<SyncedLimiterState, P> {
+  const options = checkOptions(given, SYNCED_LIMITER_OPTIONS, 'syncedLimiter');
   const shares = new Shares(options);
   const gate = new Gate<SyncedLimiterState>(options, (arrival, ctx) => shares.decide(arrival, ctx));
   const actor: Actor<SyncedLimiterState, Record<never, never>> = {
@@ -94,7 +105,7 @@ class Shares {
     this.limit = limit;
     this.window = window;
     this.every = parsePeriod(options.every ?? '100ms', 'syncedLimiter.every');
-    this.deadline = parsePeriod(options.storeDeadline ?? this.every, 'syncedLimiter.storeDeadline');
+    this.deadline = parsePeriod(options.storeTimeout ?? this.every, 'syncedLimiter.storeTimeout');
   }
 
   decide({ key, cost }: Arrival, ctx: Context<SyncedLimiterState>): Decision {

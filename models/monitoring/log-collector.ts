@@ -12,6 +12,7 @@ import {
   ConfigError,
   defineActor,
   parsePeriod,
+  renamedTo,
   s,
   type Actor,
   type Context,
@@ -38,10 +39,17 @@ export interface LogCollectorOptions {
    * The maximum number of lines to keep. The oldest are dropped first.
    * @defaultValue `100_000`
    */
+  readonly maxLines?: number;
+  /** @deprecated Use `maxLines`. */
   readonly keeps?: number;
 }
 
-const OPTIONS: OptionFields<LogCollectorOptions> = { from: 'a list of nodes', every: true, keeps: true };
+const OPTIONS: OptionFields<LogCollectorOptions> = {
+  from: 'a list of nodes',
+  every: true,
+  maxLines: true,
+  keeps: renamedTo('maxLines'),
+};
 
 export interface CollectedLine extends LogLine {
   /** The node that wrote the line. */
@@ -82,12 +90,12 @@ export const trailOf = (state: Pick<LogCollectorState, 'lines'>): readonly Colle
  * `lines`, `failed fetches`.
  * @throws ConfigError if an option is invalid.
  */
-export function logCollector(options: LogCollectorOptions): Actor<LogCollectorState, LogProtocol> {
-  checkOptions(options, OPTIONS, 'logCollector');
+export function logCollector(given: LogCollectorOptions): Actor<LogCollectorState, LogProtocol> {
+  const options = checkOptions(given, OPTIONS, 'logCollector');
   const { from } = options;
   if (from.length === 0) throw new ConfigError('logCollector.from', from, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'logCollector.every');
-  const keeps = wholeNumber(options.keeps ?? 100_000, 'logCollector.keeps');
+  const keeps = wholeNumber(options.maxLines ?? 100_000, 'logCollector.maxLines');
   return defineActor<LogCollectorState, LogProtocol>({
     role: 'logs',
     collects: from,

@@ -10,6 +10,7 @@ import {
   ConfigError,
   defineActor,
   parsePeriod,
+  renamedTo,
   s,
   checkFraction,
   type Actor,
@@ -56,16 +57,22 @@ export interface MonitorOptions {
    * The timeout after which a probe counts as failed. Must be positive.
    * @defaultValue `'500ms'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * The nodes to notify when an alert fires or resolves.
    * @defaultValue None.
    */
+  readonly notify?: readonly NodeRef<AlertProtocol>[];
+  /** @deprecated Use `notify`. */
   readonly tells?: readonly NodeRef<AlertProtocol>[];
   /**
    * The clients' error rate in one second above which the monitor's quality metrics count an incident.
    * @defaultValue `0.05`
    */
+  readonly incidentThreshold?: number;
+  /** @deprecated Use `incidentThreshold`. */
   readonly tolerates?: number;
 }
 
@@ -73,9 +80,12 @@ const OPTIONS: OptionFields<MonitorOptions> = {
   targets: 'a list of nodes that accept ask requests',
   alerts: 'a list of alerts, such as burnRateAlert(…)',
   every: true,
-  deadline: true,
-  tells: true,
-  tolerates: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
+  notify: true,
+  tells: renamedTo('notify'),
+  incidentThreshold: true,
+  tolerates: renamedTo('incidentThreshold'),
 };
 
 export interface MonitorState {
@@ -99,13 +109,13 @@ export const ALL_WELL = 'all well';
  * (successful), `failures`, `alerts`. It also reports the time to detect and clear, missed incidents and false alarms.
  * @throws ConfigError if an option is invalid.
  */
-export function monitor(options: MonitorOptions): Actor<MonitorState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'monitor');
-  const { targets, alerts, tells = [] } = options;
+export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'monitor');
+  const { targets, alerts, notify = [] } = options;
   if (targets.length === 0) throw new ConfigError('monitor.targets', targets, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'monitor.every');
-  const deadline = parsePeriod(options.deadline ?? '500ms', 'monitor.deadline');
-  const tolerated = checkFraction(options.tolerates ?? TOLERATED, 'monitor.tolerates');
+  const deadline = parsePeriod(options.timeout ?? '500ms', 'monitor.timeout');
+  const tolerated = checkFraction(options.incidentThreshold ?? TOLERATED, 'monitor.incidentThreshold');
   const names = alerts.map(({ name }) => name);
   const longest = Math.max(0, ...alerts.map(({ window }) => window));
 
@@ -128,7 +138,7 @@ export function monitor(options: MonitorOptions): Actor<MonitorState, Record<nev
       const isFiring = ctx.state.alerts.get(name)?.firing === true;
       if (isFiring) ctx.count('alerts');
       ctx.mark(markOf(name), isFiring ? FIRING : QUIET);
-      for (const one of tells) ctx.send(one, 'alert', { name, isFiring });
+      for (const one of notify) ctx.send(one, 'alert', { name, isFiring });
     }
   }
 

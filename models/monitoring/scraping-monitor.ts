@@ -17,6 +17,7 @@ import {
   copyOf,
   defineActor,
   parsePeriod,
+  renamedTo,
   s,
   checkFraction,
   wholeNumber,
@@ -80,16 +81,22 @@ export interface ScrapingMonitorOptions {
    * The nodes to notify when an alert fires or resolves.
    * @defaultValue None.
    */
+  readonly notify?: readonly NodeRef<AlertProtocol>[];
+  /** @deprecated Use `notify`. */
   readonly tells?: readonly NodeRef<AlertProtocol>[];
   /**
    * The interval at which notifications of a firing alert are repeated, since messages can be lost.
    * @defaultValue `'1m'`
    */
+  readonly resendInterval?: Duration;
+  /** @deprecated Use `resendInterval`. */
   readonly tellsAgain?: Duration;
   /**
    * Series that have any of these labels are dropped at scrape time, which limits cardinality.
    * @defaultValue None.
    */
+  readonly dropLabels?: readonly string[];
+  /** @deprecated Use `dropLabels`. */
   readonly drops?: readonly string[];
   /**
    * The maximum number of samples per scrape. A larger scrape fails, and none of its samples is kept.
@@ -100,11 +107,15 @@ export interface ScrapingMonitorOptions {
    * The number of series that fit in memory. Each label value adds series, and one too many kills the process.
    * @defaultValue No limit.
    */
+  readonly maxSeries?: number;
+  /** @deprecated Use `maxSeries`. */
   readonly memory?: number;
   /**
    * The clients' error rate in one second above which the monitor's quality metrics count an incident.
    * @defaultValue `0.05`
    */
+  readonly incidentThreshold?: number;
+  /** @deprecated Use `incidentThreshold`. */
   readonly tolerates?: number;
 }
 
@@ -115,12 +126,17 @@ const OPTIONS: OptionFields<ScrapingMonitorOptions> = {
   timeout: true,
   evaluatesEvery: true,
   lookback: true,
-  tells: true,
-  tellsAgain: true,
-  drops: true,
+  notify: true,
+  tells: renamedTo('notify'),
+  resendInterval: true,
+  tellsAgain: renamedTo('resendInterval'),
+  dropLabels: true,
+  drops: renamedTo('dropLabels'),
   sampleLimit: true,
-  memory: true,
-  tolerates: true,
+  maxSeries: true,
+  memory: renamedTo('maxSeries'),
+  incidentThreshold: true,
+  tolerates: renamedTo('incidentThreshold'),
 };
 
 export interface ScrapingMonitorState {
@@ -142,10 +158,10 @@ type MonitorContext = Context<ScrapingMonitorState>;
  * and clear, missed incidents and false alarms.
  * @throws ConfigError if an option or a rule is invalid.
  */
-export function scrapingMonitor(options: ScrapingMonitorOptions): Actor<ScrapingMonitorState, Record<never, never>> {
-  checkOptions(options, OPTIONS, 'scrapingMonitor');
+export function scrapingMonitor(given: ScrapingMonitorOptions): Actor<ScrapingMonitorState, Record<never, never>> {
+  const options = checkOptions(given, OPTIONS, 'scrapingMonitor');
   const work = new ScrapingMonitor(options);
-  const tolerated = checkFraction(options.tolerates ?? TOLERATED, 'scrapingMonitor.tolerates');
+  const tolerated = checkFraction(options.incidentThreshold ?? TOLERATED, 'scrapingMonitor.incidentThreshold');
   return defineActor<ScrapingMonitorState, Record<never, never>>({
     role: 'monitor',
     init: () => ({ head: new Map(), seen: new Map(), rules: new Map(), told: [] }),
@@ -203,13 +219,13 @@ class ScrapingMonitor {
     this.lookback = parsePeriod(options.lookback ?? '5m', `${where}.lookback`);
     const rules = this.groups.flatMap((group) => group.rules);
     this.keeps = Math.max(this.lookback, ...rules.map(({ expression }) => longestRange(expression)));
-    this.tells = options.tells ?? [];
-    this.tellsAgain = parsePeriod(options.tellsAgain ?? '1m', `${where}.tellsAgain`);
+    this.tells = options.notify ?? [];
+    this.tellsAgain = parsePeriod(options.resendInterval ?? '1m', `${where}.resendInterval`);
     const rounds = this.groups.map((group) => group.every ?? this.evaluatesEvery);
     this.lasts = REPEATS * Math.max(this.tellsAgain, ...rounds);
-    this.drops = options.drops ?? [];
+    this.drops = options.dropLabels ?? [];
     this.sampleLimit = wholeNumber(options.sampleLimit ?? Infinity, `${where}.sampleLimit`, { most: Infinity });
-    this.memory = wholeNumber(options.memory ?? Infinity, `${where}.memory`, { most: Infinity });
+    this.memory = wholeNumber(options.maxSeries ?? Infinity, `${where}.maxSeries`, { most: Infinity });
   }
 
   get alerts(): readonly string[] {

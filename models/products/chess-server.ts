@@ -19,6 +19,7 @@ import {
   oneOf,
   parsePeriod,
   reject,
+  renamedTo,
   wholeNumber,
 } from '../../sim/index.ts';
 import type { Actor, Context, Distribution, Duration, Flow, Micros, OptionFields } from '../../sim/index.ts';
@@ -46,10 +47,18 @@ export interface ChessServerOptions {
    * The CPU time per move.
    * @defaultValue 1 ms.
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
 }
 
-const OPTIONS: OptionFields<ChessServerOptions> = { time: true, moves: true, clock: true, service: true };
+const OPTIONS: OptionFields<ChessServerOptions> = {
+  time: true,
+  moves: true,
+  clock: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
+};
 
 /** Identifies a move by its number, starting at 0. White plays the even numbers. */
 export interface ChessMove {
@@ -96,8 +105,8 @@ const changed = (game: string): string => `game ${game}`;
  * on time.
  * @throws ConfigError if an option is invalid.
  */
-export function chessServer(options: ChessServerOptions = {}): Actor<ChessState, ChessProtocol> {
-  checkOptions(options, OPTIONS, 'chessServer');
+export function chessServer(given: ChessServerOptions = {}): Actor<ChessState, ChessProtocol> {
+  const options = checkOptions(given, OPTIONS, 'chessServer');
   const table = new ChessTable(options);
   return defineActor<ChessState, ChessProtocol>({
     role: 'chess-server',
@@ -125,11 +134,11 @@ class ChessTable {
   private readonly stopsOnArrival: boolean;
   private readonly service: ReturnType<typeof compile>;
 
-  constructor({ time = '3m', moves = 80, clock = 'until-received', service = ms(1) }: ChessServerOptions) {
+  constructor({ time = '3m', moves = 80, clock = 'until-received', serviceTime = ms(1) }: ChessServerOptions) {
     this.time = parsePeriod(time, 'chessServer.time');
     this.moves = wholeNumber(moves, 'chessServer.moves');
     this.stopsOnArrival = oneOf(clock, ['until-received', 'until-stored'], 'chessServer.clock') === 'until-received';
-    this.service = compile(service, 'chessServer.service');
+    this.service = compile(serviceTime, 'chessServer.serviceTime');
     this.journal = new Journal<ChessState, ChessRecord>(
       'moves',
       () => ({ games: new Map(), broken: false }),

@@ -8,7 +8,7 @@
  *
  * The balance is counted in thousandths of a token, so rounding errors do not accumulate.
  */
-import { ConfigError, checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
+import { ConfigError, checkOptions, renamedTo, wholeNumber, type OptionFields } from '../../sim/index.ts';
 
 export interface RetryBudgetOptions {
   /**
@@ -25,10 +25,17 @@ export interface RetryBudgetOptions {
    * The maximum number of tokens that can accumulate, at least `initial`.
    * @defaultValue `100`
    */
+  readonly max?: number;
+  /** @deprecated Use `max`. */
   readonly most?: number;
 }
 
-const RETRY_BUDGET_OPTIONS: OptionFields<RetryBudgetOptions> = { share: true, initial: true, most: true };
+const RETRY_BUDGET_OPTIONS: OptionFields<RetryBudgetOptions> = {
+  share: true,
+  initial: true,
+  max: true,
+  most: renamedTo('max'),
+};
 
 /** A validated retry budget. The caller stores the balance, in thousandths of a token. */
 export interface RetryBudget {
@@ -45,18 +52,18 @@ const TOKEN = 1_000;
  * Creates a retry budget, which limits retries to a fraction of the requests to prevent retry storms.
  * @throws ConfigError if an option is invalid.
  */
-export function retryBudget(options: RetryBudgetOptions = {}): RetryBudget {
-  checkOptions(options, RETRY_BUDGET_OPTIONS, 'budget');
-  const { share = 0.1, initial = 10, most = 100 } = options;
+export function retryBudget(given: RetryBudgetOptions = {}): RetryBudget {
+  const options = checkOptions(given, RETRY_BUDGET_OPTIONS, 'budget');
+  const { share = 0.1, initial = 10, max = 100 } = options;
   const deposit = Math.round(share * TOKEN);
   if (!(share >= 0 && share <= 1) || Math.abs(deposit - share * TOKEN) > 1e-9) {
     throw new ConfigError('budget.share', share, 'a fraction from 0 to 1 in steps of 0.001');
   }
   wholeNumber(initial, 'budget.initial', { least: 0 });
-  wholeNumber(most, 'budget.most', { least: initial });
+  wholeNumber(max, 'budget.max', { least: initial });
   return {
     initial: initial * TOKEN,
-    deposit: (level) => Math.min(most * TOKEN, level + deposit),
+    deposit: (level) => Math.min(max * TOKEN, level + deposit),
     withdraw: (level) => (level >= TOKEN ? level - TOKEN : undefined),
   };
 }

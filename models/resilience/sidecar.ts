@@ -4,7 +4,7 @@
  * Every request ends exactly once, with a response or an error. A request that carries `within` (its caller's remaining
  * time) is abandoned when that has elapsed. A crash loses the state of all policies.
  */
-import { ConfigError, checkOptions, defineActor, parsePeriod, type OptionFields } from '../../sim/index.ts';
+import { ConfigError, checkOptions, defineActor, parsePeriod, renamedTo, type OptionFields } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
 import { PolicyChain, type PolicyStates } from './chain.ts';
 import type { CallScope, Policy } from './policy.ts';
@@ -19,6 +19,8 @@ export interface SidecarOptions<P> {
    * The timeout for each attempt.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   /**
    * Whether to send the remaining time as `within` (deadline propagation).
@@ -50,7 +52,8 @@ export interface SidecarOptions<P> {
 const SIDECAR_OPTIONS: OptionFields<SidecarOptions<never>> = {
   targets: 'a list of nodes',
   policies: 'a list of policies',
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   propagates: true,
   cancels: true,
   keyOf: true,
@@ -72,12 +75,12 @@ export interface SidecarState {
  * `forwarded`, `ok`, `failed`, and those of its policies.
  * @throws ConfigError if an option is invalid.
  */
-export function sidecar<P>(options: SidecarOptions<P>): Actor<SidecarState, P> {
-  checkOptions(options, SIDECAR_OPTIONS, 'sidecar');
+export function sidecar<P>(given: SidecarOptions<P>): Actor<SidecarState, P> {
+  const options = checkOptions(given, SIDECAR_OPTIONS, 'sidecar');
   const { targets } = options;
   if (targets.length === 0) throw new ConfigError('sidecar.targets', targets, 'at least one target');
   const chain = new PolicyChain(options.policies, 'sidecar.policies');
-  const deadline = parsePeriod(options.deadline ?? '1s', 'sidecar.deadline');
+  const deadline = parsePeriod(options.timeout ?? '1s', 'sidecar.timeout');
   const { propagates = false, keyOf = (message) => message } = options;
   const priorityOf =
     options.priorityOf ?? ((_, payload) => (payload as { priority?: number } | undefined)?.priority ?? 0);

@@ -28,7 +28,7 @@ export interface Served {
 
 interface Call extends DownstreamCall {
   readonly targets: readonly NodeRef[];
-  readonly patience: Micros;
+  readonly attemptTimeout: Micros;
   readonly chance: number;
   readonly wants: ((request: ServiceRequest) => boolean) | undefined;
   readonly chain: PolicyChain | undefined;
@@ -50,14 +50,17 @@ export class Downstream<S extends Guarded> {
    * `firstPlace` is the index of the first call's policy states in the server's state.
    * @throws ConfigError if a call is invalid.
    */
-  constructor(calls: readonly DownstreamCall[], parallel: boolean, firstPlace: number, where = 'server.calls') {
-    if (!Array.isArray(calls)) throw new ConfigError(where, calls, 'a list of calls');
+  constructor(given: readonly DownstreamCall[], parallel: boolean, firstPlace: number, where = 'server.calls') {
+    if (!Array.isArray(given)) throw new ConfigError(where, given, 'a list of calls');
+    const calls = (given as readonly DownstreamCall[]).map((call, i) =>
+      checkOptions(call, CALL_OPTIONS, `${where}[${i}]`),
+    );
     this.parallel = parallel;
-    const targets = (calls as readonly DownstreamCall[]).map((call, i) => targetsOf(call, `${where}[${i}]`));
-    this.calls = (calls as readonly DownstreamCall[]).map((call, i) => ({
+    const targets = calls.map((call, i) => targetsOf(call, `${where}[${i}]`));
+    this.calls = calls.map((call, i) => ({
       ...call,
       targets: targets[i] as readonly NodeRef[],
-      patience: parseDuration(call.deadline ?? '1s', `${where}.deadline`),
+      attemptTimeout: parseDuration(call.timeout ?? '1s', `${where}.timeout`),
       chance: checkFraction(call.share ?? 1, `${where}.share`),
       wants: call.only && callFilter(call.only, `${where}[${i}].only`),
       chain: isPlain(call) ? undefined : new PolicyChain(call.policies ?? [], `${where}[${i}].policies`),
@@ -146,7 +149,7 @@ export class Downstream<S extends Guarded> {
 
   private plain(call: Call, served: Served, ctx: Context<S>): Op<unknown> {
     const left = served.expires - ctx.clock.monotonic;
-    const deadline = Math.max(0, Math.min(call.patience, left));
+    const deadline = Math.max(0, Math.min(call.attemptTimeout, left));
     const payload = passedOn(call, served, served.payload);
     const passed = left === Infinity || (call.payload !== undefined && !served.asked);
     const options: CallOptions = { deadline, ...(call.retry === undefined ? {} : { retry: call.retry }) };
@@ -159,7 +162,7 @@ export class Downstream<S extends Guarded> {
   }
 
   private *guarded(call: Call, chain: PolicyChain, served: Served, ctx: Context<S>): Flow<unknown> {
-    const { targets, place, patience, propagates = 'when-known', routing } = call;
+    const { targets, place, attemptTimeout, propagates = 'when-known', routing } = call;
     const { payload, expires } = served;
     // The request's own id and tie apply only between its caller and this server.
     const { id: _id, tie: _tie, within: _within, ...own } = payload;
@@ -169,7 +172,7 @@ export class Downstream<S extends Guarded> {
       first: firstOf(call, n, ctx),
       message: messageOf(call, served),
       payload: passedOn(call, served, own),
-      deadline: patience,
+      deadline: attemptTimeout,
       propagates: propagates === 'always' || (propagates === 'when-known' && expires !== Infinity),
       ...(call.cancels === true ? { id: `${ctx.self.id}/${ctx.state.guard?.booted}/${n}` } : {}),
     };
@@ -259,7 +262,6 @@ function* foundIn(asked: Waitable<unknown>): Flow<KvFound> {
  * @throws ConfigError if an option is invalid.
  */
 function targetsOf(call: DownstreamCall, where: string): readonly NodeRef[] {
-  checkOptions(call, CALL_OPTIONS, where);
   const { target, propagates, routing } = call;
   const targets = Array.isArray(target) ? (target as readonly NodeRef[]) : [target as NodeRef];
   if (targets.length === 0 || targets.some((one) => typeof one?.id !== 'string'))
@@ -275,8 +277,7 @@ function targetsOf(call: DownstreamCall, where: string): readonly NodeRef[] {
  */
 function asideOf({ cached }: DownstreamCall, where: string): Aside | undefined {
   if (cached === undefined) return undefined;
-  checkOptions(cached, ASIDE_OPTIONS, where);
-  return new Aside(cached, where);
+  return new Aside(checkOptions(cached, ASIDE_OPTIONS, where), where);
 }
 
 /** Returns whether a call has one target and needs nothing but a timeout and retries. */

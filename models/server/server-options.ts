@@ -4,6 +4,7 @@ import {
   NEVER,
   compile,
   parseDuration,
+  renamedTo,
   checkFraction,
   wholeNumber,
   checkMethods,
@@ -38,6 +39,8 @@ export interface DownstreamCall {
    * The timeout for each attempt, which the caller's propagated deadline can shorten.
    * @defaultValue `'1s'`
    */
+  readonly timeout?: Duration;
+  /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
   readonly retry?: RetryPolicy;
   /**
@@ -99,7 +102,8 @@ export const CALL_OPTIONS: OptionFields<DownstreamCall> = {
   target: 'a node, or a list of at least one',
   message: true,
   payload: true,
-  deadline: true,
+  timeout: true,
+  deadline: renamedTo('timeout'),
   retry: true,
   optional: true,
   policies: true,
@@ -136,6 +140,8 @@ export interface ServerOptions {
    * The CPU time per request.
    * @defaultValue `'1ms'`
    */
+  readonly serviceTime?: Distribution;
+  /** @deprecated Use `serviceTime`. */
   readonly service?: Distribution;
   /**
    * Contention between workers, by the Universal Scalability Law. A request's service time grows with the number of
@@ -175,6 +181,8 @@ export interface ServerOptions {
    * The distribution of how long each caller waits in the queue before it leaves (reneging).
    * @defaultValue No limit.
    */
+  readonly maxWait?: Distribution;
+  /** @deprecated Use `maxWait`. */
   readonly patience?: Distribution;
   /**
    * Whether queued requests that have an id can be cancelled.
@@ -202,7 +210,8 @@ export const SERVER_OPTIONS: OptionFields<ServerOptions> = {
   servers: true,
   queue: true,
   discipline: true,
-  service: true,
+  serviceTime: true,
+  service: renamedTo('serviceTime'),
   scalability: true,
   threads: true,
   calls: true,
@@ -210,7 +219,8 @@ export const SERVER_OPTIONS: OptionFields<ServerOptions> = {
   errorRate: true,
   maxInFlight: true,
   maxQueueTime: true,
-  patience: true,
+  maxWait: true,
+  patience: renamedTo('maxWait'),
   cancellable: true,
   admission: true,
   countsKeys: true,
@@ -242,7 +252,7 @@ export interface ServerSettings {
  * @throws ConfigError if an option is invalid.
  */
 export function settingsOf(options: ServerOptions): ServerSettings {
-  const { threads, discipline, patience, cancellable = false, maxQueueTime } = options;
+  const { threads, discipline, maxWait, cancellable = false, maxQueueTime } = options;
   const servers = wholeNumber(options.servers ?? 1, 'server.servers', { most: Infinity });
   if (discipline !== undefined)
     checkMethods(discipline, ['init', 'next'], 'server.discipline', 'a discipline, such as lastComeFirstServed()');
@@ -260,14 +270,14 @@ export function settingsOf(options: ServerOptions): ServerSettings {
     holdsThread,
     places: wholeNumber(options.queue ?? Infinity, 'server.queue', { least: 0, most: Infinity }),
     discipline,
-    service: compile(options.service ?? '1ms', 'server.service'),
+    service: compile(options.serviceTime ?? '1ms', 'server.serviceTime'),
     slowdown: options.scalability && slowdownOf(options.scalability),
     errorRate: checkFraction(options.errorRate ?? 0, 'server.errorRate'),
     maxInFlight: wholeNumber(options.maxInFlight ?? Infinity, 'server.maxInFlight', { most: Infinity }),
     maxQueueTime: maxQueueTime === undefined ? NEVER : parseDuration(maxQueueTime, 'server.maxQueueTime'),
-    patience: patience === undefined ? undefined : compile(patience, 'server.patience'),
+    patience: maxWait === undefined ? undefined : compile(maxWait, 'server.maxWait'),
     cancellable,
     queuesInState:
-      maxQueueTime !== undefined || holdsThread || discipline !== undefined || patience !== undefined || cancellable,
+      maxQueueTime !== undefined || holdsThread || discipline !== undefined || maxWait !== undefined || cancellable,
   };
 }

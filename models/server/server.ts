@@ -34,10 +34,8 @@ type ServerContext = Context<ServerState>;
  * queue: 10, serviceTime: exponential({ mean: '10ms' }) }))`.
  * @throws ConfigError if an option is invalid.
  */
-export function serverNode(
-  options: ServerOptions = {},
-): Pick<NodeOptions<ServerState, ServerProtocol>, 'actor' | 'cpu'> {
-  checkOptions(options, SERVER_OPTIONS, 'server');
+export function serverNode(given: ServerOptions = {}): Pick<NodeOptions<ServerState, ServerProtocol>, 'actor' | 'cpu'> {
+  const options = checkOptions(given, SERVER_OPTIONS, 'server');
   const { servers, places, queuesInState, discipline } = settingsOf(options);
   // Processor sharing uses one CPU, which runs at the combined speed of all workers.
   const cpus = discipline?.shares === true ? 1 : servers;
@@ -49,8 +47,8 @@ export function serverNode(
  * Use `serverNode` to also size its CPU. Counters: `served`, `failed`, `shed`, `expired`, `cancelled`, `async-failed`.
  * @throws ConfigError if an option is invalid.
  */
-export function server(options: ServerOptions = {}): Actor<ServerState, ServerProtocol> {
-  checkOptions(options, SERVER_OPTIONS, 'server');
+export function server(given: ServerOptions = {}): Actor<ServerState, ServerProtocol> {
+  const options = checkOptions(given, SERVER_OPTIONS, 'server');
   const desk = new ServiceDesk(options);
   return defineActor<ServerState, ServerProtocol>({
     role: options.role ?? 'server',

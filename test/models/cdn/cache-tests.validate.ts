@@ -1,6 +1,6 @@
 /**
  * Compares `cdnProducts` with all published results of github.com/http-tests/cache-tests (Mark Nottingham, BSD-3-Clause).
- * ORRERY_CACHE_TESTS names a checkout of commit b55b8bd. docs/models.md quotes these counts.
+ * ORRERY_CACHE_TESTS names a checkout of commit b55b8bd. The doc comment of `cdnProducts` quotes these counts.
  */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from '@jest/globals';
