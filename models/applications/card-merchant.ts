@@ -170,7 +170,7 @@ class CardTill {
   private readonly trustsHold: boolean;
   private readonly postsOnce: boolean;
   private readonly duplicatesWait: boolean;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
   constructor({
     provider,
@@ -192,7 +192,7 @@ class CardTill {
     this.postsOnce = oneOf(files, ['once', 'as-they-come'], 'cardMerchant.files') === 'once';
     this.duplicatesWait =
       oneOf(concurrentDuplicates, ['reject', 'wait'], 'cardMerchant.concurrentDuplicates') === 'wait';
-    this.deadline = parsePeriod(timeout ?? '200ms', 'cardMerchant.timeout');
+    this.timeout = parsePeriod(timeout ?? '200ms', 'cardMerchant.timeout');
   }
 
   *sell(asked: ComponentRequest, ctx: MerchantContext): Flow<ComponentResponse> {
@@ -237,11 +237,11 @@ class CardTill {
   }
 
   private *pay(payment: string, ctx: MerchantContext): Flow<'paid' | 'refused' | 'silence'> {
-    const { deadline, price: amount } = this;
+    const { timeout, price: amount } = this;
     try {
-      yield* ctx.call(this.provider, 'authorise', { payment, amount }, { deadline });
+      yield* ctx.call(this.provider, 'authorise', { payment, amount }, { timeout });
       if (this.capturesAfter > 0) yield* ctx.sleep(this.capturesAfter);
-      yield* ctx.call(this.provider, 'capture', { payment, id: `capture ${payment}`, amount }, { deadline });
+      yield* ctx.call(this.provider, 'capture', { payment, id: `capture ${payment}`, amount }, { timeout });
       return 'paid';
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
@@ -259,7 +259,7 @@ class CardTill {
     const request = { payment, id: `refund ${payment}`, amount: this.price };
     for (;;) {
       try {
-        yield* ctx.call(this.provider, 'refund', request, { deadline: this.deadline });
+        yield* ctx.call(this.provider, 'refund', request, { timeout: this.timeout });
         return true;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

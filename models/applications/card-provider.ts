@@ -299,7 +299,7 @@ class CardDesk {
       const [file] = ctx.state.files;
       try {
         if (file !== undefined) {
-          yield* ctx.call(merchant, 'settlement', copyOf(file), { deadline: '1s' });
+          yield* ctx.call(merchant, 'settlement', copyOf(file), { timeout: '1s' });
           yield* this.perform(ctx, () => ({ kind: 'confirmed', file: file.file }));
           continue;
         }

@@ -140,7 +140,7 @@ class CheckoutDesk {
   private readonly events: NodeRef<EventStoreProtocol> | undefined;
   private readonly reserves: boolean;
   private readonly knowsNames: boolean;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
   constructor(options: CheckoutOptions) {
     const { warehouse, provider, goods = 'reserve', oneOrder = 'name', timeout } = options;
@@ -150,7 +150,7 @@ class CheckoutDesk {
     this.events = options.events;
     this.knowsNames = oneOf(oneOrder, ['name', 'request'], 'checkout.oneOrder') === 'name';
     this.reserves = oneOf(goods, ['reserve', 'look-first'], 'checkout.goods') === 'reserve';
-    this.deadline = parsePeriod(timeout ?? '200ms', 'checkout.timeout');
+    this.timeout = parsePeriod(timeout ?? '200ms', 'checkout.timeout');
   }
 
   *buy(asked: ComponentRequest, ctx: CheckoutContext): Flow<ComponentResponse> {
@@ -213,12 +213,12 @@ class CheckoutDesk {
   }
 
   private *free(ctx: CheckoutContext): Flow<number> {
-    const { shownBy, deadline } = this;
+    const { shownBy, timeout } = this;
     for (;;) {
       try {
         if (shownBy !== undefined)
-          return Number((yield* ctx.call(shownBy, 'ask', { op: 'read', key: STOCK }, { deadline })).value ?? 0);
-        return (yield* ctx.call(this.warehouse, 'look', {}, { deadline: this.deadline })).free;
+          return Number((yield* ctx.call(shownBy, 'ask', { op: 'read', key: STOCK }, { timeout })).value ?? 0);
+        return (yield* ctx.call(this.warehouse, 'look', {}, { timeout: this.timeout })).free;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         yield* ctx.sleep(PAUSE);
@@ -236,7 +236,7 @@ class CheckoutDesk {
     payload: object,
     ctx: CheckoutContext,
   ): Flow<string | undefined> {
-    return retryUntilResponse(ctx, target, message, payload, this.deadline, LONGEST_PAUSE);
+    return retryUntilResponse(ctx, target, message, payload, this.timeout, LONGEST_PAUSE);
   }
 
   private *write(noted: Noted, ctx: CheckoutContext): Flow {

@@ -100,7 +100,7 @@ export function shopper(given: ShopperOptions): Actor<ShopperState, Record<never
     nodes,
     carts,
     attempts,
-    deadline: parsePeriod(options.timeout ?? ms(600), 'shopper.timeout'),
+    timeout: parsePeriod(options.timeout ?? ms(600), 'shopper.timeout'),
   };
   const pause = compile(options.think ?? exponential({ mean: ms(150) }));
   const begin = (session: string): ShopperState => ({ session, items: 0, target: 0, merged: 0, latest: null });
@@ -116,7 +116,7 @@ export function shopper(given: ShopperOptions): Actor<ShopperState, Record<never
 interface Settings {
   readonly nodes: readonly NodeRef<DynamoProtocol>[];
   readonly attempts: number;
-  readonly deadline: number;
+  readonly timeout: number;
 }
 
 /** Adds one item to a cart and records the operation in the history. */
@@ -159,14 +159,14 @@ type Asked = Pick<DynamoProtocol, 'get' | 'put'>;
 function* ask<M extends keyof Asked>(
   message: M,
   payload: Parameters<Asked[M]>[0],
-  { nodes, attempts, deadline }: Settings,
+  { nodes, attempts, timeout }: Settings,
   ctx: ShopperContext,
 ): Flow<ReturnType<Asked[M]>> {
   let definite = true;
   for (let n = 1; ; n++) {
     const node = nodes[ctx.state.target] as NodeRef<Asked>;
     try {
-      return (yield* ctx.call(node, message, payload as never, { deadline })) as ReturnType<Asked[M]>;
+      return (yield* ctx.call(node, message, payload as never, { timeout })) as ReturnType<Asked[M]>;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       definite &&= error.definite;

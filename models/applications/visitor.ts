@@ -68,7 +68,7 @@ export function visitor(given: VisitorOptions): Actor<VisitorState, Record<never
   const { servers } = options;
   if (servers.length === 0) throw new ConfigError('visitor.servers', servers, 'at least one server');
   const think = compile(options.think ?? { kind: 'exponential', mean: '200ms' }, 'visitor.think');
-  const deadline = parseDuration(options.timeout ?? '300ms', 'visitor.timeout');
+  const timeout = parseDuration(options.timeout ?? '300ms', 'visitor.timeout');
   const until = parseDuration(options.until, 'visitor.until');
   return defineActor<VisitorState, Record<never, never>>({
     role: options.role ?? 'client',
@@ -121,7 +121,7 @@ export function visitor(given: VisitorOptions): Actor<VisitorState, Record<never
     for (let attempt = 1; ; attempt++) {
       const target = servers[ctx.state.server] as NodeRef;
       try {
-        return yield* ctx.forward(target, message, payload, { deadline: deadline as Micros });
+        return yield* ctx.forward(target, message, payload, { timeout: timeout as Micros });
       } catch (error) {
         if (!(error instanceof CallError) || error.code === 'no-session' || attempt >= servers.length) throw error;
         ctx.update((state) => (state.server = (state.server + 1) % servers.length));

@@ -73,7 +73,7 @@ export interface WebServerState {
  */
 export function webServer(given: WebServerOptions): Actor<WebServerState, WebProtocol> {
   const options = checkOptions(given, WEB_SERVER_OPTIONS, 'webServer');
-  const deadline = parseDuration(options.timeout ?? '100ms', 'webServer.timeout');
+  const timeout = parseDuration(options.timeout ?? '100ms', 'webServer.timeout');
   const service = parseDuration(options.serviceTime ?? '1ms', 'webServer.serviceTime');
   if (options.sessions !== 'in-memory' && typeof options.sessions !== 'object')
     throw new ConfigError('webServer.sessions', options.sessions, 'in-memory, or a store node');
@@ -86,14 +86,14 @@ export function webServer(given: WebServerOptions): Actor<WebServerState, WebPro
         yield* ctx.work(service);
         const session = ctx.update((state) => `${ctx.self.id}/${state.booted}/${state.next++}`);
         if (store === undefined) ctx.update((state) => void state.sessions.set(session, user));
-        else yield* ctx.call(store, 'put', { key: session, value: user }, { deadline });
+        else yield* ctx.call(store, 'put', { key: session, value: user }, { timeout });
         ctx.count('logins');
         return { session };
       },
       *page({ session }, ctx): Flow<{ user: string }> {
         yield* ctx.work(service);
         const user =
-          store === undefined ? ctx.state.sessions.get(session) : yield* stored(ctx, store, session, deadline);
+          store === undefined ? ctx.state.sessions.get(session) : yield* stored(ctx, store, session, timeout);
         if (user === undefined) {
           ctx.count('strangers');
           throw reject('no-session', `${ctx.self.id} has no session ${session}`);
@@ -109,8 +109,8 @@ function* stored(
   ctx: Context<WebServerState>,
   store: NodeRef<KvProtocol>,
   session: string,
-  deadline: number,
+  timeout: number,
 ): Flow<string | undefined> {
-  const { found, value } = yield* ctx.call(store, 'get', { key: session }, { deadline });
+  const { found, value } = yield* ctx.call(store, 'get', { key: session }, { timeout });
   return found ? (value as string) : undefined;
 }

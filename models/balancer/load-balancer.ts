@@ -237,7 +237,7 @@ class BalancerDesk<P, S> {
   private readonly options: LoadBalancerOptions<P, S>;
   private readonly identities: readonly BackendIdentity[];
   private readonly pools: readonly Pool[];
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly attempts: number;
   private readonly idempotent: ReadonlySet<string>;
   private readonly affinity: Affinity | undefined;
@@ -268,7 +268,7 @@ class BalancerDesk<P, S> {
     this.identities = backends.map(({ id }, index) => ({ index, id, weight: weights?.[index] ?? 1 }));
     this.pools = poolsOf(options);
     this.panic = panic;
-    this.deadline = parsePeriod(options.timeout ?? '1s', 'balancer.timeout');
+    this.timeout = parsePeriod(options.timeout ?? '1s', 'balancer.timeout');
     this.attempts = wholeNumber(attempts, 'balancer.attempts');
     const { idempotent = [] } = options;
     if (!Array.isArray(idempotent)) throw new ConfigError('balancer.idempotent', idempotent, 'a list of messages');
@@ -329,7 +329,7 @@ class BalancerDesk<P, S> {
       const sent = ctx.clock.monotonic;
       try {
         const backend = backends[chosen] as NodeRef;
-        const reply = yield* ctx.forward(backend, message, payload, { deadline: this.deadline });
+        const reply = yield* ctx.forward(backend, message, payload, { timeout: this.timeout });
         this.ended(ctx, pool, chosen, sent, undefined);
         return this.affinity?.write === undefined ? reply : this.affinity.write(reply, backend.id);
       } catch (error) {
@@ -451,7 +451,7 @@ class BalancerDesk<P, S> {
     if (active === undefined) return;
     let healthy = true;
     try {
-      yield* ctx.forward(this.options.backends[index] as NodeRef, active.message, {}, { deadline: active.timeout });
+      yield* ctx.forward(this.options.backends[index] as NodeRef, active.message, {}, { timeout: active.timeout });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       healthy = false;

@@ -48,7 +48,7 @@ export function virtualAddress<P>(
   given: VirtualAddressOptions = {},
 ): Actor<VirtualAddressState, P & VirtualAddressProtocol> {
   const options = checkOptions(given, VIRTUAL_ADDRESS_OPTIONS, 'virtualAddress');
-  const deadline = parsePeriod(options.timeout ?? '30s', 'virtualAddress.timeout');
+  const timeout = parsePeriod(options.timeout ?? '30s', 'virtualAddress.timeout');
   const actor = defineActor<VirtualAddressState, VirtualAddressProtocol>({
     role: options.role ?? 'address',
     init: () => ({ owner: undefined }),
@@ -63,7 +63,7 @@ export function virtualAddress<P>(
     *forward(message, payload, ctx) {
       const { owner } = ctx.state;
       if (owner === undefined) throw reject('unreachable', 'no node has claimed the address');
-      return yield* ctx.forward({ id: owner.id, index: owner.index }, message, payload, { deadline });
+      return yield* ctx.forward({ id: owner.id, index: owner.index }, message, payload, { timeout });
     },
   });
   return actor as unknown as Actor<VirtualAddressState, P & VirtualAddressProtocol>;

@@ -22,12 +22,12 @@ export function* retryUntilResponse<P, M extends keyof P & string>(
   target: NodeRef<P>,
   message: M,
   payload: object,
-  deadline: Micros,
+  timeout: Micros,
   longestPause: Micros = PAUSE,
 ): Flow<string | undefined> {
   for (let pause = PAUSE; ; pause = Math.min(2 * pause, longestPause)) {
     try {
-      yield* ctx.call(target, message, payload as never, { deadline });
+      yield* ctx.call(target, message, payload as never, { timeout });
       return undefined;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

@@ -53,7 +53,7 @@ export class AsideReads {
 
   private *lookup(server: CacheServerRef, key: string, ctx: Inner<AsideState>): Flow<LookedUp | undefined> {
     const { health, cacheDeadline } = this.desk;
-    return yield* health.ask(server, ctx.call(server, 'lookup', { key }, { deadline: cacheDeadline }), ctx);
+    return yield* health.ask(server, ctx.call(server, 'lookup', { key }, { timeout: cacheDeadline }), ctx);
   }
 
   private *load(ask: () => Waitable<KvFound>, ctx: Inner<AsideState>): Flow<KvFound> {
@@ -83,7 +83,7 @@ export class AsideReads {
       ctx.send(server, 'fill', payload);
       return true;
     }
-    const reply = yield* health.ask(server, ctx.call(server, 'fill', payload, { deadline: cacheDeadline }), ctx);
+    const reply = yield* health.ask(server, ctx.call(server, 'fill', payload, { timeout: cacheDeadline }), ctx);
     return reply?.stored ?? false;
   }
 }

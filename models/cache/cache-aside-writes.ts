@@ -56,7 +56,7 @@ export class AsideWrites {
     const { health, cacheDeadline } = this.desk;
     const holders = health.holders(key, ctx);
     const asked = holders.map((server) =>
-      health.ask(server, ctx.call(server, 'claim', { key }, { deadline: cacheDeadline }), ctx),
+      health.ask(server, ctx.call(server, 'claim', { key }, { timeout: cacheDeadline }), ctx),
     );
     const replies = yield* ctx.all(asked);
     return replies.map((reply) => reply?.token);
@@ -75,7 +75,7 @@ export class AsideWrites {
     const found = { found: true, value };
     const asked = holders.map((server, i) => {
       const payload = { key, found, token: tokens[i] as number };
-      return health.ask(server, ctx.call(server, 'fill', payload, { deadline: cacheDeadline }), ctx);
+      return health.ask(server, ctx.call(server, 'fill', payload, { timeout: cacheDeadline }), ctx);
     });
     const replies = yield* ctx.all(asked);
     return replies.every((reply) => reply?.stored === true);
@@ -91,7 +91,7 @@ export class AsideWrites {
   private *drop(server: CacheServerRef, key: string, ctx: AsideContext): Flow<boolean> {
     const { health, cacheDeadline } = this.desk;
     for (let attempt = 1; attempt <= 2; attempt++) {
-      const call = ctx.call(server, 'drop', { key }, { deadline: cacheDeadline });
+      const call = ctx.call(server, 'drop', { key }, { timeout: cacheDeadline });
       if ((yield* health.ask(server, call, ctx)) !== undefined) return true;
     }
     return false;

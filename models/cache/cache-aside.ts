@@ -66,13 +66,13 @@ export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvP
   const options = checkOptions(given, CACHE_ASIDE_OPTIONS, 'cacheAside');
   const { store } = options;
   const aside = new Aside(options, 'cacheAside');
-  const deadline = parseDuration(options.timeout ?? '1s', 'cacheAside.timeout');
+  const timeout = parseDuration(options.timeout ?? '1s', 'cacheAside.timeout');
   const service =
     options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cacheAside.serviceTime');
 
   function* get(key: string, ctx: Context<CacheAsideState>): Flow<KvFound> {
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
-    return yield* aside.reads.get(key, () => ctx.call(store, 'get', { key }, { deadline }), ctx);
+    return yield* aside.reads.get(key, () => ctx.call(store, 'get', { key }, { timeout }), ctx);
   }
 
   function write<M extends 'put' | 'cas' | 'add' | 'remove'>(
@@ -81,7 +81,7 @@ export function cacheAside(given: CacheAsideOptions): Actor<CacheAsideState, KvP
     ctx: Context<CacheAsideState>,
     written: (reply: ReturnType<KvProtocol[M]>) => KvValue | undefined,
   ): Flow<ReturnType<KvProtocol[M]>> {
-    const send = () => ctx.forward(store as NodeRef, message, payload, { deadline }) as Op<ReturnType<KvProtocol[M]>>;
+    const send = () => ctx.forward(store as NodeRef, message, payload, { timeout }) as Op<ReturnType<KvProtocol[M]>>;
     return aside.writes.write((payload as { readonly key: string }).key, send, written, ctx);
   }
 

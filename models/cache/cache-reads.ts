@@ -19,7 +19,7 @@ export interface ReadOptions<S> {
   readonly shape: CacheShape<KvFound, S>;
   readonly expiry: Expiry;
   readonly store: NodeRef<KvProtocol>;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
   readonly service: Sampler | undefined;
   readonly refresh: RefreshPolicy;
   readonly fillGuard: boolean;
@@ -85,7 +85,7 @@ export class CacheReads<S> {
   /** Waits for another reader's load. */
   private *join(fill: number, ctx: CacheContext<S>): Flow<Fetched> {
     ctx.count('shared');
-    const read = (yield* ctx.wait(fillSignal(fill), this.options.deadline)) as Read;
+    const read = (yield* ctx.wait(fillSignal(fill), this.options.timeout)) as Read;
     if ('error' in read) throw read.error;
     return read;
   }
@@ -134,7 +134,7 @@ export class CacheReads<S> {
     const from = ctx.clock.monotonic;
     let read: Read;
     try {
-      const found = yield* ctx.call(this.options.store, 'get', { key }, { deadline: this.options.deadline });
+      const found = yield* ctx.call(this.options.store, 'get', { key }, { timeout: this.options.timeout });
       read = ctx.update((state) => this.loaded(state, key, number, found, ctx.clock.monotonic - from, ctx));
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

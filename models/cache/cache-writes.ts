@@ -13,7 +13,7 @@ export interface OpenWrites {
 
 export interface WriteOptions {
   readonly store: NodeRef<KvProtocol>;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
   readonly service: Sampler | undefined;
   readonly fillGuard: boolean;
   /** Whether a write updates the cached value instead of invalidating it. */
@@ -42,7 +42,7 @@ export class CacheWrites<S> {
     ctx: Context<CacheState<S>>,
     written: (reply: ReturnType<KvProtocol[M]>) => KvValue | undefined,
   ): Flow<ReturnType<KvProtocol[M]>> {
-    const { service, store, deadline, fillGuard } = this.options;
+    const { service, store, timeout, fillGuard } = this.options;
     if (service !== undefined) yield* ctx.work(service.sample(ctx.random));
     ctx.update((state) => {
       if (fillGuard) state.fills.delete(key);
@@ -52,7 +52,7 @@ export class CacheWrites<S> {
     const from = ctx.clock.monotonic;
     let value: KvValue | undefined;
     try {
-      const reply = (yield* ctx.forward(store as NodeRef, message, payload, { deadline })) as ReturnType<KvProtocol[M]>;
+      const reply = (yield* ctx.forward(store as NodeRef, message, payload, { timeout })) as ReturnType<KvProtocol[M]>;
       value = written(reply);
       return reply;
     } finally {

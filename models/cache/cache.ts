@@ -147,7 +147,7 @@ export function cache<S>(given: CacheOptions<S>): Actor<CacheState<S>, CacheProt
     shape,
     expiry: new Expiry(options, 'cache'),
     store: options.store,
-    deadline: parseDuration(options.timeout ?? '1s', 'cache.timeout'),
+    timeout: parseDuration(options.timeout ?? '1s', 'cache.timeout'),
     service: options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'cache.serviceTime'),
     refresh: checkMethods(
       options.refresh ?? loadOnMiss(),

@@ -127,7 +127,7 @@ class NearDesk<S> {
   private readonly shape: CacheShape<KvFound, S>;
   private readonly expiry: Expiry;
   private readonly trust: Micros;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
   constructor(options: NearCacheOptions<S>) {
     const { coherence = 'synced' } = options;
@@ -138,7 +138,7 @@ class NearDesk<S> {
     this.expiry = new Expiry(options, 'nearCache');
     this.trust = parseDuration(options.trust ?? '1s', 'nearCache.trust');
     if (this.trust < 3) throw new ConfigError('nearCache.trust', options.trust, 'a duration of at least 3 µs');
-    this.deadline = parseDuration(options.timeout ?? '1s', 'nearCache.timeout');
+    this.timeout = parseDuration(options.timeout ?? '1s', 'nearCache.timeout');
   }
 
   initial(): NearCacheState<S> {
@@ -158,7 +158,7 @@ class NearDesk<S> {
     });
     let keeps: KvFound | undefined;
     try {
-      const { found, held } = yield* ctx.call(this.remote, 'fetch', { key }, { deadline: this.deadline });
+      const { found, held } = yield* ctx.call(this.remote, 'fetch', { key }, { timeout: this.timeout });
       // The shared cache sends invalidations only for the values that it holds.
       if (held) keeps = found;
       return found;
@@ -192,7 +192,7 @@ class NearDesk<S> {
     const { key } = payload;
     ctx.update((state) => this.drop(state, key));
     try {
-      return (yield* ctx.forward(this.remote as NodeRef, message, payload, { deadline: this.deadline })) as never;
+      return (yield* ctx.forward(this.remote as NodeRef, message, payload, { timeout: this.timeout })) as never;
     } finally {
       ctx.update((state) => this.drop(state, key));
     }
@@ -214,7 +214,7 @@ class NearDesk<S> {
       const from = ctx.clock.monotonic;
       const { epoch, heard } = ctx.state;
       try {
-        const changes = yield* ctx.call(this.remote, 'changes', { epoch, since: heard }, { deadline: this.trust });
+        const changes = yield* ctx.call(this.remote, 'changes', { epoch, since: heard }, { timeout: this.trust });
         ctx.update((state) => this.caughtUp(state, changes, from, ctx));
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

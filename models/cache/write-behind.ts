@@ -175,7 +175,7 @@ class BehindDesk<S> {
   private readonly durable: boolean;
   private readonly batch: number;
   private readonly mostDirty: number;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly service: Sampler | undefined;
 
   constructor(options: WriteBehindOptions<S>) {
@@ -186,7 +186,7 @@ class BehindDesk<S> {
     this.every = parsePeriod(options.every ?? '1s', 'writeBehind.every');
     this.batch = wholeNumber(options.batch ?? 100, 'writeBehind.batch');
     this.mostDirty = wholeNumber(options.maxDirty ?? 1_000, 'writeBehind.maxDirty');
-    this.deadline = parseDuration(options.timeout ?? '1s', 'writeBehind.timeout');
+    this.timeout = parseDuration(options.timeout ?? '1s', 'writeBehind.timeout');
     this.service =
       options.serviceTime === undefined ? undefined : compile(options.serviceTime, 'writeBehind.serviceTime');
   }
@@ -245,7 +245,7 @@ class BehindDesk<S> {
 
   /** Waits until the dirty limit allows a write to the key. */
   private *room(key: string, ctx: BehindContext<S>): Flow {
-    const until = ctx.clock.monotonic + this.deadline;
+    const until = ctx.clock.monotonic + this.timeout;
     while (ctx.state.dirty.size >= this.mostDirty && !ctx.state.dirty.has(key)) {
       ctx.count('held-up');
       ctx.update((state) => this.flushSoon(state, ctx));
@@ -271,7 +271,7 @@ class BehindDesk<S> {
       state.loads.set(key, state.nextLoad);
       return state.nextLoad++;
     });
-    const found = foundOf(valueOf(yield* ctx.call(this.store, 'get', { key }, { deadline: this.deadline })));
+    const found = foundOf(valueOf(yield* ctx.call(this.store, 'get', { key }, { timeout: this.timeout })));
     ctx.update((state) => {
       if (state.loads.get(key) !== number) return;
       state.loads.delete(key);
@@ -334,13 +334,13 @@ class BehindDesk<S> {
    * unknown.
    */
   private *bring(key: string, value: KvValue, stored: readonly [KvValue] | undefined, ctx: BehindContext<S>): Flow {
-    const { deadline } = this;
+    const { timeout } = this;
     let known = stored;
     for (let attempt = 1; attempt <= MOST_ATTEMPTS; attempt++) {
-      known ??= [valueOf(yield* ctx.call(this.store, 'get', { key }, { deadline }))];
+      known ??= [valueOf(yield* ctx.call(this.store, 'get', { key }, { timeout }))];
       const [from] = known;
       if (canonicalJson(from) === canonicalJson(value)) return;
-      const { swapped } = yield* ctx.call(this.store, 'cas', { key, from, to: value }, { deadline });
+      const { swapped } = yield* ctx.call(this.store, 'cas', { key, from, to: value }, { timeout });
       if (swapped) return;
       known = undefined;
     }

@@ -109,7 +109,7 @@ class Loader {
   private readonly options: DownloaderOptions;
   private readonly size: number;
   private readonly pause: Sampler;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly until: Micros;
 
   constructor(options: DownloaderOptions) {
@@ -118,7 +118,7 @@ class Loader {
     wholeNumber(options.urls.length, 'downloader.urls.length');
     this.size = wholeNumber(size, 'downloader.size');
     this.pause = compile(pause ?? constant(ms(20)), 'downloader.pause');
-    this.deadline = parsePeriod(timeout ?? '1s', 'downloader.timeout');
+    this.timeout = parsePeriod(timeout ?? '1s', 'downloader.timeout');
     this.until = until === undefined ? Infinity : parseDuration(until, 'downloader.until');
   }
 
@@ -169,6 +169,6 @@ class Loader {
 
   private *get(url: string, headers: HttpHeaders, ctx: OwnContext): Flow<HttpResponse> {
     ctx.count('pieces');
-    return yield* ctx.call(this.options.from, 'request', { method: 'GET', url, headers }, { deadline: this.deadline });
+    return yield* ctx.call(this.options.from, 'request', { method: 'GET', url, headers }, { timeout: this.timeout });
   }
 }

@@ -87,7 +87,7 @@ export class PurgeSync<T extends Hearing> {
       const from = ctx.clock.monotonic;
       const { epoch, since } = ctx.state.heard;
       try {
-        const changes = yield* ctx.call(this.log, 'changes', { epoch, since }, { deadline: this.trust });
+        const changes = yield* ctx.call(this.log, 'changes', { epoch, since }, { timeout: this.trust });
         ctx.update((state) => this.caughtUp(state, changes, from, ctx));
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

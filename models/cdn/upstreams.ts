@@ -45,7 +45,7 @@ export const UPSTREAM_OPTIONS: OptionFields<UpstreamOptions> = {
 export class Upstreams {
   private readonly nodes: readonly NodeRef<UpstreamProtocol>[];
   private readonly attempts: number;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly asks: boolean;
 
   /** @throws ConfigError if an option is invalid. */
@@ -56,7 +56,7 @@ export class Upstreams {
     if (typeof asks !== 'boolean') throw new ConfigError(`${field}.asks`, asks, 'true or false');
     this.asks = asks;
     this.attempts = wholeNumber(attempts, `${field}.attempts`);
-    this.deadline = parsePeriod(timeout, `${field}.timeout`);
+    this.timeout = parsePeriod(timeout, `${field}.timeout`);
   }
 
   /** Sends a safe request, with failover. Returns undefined if no upstream responded. */
@@ -102,7 +102,7 @@ export class Upstreams {
   ): Flow<R> {
     for (let attempt = 1; ; attempt++) {
       try {
-        return (yield* ctx.forward(node as NodeRef, message, payload, { deadline: this.deadline })) as R;
+        return (yield* ctx.forward(node as NodeRef, message, payload, { timeout: this.timeout })) as R;
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         ctx.count('failures');

@@ -128,7 +128,7 @@ class OriginDesk {
   private readonly isVersioned: boolean;
   private readonly purges: boolean;
   private readonly service: Sampler | undefined;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
   constructor({ target, headers, variesBy, versioned = false, purges, serviceTime, timeout = '1s' }: WebOriginOptions) {
     this.feed = new InvalidationFeed(purges);
@@ -138,7 +138,7 @@ class OriginDesk {
     this.purges = purges !== undefined;
     this.isVersioned = versioned;
     this.service = serviceTime === undefined ? undefined : compile(serviceTime, 'webOrigin.serviceTime');
-    this.deadline = parsePeriod(timeout, 'webOrigin.timeout');
+    this.timeout = parsePeriod(timeout, 'webOrigin.timeout');
   }
 
   *ask(ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> {
@@ -183,7 +183,7 @@ class OriginDesk {
   }
 
   private readonly pass = (ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> =>
-    ctx.call(this.target, 'ask', ask, { deadline: this.deadline }) as unknown as Flow<ComponentResponse>;
+    ctx.call(this.target, 'ask', ask, { timeout: this.timeout }) as unknown as Flow<ComponentResponse>;
 
   private *write(url: string, ask: ComponentRequest, ctx: OriginContext): Flow<ComponentResponse> {
     ctx.count('writes');
@@ -204,7 +204,7 @@ class OriginDesk {
   private *purgeAgain(url: string, ask: ComponentRequest, ctx: OriginContext): Flow {
     const again: ComponentRequest =
       ask.op === 'write' && ask.operation !== undefined ? ask : { op: 'read', key: ask.key ?? '' };
-    yield* retryUntilResponse(ctx, this.target, 'ask', again, this.deadline, this.deadline);
+    yield* retryUntilResponse(ctx, this.target, 'ask', again, this.timeout, this.timeout);
     ctx.update(({ feed }) => this.feed.publish(feed, { url }, ctx));
   }
 }

@@ -259,7 +259,7 @@ class OperationRunner<P> {
   readonly chain: PolicyChain | undefined;
   private readonly options: ClientOptions<P>;
   private readonly targets: readonly NodeRef<P>[];
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly overall: Micros;
   private readonly warmUp: Micros;
   /** The random sources of each client, derived from the seed and the client's name on first use. */
@@ -277,7 +277,7 @@ class OperationRunner<P> {
     if (options.routing !== undefined) oneOf(options.routing, ROUTINGS, 'client.routing');
     if (options.retry !== undefined)
       checkMethods(options.retry, ['delay'], 'client.retry', 'a retry policy, such as fullJitter({ attempts: 3 })');
-    this.deadline = parsePeriod(options.timeout ?? '1s', 'client.timeout');
+    this.timeout = parsePeriod(options.timeout ?? '1s', 'client.timeout');
     this.overall =
       options.overallTimeout === undefined ? Infinity : parsePeriod(options.overallTimeout, 'client.overallTimeout');
     this.warmUp = parseDuration(options.warmUp ?? 0, 'client.warmUp');
@@ -400,10 +400,10 @@ class OperationRunner<P> {
       const target = redirected ?? request.target ?? chooseTarget(this.options.routing, this.targets, ctx, n, attempt);
       ctx.count('attempts');
       try {
-        const deadline = Math.min(this.deadline, Math.max(0, left));
+        const timeout = Math.min(this.timeout, Math.max(0, left));
         const reply = yield* this.chain === undefined
-          ? ctx.call(target, request.message, request.payload, { deadline })
-          : this.guarded(this.chain, ctx, request, target, `${n}/${attempt}`, deadline, at);
+          ? ctx.call(target, request.message, request.payload, { timeout })
+          : this.guarded(this.chain, ctx, request, target, `${n}/${attempt}`, timeout, at);
         if (this.targets.length > 1) learnTarget(this.options.routing, this.targets, ctx, target);
         this.succeed(ctx, request, id, at, reply, target);
         break;
@@ -431,7 +431,7 @@ class OperationRunner<P> {
     request: RequestOf<P>,
     target: NodeRef<P>,
     id: string,
-    deadline: Micros,
+    timeout: Micros,
     at: Micros,
   ): Flow<unknown> {
     const { targets, overall } = this;
@@ -442,7 +442,7 @@ class OperationRunner<P> {
       first: Math.max(0, own),
       message: request.message,
       payload: request.payload,
-      deadline,
+      timeout,
       propagates,
       ...(cancels ? { id: `${ctx.self.id}/${id}` } : {}),
     };

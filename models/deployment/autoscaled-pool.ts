@@ -146,7 +146,7 @@ export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<Autosc
     every,
     startUp: parseDuration(options.startUp ?? '30s', 'pool.startUp'),
     stabilise: parseDuration(options.stabilise ?? '5m', 'pool.stabilise'),
-    deadline: parsePeriod(options.timeout ?? '1s', 'pool.timeout'),
+    timeout: parsePeriod(options.timeout ?? '1s', 'pool.timeout'),
     adds:
       options.scaleOnAlert === undefined
         ? 0
@@ -191,7 +191,7 @@ interface PoolSettings {
   readonly every: Micros;
   readonly startUp: Micros;
   readonly stabilise: Micros;
-  readonly deadline: Micros;
+  readonly timeout: Micros;
   readonly adds: number;
 }
 
@@ -222,7 +222,7 @@ class Pool {
     let failed = false;
     try {
       const target = this.settings.replicas[chosen] as NodeRef;
-      return yield* ctx.forward(target, message, payload, { deadline: this.settings.deadline });
+      return yield* ctx.forward(target, message, payload, { timeout: this.settings.timeout });
     } catch (error) {
       failed = error instanceof CallError && !error.definite;
       throw error;

@@ -50,7 +50,7 @@ export class FlagReader {
     for (;;) {
       const at = ctx.clock.monotonic;
       try {
-        const flags = yield* ctx.call(this.from, 'flags', {}, { deadline: this.every });
+        const flags = yield* ctx.call(this.from, 'flags', {}, { timeout: this.every });
         const on = Object.keys(flags).filter((flag) => flags[flag]);
         const before = ctx.state.flags?.on ?? [];
         for (const [flag, isOn] of Object.entries(flags))

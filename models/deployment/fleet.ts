@@ -55,7 +55,7 @@ export class Fleet {
 
   private *ask(server: VersionedRef): Flow {
     try {
-      this.known.set(server.id, yield* this.ctx.call(server, 'report', {}, { deadline: PAUSE }));
+      this.known.set(server.id, yield* this.ctx.call(server, 'report', {}, { timeout: PAUSE }));
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       const last = this.known.get(server.id);
@@ -77,8 +77,8 @@ export class Fleet {
 
   private *order(server: VersionedRef, version: string | undefined): Flow {
     try {
-      if (version === undefined) yield* this.ctx.call(server, 'stop', {}, { deadline: PAUSE });
-      else yield* this.ctx.call(server, 'deploy', { version }, { deadline: PAUSE });
+      if (version === undefined) yield* this.ctx.call(server, 'stop', {}, { timeout: PAUSE });
+      else yield* this.ctx.call(server, 'deploy', { version }, { timeout: PAUSE });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       checkKnown(error.code, version, server);

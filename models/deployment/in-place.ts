@@ -116,7 +116,7 @@ export class InPlace {
       for (;;) {
         if (ctx.clock.monotonic > end) return false;
         try {
-          const report = yield* ctx.call(server, 'report', {}, { deadline: PAUSE });
+          const report = yield* ctx.call(server, 'report', {}, { timeout: PAUSE });
           if (isSo(report, server as NodeRef)) break;
         } catch (error) {
           if (!(error instanceof CallError)) throw error;

@@ -110,7 +110,7 @@ function* changeTable(
   else {
     for (let left = 1; left > 0;) {
       try {
-        ({ left } = yield* ctx.call(table, 'copyColumn', { ...step.copy, rows: BATCH }, { deadline: PAUSE }));
+        ({ left } = yield* ctx.call(table, 'copyColumn', { ...step.copy, rows: BATCH }, { timeout: PAUSE }));
       } catch (error) {
         if (!(error instanceof CallError)) throw error;
         if (error.code === 'no-such-column') {

@@ -81,7 +81,7 @@ export class Traffic {
     const sum = new AnswerSum();
     return function* () {
       try {
-        const traffic = yield* fleet.ctx.call(split, 'traffic', {}, { deadline: PAUSE });
+        const traffic = yield* fleet.ctx.call(split, 'traffic', {}, { timeout: PAUSE });
         if (traffic[next] !== undefined) sum.count(split.id, traffic[next]);
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

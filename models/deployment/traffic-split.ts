@@ -157,7 +157,7 @@ class SplitDesk {
   readonly first: TrafficRoute;
   private readonly sides: readonly string[];
   private readonly options: TrafficSplitOptions;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly late: Micros;
 
   constructor(options: TrafficSplitOptions) {
@@ -167,7 +167,7 @@ class SplitDesk {
     if (this.sides.length === 0) throw new ConfigError('trafficSplit.sides', sides, 'at least one side');
     for (const field of ['sessionOf', 'isTester', 'copy'] as const)
       if (options[field] !== undefined) checkMethods(options, [field], `trafficSplit.${field}`, ABOUT);
-    this.deadline = parsePeriod(timeout, 'trafficSplit.timeout');
+    this.timeout = parsePeriod(timeout, 'trafficSplit.timeout');
     this.late = maxLatency === undefined ? Infinity : parsePeriod(maxLatency, 'trafficSplit.maxLatency');
     this.first = {
       weights: options.weights ?? { [this.sides[0] as string]: 1 },
@@ -241,7 +241,7 @@ class SplitDesk {
       });
     try {
       const target = this.options.sides[side] as NodeRef;
-      const reply = yield* ctx.forward(target, message, payload, { deadline: this.deadline });
+      const reply = yield* ctx.forward(target, message, payload, { timeout: this.timeout });
       ended(ctx.clock.monotonic - sent <= this.late);
       return reply;
     } catch (error) {

@@ -76,7 +76,7 @@ export function healthChecker(given: HealthCheckerOptions): Actor<HealthCheckerS
     ctx.count('checks');
     let answers = true;
     try {
-      yield* ctx.call(target, 'health', {}, { deadline: timeout });
+      yield* ctx.call(target, 'health', {}, { timeout });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count('failures');

@@ -59,13 +59,13 @@ export interface NamedAddressState {
 export function namedAddress<P>(given: NamedAddressOptions): Actor<NamedAddressState, P> {
   const options = checkOptions(given, OPTIONS, 'namedAddress');
   const { name, region, role = 'name' } = options;
-  const deadline = parsePeriod(options.timeout ?? s(1), 'namedAddress.timeout');
+  const timeout = parsePeriod(options.timeout ?? s(1), 'namedAddress.timeout');
   const life =
     options.connectedFor === undefined ? Infinity : parsePeriod(options.connectedFor, 'namedAddress.connectedFor');
   type Own = Context<NamedAddressState>;
 
   function* connect(ctx: Own): Flow<NodeRef> {
-    const { addresses } = yield* ctx.call(options.resolver, 'resolve', { name, from: region }, { deadline });
+    const { addresses } = yield* ctx.call(options.resolver, 'resolve', { name, from: region }, { timeout });
     const { failed } = ctx.state;
     const to = addresses.find(({ id }) => id !== failed) ?? addresses[0];
     if (to === undefined) throw reject('unreachable', `${name} has no address for ${region}`);
@@ -84,7 +84,7 @@ export function namedAddress<P>(given: NamedAddressOptions): Actor<NamedAddressS
       const isOpen = connection !== undefined && ctx.clock.monotonic < connection.until;
       const to = isOpen ? { id: connection.to.id, index: connection.to.index } : yield* connect(ctx);
       try {
-        return yield* ctx.forward(to, message, payload, { deadline });
+        return yield* ctx.forward(to, message, payload, { timeout });
       } catch (error) {
         if (error instanceof CallError && error.kind !== 'rejected') {
           ctx.count('failures');

@@ -72,13 +72,13 @@ export function resolver(given: ResolverOptions): Actor<ResolverState, ResolverP
   const { servers, role = 'resolver' } = options;
   const holds = parseDuration(options.minTtl ?? 0, 'resolver.minTtl');
   const staleFor = parseDuration(options.staleFor ?? 0, 'resolver.staleFor');
-  const deadline = parsePeriod(options.timeout ?? s(1), 'resolver.timeout');
+  const timeout = parsePeriod(options.timeout ?? s(1), 'resolver.timeout');
 
   function* asked(question: NameQuestion, ctx: Context<ResolverState>): Flow<NameAnswer> {
     let failure = reject('unreachable', 'no name server');
     for (const server of servers) {
       try {
-        return yield* ctx.call(server, 'resolve', question, { deadline });
+        return yield* ctx.call(server, 'resolve', question, { timeout });
       } catch (error) {
         if (!(error instanceof CallError) || error.code === 'no-such-name') throw error;
         failure = error;

@@ -20,11 +20,11 @@ export function atomicIncrement(options: WindowOptions): Counting {
   const { limit, window } = readWindow(options, 'atomicIncrement');
   return {
     name: 'atomic-increment',
-    *decide({ key, cost }, store, deadline, ctx) {
+    *decide({ key, cost }, store, timeout, ctx) {
       const number = Math.floor(ctx.clock.monotonic / window);
       // Keep the counter for two windows, because the store's clock may lag behind the gateway's.
       const payload = { key: `${number}/${key}`, by: cost, lasts: 2 * window };
-      const { total } = yield* ctx.call(store, 'add', payload, { deadline });
+      const { total } = yield* ctx.call(store, 'add', payload, { timeout });
       const left = Math.max(0, (number + 1) * window - ctx.clock.monotonic);
       const admitted = total <= limit;
       return {

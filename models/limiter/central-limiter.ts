@@ -61,11 +61,11 @@ export function centralLimiter<P>(given: CentralLimiterOptions<P>): Actor<GateSt
   const { store, counting, onStoreFailure = 'closed' } = options;
   oneOf(onStoreFailure, ['open', 'closed'], 'centralLimiter.onStoreFailure');
   checkMethods(counting, ['decide'], 'centralLimiter.counting', 'a counting method, such as scripted()');
-  const deadline = parsePeriod(options.storeTimeout ?? '50ms', 'centralLimiter.storeTimeout');
+  const timeout = parsePeriod(options.storeTimeout ?? '50ms', 'centralLimiter.storeTimeout');
 
   function* decide({ key, cost }: Arrival, ctx: Context<GateState>): Flow<Decision> {
     try {
-      return yield* counting.decide({ key, cost }, store, deadline, ctx);
+      return yield* counting.decide({ key, cost }, store, timeout, ctx);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       ctx.count(`failed-${onStoreFailure}`);

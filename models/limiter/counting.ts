@@ -12,13 +12,13 @@ export interface Counted {
 export interface Counting {
   readonly name: string;
   /**
-   * Decides by calling the store, with `deadline` as the timeout of each call.
+   * Decides by calling the store, with `timeout` for each call.
    * @throws CallError if the store does not respond.
    */
   decide(
     counted: Counted,
     store: NodeRef<LimitStoreProtocol>,
-    deadline: Micros,
+    timeout: Micros,
     ctx: Context<GateState>,
   ): Flow<Decision>;
 }

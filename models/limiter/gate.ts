@@ -178,7 +178,7 @@ export class Gate<S extends GateState> {
   private readonly decide: Decide<S>;
   private readonly exempt: ReadonlySet<string>;
   private readonly targets: readonly NodeRef[];
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
   private readonly grace: Micros;
   private readonly capacity: number;
   private readonly maxWait: Micros;
@@ -202,7 +202,7 @@ export class Gate<S extends GateState> {
     if (this.targets.length === 0 || this.targets.some((one) => typeof one?.id !== 'string'))
       throw new ConfigError('limiter.target', options.target, 'a node, or a list of at least one');
     this.exempt = new Set(exempt as readonly string[]);
-    this.deadline = parsePeriod(options.timeout ?? '30s', 'limiter.timeout');
+    this.timeout = parsePeriod(options.timeout ?? '30s', 'limiter.timeout');
     this.grace = typeof soft === 'boolean' ? (soft ? Infinity : 0) : parseDuration(soft, 'limiter.soft');
     this.capacity = enqueue?.capacity ?? 0;
     if (enqueue !== undefined) wholeNumber(this.capacity, 'limiter.enqueue.capacity');
@@ -212,8 +212,8 @@ export class Gate<S extends GateState> {
   *forward(message: string, payload: unknown, ctx: Context<S>): Flow<unknown> {
     const { headers } = this.options;
     const target = this.targets.length === 1 ? (this.targets[0] as NodeRef) : this.nextTarget(ctx);
-    const { deadline } = this;
-    if (this.exempt.has(message)) return yield* ctx.forward(target, message, payload, { deadline });
+    const { timeout } = this;
+    if (this.exempt.has(message)) return yield* ctx.forward(target, message, payload, { timeout });
     const key = this.options.keyOf?.(message, payload) ?? '';
     const cost = this.options.costOf?.(message, payload) ?? 1;
     if (!Number.isInteger(cost) || cost < 1) throw new ConfigError('limiter.costOf', cost, 'an integer of at least 1');
@@ -221,13 +221,13 @@ export class Gate<S extends GateState> {
     if (decision.delay > 0) yield* ctx.sleep(decision.delay);
     const reply = yield* this.options.routing === 'failover'
       ? this.toPrimary(message, payload, ctx)
-      : ctx.forward(target, message, payload, { deadline });
+      : ctx.forward(target, message, payload, { timeout });
     return headers === true ? withHeaders(reply, decision) : reply;
   }
 
   private toPrimary(message: string, payload: unknown, ctx: Context<S>): Flow<unknown> {
-    const { targets, deadline } = this;
-    const call = { targets, first: ctx.state.preferred ?? 0, message, payload, deadline, propagates: false };
+    const { targets, timeout } = this;
+    const call = { targets, first: ctx.state.preferred ?? 0, message, payload, timeout, propagates: false };
     return preferringCall(ctx, call, { expires: Infinity, attempt: 0, priority: 0, key: '' }, 'failover', {
       get: ({ preferred = 0 }) => preferred,
       set: (state, index) => void (state.preferred = index),

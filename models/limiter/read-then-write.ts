@@ -9,11 +9,11 @@ import type { LimiterPolicy } from './policy.ts';
 
 export const readThenWrite = <S>(policy: LimiterPolicy<S>): Counting => ({
   name: 'read-then-write',
-  *decide({ key, cost }, store, deadline, ctx) {
-    const { count, now } = yield* ctx.call(store, 'read', { key }, { deadline });
+  *decide({ key, cost }, store, timeout, ctx) {
+    const { count, now } = yield* ctx.call(store, 'read', { key }, { timeout });
     const state = count === undefined ? policy.init(now) : (copyOf(count) as S);
     const admission = policy.admit(state, now, cost);
-    if (admission.admitted) yield* ctx.call(store, 'write', { key, count: state }, { deadline });
+    if (admission.admitted) yield* ctx.call(store, 'write', { key, count: state }, { timeout });
     return { ...admission, limit: policy.limit };
   },
 });

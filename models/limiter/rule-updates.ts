@@ -63,7 +63,7 @@ export class RuleUpdates<R> {
     yield* ctx.sleep(1 + ctx.random.int(this.every));
     for (;;) {
       try {
-        const { value } = yield* ctx.call(from, 'ask', { op: 'read', key }, { deadline: this.every });
+        const { value } = yield* ctx.call(from, 'ask', { op: 'read', key }, { timeout: this.every });
         if (typeof value === 'string' && value !== ctx.state.rules) this.change(value, ctx);
       } catch (error) {
         if (!(error instanceof CallError)) throw error;

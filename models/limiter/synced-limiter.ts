@@ -97,7 +97,7 @@ class Shares {
   private readonly store: NodeRef<LimitStoreProtocol>;
   private readonly limit: number;
   private readonly window: Micros;
-  private readonly deadline: Micros;
+  private readonly timeout: Micros;
 
   constructor(options: SyncedLimiterOptions<unknown>) {
     const { limit, window } = readWindow(options, 'syncedLimiter');
@@ -105,7 +105,7 @@ class Shares {
     this.limit = limit;
     this.window = window;
     this.every = parsePeriod(options.every ?? '100ms', 'syncedLimiter.every');
-    this.deadline = parsePeriod(options.storeTimeout ?? this.every, 'syncedLimiter.storeTimeout');
+    this.timeout = parsePeriod(options.storeTimeout ?? this.every, 'syncedLimiter.storeTimeout');
   }
 
   decide({ key, cost }: Arrival, ctx: Context<SyncedLimiterState>): Decision {
@@ -157,7 +157,7 @@ class Shares {
     try {
       // Keep the counter for two windows, because the store's clock may lag behind the gateway's.
       const payload = { key: `${number}/${key}`, by, lasts: 2 * this.window };
-      known = (yield* ctx.call(this.store, 'add', payload, { deadline: this.deadline })).total;
+      known = (yield* ctx.call(this.store, 'add', payload, { timeout: this.timeout })).total;
       ctx.count('exchanges');
     } catch (error) {
       if (!(error instanceof CallError)) throw error;

@@ -117,7 +117,7 @@ function* following(
     const at = ctx.clock.monotonic;
     try {
       const place = ctx.state.read.get(node.id) ?? { process: 0, line: 0 };
-      const part = (yield* ctx.forward(node, '/logs', { ...place }, { deadline: every })) as LogBatch;
+      const part = (yield* ctx.forward(node, '/logs', { ...place }, { timeout: every })) as LogBatch;
       ctx.count('lines', part.lines.length);
       ctx.update((state) => keep(state, node.id, part, keeps));
     } catch (error) {

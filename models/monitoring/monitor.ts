@@ -114,7 +114,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
   const { targets, alerts, notify = [] } = options;
   if (targets.length === 0) throw new ConfigError('monitor.targets', targets, 'at least one node');
   const every = parsePeriod(options.every ?? s(1), 'monitor.every');
-  const deadline = parsePeriod(options.timeout ?? '500ms', 'monitor.timeout');
+  const timeout = parsePeriod(options.timeout ?? '500ms', 'monitor.timeout');
   const tolerated = checkFraction(options.incidentThreshold ?? TOLERATED, 'monitor.incidentThreshold');
   const names = alerts.map(({ name }) => name);
   const longest = Math.max(0, ...alerts.map(({ window }) => window));
@@ -123,7 +123,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
     const target = targets[n % targets.length] as NodeRef<ComponentProtocol>;
     let isFailed = false;
     try {
-      yield* ctx.call(target, 'ask', { op: 'read', key: 'probe' }, { deadline });
+      yield* ctx.call(target, 'ask', { op: 'read', key: 'probe' }, { timeout });
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       isFailed = true;

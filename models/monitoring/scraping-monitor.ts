@@ -252,7 +252,7 @@ class ScrapingMonitor {
 
   private *scrape({ ref }: Target, ctx: MonitorContext): Flow<Measured | undefined> {
     try {
-      return (yield* ctx.forward(ref, '/metrics', {}, { deadline: this.timeout })) as Measured;
+      return (yield* ctx.forward(ref, '/metrics', {}, { timeout: this.timeout })) as Measured;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       return undefined;

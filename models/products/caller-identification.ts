@@ -96,7 +96,7 @@ export function callerIdentification(
     backends: parts.map(({ lookUp }) => lookUp),
     policy: leastConnections(),
     idempotent: ['ask'],
-    deadline: '300ms',
+    timeout: '300ms',
   });
   const front = world.node('front', { actor: balancer });
   return {

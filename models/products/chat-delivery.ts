@@ -34,7 +34,7 @@ export const delivers = ({ inboxes, isFollowed, members }: Delivery): Reaction =
   };
 
 function* membersNow(history: NodeRef<ProjectionProtocol>, key: string, ctx: ReactorContext): Flow<readonly string[]> {
-  const { value } = yield* ctx.call(history, 'look', { key }, { deadline: PATIENCE });
+  const { value } = yield* ctx.call(history, 'look', { key }, { timeout: PATIENCE });
   return (value as { readonly members: readonly string[] } | undefined)?.members ?? [];
 }
 
@@ -50,7 +50,7 @@ export const notifies = ({ push, history, after }: Notices): Reaction =>
     yield* ctx.sleep(after);
     for (const of of (data as Said).to) {
       const key = markOf(chat, 'delivered', of);
-      const { value: upTo = -1 } = yield* ctx.call(history, 'look', { key }, { deadline: PATIENCE });
+      const { value: upTo = -1 } = yield* ctx.call(history, 'look', { key }, { timeout: PATIENCE });
       if (Number(upTo) < place)
         yield* retryUntilResponse(ctx, push, 'send', { id: `${chat}/${place}/${of}`, of }, PATIENCE);
     }

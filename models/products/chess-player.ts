@@ -40,7 +40,7 @@ export function chessPlayer(options: ChessPlayerOptions): Actor<Record<never, ne
   function* movesMade(move: number, ctx: Context): Flow<number | undefined> {
     for (;;) {
       try {
-        const seen = yield* ctx.call(server, 'awaitMove', { game, move }, { deadline: ms(1_000) + PATIENCE });
+        const seen = yield* ctx.call(server, 'awaitMove', { game, move }, { timeout: ms(1_000) + PATIENCE });
         if (seen.isOver) return undefined;
         if (seen.moves >= move) return seen.moves;
       } catch (error) {

@@ -104,7 +104,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
     warehouse: stock,
     provider: cards,
     events: orders,
-    deadline: '500ms',
+    timeout: '500ms',
     ...(isReserved ? {} : { goods: 'look-first', shownBy: pages[0] as NodeRef<ComponentProtocol> }),
     ...(options.oneOrder === undefined ? {} : { oneOrder: options.oneOrder }),
   });
@@ -123,7 +123,7 @@ export function flashSaleShop(world: Pick<WorldBuilder, 'node'>, options: FlashS
     pools: { pages, orders: [waitingRoom] },
     poolOf: (_message, asked) => ((asked as ComponentRequest).op === 'read' ? 'pages' : 'orders'),
     policy: roundRobin(),
-    deadline: '10s',
+    timeout: '10s',
   });
   const target = world.node('front', { actor: front });
   const gate = world.node('gate', { actor: limiter({ target, policy: tokenBucket({ rate: 5 }), keyOf: whoAsks }) });

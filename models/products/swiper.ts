@@ -154,7 +154,7 @@ class Phone {
     const { name: key, profiles } = this.options;
     const own = this.namesLast ? { position: ctx.state.position, wait: DEADLINE } : {};
     try {
-      const { value } = yield* ctx.call(profiles, 'look', { key, ...own }, { deadline: 2 * DEADLINE });
+      const { value } = yield* ctx.call(profiles, 'look', { key, ...own }, { timeout: 2 * DEADLINE });
       ctx.update((state) => void (state.deck = [...(value as readonly string[])]));
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
@@ -175,7 +175,7 @@ class Phone {
     const operation = ctx.invoked({ f: does === 'undo' ? 'undo' : 'swipe', key: of, input: `${by} ${does} ${of}` });
     const payload = { stream: pairOf(by, of), operation: `${ctx.state.life ?? by}-${n}`, command: { does, by, of } };
     try {
-      const { position } = yield* ctx.call(swipes, 'command', payload, { deadline: DEADLINE, retry: RETRY });
+      const { position } = yield* ctx.call(swipes, 'command', payload, { timeout: DEADLINE, retry: RETRY });
       ctx.update((state) => void (state.position = Math.max(position, state.position)));
       ctx.completed(operation, 'ok');
     } catch (error) {

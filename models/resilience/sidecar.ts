@@ -80,7 +80,7 @@ export function sidecar<P>(given: SidecarOptions<P>): Actor<SidecarState, P> {
   const { targets } = options;
   if (targets.length === 0) throw new ConfigError('sidecar.targets', targets, 'at least one target');
   const chain = new PolicyChain(options.policies, 'sidecar.policies');
-  const deadline = parsePeriod(options.timeout ?? '1s', 'sidecar.timeout');
+  const timeout = parsePeriod(options.timeout ?? '1s', 'sidecar.timeout');
   const { propagates = false, keyOf = (message) => message } = options;
   const priorityOf =
     options.priorityOf ?? ((_, payload) => (payload as { priority?: number } | undefined)?.priority ?? 0);
@@ -99,7 +99,7 @@ export function sidecar<P>(given: SidecarOptions<P>): Actor<SidecarState, P> {
     });
     const first = n % targets.length;
     const id = options.cancels === true ? { id: `${ctx.self.id}/${ctx.state.booted}/${n}` } : {};
-    const call = { targets: targets as readonly NodeRef[], first, message, payload, deadline, propagates, ...id };
+    const call = { targets: targets as readonly NodeRef[], first, message, payload, timeout, propagates, ...id };
     ctx.count('forwarded');
     let ok = false;
     try {

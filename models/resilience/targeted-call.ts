@@ -12,7 +12,7 @@ export interface TargetedCall {
   readonly message: string;
   readonly payload: unknown;
   /** The timeout for each attempt, which the scope's deadline can shorten. */
-  readonly deadline: Micros;
+  readonly timeout: Micros;
   /** Whether to send the remaining time as `within`. */
   readonly propagates: boolean;
   /**
@@ -24,15 +24,15 @@ export interface TargetedCall {
 
 /** Calls the target for the current attempt, unless the deadline has passed. */
 export function* targetedCall<S>(ctx: Context<S>, call: TargetedCall, scope: CallScope): Flow<unknown> {
-  const { targets, first, message, deadline } = call;
+  const { targets, first, message, timeout } = call;
   const target = targets[(first + scope.attempt) % targets.length] as NodeRef;
   const left = scope.expires - ctx.clock.monotonic;
   if (left <= 0) throw expired(`no time is left for ${message}`);
   const id = call.id === undefined ? undefined : `${call.id}/${scope.attempt}`;
   let settled = false;
   try {
-    const payload = onTheWire(call, scope, Math.min(left, deadline), id);
-    const answer = yield* ctx.forward(target, message, payload, { deadline: Math.min(deadline, left) });
+    const payload = onTheWire(call, scope, Math.min(left, timeout), id);
+    const answer = yield* ctx.forward(target, message, payload, { timeout: Math.min(timeout, left) });
     settled = true;
     return answer;
   } catch (error) {

@@ -149,14 +149,14 @@ export class Downstream<S extends Guarded> {
 
   private plain(call: Call, served: Served, ctx: Context<S>): Op<unknown> {
     const left = served.expires - ctx.clock.monotonic;
-    const deadline = Math.max(0, Math.min(call.attemptTimeout, left));
+    const timeout = Math.max(0, Math.min(call.attemptTimeout, left));
     const payload = passedOn(call, served, served.payload);
     const passed = left === Infinity || (call.payload !== undefined && !served.asked);
-    const options: CallOptions = { deadline, ...(call.retry === undefined ? {} : { retry: call.retry }) };
+    const options: CallOptions = { timeout, ...(call.retry === undefined ? {} : { retry: call.retry }) };
     return ctx.forward(
       call.targets[0] as NodeRef,
       messageOf(call, served),
-      passed ? payload : { ...(payload as object), within: deadline },
+      passed ? payload : { ...(payload as object), within: timeout },
       options,
     );
   }
@@ -172,7 +172,7 @@ export class Downstream<S extends Guarded> {
       first: firstOf(call, n, ctx),
       message: messageOf(call, served),
       payload: passedOn(call, served, own),
-      deadline: attemptTimeout,
+      timeout: attemptTimeout,
       propagates: propagates === 'always' || (propagates === 'when-known' && expires !== Infinity),
       ...(call.cancels === true ? { id: `${ctx.self.id}/${ctx.state.guard?.booted}/${n}` } : {}),
     };
