@@ -1,4 +1,4 @@
-/** What nodes have come to by the end of a run: in the result, in experiments and in every report. */
+/** The end-of-run metrics that actors compute in `figures`, in results, experiments and every report. */
 import { describe, expect, test } from '@jest/globals';
 import { runMetrics } from '../sim/experiment/run-metrics.ts';
 import {
@@ -51,31 +51,31 @@ const runWith = (figures: NonNullable<Actor<Ticks, object>['figures']>, downAtTh
 
 const perLife = (result: RunResult): unknown => result.metrics.figures;
 
-describe('figures of a node', () => {
+describe('the end-of-run metrics of a node', () => {
   const both: NonNullable<Actor<Ticks, object>['figures']> = (state, { total }) => ({
     'ticks, of all': total('ticks') / 1_000,
     'in this life': state?.ticks,
   });
 
-  test('have its last state, and what it has counted in all its lives', () => {
+  test('see its final state and its counters across restarts', () => {
     const { metrics } = runWith(both);
     const [inThisLife, ofAll] = metrics.figures ?? [];
     expect(inThisLife).toMatchObject({ scope: '<clock>', name: 'in this life' });
     expect(ofAll?.value).toBe((4 + (inThisLife?.value ?? NaN)) / 1_000);
   });
 
-  test('are unknown where they rest on the state of a node that is down', () => {
+  test('are unknown if they depend on the state of a node that is down', () => {
     const result = runWith(both, true);
     expect(perLife(result)).toEqual([
       { scope: '<clock>', name: 'in this life', value: null },
       { scope: '<clock>', name: 'ticks, of all', value: 0.004 },
     ]);
-    // An experiment leaves the run out there: 0 would be a wrong answer.
+    // An experiment excludes this run, because 0 would be wrong.
     expect(runMetrics(result).get('<clock>/in this life')).toBeNaN();
     expect(runMetrics(result).get('<clock>/ticks, of all')).toBe(0.004);
   });
 
-  test('stand in the terminal, on the page and in CSV', () => {
+  test('appear in the terminal, the HTML report and CSV', () => {
     const result = runWith(both, true);
     const text = textReport([{ result, replayCommand: 'none' }]);
     expect(text).toContain('\n    <clock>  in this life unknown · ticks, of all 0.004\n');
@@ -85,7 +85,7 @@ describe('figures of a node', () => {
     expect(metricsCsv([result])).toContain('ticking,figures,<clock>,"ticks, of all",figure,last,,0.004\r\n');
   });
 
-  test('are finite numbers, or else the run ends with their name', () => {
+  test('must be finite, or the run fails with their name', () => {
     expect(() => runWith(() => ({ ratio: 0 / 0 }))).toThrow(
       '<clock>: ratio is NaN, expected a finite number or undefined',
     );

@@ -37,12 +37,12 @@ const toy = (params: Record<string, unknown> = {}, seed = 'seed'): RunResult => 
 const verdictOf = (result: RunResult, name: string) => result.verdicts.find(({ check }) => check === name);
 
 describe('a run', () => {
-  test('is the same twice, and another with another seed', () => {
+  test('is deterministic, and differs with another seed', () => {
     expect(toy().digest).toBe(toy().digest);
     expect(toy({}, 'other').digest).not.toBe(toy().digest);
   });
 
-  test('is the same on the recorded path, for any seed', () => {
+  test('is the same with and without recording, for any seed', () => {
     fc.assert(
       fc.property(fc.string({ minLength: 1, maxLength: 12 }), (seed) => {
         const options = { seed, params: { gap: '60ms' } };
@@ -52,15 +52,15 @@ describe('a run', () => {
     );
   });
 
-  test('leaves plain data', () => {
+  test('returns plain data', () => {
     const result = run(toyScenario, { seed: 'plain', record: true });
     expect(JSON.parse(JSON.stringify(result))).toEqual(result);
   });
 
   test.each([
-    ['balance', 1, undefined],
-    ['do not balance', 2, /the books of server do not balance: 5 came \(came\), 4 left \(left\), 0 are open/],
-  ])('ends with an actor whose books %s', (_what, each, complaint) => {
+    ['holds', 1, undefined],
+    ['is broken', 2, /the conservation rule of server is broken: 5 arrived \(came\), 4 left \(left\), 0 are open/],
+  ])('asserts an actor’s conservation rule that %s', (_what, each, complaint) => {
     const server = defineActor<{ ticks: number }, object>({
       role: 'server',
       init: () => ({ ticks: 0 }),
@@ -73,11 +73,11 @@ describe('a run', () => {
           ctx.setTimer('tick', '1s');
         },
       },
-      books: { came: ['came'], left: ['left'], open: () => 0 },
+      conservation: { came: ['came'], left: ['left'], open: () => 0 },
     });
     const ticking = defineScenario({
       name: 'ticking',
-      question: 'Do the books balance?',
+      question: 'Does the conservation rule hold?',
       duration: s(4.5),
       build: ({ world }) => ({ server: world.node('server', { actor: server }) }),
       checks: () => [always('true', () => true)],
@@ -88,7 +88,7 @@ describe('a run', () => {
     else expect(counting).toThrow(complaint);
   });
 
-  test('says what each fault did', () => {
+  test('reports the effect of each fault', () => {
     const [fault] = toy().faults;
     expect(fault).toMatchObject({ id: 'F1', at: 3_000_000, until: 4_000_000, nodes: ['server'] });
     expect(fault?.effects).toBeGreaterThan(0);
@@ -111,7 +111,7 @@ describe('a run', () => {
     expect(verdictOf(result, 'the total stays below the limit')?.witness?.sentence).toBe('the total is 200');
   });
 
-  test('does not meet it when that check holds after all', () => {
+  test('does not meet it if that check holds', () => {
     const result = run(toyScenario, { seed: 'x', params: { limit: 499, gap: '1s' } });
     expect(result.expectation).toMatchObject({ met: false, why: expect.stringContaining('not caught') });
   });
@@ -120,8 +120,8 @@ describe('a run', () => {
     [{ seed: '' }, 'seed: got "", expected a non-empty text'],
     [{ seed: 'x', params: { gap: 'soon' } }, 'params.gap: got "soon", expected a duration'],
     [{ seed: 'x', params: { gapp: 1 } }, 'params.gapp: got 1, expected one of the parameters gap, limit, faulty'],
-    [{ seed: 'x', limits: { maxEvents: 0 } }, 'limits.maxEvents: got 0, expected a whole number of at least 1'],
-  ])('refuses %j', (options, message) => {
+    [{ seed: 'x', limits: { maxEvents: 0 } }, 'limits.maxEvents: got 0, expected an integer of at least 1'],
+  ])('rejects %j', (options, message) => {
     expect(() => run(toyScenario, options)).toThrow(message);
   });
 
@@ -154,26 +154,26 @@ describe('a run', () => {
     );
     const director = { rules: orderRules(), choose: () => 0 };
     expect(() => run(still, { seed: 'x', limits, director })).toThrow(
-      'n (spinner), timer again, at 0.0000 s: time does not move on',
+      'n (spinner), timer again, at 0.0000 s: virtual time is not advancing',
     );
   });
 
-  test('warns of what a careful reader should know', () => {
+  test('warns about anything that weakens its verdicts', () => {
     expect(toy().warnings).toEqual([]);
     expect(run({ ...toyScenario, checks: () => [], recovery: false }, { seed: 'x' }).warnings).toEqual([
-      'no check judged this run',
+      'no check was evaluated in this run',
     ]);
     const late = run(toyScenario, {
       seed: 'x',
       faults: [pause({ node: 'client', at: '8s', for: '1s' }), pause({ node: 'client', at: '11s', for: '1s' })],
     });
     expect(late.warnings).toEqual([
-      'recovery was not judged: the run would have to last 2s longer',
+      'recovery was not evaluated: the run would have to last 2s longer',
       'F2 begins after the end of the run',
     ]);
   });
 
-  test('turns what the author’s code throws into an error that says where', () => {
+  test('wraps an exception from user code in an error that says where it was thrown', () => {
     const broken = (part: 'build' | 'faults' | 'checks' | 'expect' | 'duration') => ({
       ...toyScenario,
       [part]: () => {
@@ -195,13 +195,13 @@ describe('a run', () => {
   });
 });
 
-describe('checks of states', () => {
+describe('state checks', () => {
   test('sometimes is violated when it never happens', () => {
     const result = toy({ gap: '11s', faulty: false });
     expect(verdictOf(result, 'an operation is counted')).toMatchObject({ status: 'violated', kind: 'sometimes' });
   });
 
-  test('eventually is violated when its time is up, and undecided when the run ends before', () => {
+  test('eventually is violated at its deadline, and undecided if the run ends earlier', () => {
     expect(verdictOf(toy({ gap: '200ms' }), 'the total reaches 100 again')?.status).toBe('violated');
     const late = run(toyScenario, {
       seed: 'x',
@@ -212,7 +212,7 @@ describe('checks of states', () => {
     expect(late.status).toBe('undecided');
   });
 
-  /** Its one timer fires at 1 s, and sets the state that is to be reached. */
+  /** A worker whose only timer fires at 1 s and sets the expected state. */
   const quiet = (at: string) => {
     const worker = defineActor<{ done: boolean }, object>({
       role: 'worker',
@@ -236,19 +236,19 @@ describe('checks of states', () => {
     return run(scenario, { seed: 'x' }).verdicts.map(({ status, message }) => [status, message]);
   };
 
-  test('eventually sees what is true already when its time begins, and not what was true before', () => {
+  test('eventually accepts a condition that is true when its window starts, but not one that was true only earlier', () => {
     expect(quiet('2s')).toEqual([
       ['held', 'at 3.0000 s'],
       ['violated', expect.stringContaining('a is idle had not come true')],
     ]);
   });
 
-  test('eventually owes nothing when a fault never heals', () => {
+  test('eventually is undecided if a fault never heals', () => {
     const never = run(toyScenario, { seed: 'x', faults: [pause({ node: 'client', at: '8s' })] });
     expect(verdictOf(never, 'the total reaches 100 again')).toMatchObject({ status: 'undecided' });
   });
 
-  test('goodput that does not return is a violation', () => {
+  test('goodput that does not recover is a violation', () => {
     const scenario = { ...toyScenario, checks: () => [] };
     const result = run(scenario, { seed: 'x', faults: [pause({ node: 'client', at: '3s', for: '1s' })] });
     expect(result.verdicts.map(({ check, status }) => [check, status])).toEqual([['goodput returns', 'held']]);
@@ -260,7 +260,7 @@ describe('checks of states', () => {
   });
 });
 
-/** The same world, but the server takes an age to boot: its restart is after the fault has healed. */
+/** Gives the server such a long boot time that it comes back only after the fault has healed. */
 const slowAfter = <W extends { node: unknown }>(world: W): W =>
   new Proxy(world, {
     get(target, key) {
@@ -273,12 +273,12 @@ const slowAfter = <W extends { node: unknown }>(world: W): W =>
   });
 
 describe('a repro', () => {
-  test('replays to identical', () => {
+  test('replays identically', () => {
     const repro = reproOf(toy({ limit: 200 }));
     expect(replay(toyScenario, parseRepro(JSON.parse(JSON.stringify(repro)))).outcome).toBe('identical');
   });
 
-  test('of version 1 goes on with the draws that it was recorded with', () => {
+  test('of version 1 replays with its original random streams', () => {
     const { streams: _none, ...old } = reproOf(toy({ limit: 200 }));
     const { digest } = run(toyScenario, { ...replayOptionsOf(old), seed: old.seed, params: old.params, streams: 1 });
     const read = parseRepro({ ...old, schemaVersion: 1, digest });
@@ -289,7 +289,7 @@ describe('a repro', () => {
     expect(reproOf(result)).toEqual({ ...read, engine: result.version });
   });
 
-  test('says what has become of a changed scenario', () => {
+  test('reports the outcome for a changed scenario', () => {
     const repro = reproOf(toy({ limit: 200 }));
     expect(replay({ ...toyScenario, duration: () => 9_000_000 }, repro).outcome).toBe('same verdict, different trace');
     expect(replay({ ...toyScenario, checks: () => [], expect: () => holds() }, repro).outcome).toBe('passes now');
@@ -297,7 +297,7 @@ describe('a repro', () => {
     expect(replay(otherwise, repro).outcome).toBe('another failure');
   });
 
-  test('that violates something does not pass, also where the design is known to', () => {
+  test('reports another failure if a different check is violated, even an expected one', () => {
     const repro = { ...reproOf(toy({ limit: 200 })), violated: ['another'] };
     expect(replay(toyScenario, repro).outcome).toBe('another failure');
   });
@@ -305,11 +305,11 @@ describe('a repro', () => {
   test.each([
     ['violated', [], 'expected the checks that were'],
     ['held', ['all are counted'], 'expected none, as status is held'],
-  ])('cannot say that it is %s and name %j', (status, violated, message) => {
+  ])('is rejected if its status is %s and its violated checks are %j', (status, violated, message) => {
     expect(() => parseRepro({ ...reproOf(toy()), status, violated })).toThrow(message);
   });
 
-  test('that is malformed is refused by field, whatever is wrong', () => {
+  test('is rejected with the field name for any malformed value', () => {
     const good = JSON.parse(JSON.stringify(reproOf(toy()))) as Record<string, unknown>;
     const anything = fc.oneof(fc.jsonValue(), fc.constant(undefined));
     fc.assert(
@@ -339,7 +339,7 @@ describe('parameters', () => {
     mode: choice('a', ['a', 'b']),
   };
 
-  test('have defaults and can be read from text', () => {
+  test('have defaults and can be parsed from strings', () => {
     expect(readParams(specs)).toEqual({ n: 3, x: 0.5, on: false, d: 2_000_000, mode: 'a' });
     expect(readParams(specs, { n: '9', x: '0.25', on: 'true', d: '5ms', mode: 'b' })).toEqual({
       n: 9,
@@ -351,19 +351,19 @@ describe('parameters', () => {
   });
 
   test.each([
-    ['n', 10, 'a whole number from 0 to 9'],
-    ['n', '1.5', 'a whole number'],
+    ['n', 10, 'an integer from 0 to 9'],
+    ['n', '1.5', 'an integer'],
     ['x', -0.1, 'a number from 0 to 1'],
     ['on', 'yes', 'true or false'],
     ['d', '5 parsecs', 'a duration'],
     ['mode', 'c', 'one of a, b'],
-  ])('refuse %s = %j', (name, value, expected) => {
+  ])('reject %s = %j', (name, value, expected) => {
     expect(() => readParams(specs, { [name]: value })).toThrow(
       `params.${name}: got ${JSON.stringify(value)}, expected ${expected}`,
     );
   });
 
-  test('never accept anything but what they promise', () => {
+  test('accept only values of their declared type and range', () => {
     fc.assert(
       fc.property(fc.dictionary(fc.constantFrom('n', 'x', 'on', 'd', 'mode'), fc.jsonValue()), (given) => {
         try {
@@ -394,7 +394,7 @@ describe('a scenario', () => {
     ['checks', [], 'a function that returns the checks'],
     ['expect', undefined, 'holds(), violates(check)'],
     ['recovery', 'soon', 'a duration'],
-  ])('with a wrong %s is refused', (field, value, expected) => {
+  ])('with an invalid %s is rejected', (field, value, expected) => {
     expect(() => defineScenario({ ...good, [field]: value } as never)).toThrow(expected);
   });
 
@@ -413,7 +413,7 @@ describe('a scenario', () => {
       { on: { ping: () => 1 }, flows: { ping: function* ping() {} } },
       'actor r: message: got "ping", expected one handler',
     ],
-  ])('with an actor that could never work is refused: %j', (part, message) => {
+  ])('with a malformed actor is rejected: %j', (part, message) => {
     const build: ScenarioSpec<ParamSpecs, object>['build'] = ({ world }) => {
       world.node('n', { actor: { role: 'r', init: () => ({}), ...part } as never });
       return {};
@@ -421,7 +421,7 @@ describe('a scenario', () => {
     expect(() => run(defineScenario({ ...good, build }), { seed: 'x' })).toThrow(message);
   });
 
-  test('with fields or node options that nobody knows is refused', () => {
+  test('with unknown fields or node options is rejected', () => {
     expect(() => defineScenario({ ...good, durations: 5 } as never)).toThrow('scenario ok.durations: got 5');
     const build: ScenarioSpec<ParamSpecs, object>['build'] = ({ world }) => {
       world.node('n', { actor: { role: 'r', init: () => ({}) }, zon: 'a' } as never);

@@ -4,7 +4,7 @@
  * in a YAML design, the search starts at the configured value and doubles or halves it until the result is bracketed.
  */
 import { numberWithin, wholeNumber } from '../base/numbers.ts';
-import { checkOptions, type OptionFields } from '../base/options.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { hasOpenParams } from '../run/params.ts';
 import type { Scenario } from '../run/scenario.ts';
@@ -14,7 +14,8 @@ import { loadAxis, type LoadAxis } from './load-axis.ts';
 import { isMet, type Objective } from './objective.ts';
 import { replicate, type ConfigurationOptions, type Replicated, type ReplicationOptions } from './replications.ts';
 
-export interface CapacityOptions extends Omit<ReplicationOptions, 'figures'> {
+/** The options of `capacity`. */
+export interface CapacityOptions extends Omit<ReplicationOptions, 'metrics' | 'figures'> {
   /**
    * The name of the parameter that sets the load: a `count`, a `number`, or a rate, count or duration in a YAML design.
    */
@@ -24,6 +25,10 @@ export interface CapacityOptions extends Omit<ReplicationOptions, 'figures'> {
    * @defaultValue The parameter's minimum.
    */
   readonly from?: number | string;
+  /**
+   * The highest load to try.
+   * @defaultValue The parameter's maximum.
+   */
   readonly to?: number | string;
   /**
    * The maximum number of replications for a load whose result is too close to a limit to decide.
@@ -38,6 +43,10 @@ export interface CapacityOptions extends Omit<ReplicationOptions, 'figures'> {
    * @defaultValue `0.02`
    */
   readonly precision?: number;
+  /**
+   * The values of the parameters other than the load.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
@@ -46,7 +55,8 @@ const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
   replications: true,
   faults: true,
   warmUp: true,
-  course: true,
+  timeSeries: true,
+  course: renamedTo('timeSeries'),
   load: 'the name of a parameter',
   from: true,
   to: true,
@@ -56,6 +66,7 @@ const CAPACITY_OPTIONS: OptionFields<CapacityOptions> = {
   params: true,
 };
 
+/** The results at one load that a capacity search tried. */
 export interface Probe extends Replicated {
   readonly load: number;
   /** The parameter's value for this load, if it is a string such as `70/s`. */
@@ -65,6 +76,7 @@ export interface Probe extends Replicated {
   readonly missed: readonly Objective[];
 }
 
+/** The result of a capacity search. */
 export interface Capacity {
   /** The highest load that met all objectives, or undefined if even the lowest load did not. */
   readonly highest: number | undefined;
@@ -79,8 +91,8 @@ export interface Capacity {
  * returns the result.
  * @throws ConfigError if an option is invalid.
  */
-export function* capacity(scenario: Scenario, options: CapacityOptions): Generator<Probe, Capacity, void> {
-  checkOptions(options, CAPACITY_OPTIONS, 'capacity');
+export function* capacity(scenario: Scenario, given: CapacityOptions): Generator<Probe, Capacity, void> {
+  const options = checkOptions(given, CAPACITY_OPTIONS, 'capacity');
   const { objectives, precision = 0.02, maxReplications } = options;
   const axis = loadAxis(scenario, options);
   if (objectives.length === 0) throw new ConfigError('objectives', objectives, 'at least one objective');
@@ -146,11 +158,11 @@ function probeAt(
   place: ConfigurationOptions,
 ): Probe {
   const { objectives, replications: fewest = 5, maxReplications: most = fewest } = options;
-  const figures = [...new Set(objectives.map(({ figure }) => figure))];
+  const metrics = [...new Set(objectives.map(({ figure }) => figure))];
   const value = axis.valueAt(load);
   const params = { ...options.params, [axis.name]: value };
   for (let replications = fewest; ; replications = Math.min(most, replications * GROWTH)) {
-    const replicated = replicate(scenario, params, { ...options, figures, replications }, place);
+    const replicated = replicate(scenario, params, { ...options, metrics, replications }, place);
     const estimateOf = ({ figure }: Objective): Estimate => replicated.figures[figure] as Estimate;
     const missed = objectives.filter((one) => !isMet(one, estimateOf(one)));
     const close = objectives.filter((one) => isClose(one, estimateOf(one)));

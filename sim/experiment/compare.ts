@@ -10,13 +10,20 @@ import { estimate, type Estimate } from './estimate.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
+/** A scenario with parameter values, as one side of a comparison. */
 export interface Design {
+  /** The scenario to run. */
   readonly scenario: Scenario;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
 }
 
 const DESIGN: OptionFields<Design> = { scenario: 'a scenario created by defineScenario', params: true };
 
+/** The estimates of one metric for two designs, and their difference. */
 export interface ComparedMetric {
   readonly name: string;
   readonly first: Estimate;
@@ -27,6 +34,7 @@ export interface ComparedMetric {
   readonly secondIs: 'higher' | 'lower' | 'the same' | 'not shown to differ';
 }
 
+/** The result of `compareDesigns`. */
 export interface Comparison {
   readonly first: Replicated;
   readonly second: Replicated;
@@ -38,8 +46,8 @@ export interface Comparison {
  * @throws ConfigError if there are fewer than two replications, or if an option, a parameter or a metric name is
  * invalid.
  */
-export function compareDesigns(first: Design, second: Design, options: ReplicationOptions): Comparison {
-  checkOptions(options, REPLICATION_OPTIONS, 'compareDesigns');
+export function compareDesigns(first: Design, second: Design, given: ReplicationOptions): Comparison {
+  const options = checkOptions(given, REPLICATION_OPTIONS, 'compareDesigns');
   checkOptions(first, DESIGN, 'compareDesigns: first');
   checkOptions(second, DESIGN, 'compareDesigns: second');
   const { replications = 5 } = options;
@@ -47,9 +55,9 @@ export function compareDesigns(first: Design, second: Design, options: Replicati
     throw new ConfigError('replications', replications, 'at least 2: one pair of runs gives no confidence interval');
   const known = new KnownMetrics();
   const [a, b] = [first, second].map(({ scenario, params = {} }) =>
-    replicate(scenario, params, { ...options, course: true }, { known }),
+    replicate(scenario, params, { ...options, timeSeries: true }, { known }),
   ) as [Replicated, Replicated];
-  known.check(options.figures ?? []);
+  known.check(options.metrics ?? []);
   const figures = Object.keys(a.runs).map((name) => compareMetric(name, a, b));
   return { first: a, second: b, figures };
 }

@@ -1,5 +1,6 @@
 /** A mean with its confidence interval, from independent replications. */
 
+/** A mean with its 95 % confidence interval. */
 export interface Estimate {
   /** The number of replications that produced the metric. */
   readonly n: number;

@@ -4,7 +4,9 @@ import type { Fault } from '../faults/core/fault.ts';
 import { clog, crash, diskSlow, fsyncFail, isolate, linkDelay, partition, pause, slow } from '../faults/index.ts';
 import type { NemesisNode } from '../faults/nemesis/topology.ts';
 
+/** The kinds of fault that a weak-point scan injects. */
 export const INJECTED_FAULT_KINDS = ['kill', 'pause', 'slow', 'cut off'] as const;
+/** A kind of fault that a weak-point scan injects. */
 export type InjectedFaultKind = (typeof INJECTED_FAULT_KINDS)[number];
 
 /** A resource that several components depend on. */

@@ -28,7 +28,7 @@ export class KnownMetrics {
     const known = [...names];
     const some = known.slice(0, SHOWN).join(', ');
     throw new ConfigError(
-      'figures',
+      'metrics',
       unknown,
       known.length === 0
         ? 'no metric: these runs have neither operations nor measurements'

@@ -10,15 +10,15 @@
  * included, because they are negligible next to an outage of an hour.
  */
 import { pow } from '../base/maths.ts';
-import { checkOptions, type OptionFields } from '../base/options.ts';
+import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
 import { s, type Micros } from '../base/time.ts';
-import { crash, trafficSpike } from '../faults/index.ts';
-import { schedule, type FaultSchedule } from '../faults/core/schedule.ts';
+import { trafficSpike } from '../faults/index.ts';
 import { clientGroups, clientNodeOf, userRequests } from '../history/client-groups.ts';
 import { latencyStart } from '../metrics/latency-start.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
+import { afterFailover, defaultWindow, pairsOf, runWithFault } from './fault-scan.ts';
 import { runMetrics } from './run-metrics.ts';
 
 /** The redundant instances of one component, as plain data. */
@@ -37,19 +37,28 @@ export interface DataCentre {
   readonly nodes: readonly string[];
 }
 
+/** The options of `measureAvailability`. */
 export interface MeasureAvailabilityOptions {
+  /** The components to fail, each with its instances and their uptime. */
   readonly machines: readonly ComponentInstances[];
+  /** The data centres to fail. Their trials are reported, but do not count towards the availability. */
   readonly sites: readonly DataCentre[];
   /**
    * The factor by which the traffic spike multiplies the load.
    * @defaultValue `5`
    */
+  readonly spikeFactor?: number;
+  /** @deprecated Use `spikeFactor`. */
   readonly crowd?: number;
   /**
    * The seed of every run.
    * @defaultValue The scenario's seed.
    */
   readonly seed?: string;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
   /**
    * The names of node counters to report for each fault, to show costs other than failed requests.
@@ -61,7 +70,8 @@ export interface MeasureAvailabilityOptions {
 const OPTIONS: OptionFields<MeasureAvailabilityOptions> = {
   machines: 'a list of components with their machines',
   sites: 'a list of data centres',
-  crowd: true,
+  spikeFactor: true,
+  crowd: renamedTo('spikeFactor'),
   seed: true,
   params: true,
   counters: true,
@@ -88,6 +98,7 @@ export interface FaultTrial {
   readonly counted: Readonly<Record<string, number>>;
 }
 
+/** The result of `measureAvailability`. */
 export interface AvailabilityResult {
   /** The fraction of requests that succeed without faults. */
   readonly answered: number;
@@ -112,31 +123,23 @@ const WARM_UP = s(1);
  * are ignored.
  * @throws ConfigError if an option is invalid.
  */
-export function measureAvailability(scenario: Scenario, options: MeasureAvailabilityOptions): AvailabilityResult {
-  checkOptions(options, OPTIONS, 'measureAvailability');
-  const { machines, sites, crowd = 5, seed = scenario.seed, params = {}, counters = [] } = options;
+export function measureAvailability(scenario: Scenario, given: MeasureAvailabilityOptions): AvailabilityResult {
+  const options = checkOptions(given, OPTIONS, 'measureAvailability');
+  const { machines, sites, spikeFactor = 5, seed = scenario.seed, params = {}, counters = [] } = options;
   const own = new Set(machines.flatMap(({ nodes }) => nodes));
   // Components that send requests themselves, such as workers, are not users.
-  const runWith = (faults: FaultSchedule, traffic = false): RunResult => {
-    const result = run(scenario, { seed, params, faults, traffic });
-    return {
-      ...result,
-      operations: userRequests(result.operations).filter((one) => !own.has(clientNodeOf(one))),
-    };
-  };
-  const calm = runWith([], true);
-  const end = calm.engine.reached;
-  const [at, length] = [Math.floor(end / 4), Math.floor(end * 0.4)];
-  const settled = [at + length / 2, at + length] as const;
+  const ofUsers = (result: RunResult): RunResult => ({
+    ...result,
+    operations: userRequests(result.operations).filter((one) => !own.has(clientNodeOf(one))),
+  });
+  const calm = ofUsers(run(scenario, { seed, params, faults: [], traffic: true }));
+  const scan = { seed, params, ...defaultWindow(calm.engine.reached) };
+  const { at } = scan;
+  const settled = afterFailover(scan);
   const usual = answeredIn(calm, settled);
   const groups = [...clientGroups(requestsIn(calm, ...settled)).keys()];
-  const trial = (
-    kind: FaultTrial['kind'],
-    name: string,
-    nodes: readonly string[],
-    faults: FaultSchedule,
-  ): FaultTrial => {
-    const result = runWith(faults);
+  const trial = (kind: FaultTrial['kind'], name: string, nodes: readonly string[], faulted: RunResult): FaultTrial => {
+    const result = ofUsers(faulted);
     const [failed, failedAnyway] = [result, calm].map((one) => failedFrom(one, at)) as [number, number];
     return {
       kind,
@@ -150,8 +153,9 @@ export function measureAvailability(scenario: Scenario, options: MeasureAvailabi
     };
   };
   const down = (kind: FaultTrial['kind'], name: string, nodes: readonly string[]): FaultTrial =>
-    trial(kind, name, nodes, schedule(nodes.map((node) => crash({ node, at, for: length }))));
+    trial(kind, name, nodes, runWithFault(scenario, scan, { kind: 'kill', nodes }));
   const failures = machines.flatMap((part) => setsDown(part).map((nodes) => down('machines', part.part, nodes)));
+  const spike = [trafficSpike({ at, for: scan.for, factor: spikeFactor })];
   const figures = runMetrics(calm, { warmUp: WARM_UP });
   return {
     answered: usual,
@@ -171,7 +175,7 @@ export function measureAvailability(scenario: Scenario, options: MeasureAvailabi
     trials: [
       ...failures,
       ...sites.map(({ name, nodes }) => down('site', name, nodes)),
-      trial('crowd', '', [], schedule([trafficSpike({ at, for: length, factor: crowd })])),
+      trial('crowd', '', [], run(scenario, { seed, params, faults: spike })),
     ],
     calm,
   };
@@ -184,8 +188,7 @@ export function measureAvailability(scenario: Scenario, options: MeasureAvailabi
 function setsDown({ nodes, alike, up }: ComponentInstances): readonly (readonly string[])[] {
   if (up === 1) return nodes.map((node) => [node]).slice(0, alike ? 1 : undefined);
   if (alike) return [nodes.slice(0, 1), ...(nodes.length > 1 ? [nodes.slice(0, 2)] : [])];
-  const pairs = nodes.flatMap((first, i) => nodes.slice(i + 1).map((second) => [first, second]));
-  return [...nodes.map((node) => [node]), ...pairs];
+  return [...nodes.map((node) => [node]), ...pairsOf(nodes)];
 }
 
 /** Returns the availability for one client group. `usual` is the group's success rate without faults. */

@@ -4,6 +4,7 @@ import { durationText, parseDuration } from '../base/time.ts';
 import type { Estimate } from './estimate.ts';
 import { isDuration } from './run-metrics.ts';
 
+/** A service level objective (SLO): a limit on one metric. */
 export interface Objective {
   readonly figure: string;
   readonly relation: '<=' | '>=';
@@ -25,6 +26,7 @@ export function parseObjective(text: string, field = 'slo'): Objective {
   return { figure, relation: relation as Objective['relation'], limit: value };
 }
 
+/** Formats an objective in the form that `parseObjective` reads. */
 export const objectiveText = ({ figure, relation, limit }: Objective): string =>
   `${figure} ${relation} ${isDuration(figure) ? durationText(limit) : limit}`;
 

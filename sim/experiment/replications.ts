@@ -4,7 +4,7 @@
  * designs and not from chance.
  */
 import { wholeNumber } from '../base/numbers.ts';
-import type { OptionFields } from '../base/options.ts';
+import { renamedTo, type OptionFields } from '../base/options.ts';
 import { ConfigError } from '../base/errors.ts';
 import { durationText, parseDuration, type Duration } from '../base/time.ts';
 import type { FaultSchedule } from '../faults/core/schedule.ts';
@@ -17,6 +17,7 @@ import { runMetrics, isDuration, type RunMetrics } from './run-metrics.ts';
 import { isTotal, KnownMetrics } from './known-metrics.ts';
 import { LatencyIntervals } from './latency-interval.ts';
 
+/** The options that all experiments share. */
 export interface ReplicationOptions {
   /** The base seed. Replication k uses the seed `<seed>/<k>`. */
   readonly seed: string;
@@ -29,6 +30,8 @@ export interface ReplicationOptions {
    * The names of the metrics to report (see run-metrics.ts).
    * @defaultValue Goodput, success rate and latency of the clients' requests.
    */
+  readonly metrics?: readonly string[];
+  /** @deprecated Use `metrics`. */
   readonly figures?: readonly string[];
   /**
    * The faults to inject.
@@ -44,16 +47,20 @@ export interface ReplicationOptions {
    * Whether to also return load, goodput and latency as time series.
    * @defaultValue `false`
    */
+  readonly timeSeries?: boolean;
+  /** @deprecated Use `timeSeries`. */
   readonly course?: boolean;
 }
 
 export const REPLICATION_OPTIONS: OptionFields<ReplicationOptions> = {
   seed: 'a string that seeds all randomness',
   replications: true,
-  figures: true,
+  metrics: true,
+  figures: renamedTo('metrics'),
   faults: true,
   warmUp: true,
-  course: true,
+  timeSeries: true,
+  course: renamedTo('timeSeries'),
 };
 
 /** The number of runs with each status. A run without checks counts as undecided. */
@@ -63,6 +70,7 @@ export interface StatusCounts {
   readonly undecided: number;
 }
 
+/** The results of all replications of one configuration. */
 export interface Replicated {
   readonly params: Readonly<Record<string, unknown>>;
   readonly answers: StatusCounts;
@@ -120,17 +128,17 @@ export function replicate(
   options: ReplicationOptions,
   { known, overloaded = false, forObjectives = false }: ConfigurationOptions = {},
 ): Replicated {
-  const { seed, figures: names = DEFAULT_METRICS, faults } = options;
+  const { seed, metrics: names = DEFAULT_METRICS, faults } = options;
   if (seed === '') throw new ConfigError('seed', seed, 'a non-empty string');
   const warmUp = parseDuration(options.warmUp ?? 0, 'warmUp');
   const answers = { held: 0, violated: 0, undecided: 0 };
   const all: RunMetrics[] = [];
-  const course = options.course === true ? new TimeSeriesCollector() : undefined;
+  const course = options.timeSeries === true ? new TimeSeriesCollector() : undefined;
   const intervals = new LatencyIntervals(names, warmUp);
   let last: RunResult | undefined;
   for (let k = 1; k <= replicationsOf(options); k++) {
     last = run(scenario, { seed: `${seed}/${k}`, params, ...(faults === undefined ? {} : { faults }) });
-    answers[last.status]++;
+    answers[last.verdicts.length === 0 ? 'undecided' : last.status]++;
     course?.add(last);
     intervals.add(last);
     if (warmUp > 0 && warmUp >= last.engine.reached)
@@ -145,7 +153,7 @@ export function replicate(
   const runs = Object.fromEntries(names.map((name) => [name, all.map((one) => value(one, name))]));
   const seen = known ?? new KnownMetrics();
   for (const one of all) seen.add(one);
-  if (options.figures !== undefined && !overloaded)
+  if (options.metrics !== undefined && !overloaded)
     seen.check(known === undefined ? names : names.filter((name) => !isTotal(name)));
   const measured = Object.entries(runs).map(([name, values]) => [
     name,

@@ -13,6 +13,7 @@ export const STATISTICS = ['mean', 'p50', 'p90', 'p95', 'p99', 'max'] as const s
 type Metrics = Map<string, number>;
 
 export interface RequestMetricOptions {
+  /** The end of the warm-up. Earlier requests are excluded. */
   readonly warmUp: Micros;
   /** Measures as an SLO does: see `RunMetricsOptions.forObjectives`. */
   readonly forObjectives: boolean;

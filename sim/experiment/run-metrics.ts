@@ -21,6 +21,7 @@ import { requestMetrics, STATISTICS } from './request-metrics.ts';
 /** The metrics of a run by name, in a fixed order. A metric without data is absent. */
 export type RunMetrics = ReadonlyMap<string, number>;
 
+/** The options of `runMetrics`. */
 export interface RunMetricsOptions {
   /**
    * The end of the warm-up. Operations that were due earlier are excluded. Node metrics always cover the whole run.
@@ -39,8 +40,9 @@ const RUN_METRICS_OPTIONS: OptionFields<RunMetricsOptions> = { warmUp: true, for
 /** Returns true if the metric is a duration in µs. */
 export const isDuration = (name: string): boolean => /(^|\/)latency\./.test(name);
 
+/** Computes the metrics of a run: success rate, throughput, latency percentiles and all node metrics. */
 export function runMetrics(result: RunResult, options: RunMetricsOptions = {}): RunMetrics {
-  checkOptions(options, RUN_METRICS_OPTIONS, 'figuresOf');
+  checkOptions(options, RUN_METRICS_OPTIONS, 'runMetrics');
   const { warmUp = 0, forObjectives = false } = options;
   const ofRequests = requestMetrics(result, { warmUp, forObjectives });
   const figures = new Map(ofRequests);

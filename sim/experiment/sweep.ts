@@ -7,6 +7,7 @@ import type { Scenario } from '../run/scenario.ts';
 import { KnownMetrics } from './known-metrics.ts';
 import { REPLICATION_OPTIONS, replicate, type Replicated, type ReplicationOptions } from './replications.ts';
 
+/** The options of `sweep`. */
 export interface SweepOptions extends ReplicationOptions {
   /**
    * The values of each parameter to vary. Every combination is run, up to 10,000. The first parameter varies slowest.
@@ -21,8 +22,9 @@ export interface SweepOptions extends ReplicationOptions {
 
 const SWEEP_OPTIONS: OptionFields<SweepOptions> = { ...REPLICATION_OPTIONS, grid: 'values by parameter', params: true };
 /** Accepts all options of a sweep, but does not require the seed. */
-const PLACE_OPTIONS = { ...SWEEP_OPTIONS, seed: true } as const;
+const POINT_OPTIONS = { ...SWEEP_OPTIONS, seed: true } as const;
 
+/** The results for one combination of parameter values. */
 export interface SweepPoint extends Replicated {
   /** The values of the varied parameters at this point. */
   readonly at: Readonly<Record<string, unknown>>;
@@ -34,12 +36,12 @@ const MAX_POINTS = 10_000;
  * Runs a scenario for every combination of parameter values, and yields the results one by one.
  * @throws ConfigError before the first run if any combination is invalid.
  */
-export function* sweep(scenario: Scenario, options: SweepOptions): Generator<SweepPoint, void, void> {
-  checkOptions(options, SWEEP_OPTIONS, 'sweep');
+export function* sweep(scenario: Scenario, given: SweepOptions): Generator<SweepPoint, void, void> {
+  const options = checkOptions(given, SWEEP_OPTIONS, 'sweep');
   const known = new KnownMetrics();
   for (const at of sweepPoints(scenario, options))
     yield { ...replicate(scenario, { ...options.params, ...at }, options, { known }), at };
-  known.check(options.figures ?? []);
+  known.check(options.metrics ?? []);
 }
 
 /**
@@ -47,7 +49,7 @@ export function* sweep(scenario: Scenario, options: SweepOptions): Generator<Swe
  * @throws ConfigError if the grid is invalid.
  */
 export function sweepPoints(scenario: Scenario, options: Pick<SweepOptions, 'grid' | 'params'>): SweepPoint['at'][] {
-  checkOptions(options, PLACE_OPTIONS, 'placesOf');
+  checkOptions(options, POINT_OPTIONS, 'sweepPoints');
   const { grid, params = {} } = options;
   const canonical = (name: string, value: unknown, field: string): string =>
     findParam(scenario.params, name, value, field).name;

@@ -11,20 +11,25 @@ import { ConfigError } from '../base/errors.ts';
 import { oneOf } from '../base/one-of.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parsePeriod, type Duration, type Micros } from '../base/time.ts';
-import { schedule } from '../faults/core/schedule.ts';
 import { clientGroups, userRequests } from '../history/client-groups.ts';
 import type { RunResult } from '../run/result.ts';
 import { run } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import { topologyOf } from '../run/topology-of.ts';
-import { faultsAt, faultsOf, sharedResourceFaults, type InjectedFault } from './injected-faults.ts';
+import { afterFailover, defaultWindow, pairsOf, runWithFault, type FaultScan } from './fault-scan.ts';
+import { faultsAt, sharedResourceFaults, type InjectedFault } from './injected-faults.ts';
 
+/** The options of `weakPoints` and `baselineRun`. */
 export interface WeakPointsOptions {
   /**
    * The seed of every run.
    * @defaultValue The scenario's seed.
    */
   readonly seed?: string;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
   /**
    * The time at which each fault starts.
@@ -61,11 +66,7 @@ const WEAK_POINTS_OPTIONS: OptionFields<WeakPointsOptions> = {
 /**
  * A summary of the run without faults, and the time window of the faults that are compared with it. It is plain data.
  */
-export interface BaselineRun {
-  readonly seed: string;
-  readonly params: Readonly<Record<string, unknown>>;
-  readonly at: Micros;
-  readonly for: Micros;
+export interface BaselineRun extends FaultScan {
   readonly end: Micros;
   /** The times at which requests succeeded, in ascending order. */
   readonly answers: readonly Micros[];
@@ -78,6 +79,7 @@ export interface BaselineRun {
   readonly violated: readonly string[];
 }
 
+/** An injected fault and its effect on clients, compared with the baseline run. */
 export interface FaultImpact extends InjectedFault {
   /** The number of successful requests lost compared with the baseline, from the start of the fault. */
   readonly lost: number;
@@ -109,8 +111,8 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
       throw new ConfigError(`weakPoints.shared.${name}`, users, 'a list of nodes');
     for (const user of users) oneOf(user, names, `weakPoints.shared.${name}`);
   }
-  const at = options.at === undefined ? Math.floor(end / 4) : parsePeriod(options.at, 'weakPoints.at');
-  const length = options.for === undefined ? Math.floor(end * 0.4) : parsePeriod(options.for, 'weakPoints.for');
+  const at = options.at === undefined ? defaultWindow(end).at : parsePeriod(options.at, 'weakPoints.at');
+  const length = options.for === undefined ? defaultWindow(end).for : parsePeriod(options.for, 'weakPoints.for');
   if (at + length >= end) {
     const [field, given] = options.at === undefined ? ['for', options.for] : ['at', options.at];
     const time = `${durationText(at)} plus ${durationText(length)}`;
@@ -125,7 +127,7 @@ export function baselineRun(scenario: Scenario, options: WeakPointsOptions = {})
   for (const name of options.clients ?? []) oneOf(name, asking, 'weakPoints.clients');
   const groups = answersIn(result, options.clients ?? asking);
   const answers = merged(groups);
-  if (!answers.some((instant) => instant >= at + length / 2 && instant < at + length))
+  if (between(answers, ...afterFailover({ at, for: length })) === 0)
     throw new ConfigError(
       'scenario',
       scenario.name,
@@ -168,22 +170,21 @@ export function pairFaults(singles: readonly FaultImpact[]): readonly InjectedFa
   const weak = new Set(alone.flatMap(({ nodes, takesDown }) => (takesDown ? nodes : [])));
   // Sorted, because worker threads finish their runs in any order.
   const left = [...new Set(alone.flatMap(({ nodes }) => nodes))].filter((node) => !weak.has(node)).sort();
-  return left.flatMap((first, i) => left.slice(i + 1).flatMap((second) => faultsAt([first, second])));
+  return pairsOf(left).flatMap((pair) => faultsAt(pair));
 }
 
 /** Runs the scenario with one injected fault, and measures its impact against the baseline. */
-export function faultImpact(scenario: Scenario, blow: InjectedFault, without: BaselineRun): FaultImpact {
-  const { seed, params, at, for: length, end, violated } = without;
-  const result = run(scenario, { seed, params, faults: schedule(faultsOf(blow, { at, for: length })) });
-  const names = Object.keys(without.groups);
+export function faultImpact(scenario: Scenario, fault: InjectedFault, baseline: BaselineRun): FaultImpact {
+  const { at, end, violated } = baseline;
+  const result = runWithFault(scenario, baseline, fault);
+  const names = Object.keys(baseline.groups);
   const groups = answersIn(result, names);
   const answers = merged(groups);
-  const [of, left] = [without.answers, answers].map((all) => between(all, at, end)) as [number, number];
-  const half = at + length / 2;
-  const late = (instants: readonly Micros[] = []): number => between(instants, half, at + length);
-  const downFor = names.filter((name) => late(groups[name]) < OUTAGE_THRESHOLD * late(without.groups[name]));
+  const [of, left] = [baseline.answers, answers].map((all) => between(all, at, end)) as [number, number];
+  const late = (instants: readonly Micros[] = []): number => between(instants, ...afterFailover(baseline));
+  const downFor = names.filter((name) => late(groups[name]) < OUTAGE_THRESHOLD * late(baseline.groups[name]));
   return {
-    ...blow,
+    ...fault,
     lost: Math.max(0, of - left),
     of,
     takesDown: downFor.length > 0,
@@ -224,8 +225,8 @@ export const bySeverity = (a: FaultImpact, b: FaultImpact): number =>
  * impacts, most severe first.
  */
 export function weakPoints(scenario: Scenario, options: WeakPointsOptions = {}): readonly FaultImpact[] {
-  const without = baselineRun(scenario, options);
-  const singles = singleFaults(scenario, without).map((blow) => faultImpact(scenario, blow, without));
-  const pairs = pairFaults(singles).map((blow) => faultImpact(scenario, blow, without));
+  const baseline = baselineRun(scenario, options);
+  const singles = singleFaults(scenario, baseline).map((fault) => faultImpact(scenario, fault, baseline));
+  const pairs = pairFaults(singles).map((fault) => faultImpact(scenario, fault, baseline));
   return [...singles, ...pairs].sort(bySeverity);
 }

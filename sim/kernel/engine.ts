@@ -4,6 +4,7 @@ import { instantText, type Micros } from '../base/time.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { Limits } from './limits.ts';
 
+/** The event counts of a run, and the virtual time that it reached. */
 export interface EngineStatistics {
   readonly events: number;
   /** The virtual time reached, in µs. */

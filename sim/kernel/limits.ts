@@ -3,6 +3,7 @@ import { rejectUnknownFields } from '../base/known-fields.ts';
 import { wholeNumber } from '../base/numbers.ts';
 import { hours, type Micros } from '../base/time.ts';
 
+/** The resource limits of a run. */
 export interface Limits {
   /**
    * The maximum number of events in one run.
@@ -26,6 +27,7 @@ export interface Limits {
   readonly maxEventsAtOneInstant: number;
 }
 
+/** The limits of a run that specifies none. */
 export const DEFAULT_LIMITS: Limits = {
   maxEvents: 50_000_000,
   maxTime: hours(1_000),

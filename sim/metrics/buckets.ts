@@ -18,20 +18,23 @@ export interface BucketOptions {
    * The maximum number of buckets, an even number of at least 2.
    * @defaultValue `512`
    */
+  readonly max?: number;
+  /** @deprecated Use `max`. */
   readonly most?: number;
 }
 
 export class Buckets {
-  readonly most: number;
+  readonly max: number;
   /** The current bucket width. */
   width: Micros;
 
-  constructor({ bucket = ms(10), most = 512 }: BucketOptions = {}) {
+  constructor(options: BucketOptions = {}) {
+    const { bucket = ms(10), max = options.most ?? 512 } = options;
     wholeNumber(bucket, 'bucket', {}, 'an integer number of µs');
-    if (!(Number.isInteger(most) && most >= 2 && most % 2 === 0))
-      throw new ConfigError('most', most, 'an even number of at least 2');
+    if (!(Number.isInteger(max) && max >= 2 && max % 2 === 0))
+      throw new ConfigError('max', max, 'an even number of at least 2');
     this.width = bucket;
-    this.most = most;
+    this.max = max;
   }
 
   /** Returns the index of the bucket that contains `at`. If it is `max` or more, the series must be halved first. */

@@ -43,6 +43,7 @@ export interface HistogramJson {
   readonly buckets: readonly (readonly [number, number])[];
 }
 
+/** An HDR-style histogram of non-negative integers, such as latencies in microseconds. */
 export class Histogram {
   #count = 0;
   #min = Infinity;

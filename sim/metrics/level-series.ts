@@ -61,7 +61,7 @@ export class LevelSeries {
 
   #moveTo(at: Micros): void {
     const buckets = this.#buckets;
-    while (buckets.indexOf(at) >= buckets.most) {
+    while (buckets.indexOf(at) >= buckets.max) {
       halve(this.#areas, (a, b) => a + b);
       halve(this.#max, Math.max);
       buckets.width *= 2;

@@ -53,6 +53,7 @@ export interface MetricsJson {
 
 type Measure = Counter | Gauge | Histogram | Mark | Figure;
 
+/** The registry of a run's metrics. */
 export class Metrics {
   readonly #clock: Clock;
   readonly #scopes = new Map<string, Map<string, Measure>>();

@@ -36,7 +36,7 @@ export class SumSeries {
 
   #moveTo(at: Micros): void {
     const buckets = this.#buckets;
-    while (buckets.indexOf(at) >= buckets.most) {
+    while (buckets.indexOf(at) >= buckets.max) {
       halve(this.#values, (a, b) => a + b);
       buckets.width *= 2;
     }

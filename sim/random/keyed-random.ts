@@ -11,6 +11,7 @@ import { GOLDEN, mix } from './mix.ts';
 import type { RandomSource } from './random-source.ts';
 import { keysFor } from './seed-key.ts';
 
+/** A counter-based random generator, whose values depend only on the seed, its name and an index. */
 export class KeyedRandom implements RandomSource {
   #key0: number;
   #key1: number;

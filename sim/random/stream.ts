@@ -12,6 +12,7 @@ export interface Sampled<T> {
   sample(source: RandomSource): T;
 }
 
+/** A deterministic random generator, derived from the run's seed and a name. */
 export class RandomStream implements RandomSource {
   readonly seed: string;
   readonly name: string;

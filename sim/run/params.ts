@@ -4,6 +4,7 @@ import { hint } from '../base/nearest.ts';
 import { checkOptions, type OptionFields } from '../base/options.ts';
 import { durationText, parseDuration, type Duration, type Micros } from '../base/time.ts';
 
+/** The declaration of a scenario parameter with values of type `T`. */
 export interface Param<T> {
   readonly kind: 'count' | 'number' | 'flag' | 'duration' | 'choice' | 'text';
   readonly default: T;
@@ -36,9 +37,12 @@ export interface ParamScale {
   amountOf(text: string): number | undefined;
 }
 
+/** The parameter declarations of a scenario, by name. */
 export type ParamSpecs = Readonly<Record<string, Param<unknown>>>;
+/** The type of the values of the declared parameters `D`. */
 export type ParamsOf<D> = { readonly [K in keyof D]: D[K] extends Param<infer T> ? T : never };
 
+/** The range and description of a numeric parameter. */
 export interface Bounds {
   /**
    * The smallest allowed value.
@@ -50,6 +54,10 @@ export interface Bounds {
    * @defaultValue No limit.
    */
   readonly max?: number;
+  /**
+   * The description for `--help`.
+   * @defaultValue None.
+   */
   readonly doc?: string;
 }
 
@@ -145,6 +153,7 @@ export interface OpenParams {
   check(values: Readonly<Record<string, unknown>>): void;
 }
 
+/** A parameter with its canonical name. */
 export interface NamedParam {
   readonly name: string;
   readonly param: Param<unknown>;

@@ -240,8 +240,10 @@ function directorOf(order: NonNullable<Repro['order']>, options: { readonly leni
   return replayOrder({ ...orderRules(rules as OrderOptions), taken }, options);
 }
 
+/** The result of comparing a replay with its repro. */
 export type ReplayOutcome = 'identical' | 'same verdict, different trace' | 'passes now' | 'another failure';
 
+/** The result of `replay`. */
 export interface Replay {
   readonly outcome: ReplayOutcome;
   readonly result: RunResult;

@@ -17,6 +17,7 @@ import type { OperationLimits } from '../world/operation-limits.ts';
 /** The version of the result's schema. It is incremented when a field changes its meaning. */
 export const RESULT_SCHEMA_VERSION = 1;
 
+/** A scheduled fault and its effect on the run. */
 export interface FaultOutcome {
   readonly id: string;
   /** A one-line description of the fault. */
@@ -36,6 +37,7 @@ export interface FaultOutcome {
   readonly struck?: readonly ObservedPhase[];
 }
 
+/** The message counts of a run. */
 export interface NetworkTotals {
   readonly sent: number;
   readonly duplicated: number;
@@ -44,6 +46,7 @@ export interface NetworkTotals {
   readonly inFlight: number;
 }
 
+/** The result of a run: verdicts, operation history, metrics and digest. */
 export interface RunResult {
   readonly schemaVersion: typeof RESULT_SCHEMA_VERSION;
   readonly version: string;

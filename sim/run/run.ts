@@ -49,9 +49,14 @@ import { runDirected } from '../world/directed-run.ts';
 import type { TrafficOptions } from '../world/traffic.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
+/** The options of `run`. */
 export interface RunOptions {
   /** The seed from which all randomness derives. It is required, because a run never uses the host's randomness. */
   readonly seed: string;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
   /**
    * The faults to inject.
@@ -74,6 +79,10 @@ export interface RunOptions {
    * @defaultValue `true` if the run is recorded, otherwise `false`.
    */
   readonly traffic?: boolean | TrafficOptions;
+  /**
+   * Resource limits, which override the scenario's.
+   * @defaultValue The scenario's limits, then `DEFAULT_LIMITS`.
+   */
   readonly limits?: Partial<Limits>;
   /**
    * Whether network latencies are sampled (`drawn`) or fixed at their means (`nominal`). It shows whether a failure

@@ -13,6 +13,7 @@ import { readParams } from './params.ts';
 import type { Scenario } from './scenario.ts';
 import { World } from '../world/world.ts';
 
+/** A scenario's topology, limits and profiles for generating random faults. */
 export interface NemesisOf {
   readonly topology: NemesisTopology;
   /** The scenario's limits on faults. `quietAfter` leaves time for the required recovery. */

@@ -14,6 +14,7 @@ import { mapMerged, type Counts } from './merge.ts';
 /** The number of faults planned for a role in a phase, and the number of those that had an effect. */
 export type Cell = Counts<'planned' | 'felt'>;
 
+/** Counts of the situations that the runs of a search exercised. */
 export interface Coverage {
   readonly schedules: number;
   /** The total virtual time of all runs, in µs. */
@@ -35,6 +36,7 @@ export interface Coverage {
   readonly mixes: Readonly<Record<string, Counts<'runs' | 'begun' | 'ok'>>>;
 }
 
+/** The coverage of zero runs. */
 export const NO_COVERAGE: Coverage = {
   schedules: 0,
   virtualTime: 0,

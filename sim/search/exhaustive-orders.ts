@@ -17,6 +17,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { SimulationError } from '../base/errors.ts';
 import type { Chooser, StrategyState, Explored, Strategy } from './order-strategy.ts';
 
+/** The options of `exhaustive`. */
 export interface ExhaustiveOptions {
   /**
    * The maximum number of runs. If it is reached, the exploration is incomplete.
@@ -37,6 +38,7 @@ export interface ExhaustiveOptions {
 
 const EXHAUSTIVE_OPTIONS: OptionFields<ExhaustiveOptions> = { runs: true, deviations: true, prune: true };
 
+/** Creates a strategy that tries every event order (stateless model checking), starting with the least unusual. */
 export function exhaustive(options: ExhaustiveOptions = {}): Strategy {
   checkOptions(options, EXHAUSTIVE_OPTIONS, 'exhaustive');
   const { runs = 100_000, deviations = Infinity, prune = true } = options;

@@ -22,9 +22,14 @@ import { attempt, isProgress, type ErrorText, type Trial } from './trial.ts';
 import { describeOrder, DecisionRecorder, type OrderFinding } from './order-finding.ts';
 import type { StrategyState, Strategy } from './order-strategy.ts';
 
+/** The options of `exploreOrders` and `searchOrders`. */
 export interface ExploreOrdersOptions {
   /** The seed of the runs and of the strategy's random choices. */
   readonly seed: string;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
   /**
    * The faults to inject.

@@ -7,6 +7,7 @@ import { SEARCH_OPTIONS, SearchSpace, searchSchedules, type SearchOptions, type 
 import type { Finding, SearchSummary } from './summary.ts';
 import { emptySummary, Tally } from './tally.ts';
 
+/** The options of `explore`. */
 export interface ExploreOptions extends SearchOptions {
   /**
    * The maximum number of runs for shrinking one failure.
@@ -33,6 +34,7 @@ const EXPLORE_OPTIONS: OptionFields<ExploreOptions> = {
   bail: true,
 };
 
+/** A progress event of `explore`. */
 export type SearchEvent =
   | { readonly kind: 'schedule'; readonly outcome: SearchOutcome }
   /** A new, distinct failure, after shrinking. */

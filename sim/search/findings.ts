@@ -15,6 +15,7 @@ import { causesOf } from './signature.ts';
 import { groupFindings, type Finding } from './summary.ts';
 
 export interface FindingsOptions {
+  /** The scenario's nodes, which give the roles of fault targets. */
   readonly nodes: NemesisTopology['nodes'];
   /** Whether failures are shrunk. If not, they are grouped by check only. */
   readonly minimised: boolean;

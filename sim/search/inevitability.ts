@@ -17,6 +17,7 @@ import { answerOf } from './oracle.ts';
 import { attempt, type Trial } from './trial.ts';
 import { wilson, type Proportion } from './wilson.ts';
 
+/** The estimated probability of the violation after reseeding at one instant. */
 export interface InevitabilityPoint extends Proportion {
   /** The time at which the runs were reseeded. */
   readonly at: Micros;
@@ -24,6 +25,7 @@ export interface InevitabilityPoint extends Proportion {
   readonly violated: number;
 }
 
+/** The result of `inevitability`. */
 export interface Inevitability {
   readonly points: readonly InevitabilityPoint[];
   /**
@@ -35,6 +37,7 @@ export interface Inevitability {
   readonly complete: boolean;
 }
 
+/** The options of `inevitability`. */
 export interface InevitabilityOptions {
   /** The name of the check. */
   readonly property: string;
@@ -50,6 +53,10 @@ export interface InevitabilityOptions {
    * @defaultValue `20`
    */
   readonly samples?: number;
+  /**
+   * Called before each instant. Return true to stop early.
+   * @defaultValue Never stops early.
+   */
   readonly stop?: () => boolean;
 }
 

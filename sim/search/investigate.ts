@@ -15,6 +15,7 @@ import type { Finding } from './summary.ts';
 import type { ErrorText } from './trial.ts';
 import { violationKind } from './violation-kind.ts';
 
+/** The options of `investigate`. */
 export interface InvestigateOptions {
   /**
    * The maximum number of runs for shrinking. 0 disables shrinking.
@@ -46,6 +47,7 @@ const INVESTIGATE_OPTIONS: OptionFields<InvestigateOptions> = {
   errorText: true,
 };
 
+/** The result of `investigate`. */
 export interface Investigated {
   /** The finding. Absent if the violation could not be reproduced. */
   readonly finding?: Finding;

@@ -18,6 +18,7 @@ import { tryOtherSeeds } from './other-seeds.ts';
 import { attempt, type Attempt, type Trial } from './trial.ts';
 import { violationKind } from './violation-kind.ts';
 
+/** The options of `minimise`. */
 export interface MinimiseOptions extends Omit<OracleOptions, 'budget'> {
   /**
    * The maximum number of runs, excluding the two that verify the result.
@@ -34,6 +35,7 @@ const MINIMISE_OPTIONS: OptionFields<MinimiseOptions> = {
   budget: true,
 };
 
+/** The result of shrinking a failing trial. */
 export interface Minimised {
   /** The smallest trial found. */
   readonly trial: Trial;

@@ -7,6 +7,7 @@ import { answerOf } from './oracle.ts';
 import { livenessStart } from './liveness-start.ts';
 import { attempt, type Trial } from './trial.ts';
 
+/** One fault of a failing trial, and the outcome without it. */
 export interface NecessityRow {
   readonly id: string;
   /** A one-line description of the fault. */
@@ -20,6 +21,7 @@ export interface NecessityRow {
   readonly without: 'passes' | 'still fails' | 'other failure' | 'undecided';
 }
 
+/** The options of `necessity`. */
 export interface NecessityOptions {
   /** The name of the check. */
   readonly property: string;

@@ -9,6 +9,7 @@ import { answerOf } from './oracle.ts';
 import { violationKind } from './violation-kind.ts';
 import { attempt, type Attempt, type ErrorText, type Trial } from './trial.ts';
 
+/** A violation that an exploration of event orders found. */
 export interface OrderFinding {
   /** The name of the violated check. */
   readonly property: string;

@@ -26,6 +26,7 @@ export interface StrategyState {
   readonly states?: number | undefined;
 }
 
+/** A strategy for exploring event orders, such as `pct`, `exhaustive` or `randomOrder`. */
 export interface Strategy {
   /** A display name, such as `pct, depth 3`. */
   readonly name: string;

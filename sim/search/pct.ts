@@ -20,6 +20,7 @@ import { RandomStream } from '../random/stream.ts';
 import type { Alternative, OrderRules, Position } from '../world/director.ts';
 import type { Chooser, Strategy } from './order-strategy.ts';
 
+/** The options of `pct`. */
 export interface PctOptions {
   /**
    * The number of runs.
@@ -41,8 +42,11 @@ export interface PctOptions {
 const PCT_OPTIONS: OptionFields<PctOptions> = { runs: true, depth: true, steps: true };
 
 interface PctBoundOptions {
+  /** The depth d of the bug. */
   readonly depth: number;
+  /** The maximum number k of decisions in a run. */
   readonly steps: number;
+  /** The maximum number n of causal chains in a run. */
   readonly chains: number;
 }
 
@@ -61,6 +65,7 @@ export function pctBound(options: PctBoundOptions): number {
   return bound;
 }
 
+/** Creates a strategy for probabilistic concurrency testing (PCT), which orders events by random priorities. */
 export function pct(options: PctOptions = {}): Strategy {
   checkOptions(options, PCT_OPTIONS, 'pct');
   const { runs = 1_000, depth = 3, steps } = options;

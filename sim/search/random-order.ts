@@ -6,6 +6,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { RandomStream } from '../random/stream.ts';
 import type { Strategy } from './order-strategy.ts';
 
+/** The options of `randomOrder`. */
 export interface RandomOrderOptions {
   /**
    * The number of runs.

@@ -20,10 +20,16 @@ import { freezeOutsideCore } from './quorum-core.ts';
 import { attempt, failuresOf, undecidedIn, unjudgedIn, type Attempt, type Trial } from './trial.ts';
 import { violationKind } from './violation-kind.ts';
 
+/** The options of a random fault search. */
 export interface SearchOptions {
   /** The seed from which every schedule and every run's seed derive. */
   readonly seed: string;
+  /** The fault profile from which schedules are generated. */
   readonly profile: NemesisProfile;
+  /**
+   * The scenario's parameter values.
+   * @defaultValue The scenario's defaults.
+   */
   readonly params?: Readonly<Record<string, unknown>>;
   /**
    * The index of the first schedule.

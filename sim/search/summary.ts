@@ -52,6 +52,7 @@ export interface Finding {
   readonly repro?: Repro;
 }
 
+/** The result of a fault search: counts, findings and coverage. */
 export interface SearchSummary {
   readonly schemaVersion: typeof SEARCH_SCHEMA_VERSION;
   /** The engine's version. */

@@ -9,6 +9,7 @@ import { run, type RunOptions } from '../run/run.ts';
 import type { Scenario } from '../run/scenario.ts';
 import type { OperationLimits } from '../world/operation-limits.ts';
 
+/** The seed, parameters and faults that determine one run. */
 export interface Trial {
   readonly seed: string;
   readonly params: Readonly<Record<string, unknown>>;

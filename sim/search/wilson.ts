@@ -3,6 +3,7 @@
  * and for proportions of 0 or 1.
  */
 
+/** An estimated proportion with its confidence interval. */
 export interface Proportion {
   readonly estimate: number;
   /** The bounds of the interval, both within 0…1. */

@@ -10,6 +10,7 @@ import { nemesisOf, type NemesisOf } from '../run/topology-of.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewer, milder } from './shrink-schedule.ts';
 
+/** The options of `faultSchedules` and `scenarioRuns`. */
 export interface FaultSchedulesOptions {
   /**
    * The fault profile, or its name.

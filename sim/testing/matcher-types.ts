@@ -7,6 +7,7 @@
 import type {} from 'expect';
 import type { RunResult } from '../run/result.ts';
 
+/** The options for the replay command in a matcher's failure message. */
 export interface ReplayOptions {
   /**
    * The path of the scenario's file for the replay command, relative to where you run that command.
@@ -15,6 +16,7 @@ export interface ReplayOptions {
   readonly scenario?: string;
 }
 
+/** The options of `toHold`. */
 export interface HoldOptions extends ReplayOptions {
   /**
    * Whether `sometimes` checks must hold too. Use it with hand-written faults, and not with random ones.

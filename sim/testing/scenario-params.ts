@@ -7,6 +7,7 @@ import type { Scenario } from '../run/scenario.ts';
 import { nemesisOf } from '../run/topology-of.ts';
 import type { Arbitrary } from './arbitrary.ts';
 
+/** The values of a scenario's parameters, by name. */
 export type ScenarioParams = Readonly<Record<string, unknown>>;
 
 /** Without a declared bound, values range up to this multiple of the default. */

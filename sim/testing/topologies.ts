@@ -3,6 +3,7 @@ import { s, type Micros } from '../base/time.ts';
 import type { NemesisTopology } from '../faults/nemesis/topology.ts';
 import type { Arbitrary } from './arbitrary.ts';
 
+/** The options of `topologies`. */
 export interface TopologiesOptions {
   /**
    * The roles of the nodes other than clients.

@@ -5,6 +5,7 @@ import { parsePeriod, type Duration, type Micros } from '../base/time.ts';
 import type { Arbitrary } from './arbitrary.ts';
 import { fewer } from './shrink-schedule.ts';
 
+/** The options of `workloads`. */
 export interface WorkloadsOptions {
   /**
    * The latest time at which an operation may be due.

@@ -20,6 +20,7 @@ function avalanche(x: number): number {
 
 const hex8 = (x: number): string => (x >>> 0).toString(16).padStart(8, '0');
 
+/** An incremental, non-cryptographic 64-bit hash. */
 export class Digest {
   #a = 0x243f6a88;
   #b = 0x13198a2e;

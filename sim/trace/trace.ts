@@ -31,10 +31,12 @@ export const TRACE_KINDS = [
   'note',
   'hold',
 ] as const;
+/** The kind of a trace row. */
 export type TraceKind = (typeof TRACE_KINDS)[number];
 
 const KIND_NUMBER = new Map<TraceKind, number>(TRACE_KINDS.map((kind, i) => [kind, i]));
 
+/** Limits on the size and time window of a trace. */
 export interface TraceOptions {
   /**
    * The maximum number of rows to store.

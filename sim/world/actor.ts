@@ -46,7 +46,9 @@ export type Flow<T = void> = Generator<Op<unknown>, T, unknown>;
  * A conservation rule for an actor's requests: the counters in `came` must equal the counters in `left` plus `open`.
  */
 export interface ConservationRule<S> {
+  /** The names of the counters of arriving requests. */
   readonly came: readonly string[];
+  /** The names of the counters of finished requests. */
   readonly left: readonly string[];
   /** Returns the number of requests that have arrived and not yet left. */
   open(state: S): number;

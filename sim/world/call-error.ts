@@ -8,8 +8,10 @@
  */
 import { recognisable } from '../base/brand.ts';
 
+/** The category of a failed call. */
 export type CallErrorKind = 'timeout' | 'reset' | 'rejected' | 'overloaded' | 'quorum' | 'disk';
 
+/** The failure of a call or another operation. `definite` is true if the request certainly had no effect. */
 export class CallError {
   static {
     recognisable(this, 'CallError');

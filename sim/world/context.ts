@@ -25,6 +25,7 @@ import { retrying, type RetryPolicy } from './retry.ts';
 import { armTimer } from './timers.ts';
 import type { World } from './world.ts';
 
+/** The options of `ctx.send`. */
 export interface SendOptions {
   /**
    * The size of the message on the wire, for bandwidth limits.
@@ -33,6 +34,7 @@ export interface SendOptions {
   readonly sizeBytes?: number;
 }
 
+/** The options of `ctx.call`. */
 export interface CallOptions extends SendOptions {
   /**
    * The maximum time to wait for the response, measured on the caller's clock. With `retry`, it applies to each attempt.
@@ -41,6 +43,10 @@ export interface CallOptions extends SendOptions {
   readonly timeout?: Duration;
   /** @deprecated Use `timeout`. */
   readonly deadline?: Duration;
+  /**
+   * The policy for retrying failed attempts.
+   * @defaultValue No retries.
+   */
   readonly retry?: RetryPolicy;
   /**
    * The size of the response on the wire.
@@ -61,6 +67,7 @@ export type ActorDisk = Pick<
 const duration = (value: Duration, field: string): Micros =>
   typeof value === 'number' && value >= 0 ? value : parseDuration(value, field);
 
+/** The API that handlers receive as `ctx`: messaging, timers, clocks, CPU, disk, randomness and metrics. */
 export class Context<S = unknown> {
   readonly #world: World;
   readonly #index: number;

@@ -21,6 +21,7 @@ import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
 import { Op } from './op.ts';
 
+/** The settings of a node's CPU. */
 export interface CpuOptions {
   /**
    * The number of cores, which is the number of jobs that run concurrently. It is at least 1.

@@ -24,6 +24,7 @@ import { checkOptions, type OptionFields } from '../base/options.ts';
 import { ConfigError, SimulationError } from '../base/errors.ts';
 import type { Micros } from '../base/time.ts';
 
+/** The constraints on the event orders that a director can choose. */
 export interface OrderRules {
   /**
    * The ordering constraint on timers: all in time order (`clock`), in order on each node (`node`), or none (`any`).
@@ -52,6 +53,7 @@ export interface OrderRules {
   readonly choices: number;
 }
 
+/** Ordering rules in which every field is optional. */
 export type OrderOptions = Partial<Omit<OrderRules, 'latency'>> & { readonly latency?: Partial<OrderRules['latency']> };
 
 const ORDER_OPTIONS: OptionFields<OrderOptions> = {
@@ -137,7 +139,7 @@ export function orderRules(options: OrderOptions = {}): OrderRules {
  * changed, the run throws SimulationError `order`. With `lenient`, it takes the first alternative instead.
  */
 export function replayOrder(order: ChosenOrder, options: { readonly lenient?: boolean } = {}): Director {
-  checkOptions(options, { lenient: true }, 'following');
+  checkOptions(options, { lenient: true }, 'replayOrder');
   const { taken, ...rules } = order;
   const { lenient = false } = options;
   return {

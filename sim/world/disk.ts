@@ -21,8 +21,10 @@ import { EventKind } from './event-kind.ts';
 import type { Node } from './node.ts';
 import { Op } from './op.ts';
 
+/** The unsynced writes that survive a crash: none, a prefix, a random subset, or a prefix with a torn last write. */
 export type CrashKeeps = 'nothing' | 'prefix' | 'subset' | 'torn';
 
+/** The settings of a node's disk. */
 export interface DiskOptions {
   /**
    * The latency of one flush.

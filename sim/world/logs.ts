@@ -11,6 +11,7 @@ import { CallError } from './call-error.ts';
 import type { NodeRef } from './actor.ts';
 import type { Node } from './node.ts';
 
+/** One line of a process's log. */
 export interface LogLine {
   /** The timestamp, from the node's wall clock. */
   readonly at: Micros;

@@ -41,6 +41,7 @@ const scraped = <T extends LabelledName>(measures: ReadonlyMap<string, T>): T[] 
 
 type Measure = readonly [name: string, value: number, labels: MeasureLabels];
 
+/** A scraped histogram with cumulative buckets, as in Prometheus. */
 export interface MeasuredHistogram {
   readonly name: string;
   readonly labels: MeasureLabels;

@@ -9,6 +9,7 @@
 import type { Micros } from '../base/time.ts';
 import { credit, type Effect } from './effect.ts';
 
+/** The skew and drift of a node's clock. */
 export interface ClockOptions {
   /**
    * The initial clock skew: wall clock minus true time, in µs. It may be negative.

@@ -34,9 +34,12 @@ import type { Unsent } from './unsent-messages.ts';
 import { Pool } from './pool.ts';
 import type { World } from './world.ts';
 
+/** The status of a node. */
 export type Lifecycle = 'up' | 'paused' | 'crashed' | 'restarting' | 'gone';
 
+/** The options of `world.node`. */
 export interface NodeOptions<S, P> {
+  /** The actor that the node runs. */
   readonly actor: Actor<S, P>;
   /**
    * The availability zone, a failure domain within the region.
@@ -48,8 +51,20 @@ export interface NodeOptions<S, P> {
    * @defaultValue `'region-1'`
    */
   readonly region?: string;
+  /**
+   * The node's CPU.
+   * @defaultValue One core with an unbounded queue.
+   */
   readonly cpu?: CpuOptions;
+  /**
+   * The node's disk.
+   * @defaultValue The defaults of `DiskOptions`.
+   */
   readonly disk?: DiskOptions;
+  /**
+   * The skew and drift of the node's clock.
+   * @defaultValue The clock shows true time.
+   */
   readonly clock?: ClockOptions;
   /**
    * Synchronises the wall clock with NTP.

@@ -11,6 +11,7 @@ import type { RandomStream } from '../random/stream.ts';
 import { credit, type Effect } from './effect.ts';
 import type { NodeClock } from './node-clock.ts';
 
+/** The settings of a node's NTP client. */
 export interface NtpOptions {
   /**
    * The poll interval.

@@ -18,6 +18,7 @@ export interface Waiter {
 
 type Stage = 'new' | 'waiting' | 'succeeded' | 'failed' | 'cancelled';
 
+/** An operation that a flow can wait for with `yield*`, such as a call, a sleep or an fsync. */
 export abstract class Op<T> implements Iterable<Op<unknown>, T, unknown> {
   /** Iterator protocol: true once the result has been taken. */
   done = false;

@@ -7,6 +7,7 @@
  */
 import type { Micros } from '../base/time.ts';
 
+/** Limits on the operations that clients may start. */
 export interface OperationLimits {
   /**
    * No operation starts at or after this virtual time.

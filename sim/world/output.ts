@@ -1,6 +1,7 @@
 /** The output that nodes print, in order. Only the most recent lines are kept, and the rest are counted. */
 import type { Micros } from '../base/time.ts';
 
+/** One line of a node's output. */
 export interface PrintedLine {
   readonly at: Micros;
   /** The node's name. */
@@ -9,6 +10,7 @@ export interface PrintedLine {
   readonly text: string;
 }
 
+/** The most recent output of all nodes. */
 export interface PrintedLines {
   readonly lines: readonly PrintedLine[];
   /** The number of earlier lines that were dropped. */

@@ -14,6 +14,7 @@ import type { Flow } from './actor.ts';
 import { CallError } from './call-error.ts';
 import type { Op } from './op.ts';
 
+/** A retry policy: the number of attempts, and the backoff between them. */
 export interface RetryPolicy {
   /** The maximum number of attempts, including the first. It is at least 1. */
   readonly attempts: number;
@@ -32,6 +33,7 @@ export interface RetryPolicy {
   readonly retryable?: (error: CallError) => boolean;
 }
 
+/** The options of the built-in retry policies. */
 export interface BackoffOptions {
   /**
    * The maximum number of attempts, including the first.
@@ -48,6 +50,10 @@ export interface BackoffOptions {
    * @defaultValue `'5s'`
    */
   cap?: Duration;
+  /**
+   * Returns true if a failure should be retried.
+   * @defaultValue Every CallError is retried.
+   */
   retryable?: (error: CallError) => boolean;
 }
 

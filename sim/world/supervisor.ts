@@ -6,6 +6,7 @@ import { ConfigError } from '../base/errors.ts';
 import { checkOptions, renamedTo, type OptionFields } from '../base/options.ts';
 import { parseDuration, parsePeriod, type Duration, type Micros } from '../base/time.ts';
 
+/** The restart backoff of a process supervisor. */
 export interface SupervisorOptions {
   /**
    * The delay before the first restart, in addition to the node's `bootTime`.

@@ -16,6 +16,7 @@ import type { NodeRef } from './actor.ts';
 import { isPlain, type LinkSettings } from './link.ts';
 import type { Node } from './node.ts';
 
+/** The latency, reliability, bandwidth and transport of network links. */
 export interface LinkOptions {
   /**
    * The one-way latency.
@@ -61,8 +62,17 @@ export interface LinkOptions {
   readonly connections?: 'multiplexed' | 'pooled';
 }
 
+/** The options of `world.links`: settings for all links, with overrides. */
 export interface NetworkOptions extends LinkOptions {
+  /**
+   * Overrides for links between zones of the same region.
+   * @defaultValue None.
+   */
   readonly betweenZones?: LinkOptions;
+  /**
+   * Overrides for links between regions.
+   * @defaultValue None.
+   */
   readonly betweenRegions?: LinkOptions;
   /**
    * Overrides for the links between two named regions, in both directions.

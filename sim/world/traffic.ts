@@ -12,6 +12,7 @@ import { EventKind } from './event-kind.ts';
 import type { CallOp, Response } from './call.ts';
 import type { Node } from './node.ts';
 
+/** The options for counting traffic. */
 export interface TrafficOptions {
   /**
    * The length of an interval.

@@ -96,6 +96,7 @@ interface Deferred {
 
 const LONGEST_NAME = 100;
 
+/** The simulated cluster: nodes, network, event queue and virtual time. */
 export class World {
   /** The seed of generators that are created from now on. `redraw` changes it. */
   seed: string;

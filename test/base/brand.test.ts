@@ -23,7 +23,7 @@ const madeThere = {
 
 describe('with the engine loaded twice', () => {
   test.each(['CallError', 'ConfigError', 'SimulationError'] as const)(
-    '%s: what the other copy makes is an instance of that class alone',
+    '%s from the other copy is an instance of that class only',
     (name) => {
       expect(there[name]).not.toBe(here[name]);
       const recognised = (['CallError', 'ConfigError', 'SimulationError'] as const).filter(
@@ -33,11 +33,11 @@ describe('with the engine loaded twice', () => {
     },
   );
 
-  test('a failed assertion of the other copy is one here', () => {
+  test('an AssertionError from the other copy is recognised', () => {
     expect(thrownBy(() => there.assert(false, 'broken'))).toBeInstanceOf(AssertionError);
   });
 
-  test('an error that the other copy tells of is passed on as it is', () => {
+  test('a ConfigError from the other copy is rethrown unchanged', () => {
     const error = madeThere.ConfigError;
     expect(
       thrownBy(() =>
@@ -48,7 +48,7 @@ describe('with the engine loaded twice', () => {
     ).toBe(error);
   });
 
-  test('a histogram takes in what one of the other copy has recorded', () => {
+  test('a histogram merges a histogram from the other copy', () => {
     const [ours, theirs] = [new here.Histogram(), new there.Histogram()];
     ours.record(5);
     theirs.record(70_000, 2);
@@ -57,10 +57,10 @@ describe('with the engine loaded twice', () => {
   });
 });
 
-describe('a class derived from one that copies share', () => {
+describe('a subclass of a shared error class', () => {
   class Refusal extends here.ConfigError {}
 
-  test('has its own instances and not those of its base class', () => {
+  test('matches its own instances and not those of its base class', () => {
     const [own, base] = [new Refusal('a', 1, '2'), new here.ConfigError('a', 1, '2')];
     expect([own instanceof Refusal, own instanceof here.ConfigError, own instanceof there.ConfigError]).toEqual([
       true,
@@ -71,7 +71,7 @@ describe('a class derived from one that copies share', () => {
   });
 });
 
-test('what only looks like an error of a call is none', () => {
+test('a plain object that resembles a CallError is not one', () => {
   for (const value of [{ ...here.reject('busy') }, 'busy', null, undefined, Object.create(null)])
     expect(value instanceof here.CallError).toBe(false);
 });

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { canonicalJson, copyOf } from '../../sim/base/json.ts';
 
-/** JSON with sorted keys, by the platform's own writer. */
+/** A reference implementation: sorts keys for `JSON.stringify`. */
 const sorted = (value: unknown): unknown => {
   if (Array.isArray(value)) return value.map(sorted);
   if (typeof value !== 'object' || value === null) return value;
@@ -14,7 +14,7 @@ const sorted = (value: unknown): unknown => {
   );
 };
 
-/** JSON values whose keys are not array indexes, which objects keep in an order of their own. */
+/** JSON values without integer keys, which objects always keep in numeric order. */
 const jsonValue = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },
@@ -30,12 +30,12 @@ const jsonValue = fc.letrec<{ value: unknown }>((tie) => ({
   ),
 })).value;
 
-describe('canonical text', () => {
+describe('canonical JSON', () => {
   test('is JSON with its keys sorted', () => {
     fc.assert(fc.property(jsonValue, (value) => expect(canonicalJson(value)).toBe(JSON.stringify(sorted(value)))));
   });
 
-  test('does not depend on the order in which fields were made, at any depth', () => {
+  test('does not depend on field order, at any depth', () => {
     expect(
       canonicalJson([
         { b: { d: 1, c: 2 }, a: 3 },
@@ -44,7 +44,7 @@ describe('canonical text', () => {
     ).toBe('[{"a":3,"b":{"c":2,"d":1}},{"a":3,"b":{"c":2,"d":1}}]');
   });
 
-  test('keeps apart records of one array that have other keys', () => {
+  test('handles an array of records with different keys', () => {
     expect(canonicalJson([{ a: 1 }, { b: 1 }, { a: 1, b: undefined }, { b: 2, a: 1 }])).toBe(
       '[{"a":1},{"b":1},{"a":1},{"a":1,"b":2}]',
     );
@@ -62,7 +62,7 @@ describe('canonical text', () => {
     expect(canonicalJson(value)).toBe(text);
   });
 
-  test('refuses functions and cycles', () => {
+  test('rejects functions and cycles', () => {
     const cycle: { self?: unknown } = {};
     cycle.self = cycle;
     expect(() => canonicalJson([() => 1])).toThrow(/plain data: found a function/);
@@ -70,7 +70,10 @@ describe('canonical text', () => {
   });
 });
 
-/** Plain data of every kind; records are small or tables of up to 60 things, which are copied in different ways. */
+/**
+ * Plain data of every kind. It has both small records and dictionaries of up to 60 entries, which are copied
+ * differently.
+ */
 const plainData = fc.letrec<{ value: unknown }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4, withCrossShrink: true },
@@ -90,7 +93,7 @@ const plainData = fc.letrec<{ value: unknown }>((tie) => ({
 const tableOf = (size: number, value: unknown): Record<string, unknown> =>
   Object.fromEntries(Array.from({ length: size }, (_, i) => [i % 9 === 0 ? `${100 - i}` : `key ${i}`, value]));
 
-/** Changes everything in `value` that can be changed in place. */
+/** Mutates every mutable part of `value`. */
 function spoil(value: unknown, done = new Set<unknown>()): void {
   if (typeof value !== 'object' || value === null || done.has(value)) return;
   done.add(value);
@@ -108,13 +111,13 @@ function spoil(value: unknown, done = new Set<unknown>()): void {
 }
 
 describe('a deep copy', () => {
-  test('reads like the original, with its fields in the same order', () => {
+  test('equals the original, with its fields in the same order', () => {
     const text = (value: unknown): string =>
       inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
     fc.assert(fc.property(plainData, (value) => expect(text(copyOf(value))).toBe(text(value))));
   });
 
-  test('is reached by no later change in place, and reaches nothing', () => {
+  test('shares no mutable data with the original', () => {
     fc.assert(
       fc.property(plainData, fc.boolean(), (value, isCopySpoilt) => {
         const copy = copyOf(value);

@@ -46,7 +46,7 @@ describe('deterministic maths', () => {
     expect(bits(functions[name]!(...args))).toBe(expected);
   });
 
-  test('ln, exp and pow agree with the engine to the last places', () => {
+  test('ln, exp and pow agree with the built-in functions to a few ulp', () => {
     let [worstLn, worstExp, worstPow] = [0, 0, 0];
     for (let i = 1; i < 5_000; i++) {
       const x = i * 0.0137;
@@ -59,7 +59,7 @@ describe('deterministic maths', () => {
     expect(worstPow).toBeLessThanOrEqual(2 ** -51);
   });
 
-  test('sin keeps its stated error, also across the switch to the series', () => {
+  test('sin stays within its stated error, including at the switch to the series', () => {
     let worst = 0;
     for (let i = -5_000; i < 5_000; i++) {
       for (const x of [i * 0.00037, i * 0.333]) {
@@ -74,7 +74,7 @@ describe('deterministic maths', () => {
     expect(powers.map((k) => log2(2 ** k))).toEqual(powers);
   });
 
-  test('edges are those of the language', () => {
+  test('edge cases match ECMAScript', () => {
     expect([ln(0), ln(-1), exp(-1e9), exp(1e9), pow(0, 0), pow(-8, 1 / 3)]).toEqual([
       -Infinity,
       NaN,

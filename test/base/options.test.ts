@@ -1,4 +1,4 @@
-/** Objects of options: known fields, required fields, and a list of them that the compiler compares with the type. */
+/** Option validation: unknown fields, required fields, and the compile-time check of the field table. */
 import { expect, test } from '@jest/globals';
 import { checkOptions, noAcknowledgedWriteLost, type OptionFields } from '../../sim/index.ts';
 import { kvStore } from '../../models/index.ts';
@@ -19,24 +19,24 @@ const TEA: OptionFields<TeaOptions> = {
 
 const legal: TeaOptions = { leaves: [], pour: () => {}, pot: 'brown' };
 
-test('options with all that is required, and nothing unknown, are taken', () => {
+test('valid options are accepted', () => {
   expect(() => checkOptions(legal, TEA, 'tea')).not.toThrow();
   expect(() => checkOptions({ ...legal, milk: true }, TEA, 'tea')).not.toThrow();
 });
 
-test('a misspelt option is refused with the one that was probably meant', () => {
+test('a misspelt option is rejected with a suggestion', () => {
   expect(() => kvStore({ fsynk: 'never' } as object)).toThrow(
     'store.fsynk: got "never", expected one of the fields fsync, service, compactAfter, fencing, role; did you mean "fsync"?',
   );
 });
 
-test('a required option that is missing says what it should be', () => {
+test('the error for a missing option describes the expected value', () => {
   const call = noAcknowledgedWriteLost as (options?: object) => unknown;
   expect(() => call()).toThrow(/^noAcknowledgedWriteLost.survivors: got undefined, expected a function /);
   expect(() => call({})).toThrow(/^noAcknowledgedWriteLost.survivors: got undefined, expected a function /);
 });
 
-test('what should be a function or a list is refused when it is something else', () => {
+test('a required function or list of the wrong type is rejected', () => {
   expect(() => checkOptions({ ...legal, pour: 'now' }, TEA, 'tea')).toThrow(
     'tea.pour: got "now", expected a function that pours',
   );
@@ -45,13 +45,13 @@ test('what should be a function or a list is refused when it is something else',
   );
 });
 
-test('what is no object at all is refused', () => {
+test('a value that is not an object is rejected', () => {
   expect(() => checkOptions('green', TEA, 'tea')).toThrow(
     'tea: got "green", expected an object with the fields leaves',
   );
 });
 
-test('a list of fields that is not that of the type does not compile', () => {
+test('a field table that differs from its type does not compile', () => {
   // @ts-expect-error: milk is missing
   const short: OptionFields<TeaOptions> = { leaves: 'a list of leaves', pour: 'a function that pours', pot: 'a pot' };
   // @ts-expect-error: there is no sugar

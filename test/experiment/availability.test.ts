@@ -5,8 +5,11 @@ import { measureAvailability, type AvailabilityResult } from '../../sim/index.ts
 
 const FOLDER = 'examples/journey';
 
-/** Two seconds of requests at a tenth of the load: enough to tell who is answered. */
-function enduranceOf(step: string, change = (text: string): string => text): AvailabilityResult {
+/**
+ * Measures availability with two seconds of requests at a tenth of the load, which is enough to see which requests
+ * succeed.
+ */
+function availabilityOf(step: string, change = (text: string): string => text): AvailabilityResult {
   const file = readdirSync(FOLDER).find((name) => name.endsWith(`${step}.yaml`)) as string;
   const text = readFileSync(`${FOLDER}/${file}`, 'utf8')
     .replace('200/s | 2000/s', '20/s')
@@ -22,17 +25,17 @@ test.each([
   ['balancer', 0.993906],
   ['replica', 0.998875],
   ['second-balancer', 0.999874],
-])('[I4a] %s is available as the product law has it', (step, availability) => {
-  expect(enduranceOf(step).availability).toBeCloseTo(availability, 6);
+])('[I4a] the availability of %s follows the product law', (step, availability) => {
+  expect(availabilityOf(step).availability).toBeCloseTo(availability, 6);
 });
 
 test('machines that fail more often make a system less available', () => {
-  const often = enduranceOf('database-apart', (text) => text.replace('every 199h', 'every 9h'));
+  const often = availabilityOf('database-apart', (text) => text.replace('every 199h', 'every 9h'));
   expect(often.availability).toBeCloseTo(0.99 * 0.9, 6);
 });
 
-test('requests that are not answered although nothing fails count, too', () => {
-  const { answered, availability, busiest } = enduranceOf('one-server', (text) =>
+test('requests that fail without any fault also reduce availability', () => {
+  const { answered, availability, busiest } = availabilityOf('one-server', (text) =>
     text.replace('exponential 5ms', '200ms').replace('cores: 2', 'cores: 1'),
   );
   expect(busiest?.share).toBeGreaterThan(0.95);

@@ -1,9 +1,9 @@
-/** Availability that is put together from forced failures, against runs in which machines fail at random all the time. */
+/** Compares the availability estimated from forced failures with long runs in which machines fail at random. */
 import { expect, test } from '@jest/globals';
 import { machinesOf, parseDesign, scenarioOf } from '../../design/index.ts';
 import { crash, measureAvailability, RandomStream, run, s, schedule, type Fault } from '../../sim/index.ts';
 
-/** Up for 90 s and down for 10 s; the database for 190 s and 10 s. */
+/** Machines are up for 90 s and down for 10 s. The database is up for 190 s and down for 10 s. */
 const design = (length: string) =>
   parseDesign(
     `question: x
@@ -20,7 +20,7 @@ parts:
 const SEEDS = 20;
 const LENGTH = 4_000;
 
-/** Exponential times to fail and to repair. */
+/** Generates failures with exponential times to failure and to repair. */
 function failuresOf(seed: string, node: string, up: number): Fault[] {
   const random = new RandomStream(seed, `failures/${node}`);
   const lasts = (mean: number): number => Math.max(1, Math.round(s(-mean * Math.log(1 - random.next()))));
@@ -33,7 +33,7 @@ function failuresOf(seed: string, node: string, up: number): Fault[] {
   }
 }
 
-test(`forced failures give the availability of ${SEEDS} runs of ${LENGTH} s with random ones`, () => {
+test(`forced failures give the same availability as ${SEEDS} runs of ${LENGTH} s with random failures`, () => {
   const short = design('5s');
   const { availability } = measureAvailability(scenarioOf(short), {
     machines: machinesOf(short),

@@ -1,4 +1,4 @@
-/** Intervals of runs that are too short for their load. */
+/** Confidence intervals of runs that are too short for their load. */
 import { describe, expect, test } from '@jest/globals';
 import { sweep, type SweepPoint } from '../../sim/index.ts';
 import { sweepText } from '../../reports/index.ts';
@@ -14,7 +14,7 @@ describe('five runs of fifty seconds with one server', () => {
     expect(all.filter(({ narrow }) => narrow)).toEqual([]);
   });
 
-  test('are too short at a load of 0.97, and the table says so of those', () => {
+  test('are too short at a load of 0.97, and the table flags those rows', () => {
     const places = measured([0.5, 0.97], 'a');
     expect(places.map(({ narrow }) => narrow)).toEqual([undefined, true]);
     expect(sweepText(places)).toContain('The runs of load=0.97 are too short for their load');

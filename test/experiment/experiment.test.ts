@@ -29,7 +29,7 @@ const retryStormBudgeted = designOf(retryStormDesigns, 'retry-storm-budgeted');
 const retryStorm = designOf(retryStormDesigns, 'retry-storm');
 
 describe('an estimate', () => {
-  test('is the mean with the interval of Student’s t', () => {
+  test('is the mean with a Student’s t interval', () => {
     // Law, Simulation Modeling and Analysis, example 4.26: ten observations with mean 1.34 and variance 0.17.
     const figures = [1.2, 1.5, 1.68, 1.89, 0.95, 1.49, 1.58, 1.55, 0.5, 1.09];
     const { n, mean, halfWidth, min, max } = estimate(figures);
@@ -40,7 +40,7 @@ describe('an estimate', () => {
     expect(halfWidth).toBeCloseTo(2.2622 * Math.sqrt(variance / 10), 10);
   });
 
-  test('says nothing of chance for one replication, and nothing at all for none', () => {
+  test('has an infinite interval for one replication, and is NaN for none', () => {
     expect(estimate([7])).toEqual({ n: 1, mean: 7, halfWidth: Infinity, min: 7, max: 7 });
     expect(estimate([]).mean).toBeNaN();
   });
@@ -52,11 +52,11 @@ describe('an estimate', () => {
     [60, 2.0003],
     [120, 1.9799],
     [1_000_000, 1.96],
-  ])('uses the quantile of the tables: %d degrees of freedom, %d', (degrees, quantile) => {
+  ])('uses the tabulated t quantile: %d degrees of freedom, %d', (degrees, quantile) => {
     expect(studentT(degrees)).toBeCloseTo(quantile, 4);
   });
 
-  test('covers the true mean about 95 times in a hundred', () => {
+  test('covers the true mean about 95 % of the time', () => {
     const rounds = 1_000;
     let covered = 0;
     // Lehmer's generator: fast-check's doubles are not uniform.
@@ -71,11 +71,11 @@ describe('an estimate', () => {
   });
 });
 
-describe('figures of a run', () => {
+describe('the metrics of a run', () => {
   const result = run(retryStormBudgeted, { seed: 'figures', faults: [] });
   const figures = runMetrics(result);
 
-  test('come from the operations of clients', () => {
+  test('come from client operations', () => {
     const ok = result.operations.filter(({ outcome }) => outcome === 'ok');
     const latencies = ok.map((one) => one.completedAt - one.invokedAt).sort((a, b) => a - b);
     expect(figures.get('ok')).toBe(ok.length / result.operations.length);
@@ -86,7 +86,7 @@ describe('figures of a run', () => {
     expect(Math.abs((figures.get('latency.p99') ?? NaN) / p99 - 1)).toBeLessThan(0.008);
   });
 
-  test('come from counters, gauges and histograms, of each scope and of all together', () => {
+  test('include counters, gauges and histograms, per scope and in total', () => {
     const attempts = result.metrics.counters.filter(({ name }) => name === 'attempts');
     expect(figures.get('*/attempts')).toBe(attempts.reduce((sum, { value }) => sum + value, 0));
     expect(figures.get('c1/attempts')).toBe(attempts.find(({ scope }) => scope === 'c1')?.value);
@@ -97,7 +97,7 @@ describe('figures of a run', () => {
     expect(figures.get('*/latency.max')).toBe(Math.max(...all.map(({ max }) => max)));
   });
 
-  test('leave out what began while it warmed up', () => {
+  test('exclude operations that started during the warm-up', () => {
     const warm = runMetrics(result, { warmUp: 9_000_000 });
     const ok = result.operations.filter((one) => one.outcome === 'ok' && one.invokedAt >= 9_000_000).length;
     expect((warm.get('goodput') ?? NaN) / (ok / 8)).toBeCloseTo(1, 2);
@@ -105,7 +105,7 @@ describe('figures of a run', () => {
 });
 
 describe('a sweep', () => {
-  test('runs every combination, the first parameter slowest, with the same seeds in all places', () => {
+  test('runs every combination with the same seeds, varying the first parameter slowest', () => {
     const places = [
       ...sweep(toyScenario, { seed: 's', grid: { gap: ['10ms', '20ms'], faulty: [true, false] }, replications: 2 }),
     ];
@@ -123,9 +123,23 @@ describe('a sweep', () => {
     expect(first?.answers).toEqual({ held: 2, violated: 0, undecided: 0 });
   });
 
-  test('counts the runs that violated something', () => {
+  test('counts the runs with a violation', () => {
     const [place] = [...sweep(toyScenario, { seed: 's', grid: { limit: [100] }, replications: 3 })];
     expect(place?.answers).toEqual({ held: 0, violated: 3, undecided: 0 });
+  });
+
+  test('counts a run without checks as undecided, not as held', () => {
+    const unchecked = { ...toyScenario, checks: () => [], expect: holds, recovery: false } as const;
+    const [point] = [...sweep(unchecked, { seed: 's', grid: {}, replications: 2 })];
+    expect(point?.answers).toEqual({ held: 0, violated: 0, undecided: 2 });
+  });
+
+  test('accepts the deprecated option names figures and course', () => {
+    const common = { seed: 's', grid: {}, replications: 1 };
+    const current = [...sweep(toyScenario, { ...common, metrics: ['ok'], timeSeries: true })];
+    expect(Object.keys(current[0]?.figures ?? {})).toEqual(['ok']);
+    expect(current[0]?.course).toBeDefined();
+    expect([...sweep(toyScenario, { ...common, figures: ['ok'], course: true })]).toEqual(current);
   });
 
   test.each([
@@ -137,7 +151,7 @@ describe('a sweep', () => {
     [{ grid: {}, figures: ['latency.p98'] }, /figures.*latency\.p98.*did you mean "latency\.p9/],
     [{ grid: {}, seed: '' }, /seed.*non-empty/],
     [{ grid: { limit: Array.from({ length: 10_001 }, (_, i) => i + 1) } }, /grid.*10001.*at most 10000/],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     expect(() => [...sweep(toyScenario, { seed: 's', replications: 1, ...options })]).toThrow(message);
   });
 });
@@ -157,7 +171,7 @@ describe('a comparison', () => {
     expect(goodput?.difference.mean).toBeCloseTo((goodput?.second.mean ?? 0) - (goodput?.first.mean ?? 0), 9);
   });
 
-  test('says how both went over time, of all their operations', () => {
+  test('returns time series of all operations for both designs', () => {
     const { first, second } = compareDesigns(
       { scenario: retryStorm },
       { scenario: retryStormBudgeted },
@@ -175,12 +189,12 @@ describe('a comparison', () => {
       expect(p50.every((value, i) => value === null || value <= p99[i]!)).toBe(true);
       expect(faults.map(({ at, until }) => [at, until])).toEqual([[5_000_000, 8_000_000]]);
     }
-    // Where the naive design answers nobody there is no latency to tell.
+    // The naive design has no latency samples while all its requests fail.
     expect(first.course!.p50.at(-5)).toBeNull();
     expect(second.course!.p50.at(-10)).not.toBeNull();
   });
 
-  test('of a design with itself shows no difference at all: both have the same luck', () => {
+  test('of a design with itself shows no difference, because both use the same seeds', () => {
     const { figures } = compareDesigns(
       { scenario: toyScenario },
       { scenario: toyScenario },
@@ -189,7 +203,7 @@ describe('a comparison', () => {
     expect(new Set(figures.map(({ secondIs }) => secondIs))).toEqual(new Set(['the same']));
   });
 
-  test('of one pair is refused', () => {
+  test('with one replication is rejected', () => {
     expect(() =>
       compareDesigns({ scenario: toyScenario }, { scenario: toyScenario }, { seed: 's', replications: 1 }),
     ).toThrow(/replications.*at least 2/);
@@ -201,15 +215,15 @@ describe('objectives', () => {
     ['latency.p99 <= 50ms', { figure: 'latency.p99', relation: '<=', limit: 50_000 }],
     ['ok>=0.999', { figure: 'ok', relation: '>=', limit: 0.999 }],
     ['*/latency.p50<=1s', { figure: '*/latency.p50', relation: '<=', limit: 1_000_000 }],
-  ])('read %s', (text, objective) => {
+  ])('parse %s', (text, objective) => {
     expect(parseObjective(text)).toEqual(objective);
   });
 
-  test.each(['latency.p99 < 50ms', 'ok >= often', 'latency.p99 <= 50 bananas', ''])('refuse %j', (text) => {
+  test.each(['latency.p99 < 50ms', 'ok >= often', 'latency.p99 <= 50 bananas', ''])('reject %j', (text) => {
     expect(() => parseObjective(text, '--slo')).toThrow(/--slo/);
   });
 
-  test('are met when the whole interval is on the right side', () => {
+  test('are met only if the whole confidence interval satisfies the limit', () => {
     const objective = parseObjective('ok >= 0.9');
     const around = { n: 5, mean: 0.91, min: 0, max: 1 };
     expect(isMet(objective, { ...around, halfWidth: 0.005 })).toBe(true);
@@ -236,7 +250,7 @@ describe('capacity', () => {
     }
   };
 
-  test('is the highest load that meets the objectives, to the precision asked for', () => {
+  test('is the highest load that meets the objectives, to the requested precision', () => {
     const { probes, answer } = find({ from: 100, to: 225, precision: 0.05 });
     const { highest = NaN, lowestMissed = NaN } = answer;
     expect(probes.find(({ load }) => load === highest)?.met).toBe(true);
@@ -244,7 +258,7 @@ describe('capacity', () => {
     expect(lowestMissed - highest).toBeLessThanOrEqual(0.05 * lowestMissed);
   });
 
-  test('is unknown beyond what was tried, and below it', () => {
+  test('is unknown if it lies outside the searched range', () => {
     expect(find({ objectives: [parseObjective('ok >= 0')], to: 20 }).answer).toEqual({
       highest: 20,
       lowestMissed: undefined,
@@ -263,13 +277,13 @@ describe('capacity', () => {
     [{ from: 100, to: 50 }, /to.*50.*more than from/],
     [{ to: 1000 }, /to.*1000.*at most 225|to.*1000.*from 1 to 225/],
     [{ objectives: [parseObjective('latenci.p99 <= 1')] }, /figures.*latenci.p99.*did you mean "latency\.p99/],
-  ])('refuses %j', (options, message) => {
+  ])('rejects %j', (options, message) => {
     expect(() => find(options)).toThrow(message);
   });
 });
 
-describe('a counter that does not always count', () => {
-  /** Fails one request in two hundred and fifty, when `err` says so: some runs count no failure. */
+describe('a counter that is not incremented in every run', () => {
+  /** Fails a fraction `err` of the requests, by default one in 250, so that some runs have no failure. */
   const failing = defineScenario({
     name: 'failing',
     question: '?',
@@ -284,9 +298,9 @@ describe('a counter that does not always count', () => {
     checks: () => [],
     expect: holds(),
   });
-  const options = { seed: '5', replications: 10, figures: ['sv/failed'] };
+  const options = { seed: '5', replications: 10, metrics: ['sv/failed'] };
 
-  test('is 0 in the runs in which it did not', () => {
+  test('is 0 in the runs that never increment it', () => {
     const [place] = [...sweep(failing, { ...options, grid: {} })];
     const counted = place?.runs['sv/failed'] ?? [];
     expect(counted.filter((n) => n === 0).length).toBeGreaterThan(0);
@@ -294,7 +308,7 @@ describe('a counter that does not always count', () => {
     expect(place?.figures['sv/failed']?.mean).toBeCloseTo(counted.reduce((sum, n) => sum + n, 0) / 10, 12);
   });
 
-  test('is 0 where only another place has it', () => {
+  test('is 0 at a sweep point if only another point has it', () => {
     const means = [...sweep(failing, { ...options, grid: { err: [0, 0.1] } })].map(
       ({ figures }) => figures['sv/failed']?.mean ?? NaN,
     );
@@ -302,7 +316,7 @@ describe('a counter that does not always count', () => {
     expect(means[1]).toBeGreaterThan(5);
   });
 
-  test('is compared though one design never has it', () => {
+  test('is compared even if one design never has it', () => {
     const designs = [
       { scenario: failing, params: { err: 0 } },
       { scenario: failing, params: { err: 0.1 } },
@@ -310,20 +324,20 @@ describe('a counter that does not always count', () => {
     expect(compareDesigns(...designs, options).figures[0]).toMatchObject({ first: { mean: 0 }, secondIs: 'higher' });
   });
 
-  test('is a mistake when no run has it', () => {
-    const places = sweep(failing, { ...options, figures: ['sv/faild'], grid: { err: [0, 0.1] } });
-    expect(() => [...places]).toThrow('figures: got "sv/faild", expected a figure that a run has');
+  test('is an error if no run has it', () => {
+    const places = sweep(failing, { ...options, metrics: ['sv/faild'], grid: { err: [0, 0.1] } });
+    expect(() => [...places]).toThrow('metrics: got "sv/faild", expected a metric that the runs produce');
   });
 });
 
-test('a warm-up must leave something of the run', () => {
+test('the warm-up must be shorter than the run', () => {
   const places = sweep(toyScenario, { seed: '1', grid: {}, warmUp: '900s' });
   expect(() => [...places]).toThrow('warmUp: got "900s", expected less than the');
 });
 
-test('a grid has each place once', () => {
+test('a grid must not have duplicate combinations', () => {
   expect(() => [...sweep(toyScenario, { seed: '1', grid: { gap: ['10ms', '10000us'] } })]).toThrow(
-    'expected each combination once',
+    'expected no duplicate combinations',
   );
 });
 
@@ -353,18 +367,18 @@ describe('a service that stops for two seconds', () => {
     const result = run(stopped(workload), { seed: 'stopped' });
     expect(result.verdicts).toMatchObject([{ check: 'requests are answered in time', status: 'violated' }]);
     expect(runMetrics(result).get('latency.p95')).toBeGreaterThan(s(1));
-    // Nothing is meant to begin after it does, and what began in time does not say so.
+    // `intendedAt` is present only if the operation started late.
     for (const { intendedAt, invokedAt } of result.operations) expect(intendedAt ?? -1).toBeLessThan(invokedAt);
   });
 
-  test('is slow for users who think between requests: those that they never began count too', () => {
+  test('is slow for closed-loop users, because their unsent requests count too', () => {
     const result = run(stopped(closedLoop({ users: 1, think: '9ms' })), { seed: 'stopped' });
     expect(result.verdicts).toMatchObject([{ check: 'requests are answered in time', status: 'violated' }]);
     expect(runMetrics(result).get('latency.p95')).toBeGreaterThan(s(1));
   });
 });
 
-describe('a service that is dead for 20 of 30 seconds', () => {
+describe('a service that is down for 20 of 30 seconds', () => {
   const dead = (workload: Workload, deadline: string, excuse?: 'faults') =>
     defineScenario({
       name: 'dead',
@@ -390,7 +404,7 @@ describe('a service that is dead for 20 of 30 seconds', () => {
   ];
 
   test.each(loads.flatMap(([name, load]) => ['1s', '60s'].map((deadline) => [name, deadline, load] as const)))(
-    'answers a third of %s with a deadline of %s',
+    'serves a third of %s with a timeout of %s',
     (_name, deadline, load) => {
       const result = run(dead(load, deadline), { seed: 'dead' });
       const share = result.verdicts[0]?.witness?.facts?.['share'];
@@ -402,7 +416,7 @@ describe('a service that is dead for 20 of 30 seconds', () => {
     },
   );
 
-  test.each(loads)('is excused for %s when the objective says so', (_name, load) => {
+  test.each(loads)('meets the SLO for %s if it excludes fault periods', (_name, load) => {
     expect(run(dead(load, '1s', 'faults'), { seed: 'dead' }).status).toBe('held');
     expect(() => latencySlo({ within: 0, excuse: 'fault' as never })).toThrow('did you mean "faults"?');
   });

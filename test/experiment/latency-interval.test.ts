@@ -14,7 +14,7 @@ interface Run {
   readonly result: RunResult;
 }
 
-/** A run with one operation for each tenth of it, which has the mean latency of that tenth. */
+/** Creates a run with one operation in each tenth, whose latency is the mean of that tenth. */
 function runOf(latencies: readonly number[]): Run {
   const operations = latencies.map((latency, i) => {
     const invokedAt = (i * RUN) / latencies.length;

@@ -17,7 +17,7 @@ import { scenarios } from '../../scenarios/index.ts';
 
 const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
 
-/** The parts, or pairs of them, whose loss takes the service down. */
+/** Returns the components, or pairs of components, whose loss takes the service down. */
 const takesDown = (name: string, params: Record<string, unknown> = {}): string[] => [
   ...new Set(
     weakPoints(named(name), { params })
@@ -27,15 +27,15 @@ const takesDown = (name: string, params: Record<string, unknown> = {}): string[]
 ];
 
 describe('weak points', () => {
-  test('the only balancer is one, and none of the servers behind it', () => {
+  test('a single load balancer is a single point of failure, and the servers behind it are not', () => {
     expect(takesDown('lone-balancer', { rate: 30 })).toEqual(['lb1']);
   });
 
-  test('two balancers that clients know are one together', () => {
+  test('two load balancers that clients know take the service down only together', () => {
     expect(takesDown('lone-balancer-pair', { redundancy: 'both-known', rate: 30 })).toEqual(['lb1 + lb2']);
   });
 
-  test('a certificate that both of them have is one again', () => {
+  test('a certificate that both share is a single point of failure', () => {
     const scenario = named('lone-balancer-pair');
     const without = baselineRun(scenario, {
       params: { redundancy: 'both-known' },
@@ -47,14 +47,14 @@ describe('weak points', () => {
     expect(() => baselineRun(scenario, { shared: { certificate: ['lb3'] } })).toThrow('weakPoints.shared.certificate');
   });
 
-  test('the one zone that holds all parts is one, when clients are elsewhere', () => {
+  test('a zone with all components is a single point of failure if clients are elsewhere', () => {
     const scenario = named('unseen-outage');
     const without = baselineRun(scenario);
     const blows = singleFaults(scenario, without).filter(({ shared }) => shared?.is === 'zone');
     expect(blows.map((blow) => faultImpact(scenario, blow, without).takesDown)).toEqual([true, true, false, true]);
   });
 
-  test('a pair gets each kind of blow, in whichever order its parts were struck', () => {
+  test('a pair gets every kind of fault, regardless of the order of the single results', () => {
     const unhurt = { kind: 'kill', lost: 0, of: 1, takesDown: false, backAfter: 0, broke: [] } as const;
     const blows = pairFaults([
       { ...unhurt, nodes: ['b'] },
@@ -68,17 +68,17 @@ describe('weak points', () => {
     ]);
   });
 
-  test('a part that records its own work is no client', () => {
+  test('a component that records its own operations is not a client', () => {
     expect(baselineRun(named('forgotten-call-kept')).clients).toEqual(['people']);
   });
 
-  test('the time to return is unknown when nobody asks after the blow', () => {
+  test('the recovery time is unknown if no request follows the fault', () => {
     const scenario = named('gap-between-polls-connection');
     expect(faultImpact(scenario, { kind: 'kill', nodes: ['g1'] }, baselineRun(scenario)).backAfter).toBe('unknown');
   });
 
-  test('a scenario whose clients get no answers has none to name', () => {
-    expect(() => baselineRun(named('lone-balancer'), { at: '9s', for: '2s' })).toThrow('over before the run');
+  test('a scenario without successful requests in the fault window is rejected', () => {
+    expect(() => baselineRun(named('lone-balancer'), { at: '9s', for: '2s' })).toThrow('ends before the run does');
     const silent = defineScenario({
       ...named('lone-balancer'),
       name: 'silent',
@@ -97,7 +97,7 @@ interface Wave {
 
 type Way = { flood(wave: Wave): void };
 
-/** Asks from `from` to `to`, and back, through all ways that a graph has. */
+/** Floods a request from `from` to `to`, and the response back, along every path of a graph. */
 const flooding = (edges: readonly (readonly [number, number])[], from: number, to: number): Scenario =>
   defineScenario({
     name: 'flooding',
@@ -155,7 +155,7 @@ const flooding = (edges: readonly (readonly [number, number])[], from: number, t
     expect: holds(),
   });
 
-/** Whether the nodes are connected without one of them. */
+/** Returns true if removing one node disconnects `from` and `to`. */
 function isCut(edges: readonly (readonly [number, number])[], from: number, to: number, without: number): boolean {
   const reached = new Set([from].filter((node) => node !== without));
   for (const node of reached)
@@ -167,8 +167,8 @@ function isCut(edges: readonly (readonly [number, number])[], from: number, to: 
 const clique = (first: number): [number, number][] =>
   [0, 1, 2, 3].flatMap((i) => [0, 1, 2, 3].flatMap((j): [number, number][] => (i < j ? [[first + i, first + j]] : [])));
 
-describe('[J2a] killing each part in turn agrees with the cut points of the graph', () => {
-  /** Two cliques of four that a path of two joins, and the same with one more way between them. */
+describe('[J2a] killing each component in turn finds the cut vertices of the graph', () => {
+  /** Two cliques of four joined by a path of two nodes, and the same graph with a second path. */
   const joined: [number, number][] = [...clique(0), ...clique(6), [3, 4], [4, 5], [5, 6]];
   const uneven =
     '0-1 0-5 0-6 0-14 1-5 1-6 1-14 2-4 2-10 3-4 3-15 4-6 4-7 4-10 5-14 6-14 7-9 8-9 8-12 8-13 10-15 11-12 11-13 12-13'
@@ -179,7 +179,7 @@ describe('[J2a] killing each part in turn agrees with the cut points of the grap
     ['cliques and a path', joined, [0, 3, 4, 5, 6, 9]],
     ['cliques and two ways', [...joined, [1, 7]], [0, 9]],
   ] as const)('%s', (_name, edges, expected) => {
-    // Both ends of the way count among them.
+    // Both endpoints count as cut vertices.
     const to = Math.max(...expected);
     const scenario = flooding(edges, 0, to);
     const without = baselineRun(scenario);

@@ -14,12 +14,12 @@ interface Expected {
   handle: EventHandle;
   at: number;
   sequence: number;
-  /** The sequence number of its first push, and its time then: its other fields derive from them. */
+  /** The sequence number and time of the event's first push, from which its other fields derive. */
   born: number;
   first: number;
 }
 
-/** The queue beside an array that is searched for its first event: what both do must agree at every step. */
+/** Runs the queue next to a sorted array as a reference. Both must agree at every step. */
 class Pair {
   readonly queue = new EventQueue({ initialCapacity: 1 });
   readonly sorted: Expected[] = [];
@@ -33,7 +33,7 @@ class Pair {
   }
 
   private insert(item: Expected): void {
-    // Equal times: after all that is there.
+    // Insert after all events with the same time.
     let low = 0;
     let high = this.sorted.length;
     while (low < high) {
@@ -62,7 +62,7 @@ class Pair {
     this.insert({ ...item, handle, at, sequence });
   }
 
-  /** Pops from both, with a look at the first time before it when `peek`. */
+  /** Pops from both. If `peek` is set, it compares the first time beforehand. */
   pop(peek: boolean): void {
     const { queue } = this;
     const first = this.sorted.shift();
@@ -93,7 +93,7 @@ class Pair {
   }
 }
 
-/** A small generator for long scripts, where drawing every step through fast-check would be slow. */
+/** A small generator for long scripts, for which fast-check would be too slow. */
 const stepsFrom = (seed: number) => {
   let state = seed >>> 0;
   return (below: number): number => {
@@ -116,7 +116,7 @@ const DELAYS: Readonly<Record<string, Delay>> = {
 };
 
 describe('order', () => {
-  test('any short script of pushes, cancels, rearmings and pops agrees with a sorted array', () => {
+  test('any short sequence of push, cancel, rearm and pop agrees with a sorted array', () => {
     const delay = fc.oneof(fc.constant(0), fc.nat(5), fc.nat(100_000), fc.nat(2 ** 40), fc.constant(2 ** 51));
     const step = fc.oneof(
       { weight: 5, arbitrary: delay.map((us) => (pair: Pair) => pair.push(us)) },
@@ -144,7 +144,7 @@ describe('order', () => {
   test.each(Object.entries(DELAYS))('long queues agree with a sorted array when delays are %s', (_, delay) => {
     const pair = new Pair();
     const draw = stepsFrom(1);
-    // Up beyond the switch to the window, down below the switch back, and up again; then empty.
+    // Grow past the switch to the window, shrink below the switch back, grow again, and then empty the queue.
     for (const [target, growth] of [
       [6_000, 8],
       [3_000, 4],
@@ -165,7 +165,7 @@ describe('order', () => {
     pair.popAll();
   });
 
-  test('a mass of cancellations in a long queue leaves the order of the rest', () => {
+  test('mass cancellation in a long queue keeps the order of the rest', () => {
     const pair = new Pair();
     const draw = stepsFrom(3);
     for (let round = 0; round < 3; round++) {
@@ -176,7 +176,7 @@ describe('order', () => {
     pair.popAll();
   });
 
-  test('timeouts far ahead that are always put off, among few near events, agree with a sorted array', () => {
+  test('distant timeouts that are always postponed, among a few near events, agree with a sorted array', () => {
     const pair = new Pair();
     const draw = stepsFrom(5);
     for (let i = 0; i < 20; i++) pair.push(30_000_000 + draw(1_000));
@@ -216,7 +216,7 @@ describe('order', () => {
     expect(seen).toEqual(['first', 'second', 'third', 'fourth', 'fifth']);
   });
 
-  test('the clock may be raised to an instant before which nothing is due, and order holds there', () => {
+  test('order is kept after advancing the clock to a time before the next event', () => {
     for (const others of [0, 6_000]) {
       const queue = new EventQueue();
       for (let i = 0; i < others; i++) push(queue, 200 + i);
@@ -242,7 +242,7 @@ describe('order', () => {
 });
 
 describe('handles', () => {
-  test('a handle is stale once its event has fired, even when its slot is used again', () => {
+  test('a handle is stale once its event has fired, even if its slot is reused', () => {
     const queue = new EventQueue();
     const old = push(queue, 1);
     queue.pop();
@@ -262,7 +262,7 @@ describe('handles', () => {
     expect(queue.cancel(NO_EVENT)).toBe(false);
   });
 
-  test('an event is cancelled once, and no longer counts at once', () => {
+  test('an event can be cancelled once, and immediately stops counting', () => {
     const queue = new EventQueue();
     const handle = push(queue, 5);
     push(queue, 9);
@@ -301,7 +301,7 @@ describe('the popped event', () => {
     expect(queue.payload).toBe(payload);
   });
 
-  test('it keeps the cause of its push and not a later one', () => {
+  test('it keeps the cause from the time of its push', () => {
     const queue = new EventQueue();
     queue.currentCause = 1;
     push(queue, 5);
@@ -313,7 +313,7 @@ describe('the popped event', () => {
     expect(queue.cause).toBe(2);
   });
 
-  test('an empty queue pops nothing and is due never', () => {
+  test('an empty queue pops nothing, and its next time is NEVER', () => {
     const queue = new EventQueue();
     expect(queue.pop()).toBe(false);
     expect(queue.peekTime()).toBe(NEVER);
@@ -341,7 +341,7 @@ describe('payloads', () => {
     expect(queue.payload).toBeUndefined();
   });
 
-  test('an event without a payload does not get that of the slot before it', () => {
+  test('an event without a payload does not inherit one from a reused slot', () => {
     const queue = new EventQueue();
     push(queue, 1, 'old');
     queue.pop();
@@ -355,21 +355,24 @@ describe('payloads', () => {
 });
 
 describe('bounds', () => {
-  test.each([[-1], [4], [NaN], [5.5], [NEVER], [Infinity]])('an event at %p is refused when it is 5 µs', (at) => {
-    const queue = new EventQueue();
-    push(queue, 5);
-    queue.pop();
-    expect(() => push(queue, at)).toThrow(AssertionError);
-    expect(queue.size).toBe(0);
-  });
+  test.each([[-1], [4], [NaN], [5.5], [NEVER], [Infinity]])(
+    'an event at %p is rejected when the time is 5 µs',
+    (at) => {
+      const queue = new EventQueue();
+      push(queue, 5);
+      queue.pop();
+      expect(() => push(queue, at)).toThrow(AssertionError);
+      expect(queue.size).toBe(0);
+    },
+  );
 
-  test('the last instant before never is allowed', () => {
+  test('the last instant before NEVER is allowed', () => {
     const queue = new EventQueue();
     push(queue, NEVER - 1);
     expect(queue.peekTime()).toBe(NEVER - 1);
   });
 
-  test('one event more than maxPending ends the run by the rule queue-length', () => {
+  test('exceeding maxPending ends the run with the rule queue-length', () => {
     const queue = new EventQueue({ maxPending: 2 });
     const handle = push(queue, 1);
     push(queue, 1);
@@ -380,7 +383,7 @@ describe('bounds', () => {
   });
 
   test.each([[{ maxPending: 0 }], [{ maxPending: 2 ** 24 }], [{ initialCapacity: 1.5 }]])(
-    '%j is refused',
+    '%j is rejected',
     (options) => {
       expect(() => new EventQueue(options)).toThrow(ConfigError);
     },
@@ -388,7 +391,7 @@ describe('bounds', () => {
 });
 
 describe('all pending events', () => {
-  test('they are visited in slot order, and may be cancelled on the way', () => {
+  test('they are visited in slot order, and may be cancelled during the visit', () => {
     const queue = new EventQueue();
     for (const at of [30, 10, 20, 40]) push(queue, at, `due ${at}`);
     const seen: unknown[] = [];
@@ -400,7 +403,7 @@ describe('all pending events', () => {
     expect(queue.size).toBe(3);
   });
 
-  test('clearing makes every handle stale, short queue or long, and the queue is of use again', () => {
+  test('clearing a short or long queue invalidates every handle, and the queue stays usable', () => {
     for (const count of [10, 6_000]) {
       const queue = new EventQueue();
       const handles = Array.from({ length: count }, (_, i) => push(queue, 1 + i));
@@ -441,7 +444,7 @@ describe('memory', () => {
     },
   );
 
-  test('events cancelled at the very instant they were pushed leave a bounded number of entries', () => {
+  test('events that are cancelled immediately leave a bounded number of entries', () => {
     const queue = new EventQueue();
     for (let step = 0; step < 100_000; step++) queue.cancel(push(queue, 0));
     expect(entries(queue)).toBeLessThanOrEqual(200);

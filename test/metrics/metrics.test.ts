@@ -7,7 +7,7 @@ import { LevelSeries } from '../../sim/metrics/level-series.ts';
 import { Metrics } from '../../sim/metrics/metrics.ts';
 import { SumSeries } from '../../sim/metrics/sum-series.ts';
 
-/** Whole numbers of every size up to 2^52, small ones as likely as large ones. */
+/** Integers of every magnitude up to 2^52, with small ones as likely as large ones. */
 const size = fc
   .tuple(fc.integer({ min: 0, max: 52 }), fc.double({ min: 0, max: 1, noNaN: true }))
   .map(([bits, share]) => Math.floor(share * 2 ** bits));
@@ -38,7 +38,7 @@ describe('a histogram', () => {
   });
 
   test.each([127, 128, 129, 255, 256, 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1, 2 ** 32, 2 ** 33 + 1, 2 ** 52 - 1, 2 ** 52])(
-    'the edge %i falls into its own power of two',
+    'the boundary value %i falls into the correct power of two',
     (value) => {
       const histogram = ofAll([0, value, 2 ** 52]);
       expect(Math.abs(histogram.quantile(0.5) - value)).toBeLessThanOrEqual(value / 128);
@@ -60,12 +60,12 @@ describe('a histogram', () => {
     );
   });
 
-  test('a constant far from 0 has no deviation, where sums in doubles would show one', () => {
+  test('a large constant has zero deviation, although floating-point sums would show one', () => {
     expect(ofAll(new Array<number>(1_000).fill(60_000_001)).standardDeviation).toBe(0);
     expect(ofAll([2, 4, 4, 4, 5, 5, 7, 9]).standardDeviation).toBe(2);
   });
 
-  test('merging is recording everything in one', () => {
+  test('merging equals recording all values in one histogram', () => {
     fc.assert(
       fc.property(sizes, fc.array(size), (left, right) => {
         const merged = ofAll(left);
@@ -76,7 +76,7 @@ describe('a histogram', () => {
     );
   });
 
-  test('a count is the same value recorded so many times', () => {
+  test('recording with a count equals recording the value repeatedly', () => {
     fc.assert(
       fc.property(size, fc.integer({ min: 0, max: 40 }), (value, count) => {
         const counted = new Histogram();
@@ -86,7 +86,7 @@ describe('a histogram', () => {
     );
   });
 
-  test('survives JSON', () => {
+  test('survives a JSON round trip', () => {
     fc.assert(
       fc.property(fc.array(size), (values) => {
         const json = JSON.stringify(ofAll(values));
@@ -97,12 +97,12 @@ describe('a histogram', () => {
     );
   });
 
-  test('an empty one sums up to zeros', () => {
+  test('an empty histogram has an all-zero summary', () => {
     expect(new Set(Object.values(new Histogram().summary()))).toEqual(new Set([0]));
     expect(new Histogram().standardDeviation).toBe(0);
   });
 
-  test('refuses what it cannot hold', () => {
+  test('rejects values outside its range', () => {
     const histogram = new Histogram();
     for (const value of [-1, 0.5, NaN, 2 ** 52 + 1, Infinity])
       expect(() => histogram.record(value)).toThrow(`value ${value}`);
@@ -123,14 +123,14 @@ describe('a histogram', () => {
   });
 });
 
-/** Steps of [time since the last, amount]. */
+/** Steps of [time since the previous step, amount]. */
 const steps = fc.array(fc.tuple(fc.oneof(fc.nat(20), fc.nat(5_000)), fc.nat(100)), { minLength: 1, maxLength: 80 });
 
 describe('a series of sums', () => {
-  test('loses nothing, however often it is halved, and puts it where it belongs', () => {
+  test('keeps every amount in the correct bucket, however often it is halved', () => {
     fc.assert(
       fc.property(steps, (list) => {
-        const series = new SumSeries({ bucket: 10, most: 8 });
+        const series = new SumSeries({ bucket: 10, max: 8 });
         let now = 0;
         const added = list.map(([gap, amount]) => {
           series.add((now += gap), amount);
@@ -148,7 +148,7 @@ describe('a series of sums', () => {
   });
 
   test('keeps its width until it has to double', () => {
-    const series = new SumSeries({ bucket: 10, most: 4 });
+    const series = new SumSeries({ bucket: 10, max: 4 });
     for (const at of [0, 9, 10, 39]) series.add(at, 1);
     expect(series.toJSON()).toEqual({ mode: 'sum', bucketUs: 10, values: [2, 1, 0, 1] });
     series.add(40, 1);
@@ -165,9 +165,9 @@ describe('a series of sums', () => {
     expect([series.toJSON().bucketUs, series.toJSON().values.length]).toEqual([ms(20), 257]);
   });
 
-  test('refuses buckets without width or an odd number of them', () => {
+  test('rejects a zero bucket width and an odd number of buckets', () => {
     expect(() => new SumSeries({ bucket: 0 })).toThrow('bucket: got 0');
-    expect(() => new SumSeries({ most: 7 })).toThrow('most: got 7, expected an even number from 2');
+    expect(() => new SumSeries({ max: 7 })).toThrow('max: got 7, expected an even number of at least 2');
   });
 });
 
@@ -175,7 +175,7 @@ describe('a series of levels', () => {
   test('is the time-weighted mean and the maximum of each bucket', () => {
     fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 300 }), (list, rest) => {
-        const series = new LevelSeries({ bucket: 10, most: 8 });
+        const series = new LevelSeries({ bucket: 10, max: 8 });
         let now = 0;
         const levels: [number, number][] = [[0, 0]];
         for (const [gap, level] of list) {
@@ -203,7 +203,7 @@ describe('a series of levels', () => {
     );
   });
 
-  test('time never goes back, and levels are not negative', () => {
+  test('rejects time that goes backwards and negative levels', () => {
     const series = new LevelSeries();
     series.set(10, 1);
     expect(() => series.set(9, 1)).toThrow('time went back from 10 to 9 us');
@@ -212,7 +212,7 @@ describe('a series of levels', () => {
 });
 
 describe('a mark', () => {
-  test('tells since when it was in which state: each change once, the last of an instant, none without a change', () => {
+  test('records each state change once, and only the last of an instant', () => {
     const clock = { now: 5 };
     const breaker = new Metrics(clock).mark('n1', 'breaker');
     const at = (now: number, state: string): void => {
@@ -234,7 +234,7 @@ describe('a mark', () => {
     });
   });
 
-  test('forgets the briefest states when there are too many, and says how brief', () => {
+  test('drops the shortest states if there are too many, and reports the threshold', () => {
     const clock = { now: 0 };
     const breaker = new Metrics(clock).mark('n1', 'breaker');
     const lasts = (us: number, state: string): void => {
@@ -248,7 +248,7 @@ describe('a mark', () => {
     }
     const { changes, grain } = breaker.toJSON();
     expect(grain).toBe(ms(1));
-    // 250 cycles with two long states each; of the last ones the brief states are still there.
+    // There are 250 cycles with two long states each. The most recent cycles still have their short states.
     expect(changes.length).toBeLessThanOrEqual(1_024);
     expect(changes.filter(([, state]) => state === 'half-open')).toHaveLength(250);
     const early = changes.slice(0, 300);
@@ -258,7 +258,7 @@ describe('a mark', () => {
 });
 
 describe('metrics', () => {
-  test('a name belongs to one kind, and a gauge knows when it is full', () => {
+  test('a name belongs to one kind of metric, and a gauge reports its capacity', () => {
     const metrics = new Metrics({ now: 0 });
     expect(metrics.toJSON().marks).toBeUndefined();
     metrics.mark('n1', 'breaker').set('open');
@@ -271,7 +271,7 @@ describe('metrics', () => {
     expect(gauges[0]?.capacity).toBe(4);
   });
 
-  test('looking at a counter before anybody counts does not cost it its series', () => {
+  test('fetching a counter before its first increment does not disable its series', () => {
     const metrics = new Metrics({ now: 0 });
     expect(metrics.counter('n1', 'limited').value).toBe(0);
     metrics.counter('n1', 'limited', { series: true }).add(3);
@@ -281,7 +281,7 @@ describe('metrics', () => {
     expect(metrics.toJSON().counters[0]).toEqual({ scope: 'n1', name: 'late', value: 2 });
   });
 
-  test('come out as plain data, sorted by code unit', () => {
+  test('serialise to plain data, sorted by code unit', () => {
     const metrics = new Metrics({ now: 0 });
     for (const [scope, name] of [
       ['n2', 'a'],
@@ -307,7 +307,7 @@ describe('metrics', () => {
     expect(json.histograms[0]?.summary.p99).toBe(5);
   });
 
-  test('a handle is the same every time, and keeps to its kind', () => {
+  test('a lookup always returns the same handle, and rejects another kind', () => {
     const metrics = new Metrics({ now: 0 });
     expect(metrics.counter('n', 'a')).toBe(metrics.counter('n', 'a'));
     expect(metrics.counter('n', 'a')).not.toBe(metrics.counter('m', 'a'));
@@ -319,7 +319,7 @@ describe('metrics', () => {
     expect(() => metrics.counter('', 'b')).toThrow('metric: got "b", expected a counter');
   });
 
-  test('a counter counts, over time if asked', () => {
+  test('a counter counts, with a time series on request', () => {
     const clock = { now: 0 };
     const metrics = new Metrics(clock);
     const [plain, charted] = [metrics.counter('', 'plain'), metrics.counter('', 'charted', { series: true })];
@@ -333,9 +333,9 @@ describe('metrics', () => {
     expect(plain.toJSON()).toEqual({ value: 3 });
   });
 
-  test('a gauge weighs its levels by the time they are held, from its making on', () => {
+  test('a gauge has a time-weighted mean from its creation', () => {
     const clock = { now: 100 };
-    const gauge = new Metrics(clock).gauge('n', 'queue', { series: { bucket: 100, most: 4 } });
+    const gauge = new Metrics(clock).gauge('n', 'queue', { series: { bucket: 100, max: 4 } });
     gauge.set(2);
     clock.now = 200;
     gauge.add(4);

@@ -15,7 +15,10 @@ const N = 60_000;
 interface Law {
   readonly spec: DistributionSpec;
   readonly mean: number;
-  /** NaN: not compared, the fourth moment is too heavy to estimate the error, or there is no short closed form. */
+  /**
+   * NaN skips the comparison, if the fourth moment is too large to estimate the error or there is no simple closed
+   * form.
+   */
   readonly variance: number;
   /** P(X ≤ x). */
   readonly share: (x: number) => number;
@@ -32,7 +35,7 @@ const erlangShare = (k: number, rate: number, x: number): number => {
   return 1 - Math.exp(-rate * x) * sum;
 };
 
-/** sigma of a log-normal whose 99th percentile is `ratio` times its mean. */
+/** Computes sigma for a log-normal distribution whose p99 is `ratio` times its mean. */
 const Z99 = 2.3263478740408408;
 const sigmaFor = (ratio: number): number => Z99 - Math.sqrt(Z99 ** 2 - 2 * Math.log(ratio));
 const halfNormal = Math.sqrt(2 / Math.PI);
@@ -147,7 +150,7 @@ describe.each(named)('%s', (name, law) => {
   const mean = values.reduce((sum, x) => sum + x, 0) / N;
   const central = (power: number): number => values.reduce((sum, x) => sum + (x - mean) ** power, 0) / N;
 
-  test('states its exact mean and samples it', () => {
+  test('reports its exact mean, and its samples agree', () => {
     expect(Math.abs(sampler.mean / law.mean - 1)).toBeLessThan(1e-5);
     expect(Math.abs(mean - law.mean)).toBeLessThan(4 * Math.sqrt(central(2) / N));
   });
@@ -160,7 +163,7 @@ describe.each(named)('%s', (name, law) => {
     });
   }
 
-  test('has the shares of the closed form at its quantiles', () => {
+  test('matches the closed-form CDF at its quantiles', () => {
     for (const q of [0.001, 0.01, 0.1, 0.25, 0.45, 0.95, 0.99, 0.999]) {
       const x = values[Math.floor(q * N)]! + 0.5;
       const share = law.share(x);
@@ -169,12 +172,12 @@ describe.each(named)('%s', (name, law) => {
     }
   });
 
-  test('survives JSON', () => {
+  test('survives a JSON round trip', () => {
     expect(toDistribution(JSON.parse(JSON.stringify(law.spec)), 'x')).toEqual(law.spec);
     expect(compile(law.spec).spec).toEqual(law.spec);
   });
 
-  test('samples the same by key whatever the order', () => {
+  test('gives the same keyed samples in any order', () => {
     const keyed = new KeyedRandom('s', 'l');
     const forward = [1, 2, 3].map((i) => sampler.sample(keyed.at(i)));
     const backward = [3, 2, 1].map((i) => sampler.sample(keyed.at(i)));
@@ -224,7 +227,7 @@ describe('samplers', () => {
     expect(Array.from({ length: 5 }, () => sampler.sample(stream))).toEqual(golden);
   });
 
-  test('a bare duration is a constant and draws nothing', () => {
+  test('a plain duration is a constant and consumes no randomness', () => {
     const stream = new RandomStream('s', 'n');
     expect([compile('5ms').sample(stream), compile(7).sample(stream), compile('1s').mean]).toEqual([5_000, 7, s(1)]);
     expect(stream.next()).toBe(new RandomStream('s', 'n').next());
@@ -238,7 +241,7 @@ describe('samplers', () => {
     });
   });
 
-  test('a tail without a mean ends at the last instant', () => {
+  test('a tail with an infinite mean is capped at NEVER', () => {
     const sampler = compile(make.pareto({ scale: '1s', alpha: 0.1 }));
     const stream = new RandomStream('s', 'tail');
     const values = Array.from({ length: 2_000 }, () => sampler.sample(stream));
@@ -259,7 +262,7 @@ describe('samplers', () => {
     for (let i = 0; i < 100; i++) expect(sampler.sample(a)).toBe(Math.round(sampler.sampleReal(b)));
   });
 
-  test('the normal quantile inverts the normal share', () => {
+  test('the normal quantile inverts the normal CDF', () => {
     fc.assert(
       fc.property(fc.double({ min: 1e-12, max: 1 - 1e-12, noNaN: true }), (p) => {
         expect(Math.abs(normalShare(normalQuantile(p)) - p)).toBeLessThan(3e-15);
@@ -270,7 +273,7 @@ describe('samplers', () => {
   });
 });
 
-describe('a wrong distribution is refused with its path', () => {
+describe('an invalid distribution is rejected with its path', () => {
   const bad =
     (value: unknown): (() => DistributionSpec) =>
     () =>

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import alea from 'seedrandom/lib/alea.js';
 import { generatorFor, keysFor, seedFor } from '../../sim/random/seed-key.ts';
 
-test('the keys are the first two draws of the generator of that seed and name', () => {
+test('the keys are the first two values of the generator for that seed and name', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary' }), fc.string({ unit: 'binary' }), (seed, name) => {
       const draw = generatorFor(seed, name);
@@ -13,7 +13,7 @@ test('the keys are the first two draws of the generator of that seed and name', 
   );
 });
 
-/** How far the counts are from equal ones: about 0 ± 1 when they are drawn from them. */
+/** Returns the normalised deviation from uniform counts, which is about 0 ± 1 for uniform samples. */
 function surplus(counts: readonly number[]): number {
   const mean = counts.reduce((sum, count) => sum + count) / counts.length;
   const chiSquare = counts.reduce((sum, count) => sum + (count - mean) ** 2 / mean, 0);
@@ -23,7 +23,7 @@ function surplus(counts: readonly number[]): number {
 const CELLS = 64;
 const cellOf = (x: number): number => Math.floor((((x % 1) + 1) % 1) * CELLS);
 
-/** Names as people number them: alike but for one place. */
+/** Typical numbered names, which differ in only one position. */
 const FAMILIES: Readonly<Record<string, (i: number) => string>> = {
   'a number at the end': (i) => `node/n${i}`,
   'a number of two digits': (i) => `node/raft-1${i}`,
@@ -32,7 +32,7 @@ const FAMILIES: Readonly<Record<string, (i: number) => string>> = {
   'a pair': (i) => `fault/F1/n${i}→n${i + 1}`,
 };
 
-describe('names that are alike have draws that have nothing to do with each other', () => {
+describe('similar names have independent random values', () => {
   test.each(Object.entries(FAMILIES))('%s', (_, name) => {
     const second = new Array<number>(CELLS).fill(0);
     const third = new Array<number>(CELLS).fill(0);
@@ -47,7 +47,7 @@ describe('names that are alike have draws that have nothing to do with each othe
   });
 });
 
-test('the first streams are those of version 0.1.0', () => {
+test('version 1 streams match those of release 0.1.0', () => {
   const draw = generatorFor(seedFor('7', 1), 'node/n1');
   expect(draw()).toBe(alea('1:7/node/n1')());
   expect(generatorFor(seedFor('7', 2), 'node/n1')()).not.toBe(alea('1:7/node/n1')());

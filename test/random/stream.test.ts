@@ -8,7 +8,7 @@ import { seedFor } from '../../sim/random/seed-key.ts';
 
 const draws = (source: RandomSource, n: number): number[] => Array.from({ length: n }, () => source.next());
 
-/** Pearson's statistic of values in [0, 1) over equal cells, as standard deviations from its mean. */
+/** Returns Pearson's chi-squared statistic of values in [0, 1) over equal cells, as a z-score. */
 function unevenness(values: readonly number[], cells: number): number {
   const counts = new Array<number>(cells).fill(0);
   for (const value of values) counts[Math.floor(value * cells)]! += 1;
@@ -17,14 +17,14 @@ function unevenness(values: readonly number[], cells: number): number {
   return (chiSquare - (cells - 1)) / Math.sqrt(2 * (cells - 1));
 }
 
-/** Correlation of two columns of uniforms, as standard deviations from 0. */
+/** Returns the correlation of two lists of uniform values, as a z-score. */
 function correlation(xs: readonly number[], ys: readonly number[]): number {
   const sum = xs.reduce((total, x, i) => total + (x - 0.5) * (ys[i]! - 0.5), 0);
   return (sum * 12) / Math.sqrt(xs.length);
 }
 
 describe('a random stream', () => {
-  test('repeats itself for the same seed and name', () => {
+  test('repeats for the same seed and name', () => {
     expect(draws(new RandomStream('7', 'net'), 50)).toEqual(draws(new RandomStream('7', 'net'), 50));
   });
 
@@ -37,7 +37,7 @@ describe('a random stream', () => {
     expect(stream.shuffle([1, 2, 3, 4, 5, 6, 7])).toEqual([2, 7, 1, 3, 4, 6, 5]);
   });
 
-  test('does not mistake one split of the same letters for another', () => {
+  test('distinguishes different splits of the same characters into seed and name', () => {
     const pairs = [
       ['ab', 'c'],
       ['a', 'bc'],
@@ -52,7 +52,7 @@ describe('a random stream', () => {
     expect(new Set(firsts).size).toBe(pairs.length);
   });
 
-  test('first draws of numbered streams are even and unrelated to their neighbours', () => {
+  test('the first values of numbered streams are uniform and uncorrelated', () => {
     const firsts = Array.from({ length: 20_000 }, (_, i) => new RandomStream('seed', `node/${i}`).next());
     expect(Math.abs(unevenness(firsts, 256))).toBeLessThan(4);
     expect(Math.abs(correlation(firsts.slice(1), firsts.slice(0, -1)))).toBeLessThan(4);
@@ -67,7 +67,7 @@ describe('a random stream', () => {
     expect(Math.abs(unevenness(values, n))).toBeLessThan(4);
   });
 
-  test('int beyond 32 bits stays even: three quarters of 2^32 would show a bias of a third', () => {
+  test('int stays uniform beyond 32 bits, where modulo bias would be a third for 3/4 of 2^32', () => {
     const stream = new RandomStream('even', 'wide');
     for (const n of [3 * 2 ** 30, 3 * 2 ** 40, 2 ** 52]) {
       const values = Array.from({ length: 20_000 }, () => stream.int(n) / n);
@@ -75,7 +75,7 @@ describe('a random stream', () => {
     }
   });
 
-  test('every draw stays in its range', () => {
+  test('every value is in its range', () => {
     fc.assert(
       fc.property(fc.string(), fc.integer({ min: 1, max: 2 ** 32 }), fc.integer(), fc.nat(), (seed, n, lo, width) => {
         const stream = new RandomStream(seed, 'range');
@@ -86,21 +86,21 @@ describe('a random stream', () => {
     );
   });
 
-  test('draws nothing where there is no choice', () => {
+  test('consumes no randomness if there is no choice', () => {
     const stream = new RandomStream('s', 'n');
     expect([stream.int(1), stream.between(4, 4), stream.chance(0), stream.chance(1)]).toEqual([0, 4, false, true]);
     expect([stream.pick(['x']), stream.shuffle(['y']), stream.shuffle([])]).toEqual(['x', ['y'], []]);
     expect(stream.next()).toBe(new RandomStream('s', 'n').next());
   });
 
-  test('chance(p) comes true p of the time', () => {
+  test('chance(p) is true with probability p', () => {
     const stream = new RandomStream('s', 'chance');
     let hits = 0;
     for (let i = 0; i < 40_000; i++) if (stream.chance(0.2)) hits += 1;
     expect(Math.abs(hits - 8_000)).toBeLessThan(4 * Math.sqrt(40_000 * 0.2 * 0.8));
   });
 
-  test('all orders of a shuffle are equally likely, and the input stays as it was', () => {
+  test('all permutations of a shuffle are equally likely, and the input is unchanged', () => {
     const stream = new RandomStream('s', 'shuffle');
     const input = Object.freeze([0, 1, 2, 3]);
     const orders = new Map<string, number>();
@@ -113,18 +113,18 @@ describe('a random stream', () => {
     expect(Math.abs(chiSquare - 23)).toBeLessThan(4 * Math.sqrt(46));
   });
 
-  test('refuses what has no meaning, and says which field', () => {
+  test('rejects invalid arguments by name', () => {
     const stream = new RandomStream('s', 'n');
-    expect(() => stream.int(0)).toThrow('n: got 0, expected a whole number from 1 to 2^52');
+    expect(() => stream.int(0)).toThrow('n: got 0, expected an integer from 1 to 2^52');
     expect(() => stream.int(2.5)).toThrow('n: got 2.5');
-    expect(() => stream.between(3, 2)).toThrow('hi: got 2, expected a whole number of at least 3');
+    expect(() => stream.between(3, 2)).toThrow('hi: got 2, expected an integer of at least 3');
     expect(() => stream.chance(1.01)).toThrow('p: got 1.01, expected a probability from 0 to 1');
     expect(() => stream.chance(NaN)).toThrow('p: got');
     expect(() => stream.pick([])).toThrow('items: got []');
   });
 });
 
-describe('keyed draws', () => {
+describe('keyed random values', () => {
   const keys = [
     ['seed', 'net/a→b'],
     ['seed', 'net/b→a'],
@@ -140,7 +140,7 @@ describe('keyed draws', () => {
     ]);
   });
 
-  test('a draw depends on key, index and lane, not on what was drawn before', () => {
+  test('a value depends on key, index and lane, and not on earlier values', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(1_000), fc.nat(5))), fc.nat(2 ** 31), fc.nat(8), (before, index, lane) => {
         const fresh = draws(new KeyedRandom('s', 'l').at(index), lane + 1);
@@ -151,22 +151,25 @@ describe('keyed draws', () => {
     );
   });
 
-  test.each(keys)('lanes of (%s, %s) are even and unrelated to each other and to their neighbours', (seed, name) => {
-    const keyed = new KeyedRandom(seed, name);
-    const rows = Array.from({ length: 30_000 }, (_, i) => draws(keyed.at(i), 4));
-    const lanes = [0, 1, 2, 3].map((lane) => rows.map((row) => row[lane]!));
-    let worst = 0;
-    for (const [i, lane] of lanes.entries()) {
-      worst = Math.max(worst, Math.abs(unevenness(lane, 256)));
-      for (const gap of [1, 2, 16, 256]) worst = Math.max(worst, Math.abs(correlation(lane.slice(gap), lane)) * 1);
-      for (const other of lanes.slice(i + 1)) worst = Math.max(worst, Math.abs(correlation(lane, other)));
-      const lowBits = lane.map((u) => (u * 2 ** 24) % 1);
-      worst = Math.max(worst, Math.abs(unevenness(lowBits, 256)));
-    }
-    expect(worst).toBeLessThan(4.5);
-  });
+  test.each(keys)(
+    'the lanes of (%s, %s) are uniform and uncorrelated with each other and with adjacent indices',
+    (seed, name) => {
+      const keyed = new KeyedRandom(seed, name);
+      const rows = Array.from({ length: 30_000 }, (_, i) => draws(keyed.at(i), 4));
+      const lanes = [0, 1, 2, 3].map((lane) => rows.map((row) => row[lane]!));
+      let worst = 0;
+      for (const [i, lane] of lanes.entries()) {
+        worst = Math.max(worst, Math.abs(unevenness(lane, 256)));
+        for (const gap of [1, 2, 16, 256]) worst = Math.max(worst, Math.abs(correlation(lane.slice(gap), lane)) * 1);
+        for (const other of lanes.slice(i + 1)) worst = Math.max(worst, Math.abs(correlation(lane, other)));
+        const lowBits = lane.map((u) => (u * 2 ** 24) % 1);
+        worst = Math.max(worst, Math.abs(unevenness(lowBits, 256)));
+      }
+      expect(worst).toBeLessThan(4.5);
+    },
+  );
 
-  test('pairs of neighbouring draws fill the square evenly', () => {
+  test('pairs of consecutive values are uniform on the unit square', () => {
     const keyed = new KeyedRandom('seed', 'square');
     const cells = Array.from({ length: 50_000 }, (_, i) => {
       const [x, y] = draws(keyed.at(i), 2) as [number, number];
@@ -176,14 +179,14 @@ describe('keyed draws', () => {
     expect(Math.abs(unevenness(cells, 512))).toBeLessThan(4);
   });
 
-  test('two links share no luck', () => {
+  test('two links have independent values', () => {
     const [a, b] = [new KeyedRandom('seed', 'net/a→b'), new KeyedRandom('seed', 'net/a→c')];
     const xs = Array.from({ length: 30_000 }, (_, i) => a.at(i).next());
     const ys = Array.from({ length: 30_000 }, (_, i) => b.at(i).next());
     expect(Math.abs(correlation(xs, ys))).toBeLessThan(4);
   });
 
-  test('one changed bit of the index changes each bit of the draw half of the time', () => {
+  test('flipping one bit of the index flips each output bit half of the time', () => {
     const keyed = new KeyedRandom('seed', 'avalanche');
     const bitsOf = (index: number): number => (keyed.at(index).next() * 2 ** 32) | 0;
     for (let flipped = 0; flipped < 40; flipped++) {
@@ -215,7 +218,7 @@ describe('keys of pairs', () => {
     ]);
   });
 
-  test('depend on the seed and the two names, not on the places or on other names', () => {
+  test('depend on the seed and the two names, and not on indices or other names', () => {
     const few = named('s', ['a', 'b']);
     const many = named('s', ['c', 'b', 'd', 'a']);
     expect([few.first(0, 1), few.second(0, 1)]).toEqual([many.first(3, 1), many.second(3, 1)]);
@@ -223,14 +226,14 @@ describe('keys of pairs', () => {
     expect(first(few, 0, 1)).not.toBe(first(named('t', ['a', 'b']), 0, 1));
   });
 
-  test('the links of 300 numbered nodes share no luck, and it is even', () => {
+  test('the links of 300 numbered nodes have uniform, independent values', () => {
     const names = Array.from({ length: 300 }, (_, i) => `n${i + 1}`);
     const keys = named('seed', names);
     const column = (index: number): number[] =>
       names.flatMap((_, from) => names.map((__, to) => first(keys, from, to, index)));
     const [xs, ys] = [column(0), column(1)];
     let worst = Math.max(Math.abs(unevenness(xs, 256)), Math.abs(unevenness(ys, 256)), Math.abs(correlation(xs, ys)));
-    // Neighbours in both directions, the way back, and a bit more.
+    // Compare adjacent links in both directions, the reverse link, and a few more.
     const back = names.flatMap((_, from) => names.map((__, to) => xs[to * 300 + from]!));
     const oneWay = xs.filter((_, i) => Math.floor(i / 300) < i % 300);
     worst = Math.max(
@@ -246,7 +249,7 @@ describe('keys of pairs', () => {
       worst = Math.max(worst, Math.abs(correlation(xs.slice(gap), xs.slice(0, xs.length - gap))));
     }
     expect(worst).toBeLessThan(4.5);
-    // 90,000 pairs of keys of 64 bits: none twice.
+    // All 90,000 64-bit key pairs are distinct.
     const seen = new Set(
       names.flatMap((_, from) => names.map((__, to) => `${keys.first(from, to)} ${keys.second(from, to)}`)),
     );

@@ -56,8 +56,8 @@ const BALLAST = [
 ];
 const TWO_CRASHES = [crash({ node: 'n1', at: '3.3s', for: '3.1s' }), crash({ node: 'n2', at: '5.2s', for: '4s' })];
 
-describe('the minimiser', () => {
-  test('it takes another seed when faults do nothing but make up for good luck', () => {
+describe('the shrinker', () => {
+  test('it tries another seed if extra faults only compensate for a lucky one', () => {
     const drawn = ['n1', 'n2', 'n3', 'n4'].map((node) => crash({ node, at: '3s', for: '3s' }));
     const found = minimise(unlucky, trialOf(drawn, {}), { property: BOTH_DOWN });
     expect(found?.trial.seed).toMatch(/^seed~\d$/);
@@ -65,7 +65,7 @@ describe('the minimiser', () => {
     expect(found?.steps.seed).toBeGreaterThan(0);
   });
 
-  test('it leaves the two faults that matter, in the fewest nodes, for the shortest time', () => {
+  test('it keeps the two necessary faults, with the fewest nodes and the shortest duration', () => {
     const found = minimise(pair, trialOf([...BALLAST, ...TWO_CRASHES]), { property: BOTH_DOWN });
     expect(found?.ended).toBe('done');
     expect(found?.trial.params).toEqual({ nodes: 2 });
@@ -76,7 +76,7 @@ describe('the minimiser', () => {
     expect(found?.runs).toBeLessThan(120);
   });
 
-  test('a fault that hits many is reduced to what it must hit, and a lasting one to a passing one', () => {
+  test('it reduces a fault to its necessary targets, and a permanent fault to a temporary one', () => {
     const many = correlated({ nodes: ['n1', 'n2', 'n3', 'n4', 'n5'], at: '1s' });
     const found = minimise(pair, trialOf([many]), { property: BOTH_DOWN });
     expect(found?.trial.faults).toEqual([expect.objectContaining({ kind: 'correlated', nodes: ['n1', 'n2'] })]);
@@ -85,7 +85,7 @@ describe('the minimiser', () => {
     expect(gone?.trial.faults).toEqual([expect.objectContaining({ kind: 'crash', node: 'n1' })]);
   });
 
-  test('what it gives out violates the same property, has two faults at most, and its repro replays to the same digest', () => {
+  test('its result violates the same check, has at most two faults, and replays to the same digest', () => {
     const when = { at: fc.integer({ min: 0, max: s(7) }), for: fc.integer({ min: ms(1), max: s(4) }) };
     const node = fc.constantFrom('n1', 'n2', 'n3', 'n4');
     const fault = fc.oneof(
@@ -120,7 +120,7 @@ describe('the minimiser', () => {
     expect(failing).toBeGreaterThan(5);
   });
 
-  test('a small budget and a word from outside end it early, and it says so', () => {
+  test('it reports when a small budget or a stop request ends it early', () => {
     const trial = trialOf([...BALLAST, ...TWO_CRASHES]);
     expect(minimise(pair, trial, { property: BOTH_DOWN, budget: 3 })?.ended).toBe('budget');
     let asked = 0;
@@ -129,8 +129,8 @@ describe('the minimiser', () => {
     expect(found?.runs).toBeLessThanOrEqual(13);
   });
 
-  test('another failure is not the same failure', () => {
-    // Without n2's crash n1 is down alone late: that violates something, but not what is looked for.
+  test('it does not accept a different failure', () => {
+    // Without n2's crash, n1 is down alone late in the run, which violates a different check.
     const faults = [crash({ node: 'n1', at: '8.5s', for: '1s' }), crash({ node: 'n2', at: '8s', for: '2s' })];
     expect(minimise(pair, trialOf(faults), { property: BOTH_DOWN })?.trial.faults).toHaveLength(2);
   });
@@ -152,7 +152,7 @@ describe('a check that is violated in two ways', () => {
   const third = crash({ node: 'n3', at: '7s', for: '1s' });
   const kinds = (faults: Trial['faults'] | undefined) => faults?.map((fault) => (fault as { node: string }).node);
 
-  test('is made small in the way in which it was found', () => {
+  test('keeps its kind of violation while it is shrunk', () => {
     const found = minimise(twoWays, trialOf([third, pause({ node: 'n4', at: '1.5s', for: '1s' }), ...both]), {
       property: TIDY,
     });
@@ -163,7 +163,7 @@ describe('a check that is violated in two ways', () => {
 });
 
 describe('a finding', () => {
-  test('has no fault whose own row says that it is not needed, however small the budget', () => {
+  test('has no fault that its necessity table calls unnecessary, however small the budget', () => {
     const options = {
       seed: 'seed',
       profile: profileNamed('crashes'),
@@ -187,7 +187,7 @@ describe('a finding', () => {
 });
 
 describe('the necessity table', () => {
-  test('it says for each fault what becomes of the run without it', () => {
+  test('it gives the outcome of the run without each fault', () => {
     const faults = schedule([
       crash({ id: 'n2-down', node: 'n2', at: '7s', for: '4s' }),
       crash({ id: 'n1-down', node: 'n1', at: '8.5s', for: '1s' }),
@@ -201,14 +201,14 @@ describe('the necessity table', () => {
   });
 });
 
-/** n1 is young, which a node is for two seconds after it began, at some instant from when the last fault has healed. */
+/** Checks that n1 is young (up for less than two seconds) at some time after the last fault has healed. */
 const youth: Scenario = defineScenario({
   ...pair,
   name: 'youth',
   checks: () => [eventually('n1 is young', (view) => view.node('n1').phase === 'young', { within: '1s' })],
 });
 
-test('the necessity table does not blame a fault that did nothing for progress that was owed only after it', () => {
+test('the necessity table does not blame a harmless fault that only delayed the start of liveness', () => {
   const idle = pause({ id: 'idle', node: 'n3', at: '5s', for: '10ms' });
   const crashed = crash({ id: 'early', node: 'n2', at: '1s', for: '100ms' });
   const rows = necessity(youth, trialOf(schedule([crashed, idle])), { property: 'n1 is young' });
@@ -218,7 +218,7 @@ test('the necessity table does not blame a fault that did nothing for progress t
   ]);
 });
 
-test('a finding does without a fault that only put off when progress was owed', () => {
+test('a finding drops a fault that only delayed the start of liveness', () => {
   const faults = schedule([
     crash({ id: 'early', node: 'n2', at: '1s', for: '100ms' }),
     pause({ id: 'idle', node: 'n3', at: '5s', for: '10ms' }),
@@ -233,7 +233,7 @@ test('a finding does without a fault that only put off when progress was owed', 
   expect(replay(youth, repro).outcome).toBe('identical');
 });
 
-/** Asks every tenth of a second. */
+/** Sends a request every 100 ms. */
 const asking = defineActor<{ asked: number }, Record<never, never>>({
   role: 'client',
   init: () => ({ asked: 0 }),
@@ -247,7 +247,9 @@ const asking = defineActor<{ asked: number }, Record<never, never>>({
   },
 });
 
-/** Broken when somebody has asked and n1 goes down; that it holds is known only when `judge` has asked. */
+/**
+ * Violated if n1 goes down after any request. It can be shown to hold only after the client `judge` has sent a request.
+ */
 const judged: Scenario = defineScenario({
   name: 'judged',
   question: 'Does n1 go down after a question?',
@@ -279,18 +281,18 @@ describe('operations that a failure does not need', () => {
   const faults = [crash({ node: 'n1', at: '3s' })];
   const found = minimise(judged, trialOf(faults, {}), { property: 'n1 stays' });
 
-  test('are left out, also those before the last fault', () => {
+  test('are removed, including those before the last fault', () => {
     expect(found?.result?.operations.map(({ client }) => client)).toEqual(['c1']);
   });
 
-  test('are asked for again to say what becomes of the run without a fault', () => {
+  test('are restored to determine the outcome without a fault', () => {
     const trial = found?.trial as Trial;
     expect(trial.limited?.perClient).toHaveProperty('judge', 0);
     expect(necessity(judged, trial, { property: 'n1 stays' })).toMatchObject([{ without: 'passes' }]);
   });
 });
 
-/** Held when the one message arrives early, which is a matter of luck until it has been sent. */
+/** Holds if the only message arrives early, which is random until it has been sent. */
 function racing(): Scenario {
   const late = { late: false };
   const receiver = defineActor<typeof late, { news(p: object): void }>({
@@ -346,7 +348,7 @@ function racing(): Scenario {
 }
 
 describe('inevitability', () => {
-  test('half of the futures before the message is sent, all of them afterwards; that is the point of no return', () => {
+  test('is one half before the message is sent and certain afterwards, which is the point of no return', () => {
     const scenario = racing();
     const seed = Array.from({ length: 20 }, (_, i) => `s${i}`).find(
       (name) => run(scenario, { seed: name }).status === 'violated',
@@ -365,8 +367,8 @@ describe('inevitability', () => {
   });
 });
 
-describe('errors and leaks', () => {
-  /** A design that throws when it restarts, and one that counts how often it has been run. */
+describe('errors and non-determinism', () => {
+  /** A design that can throw when it restarts, and whose timer can depend on state outside the run. */
   const broken = (beat: () => number, restarts: boolean): Scenario =>
     defineScenario({
       name: 'broken',
@@ -390,7 +392,7 @@ describe('errors and leaks', () => {
       expect: holds(),
     });
 
-  test('a run that breaks is a failure like another, and is minimised', () => {
+  test('a run that ends with an error is a failure, and is shrunk', () => {
     const scenario = broken(() => 1_000, true);
     const faults = [pause({ node: 'a', at: '0.1s', for: '0.1s' }), crash({ node: 'a', at: '0.5s', for: '0.5s' })];
     const found = minimise(scenario, trialOf(faults, {}), { property: ENDS_WITHOUT_ERROR });
@@ -398,7 +400,7 @@ describe('errors and leaks', () => {
     expect(found?.result).toBeUndefined();
   });
 
-  test('an error of another kind is another failure, whatever the numbers in it', () => {
+  test('errors of different kinds are different failures, ignoring the numbers in them', () => {
     let says = 'key 17 is gone at 1.5';
     const failing = broken(() => {
       throw new RangeError(says);
@@ -412,7 +414,7 @@ describe('errors and leaks', () => {
     expect(minimise(failing, trial, { property })).toBeUndefined();
   });
 
-  test('state that a module keeps between runs is found, at the first event that differs', () => {
+  test('module state that leaks between runs is found at the first differing event', () => {
     let runs = 0;
     const leaking = broken(() => 1_000 + 10 * runs++, false);
     expect(checkDeterminism(leaking, trialOf([], {}))).toEqual({
@@ -430,13 +432,13 @@ describe('errors and leaks', () => {
     expect(checkDeterminism(pair, trialOf(TWO_CRASHES))).toBeUndefined();
   });
 
-  test('a failure that does not come again is never given out', () => {
+  test('a failure that does not reproduce is never reported', () => {
     let runs = 0;
     const once = broken(() => {
       if (runs++ === 0) throw new Error('the first time only');
       return 1_000;
     }, false);
-    // The nemesis looks at the world without running it, so that the first run is the first.
+    // The nemesis builds the world without running it, so it does not use up the first run.
     expect(minimise(once, trialOf([], {}), { property: ENDS_WITHOUT_ERROR })).toBeUndefined();
     expect(runs).toBeGreaterThan(2);
   });

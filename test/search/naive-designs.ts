@@ -1,6 +1,6 @@
 /**
- * Every naive bundled design is broken from nothing, quickly, whatever the search's seed; and what is left of the schedule is small. The designs
- * are shared out between two files, so that two workers have something to do.
+ * A random search quickly breaks every naive bundled design, for any seed, and shrinks the schedule to a small one. The
+ * designs are split between two files so that two workers can run them.
  */
 import { afterAll, describe, expect, test } from '@jest/globals';
 import {
@@ -17,11 +17,11 @@ import { scenarios } from '../../scenarios/index.ts';
 import { inShard } from '../support/shard.ts';
 import { SMALLEST } from './smallest-schedules.ts';
 
-/** `ORRERY_SEEDS=20` for a whole proof. */
+/** The number of seeds. Use `ORRERY_SEEDS=20` for a full validation. */
 const SEEDS = Number(process.env.ORRERY_SEEDS ?? 5);
-/** Of those, from how many the failure is made small as well, which takes most of the time. `ORRERY_SHRINK=20` for all. */
+/** The number of seeds whose failure is also shrunk, which takes most of the time. Use `ORRERY_SHRINK=20` for all. */
 const SHRUNK = Number(process.env.ORRERY_SHRINK ?? 1);
-/** What `orrery search` tries by default. */
+/** The default number of schedules of `orrery search`. */
 const MOST_SCHEDULES = 1_000;
 
 const naive = scenarios.flatMap((scenario) => {
@@ -31,7 +31,7 @@ const naive = scenarios.flatMap((scenario) => {
 
 interface Hunt {
   readonly schedules: number;
-  /** Until the first schedule that broke the property, without minimising. */
+  /** The time until the first schedule that violated the check, excluding shrinking. */
   readonly seconds: number;
   readonly found: boolean;
   readonly finding: Finding | undefined;
@@ -56,10 +56,10 @@ function minimised(scenario: Scenario, property: string, options: SearchOptions)
   return undefined;
 }
 
-/** The middle one; the lower of two. */
+/** Returns the median, or the lower of the two middle values. */
 const median = (values: readonly number[]): number => values.toSorted((a, b) => a - b)[(values.length - 1) >> 1] ?? NaN;
 
-/** Declares the tests of every second design, beginning with the first or the second. */
+/** Declares the tests for every second design, starting with the first or the second. */
 export function describeNaiveDesigns(half: 0 | 1): void {
   const table: string[] = [];
   afterAll(() => {

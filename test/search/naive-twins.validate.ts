@@ -11,7 +11,7 @@ import { inShard } from '../support/shard.ts';
 const SEED = 'twins';
 /** The default of `orrery search`. */
 const MOST_SCHEDULES = 1_000;
-/** The share of the pairs that claim `mixed` that is in the sample. */
+/** The sampled fraction of the pairs that claim the profile `mixed`. */
 const SAMPLED = 0.1;
 
 interface Pair {

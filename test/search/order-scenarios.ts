@@ -1,4 +1,4 @@
-/** Small scenarios in which the order of arrivals decides: for tests of exploration. */
+/** Small scenarios whose outcome depends on the order of arrivals, for testing order exploration. */
 import {
   always,
   constant,
@@ -22,7 +22,7 @@ interface Sink {
 const sink = () =>
   defineActor<number[], Sink>({ role: 'sink', init: () => [], on: { put: (state, n) => void state.push(n) } });
 
-/** Each of `senders` sends `count` messages at once: to one sink, or each to one of its own. */
+/** Each sender sends `count` messages simultaneously, to a shared sink or to its own. */
 export const sending = (options: {
   senders: number;
   count: number;
@@ -68,7 +68,7 @@ export const sending = (options: {
           ],
   });
 
-/** One message and one timer, due after 2 ms, reach the same node; the sender sends at the start. */
+/** A message sent at the start races with a timer that is due after 2 ms on the same node. */
 export const racing: Scenario = defineScenario({
   name: 'racing',
   question: 'Which comes first, the message or the timer?',
@@ -96,7 +96,7 @@ export const racing: Scenario = defineScenario({
   checks: () => [],
 });
 
-/** Nodes whose timers are due at these instants, ms; each node's own list. */
+/** Nodes with timers at the given times, in ms, with one list per node. */
 export const ticking = (nodes: readonly (readonly number[])[]): Scenario =>
   defineScenario({
     name: 'ticking',
@@ -182,7 +182,7 @@ interface Marked {
   mark(p: { by: string }): object;
 }
 
-/** Two clients mark a log twice each, one mark after the other: going wrong when the marks alternate, a bug of depth 3. */
+/** Two clients each append two marks to a log. The check fails if the marks alternate, which is a bug of depth 3. */
 export const alternation: Scenario = defineScenario({
   name: 'alternation',
   question: 'Do the marks of two clients alternate?',
@@ -235,7 +235,7 @@ interface Replica {
 
 const NO_INVERSION = 'no read goes back';
 
-/** A read that begins after another has returned the new value returns it too. */
+/** Once a read has returned the new value, every later read must return it too. */
 const noInversion: Check = {
   name: NO_INVERSION,
   kind: 'history',
@@ -271,8 +271,9 @@ const replica = defineActor<{ stored: Stored }, Replica>({
 });
 
 /**
- * A register over three replicas, majorities of two (Attiya, Bar-Noy, Dolev, 1995): one writer and two readers, the second of which
- * begins when the first has its answer. Without the write-back of reads, the second can read the old value after the new one.
+ * An ABD register with three replicas and quorums of two (Attiya, Bar-Noy, Dolev, 1995). It has one writer and two
+ * readers, and the second read starts when the first completes. Without write-back on reads, the second can return the
+ * old value after the new one.
  */
 export const quorumRegister: Scenario = defineScenario({
   name: 'quorum-register',

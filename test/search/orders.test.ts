@@ -17,7 +17,7 @@ import { alternation, lostUpdate, quorumRegister, racing, sending, ticking } fro
 
 const seed = 'orders';
 
-/** How many orders there are. */
+/** Counts the possible orders. */
 const count = (scenario: Scenario, rules: OrderOptions = {}, options: ExhaustiveOptions = { prune: false }): number => {
   const { runs, complete, violated } = exploreOrders(scenario, exhaustive(options), { seed, rules });
   expect({ complete, violated }).toEqual({ complete: true, violated: 0 });
@@ -27,7 +27,7 @@ const count = (scenario: Scenario, rules: OrderOptions = {}, options: Exhaustive
 describe('the number of orders', () => {
   const streams = { senders: 2, count: 3, transport: 'stream' } as const;
 
-  test('of two streams of three messages is 6 over 3', () => {
+  test('of two streams of three messages is 6 choose 3', () => {
     expect(count(sending({ ...streams, sinks: 'each' }))).toBe(20);
     expect(count(sending({ ...streams, sinks: 'one' }))).toBe(20);
   });
@@ -46,33 +46,33 @@ describe('the number of orders', () => {
     expect(count(sending({ ...three, transport: 'stream' }), { drops: 1, duplicates: 1 })).toBe(1);
   });
 
-  test('of two datagrams of which one may come twice is 2 + 2 · 3', () => {
+  test('of two datagrams of which one may be duplicated is 2 + 2 · 3', () => {
     expect(count(sending({ senders: 1, count: 2, transport: 'datagram', sinks: 'one' }), { duplicates: 1 })).toBe(8);
   });
 
-  test('of timers is one by the clock, 3 when nodes may be late, 3! when timers are free', () => {
+  test('of three timers is 1 in clock order, 3 if nodes may be late, and 3! if timers are unordered', () => {
     const timers = ticking([[1, 2], [3]]);
     expect(count(timers)).toBe(1);
     expect(count(timers, { timers: 'node' })).toBe(3);
     expect(count(timers, { timers: 'any' })).toBe(6);
   });
 
-  test('of timers due at one instant is free between nodes, and fixed on one node', () => {
+  test('of simultaneous timers is unconstrained across nodes, and fixed on one node', () => {
     expect(count(ticking([[1], [1], [1]]))).toBe(6);
     expect(count(ticking([[1, 1, 1]]))).toBe(1);
   });
 });
 
-describe('states that are the same', () => {
+describe('identical states', () => {
   test('are explored once: two independent streams make a grid of 3 × 3 decisions, each with one alternative', () => {
     const scenario = sending({ senders: 2, count: 3, transport: 'stream', sinks: 'each' });
     const { runs, states, complete } = exploreOrders(scenario, exhaustive(), { seed });
     expect({ runs, states, complete }).toEqual({ runs: 1 + 9, states: 9, complete: true });
   });
 
-  test('are none where the receiver sees every order', () => {
+  test('do not occur if one receiver sees every order', () => {
     const scenario = sending({ senders: 2, count: 3, transport: 'stream', sinks: 'one' });
-    // As many decisions as there are ways to have sent i and j messages, i and j below 3.
+    // There is one decision for each way to have delivered i and j messages, with i and j below 3.
     expect(exploreOrders(scenario, exhaustive(), { seed })).toMatchObject({ runs: 20, states: 19 });
   });
 
@@ -88,14 +88,14 @@ describe('states that are the same', () => {
   });
 });
 
-describe('progress', () => {
+describe('liveness', () => {
   const late = {
     ...lostUpdate,
     checks: () => [always('fine', () => true), eventually('never', () => false, { within: ms(1) })],
     expect: holds,
   };
 
-  test('is judged where it is asked for, and else the summary names what was left out', () => {
+  test('is checked on request, and otherwise the summary lists the skipped checks', () => {
     const safety = exploreOrders(late, exhaustive(), { seed });
     expect(safety).toMatchObject({ complete: true, violated: 0, safetyOnly: ['never'] });
     const everything = exploreOrders(late, exhaustive(), { seed, safetyOnly: false, minimiseRuns: 0 });
@@ -114,17 +114,17 @@ describe('time', () => {
     return found;
   };
 
-  test('stands still while messages arrive, and timers move it', () => {
+  test('stands still while messages arrive, and timers advance it', () => {
     expect(seen({})).toEqual(['message at 0, timer at 2000', 'timer at 2000, message at 2000']);
   });
 
-  test('lets no message come sooner or later than its bounds', () => {
+  test('keeps every message within its latency bounds', () => {
     expect(seen({ latency: { atMost: ms(1) } })).toEqual(['message at 0, timer at 2000']);
     expect(seen({ latency: { atLeast: ms(1), atMost: ms(1) } })).toEqual(['message at 1000, timer at 2000']);
     expect(seen({ latency: { atLeast: ms(3) } })).toEqual(['timer at 2000, message at 3000']);
   });
 
-  test('makes a timer late, never early, where nodes may be slow', () => {
+  test('makes a timer late, but never early, if nodes may be slow', () => {
     expect(seen({ timers: 'node', latency: { atLeast: ms(3) } })).toEqual([
       'timer at 2000, message at 3000',
       'message at 3000, timer at 3000',
@@ -144,7 +144,7 @@ describe('a run', () => {
     taken: fc.array(fc.nat(3), { maxLength: 40 }),
   });
 
-  test('whose director may decide nothing is the run without one', () => {
+  test('with a director that has no decisions equals an undirected run', () => {
     for (const scenario of [toyScenario, quorumRegister]) {
       const director = replayOrder({ ...orderRules({ choices: 0 }), taken: [] });
       const { digest, engine, operations } = run(scenario, { seed, director });
@@ -157,7 +157,7 @@ describe('a run', () => {
     }
   });
 
-  test('loses no message, and is the same on the recorded path, in any order', () => {
+  test('conserves messages and is the same when recorded, in any order', () => {
     fc.assert(
       fc.property(orders, ({ rules, taken }) => {
         const order = { ...orderRules(rules), taken };
@@ -171,13 +171,13 @@ describe('a run', () => {
     );
   });
 
-  test('refuses an order that is not its own', () => {
+  test('rejects an order that was recorded for another design', () => {
     const director = replayOrder({ ...orderRules(), taken: [0, 7] });
     expect(() => run(lostUpdate, { seed, director })).toThrow(SimulationError);
     expect(() => run(lostUpdate, { seed, director })).toThrow('decision 1 of the order takes alternative 7');
   });
 
-  test('has rules that make sense', () => {
+  test('rejects invalid ordering rules', () => {
     expect(() => orderRules({ latency: { atLeast: 5, atMost: 4 } })).toThrow(ConfigError);
     expect(() => orderRules({ drops: -1 })).toThrow('order.drops: got -1');
     expect(() => exhaustive({ runs: 0 })).toThrow('runs: got 0');
@@ -196,7 +196,7 @@ describe('exhaustive exploration', () => {
     });
   });
 
-  test('finds the read that goes back with a single deviation, and replays it', () => {
+  test('finds the read inversion with a single deviation, and replays it', () => {
     const { findings, runs } = exploreOrders(quorumRegister, exhaustive(), { seed, bail: true });
     const [finding] = findings as [OrderFinding];
     expect(runs).toBeLessThan(100);
@@ -206,14 +206,14 @@ describe('exhaustive exploration', () => {
     const { outcome, result } = replay(quorumRegister, repro);
     expect(outcome).toBe('identical');
     expect(result.order).toEqual(finding.order);
-    // Another design may not have what the order chooses, and says what it does all the same.
+    // A changed design may lack the recorded choices, and still replays to an outcome.
     const changed = { ...repro, params: { ...repro.params, writeBack: true } };
     expect(replay(quorumRegister, changed).outcome).toBe('passes now');
     const beyond = { ...repro, order: { ...finding.order, taken: finding.order.taken.map(() => 99) } };
     expect(replay(quorumRegister, beyond).outcome).toBe('passes now');
   });
 
-  test('finds none within two deviations when reads write back, and says that there are more orders', () => {
+  test('finds no inversion within two deviations if reads write back, and reports that it is incomplete', () => {
     const { violated, complete, ended, states } = exploreOrders(quorumRegister, exhaustive({ deviations: 2 }), {
       seed,
       params: { writeBack: true },
@@ -222,7 +222,7 @@ describe('exhaustive exploration', () => {
     expect(states).toBeGreaterThan(1_000);
   });
 
-  test('says when it ran out of runs, or of decisions', () => {
+  test('reports when it reaches the limit on runs or decisions', () => {
     expect(exploreOrders(lostUpdate, exhaustive({ runs: 5 }), { seed })).toMatchObject({
       runs: 5,
       complete: false,
@@ -234,14 +234,14 @@ describe('exhaustive exploration', () => {
     });
   });
 
-  test('is the same each time', () => {
+  test('is deterministic', () => {
     const explore = (): string => JSON.stringify(exploreOrders(lostUpdate, exhaustive(), { seed }));
     expect(explore()).toBe(explore());
   });
 });
 
 describe('random strategies', () => {
-  test('are the same each time, and others with another seed', () => {
+  test('are deterministic, and differ with another seed', () => {
     for (const strategy of [randomOrder({ runs: 20 }), pct({ runs: 20, depth: 3, steps: 7 })]) {
       const orders = (of: string): string =>
         JSON.stringify([...searchOrders(alternation, strategy, { seed: of })].map(({ order }) => order));
@@ -258,7 +258,7 @@ describe('random strategies', () => {
     { scenario: lostUpdate, depth: 2 },
     { scenario: alternation, depth: 3 },
   ])(
-    'PCT finds the bug of depth $depth at least as often as its bound says, and never with less depth',
+    'PCT finds the bug of depth $depth at least as often as its bound predicts, and never with a smaller depth',
     ({ scenario, depth }) => {
       const steps = 7;
       const found = exploreOrders(scenario, pct({ runs: 400, depth, steps }), { seed });
@@ -269,7 +269,7 @@ describe('random strategies', () => {
     },
   );
 
-  test('PCT puts losses anywhere', () => {
+  test('PCT can drop any of the messages', () => {
     const scenario = sending({ senders: 1, count: 3, transport: 'datagram', sinks: 'one' });
     const lost = new Set<string>();
     for (const { order } of searchOrders(scenario, pct({ runs: 60, depth: 1, steps: 3 }), {

@@ -18,7 +18,7 @@ import { anyFault } from '../faults/arbitraries.ts';
 const NODES = ['a', 'b', 'c'];
 
 describe('delta debugging', () => {
-  test('it finds exactly what is needed when everything else is ballast', () => {
+  test('it finds exactly the necessary elements if all others are irrelevant', () => {
     const cases = fc.tuple(
       fc.integer({ min: 0, max: 30 }),
       fc.array(fc.integer({ min: 0, max: 29 }), { maxLength: 4 }),
@@ -33,7 +33,7 @@ describe('delta debugging', () => {
     );
   });
 
-  test('what it leaves cannot lose any single element', () => {
+  test('its result is 1-minimal', () => {
     fc.assert(
       fc.property(
         fc.array(fc.array(fc.integer({ min: 0, max: 11 }), { minLength: 1, maxLength: 3 }), {
@@ -52,7 +52,7 @@ describe('delta debugging', () => {
     );
   });
 
-  test('halving finds the least number of a monotone predicate, given tries enough', () => {
+  test('binary search finds the smallest number that satisfies a monotonic predicate, given enough tries', () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 1_000 }), fc.integer({ min: 1, max: 1_000 }), (low, wanted) => {
         const high = Math.max(low, wanted) + 1_000;
@@ -65,7 +65,7 @@ describe('delta debugging', () => {
 describe('weaker faults', () => {
   const read = (fault: Record<string, unknown>): Fault => parseFault({ ...fault, id: 'F1' }, 'fault');
 
-  test('every weaker form is a fault that can be read, of the same id, no longer and no earlier', () => {
+  test('every weaker form is a valid fault with the same id, and is neither longer nor earlier', () => {
     fc.assert(
       fc.property(anyFault, (json) => {
         const fault = read(json);
@@ -92,13 +92,13 @@ describe('weaker faults', () => {
         { weight: 1, of: { kind: 'exponential', mean: '1us' } },
       ],
     },
-  ])('a $kind law is not weakened so far that rounding breaks it', (extra) => {
+  ])('a $kind distribution is not weakened so far that rounding makes it invalid', (extra) => {
     const delayed = read({ kind: 'link-delay', at: 0, from: ['a'], to: ['b'], extra });
     const weaker = weakerThan(delayed, NODES).map((fault) => parseFault(faultJson(fault), 'weaker'));
     expect(weaker).toHaveLength(1);
   });
 
-  test('weakening comes to an end, whichever step is taken', () => {
+  test('weakening terminates, whichever steps are taken', () => {
     fc.assert(
       fc.property(anyFault, fc.infiniteStream(fc.nat()), (json, choices) => {
         let fault: Fault | undefined = read(json);
@@ -114,7 +114,7 @@ describe('weaker faults', () => {
     );
   });
 
-  test('a cut becomes one way, then loss, then delay', () => {
+  test('a partition becomes one-way, then loss, then delay', () => {
     const cut = partition({ id: 'F1', at: '1s', for: '1s', groups: [['a'], ['b', 'c']] });
     const oneWay = weakerThan(cut, NODES)[0] as Fault;
     expect(oneWay).toMatchObject({ kind: 'partition-one-way', from: ['a'], to: ['b', 'c'] });
@@ -125,7 +125,7 @@ describe('weaker faults', () => {
 });
 
 describe('a schedule in a smaller world', () => {
-  test('faults lose the nodes that are gone, and go when they have none left', () => {
+  test('faults lose their removed targets, and are dropped if none is left', () => {
     const planned = schedule([
       partition({ at: '1s', for: '1s', groups: [['a', 'b'], ['c']] }),
       partition({ at: '2s', for: '1s', groups: [['a'], ['b']] }),
@@ -158,14 +158,14 @@ describe('a quorum core heals and the rest stays broken', () => {
     freezeOutsideCore(planned, topology, {}, new RandomStream('s', `${k}`)),
   );
 
-  test('only faults that can be put down to a minority of each role, and to no client, stay', () => {
+  test('only faults that affect a minority of each role, and no client, become permanent', () => {
     const stayed = new Set(frozen.flatMap((faults) => faults.flatMap(({ id, stays }) => (stays === true ? [id] : []))));
     expect([...stayed].sort()).toEqual(['F1', 'F2']);
     expect(frozen.some((faults) => faults.every(({ stays }) => stays === undefined))).toBe(true);
     expect(coverOf(planned[2] as Fault, topology.nodes)).toEqual(['replica1', 'replica2', 'replica3']);
   });
 
-  test('the run counts as healed when the faults without the mark have ended', () => {
+  test('the run counts as healed when the temporary faults have ended', () => {
     const staying = frozen.find((faults) => faults[0]?.stays === true) ?? [];
     expect(staying[0]).toMatchObject({ id: 'F1', stays: true });
     expect(staying[0]).not.toHaveProperty('for');
@@ -173,7 +173,7 @@ describe('a quorum core heals and the rest stays broken', () => {
     expect(healedAt(staying.slice(0, 1), topology.end)).toBe(1_000_000);
   });
 
-  test('limits on how many may be down are kept', () => {
+  test('the limit on nodes that are down is respected', () => {
     for (const faults of Array.from({ length: 20 }, (_, k) =>
       freezeOutsideCore(planned, topology, { maxConcurrentDown: 0 }, new RandomStream('s', `${k}`)),
     )) {
@@ -181,14 +181,14 @@ describe('a quorum core heals and the rest stays broken', () => {
     }
   });
 
-  test('kinds that must heal do', () => {
+  test('fault kinds in mustHeal never become permanent', () => {
     const kinds = Array.from({ length: 40 }, (_, k) =>
       freezeOutsideCore(planned, topology, { mustHeal: ['isolate'] }, new RandomStream('s', `${k}`)),
     ).flatMap((faults) => faults.flatMap(({ kind, stays }) => (stays === true ? [kind] : [])));
     expect(new Set(kinds)).toEqual(new Set(['crash']));
   });
 
-  test('a schedule with faults that stay reads back from JSON; with `for` it is refused', () => {
+  test('a schedule with permanent faults survives a JSON round trip, and is rejected if they have `for`', () => {
     const staying = frozen.find((faults) => faults !== planned) ?? [];
     expect(parseSchedule(JSON.parse(JSON.stringify(scheduleJson(staying))))).toEqual(staying);
     expect(() => parseSchedule([{ kind: 'isolate', node: 'a', at: '1s', for: '1s', stays: true }])).toThrow(

@@ -55,7 +55,7 @@ const outcomes = (scenario: Scenario, options: Partial<ExploreOptions>): SearchO
 ];
 
 describe('searching schedules', () => {
-  test('each outcome can be made again from its schedule and its seed alone', () => {
+  test('each outcome can be reproduced from its schedule and seed alone', () => {
     for (const outcome of outcomes(pair, {})) {
       const result = run(pair, {
         seed: outcome.seed,
@@ -66,21 +66,21 @@ describe('searching schedules', () => {
     }
   });
 
-  test('shards are the parts of the whole: which run is which depends on its index alone', () => {
+  test('shards add up to the whole search, because a run depends only on its index', () => {
     const whole = outcomes(pair, {});
     const shards = [0, 1, 2].flatMap((from) => outcomes(pair, { from, step: 3, count: 4 }));
     expect(shards.sort((a, b) => a.index - b.index)).toEqual(whole);
     expect(new Set(whole.map(({ digest }) => digest)).size).toBeGreaterThan(8);
   });
 
-  test('it ends when it is told to, and refuses nonsense', () => {
+  test('it stops on request, and rejects invalid options', () => {
     let asked = 0;
     expect([...searchSchedules(pair, { seed: 'seed', profile: mixed }, () => ++asked > 5)]).toHaveLength(5);
     expect(() => [...searchSchedules(pair, { seed: '', profile: mixed, count: 1 })]).toThrow(/seed/);
     expect(() => [...searchSchedules(pair, { seed: 'seed', profile: mixed, from: -1 })]).toThrow(/from/);
   });
 
-  test('some schedules leave a minority broken for good, and recovery is owed all the same', () => {
+  test('some schedules leave a minority permanently broken, and recovery is still required', () => {
     const many = outcomes(pair, { count: 40, profile: profileNamed('crashes') });
     const staying = many.filter(({ schedule }) => schedule.some(({ stays }) => stays === true));
     expect(staying.length).toBeGreaterThan(5);
@@ -95,7 +95,7 @@ describe('searching schedules', () => {
     ).toEqual([]);
   });
 
-  test('an unrestricted profile judges safety only', () => {
+  test('an unrestricted profile checks only safety', () => {
     expect(new SearchSpace(pair, { seed: 'seed', profile: profileNamed('safety') }).safetyOnly).toBe(true);
     const unjudged = outcomes(toyScenario, { profile: profileNamed('safety'), count: 8, params: { gap: '200ms' } });
     for (const { status, violated, undecided } of unjudged)
@@ -108,7 +108,7 @@ describe('searching schedules', () => {
   });
 });
 
-/** Schedules until the first finding, with its size, in one search from nothing. */
+/** Searches until the first finding, and returns it with the number of schedules tried. */
 function firstFinding(
   scenario: Scenario,
   profile: NemesisProfile,
@@ -125,7 +125,7 @@ function firstFinding(
   return { tried, finding: undefined };
 }
 
-describe('naive designs are found out from nothing (the larger ones in naive-designs.validate.ts)', () => {
+describe('a random search breaks naive designs (naive-designs.validate.ts has the larger ones)', () => {
   test.each([
     { scenario: canary, profile: mixed, property: 'no acknowledged write is lost', most: 1, smallest: 0 },
     {
@@ -159,7 +159,7 @@ describe('a whole search', () => {
   const options: ExploreOptions = { seed: 'whole', profile: profileNamed('zones'), count: 12, futures: 2 };
   const { summary, events } = explored(pair, options);
 
-  test('failures that are the same are one finding, counted; it carries table, future and repro', () => {
+  test('duplicate failures are counted in one finding, which has a necessity table, inevitability and a repro', () => {
     expect(summary.violated).toBeGreaterThan(summary.findings.length);
     const finding = summary.findings.find(({ property }) => property === BOTH_DOWN) as Finding;
     expect(finding.schedule).toHaveLength(1);
@@ -173,7 +173,7 @@ describe('a whole search', () => {
     );
   });
 
-  test('it says what it has not exercised', () => {
+  test('it reports its coverage gaps', () => {
     expect(summary.reach).toEqual({ server: ['zone'] });
     expect(summary.coverage.phases['server']).toMatchObject({ young: expect.any(Number), old: expect.any(Number) });
     const cells = unexercised({ ...summary.coverage, cells: {} }, { server: ['zone', 'disk'] });
@@ -184,7 +184,7 @@ describe('a whole search', () => {
     ).toEqual(['never']);
   });
 
-  test('the summaries of two shards merge into that of the whole, but for what one shard can know', () => {
+  test('the summaries of two shards merge into that of the whole search, apart from shard-local data', () => {
     const [even, odd] = [0, 1].map((from) => explored(pair, { ...options, from, step: 2, count: 6 }).summary) as [
       SearchSummary,
       SearchSummary,
@@ -220,7 +220,7 @@ describe('coverage', () => {
     mixes: by(fc.record({ runs: n, begun: n, ok: n })),
   });
 
-  test('merging is associative and commutative, and nothing changes nothing', () => {
+  test('merging is associative and commutative, with the empty coverage as identity', () => {
     fc.assert(
       fc.property(coverage, coverage, coverage, (a, b, c) => {
         expect(mergeCoverage(mergeCoverage(a, b), c)).toEqual(mergeCoverage(a, mergeCoverage(b, c)));
@@ -230,7 +230,7 @@ describe('coverage', () => {
     );
   });
 
-  test('every kind of fault belongs to a family, and every profile draws only its own', () => {
+  test('every fault kind belongs to a family, and every profile generates only its own families', () => {
     for (const kind of FAULT_KINDS) expect(FAULT_FAMILIES).toContain(familyOf({ kind }));
     for (const profile of Object.values(PROFILES)) {
       for (const { schedule } of outcomes(pair, { profile, count: 6 })) {

@@ -1,6 +1,8 @@
-/** What searches of the naive designs are held to. */
+/** The expected shrinking results for the naive designs. */
 
-/** The smallest schedules known to break a design, in faults, by property. The canary breaks with nothing at all. */
+/**
+ * The number of faults in the smallest known failing schedule, by design and check. The canary fails without any fault.
+ */
 export const SMALLEST: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'asymmetric-partition': { 'no acknowledged write is lost': 1 },
   'bad-release': { 'a bad version spoils at most one answer in a hundred': 0 },

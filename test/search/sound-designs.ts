@@ -1,6 +1,6 @@
 /**
- * Every sound bundled design holds under random schedules of each profile that it claims to withstand. Four schedules of each
- * here; `npm run bench:survival` runs as many as one likes, and leaves in bench/survival.json what came of it.
+ * Every correct bundled design holds under random schedules of each profile that it claims to withstand. This runs four
+ * schedules per profile. `npm run bench:survival` runs any number, and writes the results to bench/survival.json.
  */
 import { afterAll, describe, expect, test } from '@jest/globals';
 import { nemesisOf, readParams, searchSchedules } from '../../sim/index.ts';
@@ -14,7 +14,7 @@ if (!Number.isSafeInteger(SCHEDULES) || SCHEDULES < 1)
 
 const sound = scenarios.filter((scenario) => scenario.expect(readParams(scenario.params)).kind === 'holds');
 
-/** Every other design: what runs all of them takes so long that it is two files, for two cores. */
+/** Declares the tests for every second design. The suite is slow, so it is split into two files for two cores. */
 export function describeSoundDesigns(half: 0 | 1): void {
   const table: string[] = [];
   afterAll(() => console.log(['design | profile | schedules | held | virtual hours | events', ...table].join('\n')));

@@ -1,4 +1,4 @@
-/** Designs for tests of the search, as small as can be: what breaks them is known exactly. */
+/** Minimal designs for testing the search, whose failure conditions are known exactly. */
 import {
   count,
   defineActor,
@@ -27,7 +27,7 @@ const idle = defineActor<{ beats: number }, Record<never, never>>({
 
 const down = (view: RunView, id: string): boolean => ['crashed', 'restarting', 'gone'].includes(view.node(id).status);
 
-/** Violated once `bad` is true; else undecided when `open` is true at the end. */
+/** Creates a check that is violated once `bad` is true, and otherwise undecided if `open` is true at the end. */
 function watched(name: string, bad: (view: RunView) => boolean, open: (view: RunView) => boolean = () => false): Check {
   return {
     name,
@@ -50,7 +50,7 @@ function watched(name: string, bad: (view: RunView) => boolean, open: (view: Run
   };
 }
 
-/** Breaks when n1 and n2 are down at the same time; breaks otherwise when n1 is down without n2 after the eighth second. */
+/** One check fails if n1 and n2 are down together. The other fails if n1 is down without n2 after 8 s. */
 export const BOTH_DOWN = 'n1 and n2 are never down together';
 export const ALONE = 'n1 is not down alone late';
 
@@ -76,8 +76,7 @@ export const pair: Scenario = defineScenario({
 });
 
 /**
- * Breaks when n1 and n2 are down together and luck is bad, which it is for most seeds; under `seed`, where it is good, two more nodes
- * have to be down as well.
+ * For most seeds, this fails if n1 and n2 are down together. With the seed `seed`, two more nodes must be down as well.
  */
 export const unlucky: Scenario = defineScenario({
   name: 'unlucky',

@@ -1,4 +1,4 @@
-/** Runs that differ from the plain one in one respect: another future, no noise, operations withheld. */
+/** Variations of a run: reseeding, fixed latencies and limits on operations. */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { parseRepro, replay, reproOf, run, s, type RunOptions, type RunResult } from '../../sim/index.ts';
@@ -12,8 +12,8 @@ const leaseDrift = designOf(leaseDriftDesigns, 'lease-drift');
 const toy = (options: Omit<RunOptions, 'seed'> = {}): RunResult => run(toyScenario, { seed: 'seed', ...options });
 const before = ({ operations }: RunResult, at: number) => operations.filter(({ completedAt }) => completedAt < at);
 
-describe('drawing the future again', () => {
-  test('the past stays, the future is another one, and each salt has its own', () => {
+describe('reseeding a run', () => {
+  test('keeps the past, and gives a different future for each salt', () => {
     const plain = run(leaseDrift, { seed: 'seed' });
     const at = s(6);
     const [one, again, two] = [1, 1, 2].map((salt) => run(leaseDrift, { seed: 'seed', redraw: { at, salt } })) as [
@@ -29,7 +29,7 @@ describe('drawing the future again', () => {
     expect(one.seed).toBe('seed');
   });
 
-  test('redrawn at the very end nothing changes but the event itself', () => {
+  test('at the very end changes nothing but the reseeding event itself', () => {
     const plain = toy();
     const late = toy({ redraw: { at: s(10), salt: 1 } });
     expect(late.operations).toEqual(plain.operations);
@@ -37,7 +37,7 @@ describe('drawing the future again', () => {
   });
 });
 
-describe('latencies without noise', () => {
+describe('latencies without jitter', () => {
   test('every round trip takes the same time', () => {
     const times = (result: RunResult): Set<number> =>
       new Set(result.operations.filter(({ outcome }) => outcome === 'ok').map((op) => op.completedAt - op.invokedAt));
@@ -46,8 +46,8 @@ describe('latencies without noise', () => {
   });
 });
 
-describe('operations withheld', () => {
-  test('none begins at or after the instant, and those before are as they were', () => {
+describe('operation limits', () => {
+  test('no operation starts at or after the cut-off, and earlier ones are unchanged', () => {
     const plain = run(canary, { seed: 'seed' });
     fc.assert(
       fc.property(fc.integer({ min: 0, max: s(5) }), (instant) => {
@@ -60,7 +60,7 @@ describe('operations withheld', () => {
     );
   });
 
-  test('a client that may begin none is silent, and nobody else notices', () => {
+  test('a client with a limit of 0 is silent, and the others are unaffected', () => {
     const plain = run(canary, { seed: 'seed' });
     const less = run(canary, { seed: 'seed', operations: { perClient: { c2: 0, c1: 3 } } });
     const begun = (result: RunResult, client: string) =>
@@ -70,7 +70,7 @@ describe('operations withheld', () => {
     expect(begun(less, 'c3')).toEqual(begun(plain, 'c3'));
   });
 
-  test('the recorded path does exactly the same', () => {
+  test('a recorded run behaves identically', () => {
     for (const scenario of [canary, toyScenario]) {
       const options: RunOptions = {
         seed: 'seed',
@@ -81,7 +81,7 @@ describe('operations withheld', () => {
     }
   });
 
-  test('a repro carries it: the replay is identical', () => {
+  test('a repro stores them, and replays identically', () => {
     const options: RunOptions = { seed: 'seed', operations: { before: s(2), perClient: { c1: 5 } }, noise: 'nominal' };
     const repro = parseRepro(JSON.parse(JSON.stringify(reproOf(run(canary, options)))));
     expect(repro).toMatchObject({ noise: 'nominal', limited: { before: s(2), perClient: { c1: 5 } } });

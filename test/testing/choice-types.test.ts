@@ -1,4 +1,4 @@
-/** What the compiler knows of a choice. Most of each test is that it compiles: `npm run types` reads this file. */
+/** The inferred type of a `choice` parameter. These are mainly compile-time tests, which `npm run types` checks. */
 import { describe, expect, test } from '@jest/globals';
 import {
   always,
@@ -13,10 +13,10 @@ import {
   type Param,
 } from '../../sim/index.ts';
 
-describe('a choice among parameters', () => {
+describe('a choice parameter', () => {
   type Mode = 'fast' | 'slow';
 
-  test('is one of its words in every function of a scenario', () => {
+  test('has the union type of its values in every function of a scenario', () => {
     const scenario = defineScenario({
       name: 'choosy',
       question: 'Is the mode a word of the choice?',
@@ -37,14 +37,14 @@ describe('a choice among parameters', () => {
     expect(run(scenario, { seed: 'a', params: { mode: 'slow' } }).status).toBe('held');
   });
 
-  test('is one of its words when parameters are read, alone, and where more words are allowed', () => {
+  test('has the union type in readParams, on its own, and where a wider type is expected', () => {
     const mode: Mode = readParams({ mode: choice('fast', ['fast', 'slow']) }).mode;
     const alone: Param<Mode> = choice('fast', ['fast', 'slow']);
     const wider: Param<Mode | 'off'> = choice<Mode | 'off'>('fast', ['fast', 'slow']);
     expect([mode, alone.default, wider.default]).toEqual(['fast', 'fast', 'fast']);
   });
 
-  test('is a text when its words are not known to the compiler', () => {
+  test('is a string if its values are not known at compile time', () => {
     const words: readonly string[] = ['fast', 'slow'];
     const { mode } = readParams({ mode: choice('fast', words) });
     // @ts-expect-error -- any text

@@ -1,4 +1,4 @@
-/** What the compiler lets options be that are distributions. `npm run types` reads this file. */
+/** The types of options that take a distribution. `npm run types` checks this file. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
@@ -6,7 +6,7 @@ import { always, defineScenario, holds, ms, run, type Distribution } from '../..
 import { kvStore, type KvClientOptions, type LogConsumerOptions } from '../../models/index.ts';
 
 describe('an option that is a distribution', () => {
-  test('takes a bare duration, in the network, on nodes and in models', () => {
+  test('accepts a plain duration, in the network, on nodes and in models', () => {
     const scenario = defineScenario({
       name: 'constant-delays',
       question: 'Does everything take as long as it is told to?',
@@ -27,7 +27,7 @@ describe('an option that is a distribution', () => {
     expect([think, work] satisfies Distribution[]).toEqual(['5ms', 5_000]);
   });
 
-  test('is declared as one everywhere', () => {
+  test('has the type Distribution everywhere', () => {
     const narrow = ['models', 'sim/world'].flatMap((room) =>
       readdirSync(room, { recursive: true, encoding: 'utf8' })
         .filter((path) => path.endsWith('.ts'))

@@ -1,6 +1,6 @@
 /**
- * What the compiler makes of `orrery/testing` beside packages that are not installed here: another copy of fast-check, and Vitest.
- * Most of each test is that it compiles: `npm run types` reads this file.
+ * Tests the types of `orrery/testing` with packages that are not installed here: a second copy of fast-check, and
+ * Vitest. These are mainly compile-time tests, which `npm run types` checks.
  */
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -8,7 +8,7 @@ import { run, type RunResult } from '../../sim/index.ts';
 import { orreryMatchers, seeds, workloads, type PlannedOperation } from '../../sim/testing/index.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 
-/** A class of another copy of fast-check: its private field makes it a type that nothing else is. */
+/** A class from another copy of fast-check. Its private field makes it incompatible with any other type. */
 declare class TheirStream<T> {
   private readonly g: IterableIterator<T>;
 }
@@ -23,7 +23,7 @@ declare class TheirArbitrary<T> {
 const drawn = <T>(arbitrary: TheirArbitrary<T>): T => fc.sample(arbitrary as unknown as fc.Arbitrary<T>, 1)[0] as T;
 
 describe('arbitraries', () => {
-  test('go into another copy of fast-check and keep the type of what they draw', () => {
+  test('are accepted by another copy of fast-check, and keep their value type', () => {
     const seed: string = drawn(seeds());
     const planned: readonly PlannedOperation[] = drawn(workloads());
     const length: number = drawn(workloads().map((operations) => operations.length));
@@ -37,7 +37,7 @@ describe('arbitraries', () => {
     ]);
   });
 
-  test('would not go there as what fast-check itself makes', () => {
+  test('from fast-check itself would not be accepted there', () => {
     // @ts-expect-error -- another copy's classes
     expect(typeof drawn(fc.string())).toBe('string');
   });
@@ -47,7 +47,7 @@ describe('matchers', () => {
   expect.extend(orreryMatchers);
   const result = run(toyScenario, { seed: 'a' });
 
-  test('are there for Vitest, which takes its assertions from Chai', () => {
+  test('are declared for Vitest, which takes its assertions from Chai', () => {
     const vitest: { [K in keyof Chai.Assertion]: Chai.Assertion[K] } = expect(result);
     vitest.toHold({ scenario: 'toy.ts' });
     vitest.toBeIdenticalTo(result);
@@ -55,7 +55,7 @@ describe('matchers', () => {
     expect(() => vitest.toBeIdenticalTo('a')).toThrow('expected the result of a run');
   });
 
-  test('are there for the globals of @types/jest', () => {
+  test('are declared for the globals of @types/jest', () => {
     const global: jest.Matchers<void, RunResult> = expect(result);
     global.toHold({ exercised: false });
     // @ts-expect-error -- no such option

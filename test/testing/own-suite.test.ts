@@ -1,7 +1,7 @@
 /**
- * The example project, run as its owner runs it: a folder of its own, its own Jest, and `orrery` found by its name and through its
- * doors. Nothing is installed: the packages are links to this checkout's, but for fast-check, of which the project has a copy of its own,
- * as beside any linked folder.
+ * Runs the example project as a user would: in its own folder, with its own Jest, importing `orrery` by package name.
+ * Nothing is installed. The packages are links into this checkout, except that the project has its own copy of
+ * fast-check, as with any linked package.
  */
 import { spawnSync } from 'node:child_process';
 import {
@@ -37,14 +37,14 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(project, { recursive: true, force: true }));
 
-/** Under another version: the compiler takes two copies of the same one for one. */
+/** Copies fast-check under another version number, because the compiler deduplicates copies of the same version. */
 function copyFastCheck(to: string): void {
   cpSync(join(ROOT, 'node_modules/fast-check'), to, { recursive: true });
   const manifest = join(to, 'package.json');
   writeFileSync(manifest, JSON.stringify({ ...JSON.parse(readFileSync(manifest, 'utf8')), version: '4.0.0' }));
 }
 
-/** What the project's own `npm test` says. */
+/** Returns the output of the project's `npm test`. */
 function npmTest(): string {
   const jest = ['--experimental-vm-modules', 'node_modules/jest/bin/jest.js', '--runInBand', '--verbose'];
   const { stderr } = spawnSync(
@@ -74,7 +74,7 @@ test('the hasty store is linearizable', () => {
 });
 `;
 
-describe('a project of its own', () => {
+describe('a user’s project', () => {
   test('compiles', () => {
     const compiler = [join(ROOT, 'node_modules/typescript/bin/tsc'), '--noEmit'];
     const { stdout, status } = spawnSync(process.execPath, compiler, { cwd: project, encoding: 'utf8' });
@@ -82,12 +82,12 @@ describe('a project of its own', () => {
     expect(status).toBe(0);
   });
 
-  test('holds its sound design to its promise under random schedules', () => {
+  test('passes its correct design under random schedules', () => {
     expect(told).toContain('PASS ./store.test.ts');
     expect(told).toContain('✓ the store is linearizable and comes back, whatever breaks');
   });
 
-  test('is told of a naive design what broke, the shrunk schedule, the seed and the command that shows it again', () => {
+  test('reports a naive design’s violation with the shrunk schedule, the seed and the replay command', () => {
     expect(told).toContain('FAIL ./hasty.test.ts');
     expect(told).toContain('hasty-store does not hold: linearizable register');
     expect(told).toMatch(/violated: linearizable register\n\s+\S/);
@@ -99,7 +99,7 @@ describe('a project of its own', () => {
     expect(parseSchedule(JSON.parse(schedule))).toHaveLength(1);
   });
 
-  test('can paste that command, and sees the same failure', () => {
+  test('reproduces the failure with that command', () => {
     const [, words = ''] = /Replay: orrery (.*)/.exec(told) ?? [];
     const { stdout, status } = spawnSync(
       'sh',

@@ -41,7 +41,7 @@ import { toyScenario } from '../support/toy-scenario.ts';
 
 expect.extend(orreryMatchers);
 
-/** Three nodes that do nothing but live. */
+/** A scenario with three idle nodes. */
 const idle = (nemesis: { profiles?: readonly string[]; limits?: NemesisLimits } = {}): Scenario =>
   defineScenario({
     name: 'idle',
@@ -65,7 +65,7 @@ const idle = (nemesis: { profiles?: readonly string[]; limits?: NemesisLimits } 
     expect: holds(),
   });
 
-/** The counterexample that remains when `fails` is made smaller and smaller. */
+/** Returns the shrunk counterexample for `fails`. */
 function shrunk<T>(arbitrary: fc.Arbitrary<T>, fails: (value: T) => boolean, seed = 1): T {
   const outcome = fc.check(
     fc.property(arbitrary, (value) => !fails(value)),
@@ -76,7 +76,7 @@ function shrunk<T>(arbitrary: fc.Arbitrary<T>, fails: (value: T) => boolean, see
 }
 
 describe('a scenario as the nemesis sees it', () => {
-  test('has its nodes with role and place, and the length of its run', () => {
+  test('has its nodes with role, zone and region, and the duration of its run', () => {
     const nodes = [
       { id: 'server', role: 'server', zone: 'zone-1', region: 'region-1' },
       { id: 'client', role: 'client', zone: 'zone-1', region: 'region-1' },
@@ -88,14 +88,14 @@ describe('a scenario as the nemesis sees it', () => {
     expect(topologyOf(idle(), { nodes: 5 }).nodes).toHaveLength(5);
   });
 
-  test('heals early enough for the recovery that is owed to be seen', () => {
+  test('heals early enough to observe the required recovery', () => {
     const { draw, profiles, topology } = nemesisOf(toyScenario);
     for (const profile of profiles) {
       for (let k = 0; k < 20; k++) expect(healedAt(draw(profile, 's', k), topology.end)).toBeLessThanOrEqual(s(6.75));
     }
   });
 
-  test('covers every profile that heals unless it says otherwise, and says who may be hit by its own limits', () => {
+  test('uses every healing profile by default, and its own limits restrict the targets', () => {
     const names = (scenario: Scenario) => nemesisOf(scenario).profiles.map(({ name }) => name);
     expect(names(idle())).toEqual(expect.arrayContaining(['crashes', 'partitions', 'clocks', 'mixed']));
     expect(names(idle())).not.toContain('safety');
@@ -108,14 +108,14 @@ describe('a scenario as the nemesis sees it', () => {
 describe('arbitrary fault schedules', () => {
   const planned = faultSchedules(idle());
 
-  test('are schedules that the scenario can be run under', () => {
+  test('are valid schedules for the scenario', () => {
     fc.assert(
       fc.property(planned, seeds(), (faults, seed) => expect(run(idle(), { faults, seed })).toHold()),
       { numRuns: 50 },
     );
   });
 
-  test('shrink to the faults that matter, which keep their ids', () => {
+  test('shrink to the necessary faults, which keep their ids', () => {
     const crashes = (faults: FaultSchedule) => faults.filter(({ kind }) => kind === 'crash').length >= 2;
     const least = shrunk(faultSchedules(idle(), { profile: 'crashes' }), crashes);
     expect(least.map(({ kind }) => kind)).toEqual(['crash', 'crash']);
@@ -124,7 +124,7 @@ describe('arbitrary fault schedules', () => {
     expect(first.id).not.toBe(second.id);
   });
 
-  test('shrink to short faults and mild ones', () => {
+  test('shrink to short, mild faults', () => {
     const lossy = (faults: FaultSchedule) => faults.some((fault) => fault.kind === 'loss' && fault.probability > 0.1);
     const [fault, ...rest] = shrunk(faultSchedules(idle(), { profile: 'network' }), lossy);
     expect(rest).toEqual([]);
@@ -132,7 +132,7 @@ describe('arbitrary fault schedules', () => {
     expect((fault as { probability: number }).probability).toBeLessThanOrEqual(0.25);
   });
 
-  test('go on shrinking from an example of one’s own, and every smaller one can be read', () => {
+  test('shrink a custom example, and every shrunk schedule is valid', () => {
     const own = parseSchedule([
       { kind: 'correlated', nodes: ['n1', 'n2', 'n3'], at: '1s', for: '1s', stagger: '400ms' },
       { kind: 'crash-loop', node: 'n1', at: '2s', for: '3s', every: '1s', down: '200ms' },
@@ -149,14 +149,14 @@ describe('arbitrary fault schedules', () => {
     }
   });
 
-  test('need a profile that exists, and one at all', () => {
+  test('reject an unknown profile, and a scenario without profiles', () => {
     expect(() => faultSchedules(idle(), { profile: 'partition' })).toThrow('did you mean "partitions"?');
-    expect(() => faultSchedules(idle({ profiles: [] }))).toThrow('because scenario idle covers none');
+    expect(() => faultSchedules(idle({ profiles: [] }))).toThrow('because scenario idle lists none');
   });
 });
 
 describe('other arbitraries', () => {
-  test('parameters keep to their bounds and leave out what the scenario refuses', () => {
+  test('parameters stay within their bounds and exclude values that the scenario rejects', () => {
     const seen = fc.sample(scenarioParams(idle(), { mode: 'b' }), { numRuns: 300, seed: 1 });
     for (const params of seen) {
       expect(params).toMatchObject({ mode: 'b' });
@@ -169,19 +169,19 @@ describe('other arbitraries', () => {
     expect(new Set(fc.sample(scenarioParams(idle()), 50).map((params) => params['mode'])).size).toBe(3);
   });
 
-  test('parameters shrink to the defaults that do not matter', () => {
+  test('irrelevant parameters shrink to their defaults', () => {
     const least = shrunk(scenarioParams(idle()), ({ mode }) => mode === 'c');
     expect(least).toEqual({ nodes: 3, ratio: 0.5, wait: 20_000, mode: 'c', loud: false });
   });
 
-  test('whole runs can be drawn: parameters, and the faults and the seed that go with them', () => {
+  test('whole runs can be generated, with parameters and matching faults and seed', () => {
     fc.assert(
       fc.property(scenarioRuns(idle()), (options) => expect(run(idle(), options)).toHold()),
       { numRuns: 50 },
     );
   });
 
-  test('seeds are texts and shrink to short ones', () => {
+  test('seeds are strings and shrink to short ones', () => {
     expect(shrunk(seeds(), (seed) => seed.length > 2)).toHaveLength(3);
     expect(seeds().canShrinkWithoutContext('zz')).toBe(true);
     expect(seeds().canShrinkWithoutContext('Z!')).toBe(false);
@@ -198,7 +198,7 @@ describe('other arbitraries', () => {
 });
 
 describe('workloads', () => {
-  test('are recordings: in order of time, with the keys and names asked for', () => {
+  test('are in time order and use the given keys and names', () => {
     fc.assert(
       fc.property(workloads({ within: '2s', operations: 9, keys: ['a'], names: ['add', 'get'] }), (planned) => {
         expect(planned.length).toBeGreaterThan(0);
@@ -260,12 +260,12 @@ describe('workloads', () => {
     [{ operations: 0 }, 'workloads.operations: got 0'],
     [{ keys: [] }, 'workloads.keys: got []'],
     [{ names: [] }, 'workloads.names: got []'],
-  ])('refuse %j', (options, message) => {
+  ])('reject %j', (options, message) => {
     expect(() => workloads(options)).toThrow(message);
   });
 });
 
-describe('expectations of runs', () => {
+describe('matchers for runs', () => {
   const low = { seed: 'a', params: { limit: 50, gap: '20ms' } };
   const messageOf = (check: () => void): string => {
     try {
@@ -276,14 +276,14 @@ describe('expectations of runs', () => {
     throw new Error('the expectation was met');
   };
 
-  test('a run holds when every promise was kept', () => {
+  test('a run holds if every check held', () => {
     const held = run(toyScenario, { seed: 'a' });
     expect(held).toHold();
     expect(held).not.toViolate();
     expect(messageOf(() => expect(held).not.toHold())).toContain('toy holds, and was expected not to');
   });
 
-  test('what should happen sometimes is judged on request only', () => {
+  test('sometimes checks count only on request', () => {
     const early = parseSchedule([{ kind: 'crash', node: 'server', at: 0, for: '9s' }]);
     const still = { ...run(toyScenario, { seed: 'a', faults: early }), verdicts: [] };
     const never = { check: 'a failover', kind: 'sometimes', status: 'violated', message: 'it never happened' } as const;
@@ -291,7 +291,7 @@ describe('expectations of runs', () => {
     expect({ ...still, verdicts: [never] }).not.toHold({ exercised: true });
   });
 
-  test('progress is owed once every fault has healed, and a verdict that nobody can give is not kept', () => {
+  test('liveness counts only if every fault has healed, and an undecided check does not hold', () => {
     const base = run(toyScenario, { seed: 'a', faults: [] });
     const { healedAt: _, ...never } = base;
     const slow = {
@@ -306,7 +306,7 @@ describe('expectations of runs', () => {
     expect(messageOf(() => expect({ ...never, verdicts: [history] }).toHold())).toContain('undecided: linearizable');
   });
 
-  test('the message has the sentence, the faults, the seed and a command that shows the same run again', async () => {
+  test('the message has the violation, the faults, the seed and a command that reproduces the run', async () => {
     const faults = parseSchedule([{ id: 'cut', kind: 'isolate', node: 'n1', at: '3s', for: '4s' }]);
     const { scenarios } = await import('../../scenarios/index.ts');
     const scenario = scenarios.find(({ name }) => name === 'stale-read') as Scenario;
@@ -334,7 +334,7 @@ describe('expectations of runs', () => {
     expect(out.join('\n')).toContain(result.digest);
   });
 
-  test('a run violates the check that is named, and a check that is not there is an error', () => {
+  test('toViolate matches the named check, and an unknown check is an error', () => {
     const result = run(toyScenario, low);
     expect(result).toViolate('the total stays below the limit');
     expect(result).toViolate();
@@ -347,7 +347,7 @@ describe('expectations of runs', () => {
     ).toContain('toy does not violate the total stays below the limit');
   });
 
-  test('runs are identical to the last event, or the message shows both', () => {
+  test('toBeIdenticalTo compares digests, and its message shows both runs', () => {
     expect(run(toyScenario, low)).toBeIdenticalTo(run(toyScenario, low));
     const other = run(toyScenario, { ...low, faults: [crash({ node: 'server', at: s(2), for: s(1) })] });
     const text = messageOf(() => expect(run(toyScenario, low)).toBeIdenticalTo(other));
@@ -355,7 +355,7 @@ describe('expectations of runs', () => {
     expect(text).toContain(other.digest);
   });
 
-  test('what is no result of a run is refused', () => {
+  test('a value that is not a run result is rejected', () => {
     expect(() => expect({ status: 'held' }).toHold()).toThrow(
       'expect(…).toHold: got {"status":"held"}, expected the result of a run',
     );

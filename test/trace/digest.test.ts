@@ -33,7 +33,7 @@ describe('a digest', () => {
     );
   });
 
-  test('tells all short sequences of small numbers apart', () => {
+  test('distinguishes all short sequences of small numbers', () => {
     const seen = new Set<string>();
     let sequences = 0;
     for (let a = -1; a < 24; a++) {
@@ -45,7 +45,7 @@ describe('a digest', () => {
     expect(seen.size).toBe(sequences);
   });
 
-  test('notices order', () => {
+  test('depends on order', () => {
     fc.assert(
       fc.property(fc.integer(), fc.integer(), fc.array(fc.integer()), (a, b, rest) => {
         expect(digestOf([a, b, ...rest]) === digestOf([b, a, ...rest])).toBe(a === b);
@@ -73,7 +73,7 @@ describe('a digest', () => {
     }
   });
 
-  test('takes doubles whole: every bit of the fraction counts, and no two integers pass for one', () => {
+  test('hashes all 64 bits of a double, and never confuses it with two integers', () => {
     expect(digestOf([0.1])).not.toBe(digestOf([0.1 + 2 ** -56]));
     expect(digestOf([2 ** 52])).not.toBe(digestOf([2 ** 52 - 1]));
     expect(digestOf([2 ** 32])).not.toBe(digestOf([0]));
@@ -81,7 +81,7 @@ describe('a digest', () => {
     expect(digestOf([NaN])).not.toBe(digestOf([Infinity]));
   });
 
-  test('texts are told apart, also where one ends and the next begins', () => {
+  test('distinguishes strings and the boundaries between them', () => {
     fc.assert(
       fc.property(fc.tuple(fc.string(), fc.string()), fc.tuple(fc.string(), fc.string()), (left, right) => {
         const [a, b] = [left, right].map((pair) => {
@@ -95,7 +95,7 @@ describe('a digest', () => {
     expect(textDigest('a')).not.toBe(textDigest('a\0'));
   });
 
-  test('reading does not disturb folding', () => {
+  test('reading the digest does not change it', () => {
     const [read, unread] = [new Digest(), new Digest()];
     read.fold(1);
     read.hex();

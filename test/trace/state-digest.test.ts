@@ -11,7 +11,7 @@ const digestOf = (value: unknown): string => {
   return digest.hex();
 };
 
-/** State as a node may hold it; −0, which a digest takes for 0, and NaN, which JSON text quotes, are left out. */
+/** Arbitrary node states. −0 and NaN are excluded, because the digest and canonical JSON treat them differently. */
 const state = fc.letrec((tie) => ({
   value: fc.oneof({ maxDepth: 4 }, tie('leaf'), tie('array'), tie('record'), tie('map'), tie('set')),
   leaf: fc.oneof(
@@ -28,7 +28,7 @@ const state = fc.letrec((tie) => ({
   set: fc.uniqueArray(fc.string({ maxLength: 2 }), { maxLength: 3 }).map((items) => new Set(items)),
 })).value;
 
-/** The same data with the fields of every record made in the opposite order. */
+/** Returns the same data with the fields of every record in reverse order. */
 function turned(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(turned);
   if (value instanceof Map) return new Map([...value].map(([key, item]) => [key, turned(item)]));
@@ -37,7 +37,7 @@ function turned(value: unknown): unknown {
 }
 
 describe('the digest of a state', () => {
-  test('is equal exactly when the canonical text is', () => {
+  test('is equal exactly when the canonical JSON is', () => {
     fc.assert(
       fc.property(state, state, (a, b) =>
         expect(digestOf(a) === digestOf(b)).toBe(canonicalJson(a) === canonicalJson(b)),
@@ -46,11 +46,11 @@ describe('the digest of a state', () => {
     );
   });
 
-  test('does not depend on the order in which fields were made', () => {
+  test('does not depend on field order', () => {
     fc.assert(fc.property(state, (value) => expect(digestOf(turned(value))).toBe(digestOf(value))));
   });
 
-  test('keeps apart what is nested otherwise', () => {
+  test('distinguishes different nesting', () => {
     const apart = [
       [],
       [[]],
@@ -70,14 +70,14 @@ describe('the digest of a state', () => {
     expect(new Set(apart.map(digestOf)).size).toBe(apart.length);
   });
 
-  test('does not tell an undefined field from an absent one, bytes from an array, an opaque value from its snapshot', () => {
+  test('treats undefined as absent, bytes as an array, and an opaque value as its snapshot', () => {
     expect(digestOf({ a: 1, b: undefined })).toBe(digestOf({ a: 1 }));
     expect(digestOf(new Uint8Array([1, 2]))).toBe(digestOf([1, 2]));
     expect(digestOf([{ snapshot: () => [1] }])).toBe(digestOf([[1]]));
     expect(digestOf(10n)).not.toBe(digestOf(10));
   });
 
-  test('refuses functions and cycles', () => {
+  test('rejects functions and cycles', () => {
     const cycle: { self?: unknown } = {};
     cycle.self = cycle;
     expect(() => digestOf([() => 1])).toThrow(/plain data: found a function/);
@@ -85,13 +85,13 @@ describe('the digest of a state', () => {
   });
 });
 
-describe('a glance at two values', () => {
-  test('sees that copies are the same, whatever the order of their fields', () => {
+describe('isSameData', () => {
+  test('accepts copies with any field order', () => {
     const plain = fc.jsonValue();
     fc.assert(fc.property(plain, (value) => expect(isSameData(value, turned(copyOf(value)))).toBe(true)));
   });
 
-  test('never takes different data for the same', () => {
+  test('never reports different data as equal', () => {
     fc.assert(
       fc.property(state, state, (a, b) => {
         if (isSameData(a, b)) expect(canonicalJson(a)).toBe(canonicalJson(b));

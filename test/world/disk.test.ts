@@ -6,11 +6,11 @@ import { defineActor } from '../../sim/world/actor.ts';
 import type { CrashKeeps } from '../../sim/world/disk.ts';
 import { drive, logOf, newWorld } from '../support/bare-world.ts';
 
-describe('what is on a disk', () => {
+describe('data on a disk', () => {
   test.each([
     ['fast', () => undefined],
     ['recorded', () => new Trace()],
-  ])('is out of reach of a state that changes in place, on the %s path', (_path, traceOf) => {
+  ])('is unaffected by later mutation of the state, on the %s path', (_path, traceOf) => {
     const table = Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`k${i}`, { n: i }]));
     const first = { table, map: new Map([['a', [1, 2]]]), list: [{ n: 1 }], wrote: [] as string[] };
     const actor = defineActor<typeof first, object>({
@@ -39,7 +39,7 @@ describe('what is on a disk', () => {
     expect(disk.read<typeof first>('after')?.table['k8']).toEqual({ n: 9 });
   });
 
-  test('grows by a record at the cost of that record, however many there are', () => {
+  test('is appended in time proportional to the record, not to the log', () => {
     const copiesOf = (records: number): number => {
       let copies = 0;
       const record = { snapshot: () => ++copies };
@@ -55,8 +55,8 @@ describe('what is on a disk', () => {
   });
 });
 
-describe('a crash says since when writes are lost', () => {
-  /** A synced write at 1 ms, another write at 2 ms that is not synced, then a crash. */
+describe('a crash reports the time from which writes are lost', () => {
+  /** Makes a synced write at 1 ms and an unsynced one at 2 ms, then crashes. */
   const lostSince = (crashKeeps: CrashKeeps, op: 'write' | 'append'): number => {
     const actor = defineActor<object, object>({
       role: 'writer',
@@ -83,15 +83,15 @@ describe('a crash says since when writes are lost', () => {
     return world.named('n').disk.crash().lostSince;
   };
 
-  test('the instant of the first that was not synced', () => {
+  test('the time of the first unsynced write', () => {
     expect(lostSince('nothing', 'append')).toBe(ms(2));
   });
 
-  test('a torn record of a log costs what came with it', () => {
+  test('a torn log record loses only that record', () => {
     expect(lostSince('torn', 'append')).toBe(ms(2));
   });
 
-  test('a torn record that replaces another costs everything', () => {
+  test('a torn overwrite loses everything', () => {
     expect(lostSince('torn', 'write')).toBe(0);
   });
 });

@@ -32,7 +32,7 @@ const echo = () =>
     },
   });
 
-/** One echo node and one flow that talks to it; link latency is 1 ms each way. */
+/** Runs one flow against an echo node, with a link latency of 1 ms each way. */
 function talk(
   body: (
     to: NodeRef<Echo>,
@@ -77,7 +77,7 @@ describe('a call', () => {
     expect(server.seen).toEqual([1]);
   });
 
-  test('that is refused fails with the server’s code, definitely', () => {
+  test('that is rejected fails definitely, with the server’s code', () => {
     const { log } = talk(function* (to, ctx, say) {
       try {
         yield* ctx.call(to, 'refuse', {});
@@ -88,7 +88,7 @@ describe('a call', () => {
     expect(log).toEqual(['rejected/nope/true']);
   });
 
-  test('with a retry policy tries as often as it says and waits in between', () => {
+  test('with a retry policy makes the configured attempts, with backoff between them', () => {
     const { log } = talk(function* (to, ctx, say) {
       try {
         yield* ctx.call(to, 'silent', {}, { deadline: ms(10), retry: fixedBackoff({ attempts: 3, base: ms(5) }) });
@@ -101,7 +101,7 @@ describe('a call', () => {
 });
 
 describe('waiting for several operations', () => {
-  test('all runs them side by side and keeps their order', () => {
+  test('all runs them concurrently and keeps their order', () => {
     const { log } = talk(function* (to, ctx, say) {
       const results = yield* ctx.all([ctx.call(to, 'echo', { n: 1, after: ms(30) }), ctx.call(to, 'echo', { n: 2 })]);
       say(`${results.join()} at ${ctx.clock.monotonic}`);
@@ -120,7 +120,7 @@ describe('waiting for several operations', () => {
     expect(log).toEqual(['rejected/nope/true at 2000']);
   });
 
-  test('any takes the first success and overlooks failures before it', () => {
+  test('any returns the first success and ignores earlier failures', () => {
     const { log } = talk(function* (to, ctx, say) {
       const first = yield* ctx.any<unknown>([ctx.call(to, 'refuse', {}), ctx.call(to, 'echo', { n: 5, after: ms(9) })]);
       say(`${String(first)} at ${ctx.clock.monotonic}`);
@@ -128,7 +128,7 @@ describe('waiting for several operations', () => {
     expect(log).toEqual(['5 at 11000']);
   });
 
-  test('race takes whatever settles first', () => {
+  test('race returns the first to settle', () => {
     const log = logOf(function* (ctx, say) {
       yield* ctx.race([ctx.sleep(ms(20)), ctx.sleep(ms(5))]);
       say(`at ${ctx.clock.monotonic}`);
@@ -136,7 +136,7 @@ describe('waiting for several operations', () => {
     expect(log).toEqual(['at 5000']);
   });
 
-  test('quorum waits for as many successes as asked, and sends to everybody', () => {
+  test('quorum sends every request and waits for the required successes', () => {
     const { log, server } = talk(function* (to, ctx, say) {
       const calls = [1, 2, 3].map((n) => ctx.call(to, 'echo', { n, after: ms(10) * n }));
       say(`${(yield* ctx.quorum(2, calls)).join()} at ${ctx.clock.monotonic}`);
@@ -145,7 +145,7 @@ describe('waiting for several operations', () => {
     expect(server.seen).toEqual([1, 2, 3]);
   });
 
-  test('quorum fails as soon as it cannot be reached, and says whether anything can have happened', () => {
+  test('quorum fails as soon as it is out of reach, and reports whether the failure is definite', () => {
     const { log } = talk(function* (to, ctx, say) {
       const none = [
         ctx.call(to, 'refuse', {}),
@@ -174,7 +174,7 @@ describe('waiting for several operations', () => {
     expect(log).toEqual(['quorum/no-quorum/false at 2000', 'quorum/no-quorum/true', 'quorum/no-quorum/false']);
   });
 
-  test('flows can stand beside operations', () => {
+  test('flows can be combined with operations', () => {
     const log = logOf(function* (ctx, say) {
       function* slow(): Flow<string> {
         yield* ctx.sleep(ms(3));
@@ -187,7 +187,7 @@ describe('waiting for several operations', () => {
 });
 
 describe('signals', () => {
-  test('wake every flow that waits, and nobody who comes later', () => {
+  test('wake every waiting flow, but not later ones', () => {
     const log = logOf(function* (ctx, say) {
       function* waiter(name: string): Flow {
         say(`${name} ${String(yield* ctx.wait('go'))}`);
@@ -207,7 +207,7 @@ describe('signals', () => {
 });
 
 describe('the loser of a race', () => {
-  test('runs its finally blocks, and no more', () => {
+  test('runs only its finally blocks', () => {
     const log = logOf(function* (ctx, say) {
       const loser = function* (): Flow {
         try {
@@ -224,7 +224,7 @@ describe('the loser of a race', () => {
     expect(log).toEqual(['given back', 'done']);
   });
 
-  test('may not wait in them', () => {
+  test('must not wait in a finally block', () => {
     expect(() =>
       logOf(function* (ctx) {
         const loser = function* (): Flow {
@@ -239,7 +239,7 @@ describe('the loser of a race', () => {
     ).toThrow('waits in its finally');
   });
 
-  test('stops work that can be interrupted, and only that; what is left of it is known', () => {
+  test('stops only interruptible work, and reports the remainder', () => {
     const log = logOf(function* (ctx, say) {
       const [whole, piece] = [ctx.work(ms(9)), ctx.interruptibleWork(ms(9))];
       yield* ctx.race([piece, ctx.sleep(ms(2))]);
@@ -254,7 +254,7 @@ describe('the loser of a race', () => {
 });
 
 describe('the rules of flows and steps', () => {
-  test('an operation is waited for once only', () => {
+  test('an operation can be awaited only once', () => {
     expect(() =>
       logOf(function* (ctx) {
         const nap = ctx.sleep(1);
@@ -263,7 +263,7 @@ describe('the rules of flows and steps', () => {
     ).toThrow('waited for once only');
   });
 
-  test('a step may not use a flow’s means', () => {
+  test('a step must not call ctx.update', () => {
     const world = newWorld();
     world.node('n', { actor: { role: 'x', init: () => ({}), start: (_s, ctx) => ctx.update(() => undefined) } });
     expect(() => drive(world, 1)).toThrow('ctx.update is for flows');

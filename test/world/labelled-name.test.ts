@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { labelledName } from '../../sim/world/labelled-name.ts';
 
-test('labels are read as they were written, whatever their values are', () => {
+test('labels are parsed correctly for any values', () => {
   const label = fc.tuple(fc.constantFrom('a', '_b', 'c1'), fc.string());
   fc.assert(
     fc.property(fc.array(label, { minLength: 1, maxLength: 3 }), (labels) => {

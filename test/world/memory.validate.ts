@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 
-/** A million deliveries between 1,000 nodes, in a process of its own; it prints deliveries and its peak memory in MiB. */
+/**
+ * Delivers a million messages between 1,000 nodes in a separate process, and prints the count and its peak memory in
+ * MiB.
+ */
 const PROGRAM = `
   import { peakMemory } from './bench/memory.ts';
   import { World, defineActor, runUntil, DEFAULT_LIMITS, exponential, ms } from './sim/index.ts';

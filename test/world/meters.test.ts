@@ -7,7 +7,7 @@ import { drive, newWorld, runner } from '../support/bare-world.ts';
 
 const SECOND = 1_000_000;
 
-/** Counts, works, sets a level and observes a time each second. */
+/** Each second, increments a counter, uses the CPU, sets a gauge and records a latency. */
 const worker: Actor<{ level: number }, object> = {
   role: 'worker',
   init: () => ({ level: 0 }),
@@ -30,7 +30,7 @@ const worker: Actor<{ level: number }, object> = {
   },
 };
 
-/** What it tells at these seconds; undefined: no answer. */
+/** Scrapes a node at these seconds. An entry is undefined if there was no response. */
 function toldAt(seconds: readonly number[], world: World, name: string): (Measured | undefined)[] {
   const told: (Measured | undefined)[] = [];
   const asker = runner(function* (ctx) {
@@ -47,8 +47,8 @@ function toldAt(seconds: readonly number[], world: World, name: string): (Measur
   return told;
 }
 
-describe('what a process measures of itself', () => {
-  test('can be asked of any node, and begins again with the process', () => {
+describe('the metrics of a process', () => {
+  test('can be scraped from any node, and reset when the process restarts', () => {
     const world = newWorld();
     world.node('w', { actor: worker });
     const told = toldAt([3.9, 4.5, 6.5], world, 'w');
@@ -72,11 +72,11 @@ describe('what a process measures of itself', () => {
         histograms: [{ name: 'time', labels: [], buckets: buckets(1, 1, 1), count: 1, sum: 5_000 }],
       },
     ]); // prettier-ignore
-    // The run's own measurements know of no crash: four times before it and three after.
+    // The run's metrics survive the crash: four increments before it and three after.
     expect(world.metrics.counter('w', 'done').value).toBe(14);
   });
 
-  test('is known apart by labels to the process alone', () => {
+  test('keep labelled series separate only in the process', () => {
     const world = newWorld();
     const shop = runner(function* (ctx) {
       for (const [country, n] of [['de', 1], ['fr', 2], ['de', 3]] as const) {
@@ -95,7 +95,7 @@ describe('what a process measures of itself', () => {
     expect(world.metrics.histogram('shop', 'wait').count).toBe(3);
   });
 
-  test('is told by a proxy of itself, and not by whom it stands for', () => {
+  test('of a proxy are its own, and not those of its backend', () => {
     const world = newWorld();
     const proxy: Actor<object, object> = {
       role: 'proxy',

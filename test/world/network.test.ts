@@ -34,7 +34,7 @@ const sink = (world: () => World) =>
     },
   });
 
-/** Node a sends `count` numbers to node b, one each `gap` µs. */
+/** Node a sends `count` numbers to node b, one every `gap` µs. */
 function sending(count: number, gap: number, links: NetworkOptions, seed = 'net') {
   const world: World = new World({ seed });
   world.links({ latency: { kind: 'constant', value: 1_000 }, ...links });
@@ -68,14 +68,14 @@ const conserved = (world: World): boolean =>
   world.countInFlight() === world.network.inFlight && world.network.inFlight === 0;
 
 describe('a datagram link', () => {
-  test('loses with its probability', () => {
+  test('loses messages with the configured probability', () => {
     const { world, received } = sending(10_000, 10, { loss: 0.1 });
     drive(world, s(1));
     expect(Math.abs(received().got.length - 9_000)).toBeLessThan(4 * 30);
     expect(conserved(world)).toBe(true);
   });
 
-  test('duplicates with its probability', () => {
+  test('duplicates messages with the configured probability', () => {
     const { world, received } = sending(10_000, 10, { duplicate: 0.1 });
     drive(world, s(1));
     expect(Math.abs(received().got.length - 11_000)).toBeLessThan(4 * 30);
@@ -86,10 +86,10 @@ describe('a datagram link', () => {
   test.each([
     [0, true],
     [1, false],
-  ])('with copies at %p, a refusal is definite: %p', (duplicate, definite) => {
+  ])('with a duplication probability of %p, a rejection is definite: %p', (duplicate, definite) => {
     const world = new World({ seed: 'doubled' });
     world.links({ latency: { kind: 'constant', value: 1_000 }, duplicate });
-    // Refuses the one and serves the other: so it is with whoever sees the two at different times.
+    // Rejects one copy and serves the other, as a server may if they arrive at different times.
     const picky = defineActor<{ seen: number }, { ask(n: number): number }>({
       role: 'picky',
       init: () => ({ seen: 0 }),
@@ -122,17 +122,18 @@ describe('a datagram link', () => {
     expect(got.toSorted((x, y) => x - y)).toEqual(range(0, 1_000));
   });
 
-  test('with a bandwidth sends one message after the other', () => {
+  test('with limited bandwidth sends one message at a time', () => {
     const { world, received } = sending(3, 0, { bytesPerSecond: 512_000 });
     drive(world, s(1));
     expect(received().at).toEqual([2_000, 3_000, 4_000]);
   });
 
-  test('that is cut loses what is sent and what is in flight', () => {
+  test('that is partitioned loses both new messages and those in flight', () => {
     const { world, received } = sending(10, 500, {});
     const effect = between(world, { kind: 'drop' }, 1_250, 3_100);
     drive(world, s(1));
-    // Sent at 0, 500, 1000 …; delivered 1 ms later. In flight at the cut: 1 and 2; sent during it: 3 to 6.
+    // Messages are sent at 0, 500, 1000 … and take 1 ms. At the partition, 1 and 2 are in flight, and 3 to 6 are sent
+    // during it.
     expect(received().got).toEqual([0, 7, 8, 9]);
     expect(effect.count).toBe(6);
     expect(world.network.dropped).toBe(6);
@@ -143,13 +144,13 @@ describe('a datagram link', () => {
     const effect = between(world, { kind: 'hold' }, 1_250, 3_100);
     drive(world, s(1));
     expect(received().got).toEqual(range(0, 10));
-    // The two that were in flight have paid their latency; the four that were sent into the clog pay it now.
+    // The two messages in flight arrive immediately. The four sent during the clog still need their latency.
     expect(received().at.slice(1, 7)).toEqual([3_100, 3_100, 4_100, 4_100, 4_100, 4_100]);
     expect(effect.count).toBe(6);
     expect(conserved(world)).toBe(true);
   });
 
-  test('that is slowed delays what is sent then, and nothing else', () => {
+  test('that is slowed delays only the messages sent during the fault', () => {
     const { world, received } = sending(4, 1_000, {});
     between(world, { kind: 'delay', factor: 3 }, 500, 1_500);
     drive(world, s(1));
@@ -158,7 +159,7 @@ describe('a datagram link', () => {
 });
 
 describe('a stream', () => {
-  test('delivers in order, without gap or duplicate, whatever the loss and the cuts', () => {
+  test('delivers in order, without gaps or duplicates, under any loss and partitions', () => {
     const cut = fc.record({ from: fc.integer({ min: 0, max: 400_000 }), length: fc.integer({ min: 1, max: 900_000 }) });
     fc.assert(
       fc.property(
@@ -177,7 +178,7 @@ describe('a stream', () => {
     );
   });
 
-  test('that stays cut is reset, and an open call learns it', () => {
+  test('that stays partitioned is reset, and a pending call fails', () => {
     const world: World = new World({ seed: 'reset' });
     world.links({ latency: { kind: 'constant', value: 1_000 }, transport: 'stream' });
     const to: NodeRef<Sink> = world.node<{ got: number[]; at: number[] }, Sink>('b', { actor: sink(() => world) });
@@ -197,7 +198,7 @@ describe('a stream', () => {
   });
 
   test.each(['datagram', 'stream'] as const)(
-    'the crash of the callee over %s is seen as its transport shows it',
+    'a crash of the callee over %s causes the failure typical of that transport',
     (transport) => {
       const world: World = new World({ seed: 'crash' });
       world.links({ latency: { kind: 'constant', value: 1_000 }, transport });
@@ -223,7 +224,7 @@ describe('a stream', () => {
   );
 });
 
-describe('draws of the network', () => {
+describe('the random values of the network', () => {
   test('on one link do not depend on what happens on another', () => {
     const times = (others: number): number[] => {
       const world: World = new World({ seed: 'keyed' });
@@ -247,7 +248,7 @@ describe('draws of the network', () => {
 });
 
 describe('links', () => {
-  test('each counts its own messages and keeps its key, however many there are', () => {
+  test('each has its own message count and key, however many links there are', () => {
     const keys = new PairKeys('seed', 'net');
     const table = new LinkTable(keys);
     const counts = new Map<string, number>();
@@ -264,10 +265,10 @@ describe('links', () => {
     expect(table.size).toBeGreaterThan(2_000);
   });
 
-  test('draw the same luck and count on through a fault that changes nothing', () => {
+  test('keep their random values and counts during a fault without effect', () => {
     const arrivals = (isBent: boolean): readonly number[] => {
       const { world, received } = sending(20, 5_000, { latency: { kind: 'exponential', mean: 1_000 } });
-      // Messages then go by another path, and take as long.
+      // Messages then take another code path, with the same latency.
       if (isBent) between(world, { kind: 'delay', factor: 1 }, ms(22), ms(42));
       drive(world, s(1));
       return received().at;

@@ -11,7 +11,7 @@ import { drive, logOf, newWorld } from '../support/bare-world.ts';
 
 const at = (world: World, when: number, act: () => void): void => void world.at(when, { fire: act });
 
-/** Ticks every 10 ms on its own clock and keeps the true times; counts boots on its disk. */
+/** Ticks every 10 ms on its local clock and records the true times. It counts boots on its disk. */
 const ticker = (world: () => World) =>
   defineActor<{ ticks: number[]; boots: number }, { poke(p: object): void }>({
     role: 'ticker',
@@ -50,16 +50,16 @@ describe('a node clock', () => {
     expect(ticksOf(world)).toEqual([8_000, 16_000, 24_000]);
   });
 
-  test('that changes its rate moves the timers that are armed', () => {
+  test('that changes its rate reschedules pending timers', () => {
     const world = tickerWorld();
     at(world, ms(5), () => world.named('n').clock.addDrift(-500_000));
     at(world, ms(17), () => world.named('n').clock.addDrift(500_000));
     drive(world, ms(40));
-    // 5 ms left at half rate: due at 15; then 10 ms armed at half rate, 9 left of them at 17.
+    // 5 ms remain at half rate, so it is due at 15. The next 10 ms timer starts at half rate, and has 9 ms left at 17.
     expect(ticksOf(world)).toEqual([15_000, 26_000, 36_000]);
   });
 
-  test('that is frozen fires no timer, and goes on where it stopped', () => {
+  test('that is frozen fires no timer, and resumes where it stopped', () => {
     const world = tickerWorld();
     at(world, ms(4), () => world.named('n').clock.freeze('monotonic'));
     at(world, ms(100), () => world.named('n').clock.unfreeze('monotonic'));
@@ -67,7 +67,7 @@ describe('a node clock', () => {
     expect(ticksOf(world)).toEqual([106_000, 116_000]);
   });
 
-  test('reads offset plus drift plus steps, exactly, whatever is done to it', () => {
+  test('reads exactly offset plus drift plus steps, after any changes', () => {
     const step = fc.record({
       wait: fc.integer({ min: 0, max: 1_000_000 }),
       by: fc.integer({ min: -500_000, max: 500_000 }),
@@ -87,21 +87,21 @@ describe('a node clock', () => {
     );
   });
 
-  test('kept by NTP stays within the slew’s reach of true time', () => {
+  test('with NTP stays close to true time by slewing', () => {
     const world = tickerWorld({ clock: { offset: 50_000, driftPpm: 100 }, ntp: { every: s(10), uncertainty: 0 } });
     drive(world, s(300));
     expect(Math.abs(world.named('n').clock.wallError)).toBeLessThan(1_100);
   });
 
-  test('far off is stepped by NTP', () => {
+  test('with a large offset is stepped by NTP', () => {
     const world = tickerWorld({ clock: { offset: s(5) }, ntp: { uncertainty: 0 } });
     drive(world, 1);
     expect(world.named('n').clock.wallError).toBe(0);
   });
 });
 
-describe('the life cycle', () => {
-  test('a crash stops timers, a restart boots from the disk and brings them back', () => {
+describe('the node lifecycle', () => {
+  test('a crash cancels timers, and a restart recovers from disk and sets them again', () => {
     const world = tickerWorld({ disk: { crashKeeps: 'prefix' }, bootTime: ms(5) });
     const node = world.named('n');
     at(world, ms(25), () => crash(world, node));
@@ -111,7 +111,7 @@ describe('the life cycle', () => {
     expect(ticksOf(world)).toEqual([75_000]);
   });
 
-  test('what arrives at a crashed node is lost, and counted', () => {
+  test('a message to a crashed node is lost and counted', () => {
     const world = tickerWorld();
     const target = world.ref<{ poke(p: object): void }>('n');
     at(world, ms(1), () => crash(world, world.named('n')));
@@ -121,7 +121,7 @@ describe('the life cycle', () => {
     expect(world.countInFlight()).toBe(world.network.inFlight);
   });
 
-  test('a pause holds what arrives and what falls due, in order, until it ends', () => {
+  test('a pause holds messages and timers, in order, until it ends', () => {
     const world = tickerWorld();
     const node = world.named('n');
     const effect = { count: 0 };
@@ -133,7 +133,7 @@ describe('the life cycle', () => {
     expect(effect.count).toBe(2);
   });
 
-  test('pauses nest: the last to end lets it go on', () => {
+  test('pauses nest: the node resumes when the last one ends', () => {
     const world = tickerWorld();
     const node = world.named('n');
     const [a, b] = [{ count: 0 }, { count: 0 }];
@@ -145,7 +145,7 @@ describe('the life cycle', () => {
     expect(ticksOf(world)).toEqual([40_000]);
   });
 
-  test('a crash in a pause forgets the timers that were held', () => {
+  test('a crash during a pause discards the held timers', () => {
     const world = tickerWorld({ bootTime: 1 });
     const node = world.named('n');
     at(world, ms(1), () => pause(world, node, { count: 0 }));
@@ -155,7 +155,7 @@ describe('the life cycle', () => {
     expect(ticksOf(world)).toEqual([40_001]);
   });
 
-  test('a node that is gone never comes back', () => {
+  test('a destroyed node never restarts', () => {
     const world = tickerWorld();
     const node = world.named('n');
     at(world, ms(1), () => destroy(world, node));
@@ -166,7 +166,7 @@ describe('the life cycle', () => {
   });
 });
 
-/** How much work a server gets done between two instants, with these spans of pause or slowness. */
+/** Computes the work that a core completes between two instants, given these periods of pause or slowdown. */
 const workedBy =
   (faults: readonly (readonly [from: number, length: number, what: 'pause' | 2 | 4])[]) =>
   (from: number, to: number): number => {
@@ -215,15 +215,15 @@ describe('the CPU', () => {
     return world.named('n').state as string[];
   };
 
-  test('works on as many pieces as it has servers, the rest queue in order', () => {
+  test('runs one job per core, and queues the rest in FIFO order', () => {
     expect(working([100, 50, 30], { servers: 2 })).toEqual(['1 at 50', '2 at 80', '0 at 100']);
   });
 
-  test('refuses what does not fit into its queue', () => {
+  test('rejects jobs when its queue is full', () => {
     expect(working([100, 50, 30], { servers: 1, queue: 1 })).toEqual(['2 queue-full at 0', '0 at 100', '1 at 150']);
   });
 
-  test('stands still in a pause: work in progress is done that much later', () => {
+  test('suspends running jobs during a pause', () => {
     const log = working([100, 100], { servers: 1 }, (world) => {
       const effect = { count: 0 };
       at(world, 40, () => pause(world, world.named('n'), effect));
@@ -232,17 +232,17 @@ describe('the CPU', () => {
     expect(log).toEqual(['0 at 150', '1 at 250']);
   });
 
-  test('does what is left of its work slower while it is slow, and as fast as before when that ends', () => {
+  test('slows the remainder of running jobs only while the slowdown lasts', () => {
     const log = working([100, 100], { servers: 1 }, (world) => {
       const { cpu } = world.named('n');
       at(world, 40, () => (cpu.slowdown = 10));
       at(world, 240, () => (cpu.slowdown = 1));
     });
-    // 60 left at 40; 40 left at 240.
+    // 60 µs of work remain at time 40, and 40 µs at time 240.
     expect(log).toEqual(['0 at 280', '1 at 380']);
   });
 
-  test('works off the same however slowness and pauses overlap', () => {
+  test('completes the correct amount of work however slowdowns and pauses overlap', () => {
     const spans = fc.array(
       fc.tuple(fc.nat(400), fc.integer({ min: 1, max: 200 }), fc.constantFrom<'pause' | 2 | 4>('pause', 2, 4)),
       {
@@ -263,13 +263,13 @@ describe('the CPU', () => {
             );
           }
         });
-        // Little's law, with some of the work still there.
+        // Little's law holds while some jobs are still in the system.
         expect(accounting?.workOverTime).toBe(accounting?.timeOfWork);
         const done = workedBy(faults);
         const ends = [200, 100, 300].map((_, i) =>
           Number(log.find((line) => line.startsWith(`${i} `))?.split(' at ')[1]),
         );
-        // Two servers: the third begins when the second ends. Each change rounds to a microsecond.
+        // With two cores, the third job starts when the second ends. Each change rounds to a microsecond.
         const worked = [
           done(0, ends[0] as number),
           done(0, ends[1] as number),
@@ -280,7 +280,7 @@ describe('the CPU', () => {
     );
   });
 
-  test('loses everything in a crash', () => {
+  test('loses all jobs in a crash', () => {
     const log = working([100, 100], { servers: 1 }, (world) =>
       at(world, 40, () => void crash(world, world.named('n'))),
     );
@@ -289,7 +289,7 @@ describe('the CPU', () => {
 });
 
 describe('the disk', () => {
-  test('flushes what is left of a flush slower while it is slow, and as fast as before when that ends', () => {
+  test('slows the remainder of a flush only while the slowdown lasts', () => {
     const world = newWorld();
     world.node('n', {
       disk: { fsync: { kind: 'constant', value: 100 } },
@@ -314,13 +314,14 @@ describe('the disk', () => {
     const node = world.named('n');
     at(world, 40, () => (node.disk.slowdown = 10));
     at(world, 240, () => (node.disk.slowdown = 1));
-    // Done at 280 while the node is paused: that it comes back to speed later must not move it.
+    // The flush ends at 280 while the node is paused. The later end of the slowdown must not reschedule it.
     const effect = { count: 0 };
     at(world, 270, () => pause(world, node, effect));
     at(world, 290, () => (node.disk.slowdown = 2));
     at(world, 300, () => resume(world, node, effect));
     drive(world, s(1));
-    // 60 left at 40, 40 left at 240; the second flush begins when the node hears of the first, at half speed.
+    // 60 µs remain at time 40, and 40 µs at 240. The second flush starts at half speed when the node sees the first
+    // end.
     expect(node.state).toEqual([280 + 20, 300 + 200]);
   });
 
@@ -354,21 +355,21 @@ describe('the disk', () => {
   };
   const seeds = Array.from({ length: 30 }, (_, i) => `seed ${i}`);
 
-  test('keeps what was synced and, of the rest, nothing', () => {
+  test('can keep only the synced writes in a crash', () => {
     expect(diskAfterCrash('nothing', 'x').log).toEqual([0, 1, 2]);
   });
 
-  test('keeps a prefix of what was pending', () => {
+  test('can keep a prefix of the unsynced writes', () => {
     const lengths = new Set(seeds.map((seed) => diskAfterCrash('prefix', seed).log.length));
     expect([...lengths].every((n) => n >= 3 && n <= 8) && lengths.size > 3).toBe(true);
   });
 
-  test('keeps a subset of what was pending', () => {
+  test('can keep a subset of the unsynced writes', () => {
     const logs = seeds.map((seed) => diskAfterCrash('subset', seed).log.slice(3));
     expect(logs.some((log) => log.length > 0 && log[0] !== 3)).toBe(true);
   });
 
-  test('tears the last record that it keeps, and reading stops before it', () => {
+  test('can tear the last surviving record, and reading stops before it', () => {
     for (const seed of seeds) {
       const { log, damage } = diskAfterCrash('torn', seed);
       expect(damage).toEqual([`log[${log.length}]`]);
@@ -376,7 +377,7 @@ describe('the disk', () => {
     }
   });
 
-  test('groups the flushes that wait for a running one', () => {
+  test('batches fsync calls that wait for a running flush (group commit)', () => {
     const log = logOf(
       function* (ctx, say) {
         const flush = function* (name: string) {

@@ -9,7 +9,10 @@ import { drive, logOf, newWorld, runner } from '../support/bare-world.ts';
 
 type Log = (line: string) => void;
 
-/** Holds one connection while it asks for a second one, as a request does that opens a transaction and logs through the same pool. */
+/**
+ * Holds one connection while it acquires a second, like a request that opens a transaction and logs through the same
+ * pool.
+ */
 function* request(ctx: Context<string[]>, log: Log, name: string): Flow {
   const first = yield* ctx.acquire('connections');
   try {
@@ -35,13 +38,13 @@ const requests = (together: number, connections: number): string[] =>
   );
 
 describe('a pool', () => {
-  test('deadlocks when as many requests as it has connections each want a second one', () => {
+  test('deadlocks if every connection is held by a request that wants a second one', () => {
     expect(requests(2, 3)).toEqual(['r1 done', 'r2 done']);
     expect(requests(2, 2)).toEqual(['r1 pool-timeout, definite', 'r2 done']);
     expect(requests(3, 3)[0]).toBe('r1 pool-timeout, definite');
   });
 
-  test('never lends more than it has, serves in order, and has everything back in the end', () => {
+  test('never exceeds its size, serves in FIFO order, and gets all permits back', () => {
     const tasks = fc.array(fc.record({ after: fc.nat(20), holds: fc.nat(20) }), { minLength: 1, maxLength: 20 });
     fc.assert(
       fc.property(tasks, fc.integer({ min: 1, max: 4 }), (given, size) => {
@@ -73,7 +76,7 @@ describe('a pool', () => {
     );
   });
 
-  test('has its place back from the loser of a race, whether that held or waited', () => {
+  test('is released by the loser of a race, whether that held a permit or was waiting', () => {
     const log = logOf(
       function* (ctx, say) {
         function* holder(): Flow {
@@ -93,7 +96,7 @@ describe('a pool', () => {
     expect(log).toEqual(['free']);
   });
 
-  test('is whole again after a crash', () => {
+  test('has all permits again after a crash', () => {
     const world = newWorld();
     world.node('n', {
       pools: { slots: 1 },
@@ -110,7 +113,7 @@ describe('a pool', () => {
     expect(world.named('n').state).toEqual(['acquired']);
   });
 
-  test('is refused by name where there is none, and a size that makes no sense too', () => {
+  test('rejects an unknown name and an invalid size', () => {
     const take = (pools: Record<string, number>) => () =>
       logOf(
         function* (ctx) {
@@ -120,10 +123,10 @@ describe('a pool', () => {
       );
     expect(take({})).toThrow('n has no pool conections: its node has no `pools`');
     expect(take({ connections: 1 })).toThrow('there are connections; did you mean "connections"?');
-    expect(take({ connections: 0 })).toThrow('node n.pools.connections: got 0, expected a whole number of at least 1');
+    expect(take({ connections: 0 })).toThrow('node n.pools.connections: got 0, expected an integer of at least 1');
   });
 
-  test('takes a permit back once', () => {
+  test('rejects a second release of a permit', () => {
     const twice = () =>
       logOf(
         function* (ctx) {

@@ -20,7 +20,7 @@ interface GossipState {
   asked: number;
 }
 
-/** State of every kind that handlers may use: arrays, Map, Set, nested numbers; steps, flows and timers. */
+/** Builds a world with every kind of state (arrays, Map, Set, nested numbers) and of handler (steps, flows, timers). */
 function gossipWorld(seed: string, trace?: Trace): World {
   const world = new World({ seed, trace });
   world.links({ latency: { kind: 'exponential', mean: 900 }, loss: 0.05, duplicate: 0.05 });
@@ -95,8 +95,8 @@ function applied(state: unknown, patches: readonly StatePatch[]): unknown {
   return root;
 }
 
-describe('the recorded path', () => {
-  test('gives the same digest and the same states as the fast path, for any seed and any window', () => {
+describe('a recorded run', () => {
+  test('has the same digest and states as an unrecorded run, for any seed and time window', () => {
     const window = fc.option(fc.tuple(fc.integer({ min: 0, max: 200 }), fc.integer({ min: 0, max: 200 })));
     fc.assert(
       fc.property(fc.string({ minLength: 1 }), window, (seed, range) => {
@@ -112,7 +112,7 @@ describe('the recorded path', () => {
     );
   });
 
-  test('leaves patches from which every node’s final state can be rebuilt', () => {
+  test('records patches from which every node’s final state can be rebuilt', () => {
     const trace = new Trace();
     const world = gossipWorld('patches', trace);
     drive(world, ms(300));
@@ -130,7 +130,7 @@ describe('the recorded path', () => {
     expect(states).toEqual(finalStates(world));
   });
 
-  test('names a cause for every delivery: the row of its sending', () => {
+  test('links every delivery to the row of its send', () => {
     const trace = new Trace();
     const world = gossipWorld('causes', trace);
     drive(world, ms(100));
@@ -146,7 +146,7 @@ describe('the recorded path', () => {
     }
   });
 
-  test('counts the rows that do not fit', () => {
+  test('counts the rows beyond maxRows', () => {
     const trace = new Trace({ maxRows: 100 });
     const world = gossipWorld('bounded', trace);
     drive(world, ms(100));
@@ -156,7 +156,7 @@ describe('the recorded path', () => {
   });
 });
 
-describe('payloads on the recorded path', () => {
+describe('payloads in a recorded run', () => {
   const sending = (
     send: (state: { list: number[] }) => unknown,
     receive: (payload: { list: number[] }) => void = () => undefined,
@@ -171,17 +171,17 @@ describe('payloads on the recorded path', () => {
     return () => drive(world, s(1));
   };
 
-  test('may not hold a piece of the state', () => {
+  test('must not contain a part of the state', () => {
     expect(sending((state) => ({ list: state.list }))).toThrow(
-      'from sends take: the payload holds a piece of the state: copy it out first',
+      'from sends take: the payload contains a part of the state: copy it first',
     );
   });
 
-  test('copied out are fine', () => {
+  test('may contain a copy of the state', () => {
     expect(sending((state) => ({ list: copyOf(state.list) }))).not.toThrow();
   });
 
-  test('may not be changed by who receives them', () => {
+  test('must not be mutated by the receiver', () => {
     expect(
       sending(
         () => ({ list: [1] }),

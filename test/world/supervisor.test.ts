@@ -14,7 +14,10 @@ const database = defineActor<object, { hello(p: object): void }>({
   on: { hello: () => undefined },
 });
 
-/** An application that exits when it cannot reach its database; it asks at its start and then every second. Returns when it started, in ms. */
+/**
+ * Runs an application that calls its database at start-up and every second, and exits on failure. Returns its start
+ * times in ms.
+ */
 function startsUnder(faults: readonly Fault[], supervisor?: SupervisorOptions, until = s(200)): number[] {
   const starts: number[] = [];
   const world = newWorld();
@@ -44,21 +47,21 @@ function startsUnder(faults: readonly Fault[], supervisor?: SupervisorOptions, u
 describe('a process that exits', () => {
   const outage = isolate({ node: 'db', at: 0, for: '35s' });
 
-  test('is down for longer than what it needs, since its supervisor waits longer each time', () => {
-    // 10 s, 20 s and 40 s of waiting, each with 0.9 s of asking before and 0.1 s of booting after it.
+  test('is down for longer than its dependency, because of the supervisor’s backoff', () => {
+    // The backoff is 10 s, 20 s and 40 s, each preceded by a 0.9 s call and followed by a 0.1 s boot.
     expect(startsUnder([outage], {})).toEqual([0, 11_000, 32_000, 73_000]);
     expect(startsUnder([outage], { first: '10s', factor: 1 })).toEqual([0, 11_000, 22_000, 33_000, 44_000]);
     expect(startsUnder([outage], { most: '15s' })).toEqual([0, 11_000, 27_000, 43_000]);
   });
 
-  test('waits for the first time again after it has run for a while', () => {
+  test('has its backoff reset after it has run for a while', () => {
     const later = isolate({ node: 'db', at: '100s', for: '5s' });
     const restarts = (forgetAfter: string): number => startsUnder([outage, later], { forgetAfter }).at(-1) as number;
     expect(restarts('20s')).toBeLessThan(113_000);
     expect(restarts('60s')).toBeGreaterThan(180_000);
   });
 
-  test('stays down without a supervisor, until somebody restarts it', () => {
+  test('stays down without a supervisor, until a restart fault', () => {
     expect(startsUnder([outage])).toEqual([0]);
     expect(startsUnder([outage, restartFault({ node: 'app', at: '50s' })])).toEqual([0, 50_100]);
   });
@@ -68,7 +71,7 @@ describe('a process that exits', () => {
     expect(startsUnder([outage, down], {})).toEqual([0, 65_100]);
   });
 
-  test('finds what it has written, synced or not, which a crash of the machine may lose', () => {
+  test('keeps even unsynced writes, which a machine crash may lose', () => {
     const found: unknown[] = [];
     const world = newWorld();
     const writer = defineActor<object, object>({
@@ -90,7 +93,7 @@ describe('a process that exits', () => {
     expect(found).toEqual([0, 1, undefined]);
   });
 
-  test('that exits while it syncs can sync again in its next life', () => {
+  test('during an fsync can fsync again after its restart', () => {
     const world = newWorld();
     world.node('n', {
       disk: { fsync: '5ms' },
@@ -107,9 +110,10 @@ describe('a process that exits', () => {
     expect(world.named('n').state).toEqual(['synced, 0 left']);
   });
 
-  test('refuses a back-off that makes no sense', () => {
+  test('rejects an invalid backoff', () => {
     expect(() => startsUnder([], { factor: 0.5 })).toThrow('node app.supervisor.factor: got 0.5');
-    expect(() => startsUnder([], { first: '10s', most: '5s' })).toThrow('node app.supervisor.most: got "5s"');
+    expect(() => startsUnder([], { first: '10s', max: '5s' })).toThrow('node app.supervisor.max: got "5s"');
+    expect(() => startsUnder([], { first: '10s', most: '5s' })).toThrow('node app.supervisor.max: got "5s"');
     expect(() => startsUnder([], { frist: '1s' } as SupervisorOptions)).toThrow('frist');
   });
 });

@@ -49,7 +49,10 @@ const answering = defineActor<object, Answers>({
   },
 });
 
-/** One client that makes each kind of call once, a second apart, and then calls and tells a server that is down. */
+/**
+ * One client makes one call with each outcome, a second apart, and then sends a call and a message to a server that is
+ * down.
+ */
 function oneOfEach(): Traffic {
   const world = new World({ seed: 'each', traffic: { every: '1s' } });
   const server = world.ref<Answers>('server');
@@ -60,7 +63,7 @@ function oneOfEach(): Traffic {
         try {
           yield* ctx.call(server, message, {});
         } catch {
-          // It is counted.
+          // The traffic statistics count the failure.
         }
         yield* ctx.sleep(s(1));
       }
@@ -70,7 +73,7 @@ function oneOfEach(): Traffic {
       try {
         yield* ctx.call(server, 'good', {}, { deadline: ms(100) });
       } catch {
-        // It is counted.
+        // The traffic statistics count the failure.
       }
     }),
   });
@@ -80,7 +83,7 @@ function oneOfEach(): Traffic {
 }
 
 describe('traffic', () => {
-  test('counts each end of a call and each message in its own interval', () => {
+  test('counts each call outcome and each message in the interval in which it happened', () => {
     expect(oneOfEach().links).toEqual([
       {
         from: 'client',
@@ -97,36 +100,36 @@ describe('traffic', () => {
     ]);
   });
 
-  test.each(['retry-storm', 'split-brain', 'lost-message'])('leaves the digest of %s as it is', (name) => {
+  test.each(['retry-storm', 'split-brain', 'lost-message'])('does not change the digest of %s', (name) => {
     const scenario = named(name);
     const { seed } = scenario;
     expect(run(scenario, { seed, traffic: true }).digest).toBe(run(scenario, { seed }).digest);
   });
 
-  test('is the same on the recorded path, which counts it unasked', () => {
+  test('is the same in a recorded run, which counts it by default', () => {
     expect(run(toyScenario, { seed: 'traffic', record: true }).traffic).toEqual(trafficOf(toyScenario));
     expect(run(toyScenario, { seed: 'traffic' }).traffic).toBeUndefined();
   });
 
-  test('has the same sums whatever the interval', () => {
+  test('has the same totals for any interval length', () => {
     const scenario = named('retry-storm');
     const fine = trafficOf(scenario, { traffic: { every: ms(7) } });
     expect(totals(fine)).toEqual(totals(trafficOf(scenario)));
     expect(fine.every).toBeLessThan(trafficOf(scenario).every);
   });
 
-  test('ends no call that did not begin', () => {
+  test('has no more outcomes than calls', () => {
     for (const { calls, answered, refused, failed, timedOut } of trafficOf(named('retry-storm')).links)
       expect(sum(answered) + sum(refused) + sum(failed) + sum(timedOut)).toBeLessThanOrEqual(sum(calls));
   });
 
-  test('keeps as many intervals as it may and no more', () => {
+  test('stays within the limit on intervals', () => {
     const { every, links } = trafficOf(toyScenario, { traffic: { every: 1 } });
     expect(Math.max(...links.map(({ calls = [] }) => calls.length))).toBeLessThanOrEqual(4_096);
     expect(s(10) / every).toBeGreaterThan(2_048);
   });
 
-  test('tells when a node became what it was', () => {
+  test('records the phase changes of nodes', () => {
     const faults = [crash({ node: 'server', at: s(3), for: s(1) })];
     const { phases, every } = trafficOf(toyScenario, { faults });
     const server = phases.find(({ node }) => node === 'server');
@@ -136,7 +139,7 @@ describe('traffic', () => {
     expect(crashed?.[0]).toBeLessThan(s(3) + 2 * every);
   });
 
-  test('a wrong interval or a misspelt option is refused by name', () => {
+  test('rejects an invalid interval and a misspelt option by name', () => {
     expect(() => trafficOf(toyScenario, { traffic: { every: 0 } })).toThrow('traffic.every');
     expect(() => trafficOf(toyScenario, { traffic: { evry: 5 } })).toThrow('every');
   });

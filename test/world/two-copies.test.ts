@@ -1,4 +1,4 @@
-/** A process may hold the engine twice: the copy that runs a scenario need not be the one that the scenario is made with. */
+/** A process can load the engine twice, so a scenario may be run by a different copy than the one that defined it. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
@@ -17,7 +17,7 @@ const golden = JSON.parse(readFileSync(new URL('../scenarios/golden-digests.json
   string
 >;
 
-test('a scenario runs in another copy of the engine as in its own', () => {
+test('a scenario runs identically in another copy of the engine', () => {
   expect(other.run).not.toBe(own.run);
   fc.assert(
     fc.property(fc.constantFrom(...scenarios), fc.boolean(), (scenario, record) => {
@@ -28,7 +28,7 @@ test('a scenario runs in another copy of the engine as in its own', () => {
   );
 });
 
-test('a search by another copy of the engine finds the same and makes it as small', () => {
+test('a search in another copy of the engine finds and shrinks the same failure', () => {
   const options = { seed: 'copies', profile: own.profileNamed('mixed'), count: 3, minimiseRuns: 10, bail: true };
   const found = [...other.explore(splitBrain, options)];
   expect(found.some(({ kind }) => kind === 'finding')).toBe(true);
