@@ -3,7 +3,7 @@ import yargs from 'yargs';
 import { VERSION } from '../sim/run/version.ts';
 import { COMMANDS, commandIn, type Call } from './commands/registry.ts';
 import { ASKS_COMPLETION, completions } from './commands/completion.ts';
-import { deprecatedFlagsOf, withCurrentFlags } from './args/deprecated-flags.ts';
+import { withCurrentFlags } from './args/deprecated-flags.ts';
 import { Exit, ExitCode } from './host/exit-codes.ts';
 import { commonOptions, optionsOf, withoutHelpAhead } from './args/known-options.ts';
 import { refuseMisread } from './args/misparsed-options.ts';
@@ -83,7 +83,6 @@ async function execute(typed: readonly string[], terminal: Terminal): Promise<Ex
       if (error !== undefined && error.name !== 'YError') throw error;
       throw new Exit(ExitCode.usage, usageText(message ?? error?.message ?? '', argv));
     });
-  for (const [old, current] of deprecatedFlagsOf(known)) parser.epilogue(`Deprecated: --${old} (use --${current})`);
   await parser.parseAsync();
   return exitCode;
 }

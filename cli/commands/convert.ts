@@ -10,7 +10,7 @@ import { readParamWords } from '../args/parse-params.ts';
 import { isDocument, readDesign } from '../load/yaml-designs.ts';
 import type { Terminal } from '../host/terminal.ts';
 
-export async function explainDocument(
+export async function explainDesign(
   { design, param = [] }: { readonly design: string; readonly param?: readonly string[] | undefined },
   terminal: Terminal,
 ): Promise<ExitCode> {

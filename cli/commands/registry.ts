@@ -2,6 +2,8 @@
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { HISTORY_FORMATS } from '../../sim/history/read/history-format.ts';
 import { checkHistoryOptions } from '../args/check-history-options.ts';
+import { deprecatedFlagsOf } from '../args/deprecated-flags.ts';
+import { optionsOf } from '../args/known-options.ts';
 import { initOptions } from '../args/init-options.ts';
 import { capacityOptions, compareOptions, EXPERIMENT_REPORTERS, sweepOptions } from '../args/experiment-options.ts';
 import { estimateOptions } from '../args/estimate-options.ts';
@@ -59,13 +61,20 @@ const command = <T>(
   name: form.usage.replace(/ .*/, ''),
   options,
   addTo(parser, call, done) {
-    const withDefaults = (own: Argv): Argv<T> =>
-      options(own)
-        .config(call.defaults ?? {})
-        .example(EXAMPLES[this.name] ?? []);
+    const withDefaults = (own: Argv): Argv<T> => {
+      if (call.argv.includes('--help') || call.argv.includes('-h')) addHelpFooter(own, this);
+      return options(own).config(call.defaults ?? {});
+    };
     parser.command(form.usage, form.describe, withDefaults, async (args) => done(await run(args, call)));
   },
 });
+
+/** Adds a command's examples to its help, and a pointer from each deprecated flag to its replacement. */
+function addHelpFooter(parser: Argv, described: Command): void {
+  parser.example(EXAMPLES[described.name] ?? []);
+  for (const [old, current] of deprecatedFlagsOf(optionsOf(described).map(({ name }) => name)))
+    parser.epilogue(`Deprecated: --${old} (use --${current})`);
+}
 
 /** Defines a command that takes scenario names. The project's scenarios take precedence over bundled ones. */
 const ofScenarios = <T>(
@@ -251,7 +260,7 @@ const DOCUMENTS: readonly Command[] = [
       parser
         .positional('design', { type: 'string', demandOption: true, describe: 'YAML design to convert' })
         .option('param', PARAM),
-    async (args, { terminal }) => (await import('./convert.ts')).explainDocument(args, terminal),
+    async (args, { terminal }) => (await import('./convert.ts')).explainDesign(args, terminal),
   ),
   command(
     {

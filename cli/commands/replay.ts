@@ -8,7 +8,7 @@ import { replayCommandFor } from '../load/command-text.ts';
 import { ExitCode } from '../host/exit-codes.ts';
 import { awayFromTheHost } from '../host/host-guard.ts';
 import { withPageEngine } from '../html/engine.ts';
-import { writePage } from '../html/write-reports.ts';
+import { writeRunReport } from '../html/write-reports.ts';
 import { readRepro } from '../load/read-repro.ts';
 import { chosenReporters, folderOf, reportAll, reportEntry, type ReporterArguments } from '../run/reporters.ts';
 import { scenarioFrom } from '../load/scenario-source.ts';
@@ -49,7 +49,7 @@ export async function replayFile(args: ReplayArguments, terminal: Terminal): Pro
   if (pages !== undefined) {
     const equipped = await withPageEngine(one);
     const bare = entry;
-    entry = { ...entry, page: await inOwnTurn(() => writePage(pages, equipped, bare, { kind: args.pages })) };
+    entry = { ...entry, page: await inOwnTurn(() => writeRunReport(pages, equipped, bare, { kind: args.pages })) };
   }
   reportEntry(entry, reporters, terminal);
   reportAll(

@@ -164,7 +164,7 @@ const REPORTS = { recorded: htmlReport, seed: seedReport, quick: quickReport } a
  * Writes a run's HTML report, with Markdown and JSON versions next to it. Returns the report's file name within
  * `folder`.
  */
-export function writePage(folder: string, one: LoadedScenario, entry: RunEntry, place: PagePlace = {}): string {
+export function writeRunReport(folder: string, one: LoadedScenario, entry: RunEntry, place: PagePlace = {}): string {
   const { result, replayCommand } = entry;
   const repro = reproOf(result, sourceFor(one, folder));
   const record = recordingOf(result);

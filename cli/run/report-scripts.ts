@@ -15,7 +15,7 @@ const FIRST = 16;
  * Returns a function that gives the ith scenario with its report script. The second batch starts when the first is
  * ready.
  */
-export function enginesAhead(loaded: readonly LoadedScenario[]): (i: number) => Promise<LoadedScenario> {
+export function prefetchReportScripts(loaded: readonly LoadedScenario[]): (i: number) => Promise<LoadedScenario> {
   const make = (part: readonly LoadedScenario[]): (() => Promise<readonly LoadedScenario[]>) => {
     let made: Promise<readonly LoadedScenario[]> | undefined;
     return () => {

@@ -33,7 +33,7 @@ export async function* runAll(
   const ready =
     plan.pages === undefined
       ? async (i: number) => loaded[i] as LoadedScenario
-      : (await import('./report-scripts.ts')).enginesAhead(loaded);
+      : (await import('./report-scripts.ts')).prefetchReportScripts(loaded);
   let done = 0;
   let spent = 0;
   /** Estimates from the finished scenarios whether threads would save time. */
@@ -51,10 +51,10 @@ export async function* runAll(
   const first = done;
   const taskOf = async (i: number): Promise<RunTask> => taskFor(await ready(first + i), loaded);
   if (first === loaded.length) return;
-  const { answersInOrder } = await import('./run-threads.ts');
+  const { resultsInOrder } = await import('./run-threads.ts');
   process.on('SIGINT', interrupt);
   try {
-    for await (const answer of answersInOrder({ count: most, kins: loaded.slice(first).map(kinOf), plan, taskOf }))
+    for await (const answer of resultsInOrder({ count: most, kins: loaded.slice(first).map(kinOf), plan, taskOf }))
       yield await entryFrom(answer, await ready(done++), plan, write);
   } finally {
     process.off('SIGINT', interrupt);

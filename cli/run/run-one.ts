@@ -81,7 +81,7 @@ function runOne(
     ? entry
     : {
         ...entry,
-        page: pages.writePage(pages.folder, one, entry, { name, kind, write, ...(recorded && { recorded }) }),
+        page: pages.writeRunReport(pages.folder, one, entry, { name, kind, write, ...(recorded && { recorded }) }),
       };
 }
 

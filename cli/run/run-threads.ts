@@ -70,7 +70,7 @@ export interface Threads {
 }
 
 /** Yields the results in task order, each as soon as it and all earlier ones are ready. */
-export async function* answersInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadAnswer> {
+export async function* resultsInOrder({ count, kins, plan, taskOf }: Threads): AsyncGenerator<ThreadAnswer> {
   keepWorkersToTheirThreads();
   const threads: Thread[] = [];
   const settle: ((answer: ThreadAnswer) => void)[] = [];

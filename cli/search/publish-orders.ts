@@ -9,7 +9,7 @@ import { replayCommandFor } from '../load/command-text.ts';
 import { writeWhole } from '../host/files.ts';
 import type { PageKind } from '../args/shared-options.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
-import { writeOrders, writePage } from '../html/write-reports.ts';
+import { writeOrders, writeRunReport } from '../html/write-reports.ts';
 import type { OrderFile } from './order-file.ts';
 
 /** `path` is the result file. The other files go in the same folder. */
@@ -43,6 +43,6 @@ function publishFinding(finding: OrderFinding, { folder, name, index, one, kind 
   writeWhole(join(folder, 'last.repro.json'), text);
   const replayCommand = replayCommandFor(path);
   const { result } = replay(one.scenario, repro);
-  const page = writePage(folder, one, { result, replayCommand }, { name, index, kind });
+  const page = writeRunReport(folder, one, { result, replayCommand }, { name, index, kind });
   return { finding, replayCommand, page, pagePath: join(folder, page) };
 }

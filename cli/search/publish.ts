@@ -7,7 +7,7 @@ import { replay } from '../../sim/index.ts';
 import type { FindingEntry, SearchEntry } from '../../reports/index.ts';
 import type { LoadedScenario } from '../load/load-scenario.ts';
 import type { PageKind } from '../args/shared-options.ts';
-import { writePage, writeSearch } from '../html/write-reports.ts';
+import { writeRunReport, writeSearch } from '../html/write-reports.ts';
 import type { SearchFile } from './search-file.ts';
 import { runCommand, type KeptFinding, type SmallFiles } from './result-files.ts';
 
@@ -86,6 +86,6 @@ function withPage({ finding, base, replayCommand }: KeptFinding, { folder, index
   const { repro } = finding;
   if (repro === undefined) return { finding, replayCommand };
   const { result } = replay(one.scenario, repro);
-  const page = writePage(folder, one, { result, replayCommand }, { name: base, index, kind, found: finding });
+  const page = writeRunReport(folder, one, { result, replayCommand }, { name: base, index, kind, found: finding });
   return { finding, replayCommand, page, pagePath: join(folder, page) };
 }

@@ -41,15 +41,41 @@ const nextIn = (out: string): string[] =>
     .split('\n')
     .map((line) => line.trim());
 
-describe('with --typescript in an empty folder', () => {
-  const folder = folderWith(['orrery', 'fast-check', '@types']);
+/** Runs a project. Returns the exit code and the status of each scenario. */
+function statusesIn(folder: string, ...args: string[]): object {
+  const { code, out } = node(folder, ORRERY, 'run', '--json', ...args);
+  const { runs } = JSON.parse(out) as { runs: { result: { scenario: string; status: string } }[] };
+  return { code, statuses: Object.fromEntries(runs.map(({ result }) => [result.scenario, result.status])) };
+}
+
+describe('by default', () => {
+  const folder = folderWith(['orrery']);
   const { out } = node(folder, ORRERY, 'init');
 
+  test('it writes a YAML design and no code', () => {
+    expect(readdirSync(folder).filter((name) => /^first|^tsconfig/.test(name))).toEqual(['first-design.orrery.yaml']);
+    expect(nextIn(out).slice(1)).toEqual(['npx orrery run', 'npx orrery open first-design.orrery.yaml --browser']);
+  });
+
+  test('the design passes, and fails after the change that its comment suggests', () => {
+    expect(statusesIn(folder)).toEqual({ code: 0, statuses: { 'first-design': 'held' } });
+    expect(statusesIn(folder, '-p', 'web.instances=1')).toEqual({ code: 1, statuses: { 'first-design': 'violated' } });
+  });
+
+  test('the workflow runs only the design', () => {
+    expect(readFileSync(join(folder, '.github/workflows/orrery.yml'), 'utf8').match(/(?<=run: ").*(?=")/g)).toEqual([
+      'npm ci',
+      'npx orrery run --reporter list --reporter html',
+    ]);
+  });
+});
+
+describe('with --typescript in an empty folder', () => {
+  const folder = folderWith(['orrery', 'fast-check', '@types']);
+  const { out } = node(folder, ORRERY, 'init', '--typescript');
+
   test('it writes a failing and a passing scenario', () => {
-    const ran = node(folder, ORRERY, 'run');
-    expect(ran).toMatchObject({ code: 0, err: expect.stringContaining(`project ${folder}: 2 scenarios`) });
-    expect(ran.out).toContain('✓ hasty-shop  EXPECTED FAILURE  violated: confirmed orders are kept');
-    expect(ran.out).toContain('✓ careful-shop  PASSED');
+    expect(statusesIn(folder)).toEqual({ code: 0, statuses: { 'unsafe-shop': 'violated', 'durable-shop': 'held' } });
   });
 
   test('it writes a test that passes', () => {
@@ -66,7 +92,7 @@ describe('with --typescript in an empty folder', () => {
 test('in a Jest project, the generated test passes, also in a folder with special characters', () => {
   const files = { 'package.json': '{ "devDependencies": { "jest": "30" } }' };
   const folder = folderWith(['orrery', 'fast-check', 'jest', 'jest-environment-node', '@jest'], files);
-  const { code, out } = node(folder, ORRERY, 'init', "it's mine");
+  const { code, out } = node(folder, ORRERY, 'init', "it's mine", '--typescript');
   expect({ code, next: nextIn(out) }).toEqual({
     code: 0,
     next: [String.raw`cd 'it'\''s mine'`, 'npx orrery run', 'npx jest first-design.test.js'],
@@ -76,17 +102,17 @@ test('in a Jest project, the generated test passes, also in a folder with specia
 
 test('existing files are kept and listed', () => {
   const folder = folderWith(['orrery']);
-  node(folder, ORRERY, 'init');
+  node(folder, ORRERY, 'init', '--ts');
   const names = readdirSync(folder, { recursive: true, encoding: 'utf8', withFileTypes: true }).filter(
     (entry) => entry.isFile() && !entry.parentPath.includes('node_modules'),
   );
   const paths = names.map((entry) => join(entry.parentPath, entry.name));
   for (const path of paths) writeFileSync(path, path.endsWith('package.json') ? '{ "type": "module" }' : 'mine');
-  const { code, out } = node(folder, ORRERY, 'init');
+  const { code, out } = node(folder, ORRERY, 'init', '--ts');
   expect(code).toBe(0);
-  expect(out).not.toContain('wrote');
+  expect(out).not.toContain('created');
   for (const path of paths) {
-    expect(out).toContain(`left alone  ${path.slice(folder.length + 1)}`);
+    expect(out).toContain(`skipped  ${path.slice(folder.length + 1)}`);
     expect(readFileSync(path, 'utf8')).toMatch(/^(mine|\{ "type": "module" \})$/);
   }
   expect(paths.length).toBeGreaterThan(5);
@@ -97,7 +123,7 @@ test.each([
   ['gitlab', '.gitlab-ci.yml'],
 ])('the %s workflow installs dependencies and runs the scenarios and their test', (ci, path) => {
   const folder = folderWith(['orrery']);
-  node(folder, ORRERY, 'init', '--ci', ci);
+  node(folder, ORRERY, 'init', '--ci', ci, '--test', 'node');
   const recipe = parse(readFileSync(join(folder, path), 'utf8')) as {
     jobs?: { scenarios: { steps: { run?: string }[] } };
     scenarios?: { script: string[] };

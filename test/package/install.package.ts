@@ -142,7 +142,7 @@ describe.each(ways)('installed from %s', (way, source) => {
   });
 
   test('the scenario and the test from init both run', () => {
-    command(folder, 'npx', 'orrery', 'init', 'begun');
+    command(folder, 'npx', 'orrery', 'init', 'begun', '--typescript');
     const begun = join(folder, 'begun');
     expect(command(begun, 'npx', 'orrery', 'run')).toContain('2 runs: 2 as expected');
     const [own = ''] = readdirSync(begun).filter((name) => name.includes('.test.'));

@@ -1,0 +1,88 @@
+/** The help text, the generated command reference, and deprecated flag names. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { describe, expect, test } from '@jest/globals';
+import { DEPRECATED_FLAGS, withCurrentFlags } from '../../cli/args/deprecated-flags.ts';
+import { optionsOf, positionalsOf } from '../../cli/args/known-options.ts';
+import { EXAMPLES } from '../../cli/commands/examples.ts';
+import { COMMANDS } from '../../cli/commands/registry.ts';
+import { commandPages } from '../../scripts/docs/commands.ts';
+import { attempt } from '../support/attempt-command.ts';
+
+// After changing the wording, run this file with UPDATE_HELP=1 and review the diff.
+test.each(['help', 'run', 'search', 'sweep'])('the text of orrery help %s matches its golden file', (command) => {
+  const { stdout } = spawnSync(process.execPath, ['dist/cli/orrery.js', 'help', command], { encoding: 'utf8' });
+  const golden = `test/cli/golden/${command}.txt`;
+  if (process.env['UPDATE_HELP'] === '1') writeFileSync(golden, stdout);
+  expect(stdout).toBe(readFileSync(golden, 'utf8'));
+});
+
+describe.each(COMMANDS.map((command) => [command.name, command] as const))('orrery %s', (name, command) => {
+  const options = optionsOf(command);
+
+  test('describes every option and argument, and uses no deprecated name', () => {
+    const wrong = [...options, ...positionalsOf(command)].filter(
+      (option) => !/^[A-Z]/.test(option.description) || DEPRECATED_FLAGS.has(option.name),
+    );
+    expect(wrong).toEqual([]);
+  });
+
+  test('has examples that use only its own options', () => {
+    const known = options.flatMap((option) => [option.name, `no-${option.name}`, ...option.aliases]);
+    const lines = (EXAMPLES[name] ?? []).map(([line]) => line);
+    expect(lines).not.toEqual([]);
+    for (const line of lines) {
+      expect(line.split(' ').slice(0, 2)).toEqual(['orrery', name]);
+      expect(known).toEqual(expect.arrayContaining(line.match(/(?<= --?)[a-z][a-z-]*/g) ?? []));
+    }
+  });
+
+  test('is in the reference with all its options', () => {
+    const page = commandPages()['docs/reference/commands.md'] ?? '';
+    const section = page.split('\n## ').find((text) => text.startsWith(`orrery ${name}\n`));
+    const global = optionsOf().map((option) => option.name);
+    for (const option of options.filter((one) => !global.includes(one.name)))
+      expect(section).toContain(`| \`--${option.name}\``);
+    expect(section).toContain(`orrery ${command.usage}`);
+  });
+});
+
+describe('a deprecated flag', () => {
+  test.each([
+    ['sweep split-brain -n 1 --seed 1', '--figure', '--metric', 'no-such-metric'],
+    ['run split-brain', '--limit', '--timeout', '0s'],
+    ['search split-brain', '--limit', '--timeout', '0s'],
+    ['journey', '--crowd', '--spike', '1'],
+  ])('of orrery %s: %s acts as %s', async (command, old, current, value) => {
+    const expected = await attempt([...command.split(' '), current, value]);
+    expect(expected).toMatchObject({ code: 2, err: expect.stringContaining(value) });
+    expect(await attempt([...command.split(' '), old, value])).toEqual(expected);
+    expect(await attempt([...command.split(' '), `${old}=${value}`])).toEqual(expected);
+  });
+
+  test('is replaced only as a flag of a command that has the option', () => {
+    const argv = ['--limit', 'limit', '--seed=--limit', '--figure', '--limits', '--', '--limit'];
+    expect(withCurrentFlags(argv, ['timeout', 'seed'])).toEqual(['--timeout', ...argv.slice(1)]);
+  });
+
+  test('counts as given in completion, which offers only current names', async () => {
+    const offered = async (...words: string[]): Promise<string> =>
+      (await attempt(['--get-yargs-completions', 'orrery', 'run', ...words, '--'])).out.join('\n');
+    expect(await offered()).toContain('--timeout');
+    expect(await offered()).not.toContain('--limit');
+    expect(await offered('--limit', '1s')).not.toContain('--timeout');
+  });
+});
+
+test.each([
+  '{ crash: db, at: 2s }',
+  '[{ crash: db, at: 2s }]',
+  '[{"crash":"db","at":"2s"}]',
+  '- { slow: db, by: 3x }',
+  'crash db at 2s',
+])('--faults %s is rejected with an example of the JSON syntax', async (faults) => {
+  expect(await attempt(['run', 'split-brain', '--faults', faults])).toMatchObject({
+    code: 2,
+    err: expect.stringMatching(/^orrery: --faults: .*"kind":"crash"/),
+  });
+});
