@@ -15,7 +15,7 @@ import {
 import { cardMerchant } from '../models/applications/card-merchant.ts';
 import { cardProvider } from '../models/applications/card-provider.ts';
 import { courier } from '../models/applications/courier.ts';
-import { ownSessions } from '../models/applications/local-sessions.ts';
+import { localSessions } from '../models/applications/local-sessions.ts';
 import { payments } from '../models/applications/payments.ts';
 import { warehouse } from '../models/applications/warehouse.ts';
 import { consistentHash } from '../models/balancer/consistent-hash.ts';
@@ -156,7 +156,7 @@ export const MODELS = {
   noStaleLockWrites,
   openLoop,
   outboxRelay,
-  ownSessions,
+  localSessions,
   pageReader,
   payments,
   postgres,

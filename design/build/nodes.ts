@@ -156,7 +156,7 @@ const BUILDERS: Readonly<Record<string, Builder>> = {
         calls: callsOf(part, site),
         ...(threads === undefined ? {} : { threads }),
         ...(part.values['sessions'] === 'in memory'
-          ? { admission: [site.use.ownSessions({ servers: nodesNamed(site, part.name) }) as Policy] }
+          ? { admission: [site.use.localSessions({ servers: nodesNamed(site, part.name) }) as Policy] }
           : {}),
       }),
     );

@@ -26,10 +26,10 @@ import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../
 import { ownName } from '../replication/ask-group.ts';
 import { Journal } from '../storage/journal.ts';
 import type { CardProtocol, SettlementFile, SettlementProtocol } from './card-provider.ts';
-import { emptyLedger, post, type Ledger, type LedgerEntry } from './ledger.ts';
-import { isFinalRefusal } from '../base/retry-until-response.ts';
+import { emptyLedger, postEntry, type Ledger, type LedgerEntry } from './ledger.ts';
+import { isFinalRejection } from '../base/retry-until-response.ts';
 
-export type OnSilence = 'same-payment' | 'new-payment' | 'no';
+export type OnTimeout = 'same-payment' | 'new-payment' | 'no';
 
 export interface CardMerchantOptions {
   readonly provider: NodeRef<CardProtocol>;
@@ -38,9 +38,9 @@ export interface CardMerchantOptions {
    * declined.
    * @defaultValue `'same-payment'`
    */
-  readonly onTimeout?: OnSilence;
+  readonly onTimeout?: OnTimeout;
   /** @deprecated Use `onTimeout`. */
-  readonly onSilence?: OnSilence;
+  readonly onSilence?: OnTimeout;
   /**
    * The fraction of orders that are returned and refunded, from 0 to 1. The order id determines which ones.
    * @defaultValue `0`
@@ -151,7 +151,7 @@ const emptyBooks = (): CardMerchantState => ({
 
 function note(state: CardMerchantState, record: BookRecord): void {
   if (record.kind === 'begun') state.open.add(record.order);
-  else if (record.kind === 'entry') post(state.ledger, record.entry);
+  else if (record.kind === 'entry') postEntry(state.ledger, record.entry);
   else {
     state.open.delete(record.order);
     state.over.set(record.order, record.paid);
@@ -163,7 +163,7 @@ const JOURNAL = new Journal<CardMerchantState, BookRecord>('books', emptyBooks, 
 /** Implements the merchant's flows. Holds configuration only, no simulation state. */
 class CardTill {
   private readonly provider: NodeRef<CardProtocol>;
-  private readonly onSilence: OnSilence;
+  private readonly onSilence: OnTimeout;
   private readonly returns: number;
   private readonly price: number;
   private readonly capturesAfter: Micros;
@@ -246,7 +246,7 @@ class CardTill {
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       if (error.code === 'expired' && this.trustsHold) return 'paid';
-      return isFinalRefusal(error) ? 'refused' : 'silence';
+      return isFinalRejection(error) ? 'refused' : 'silence';
     }
   }
 

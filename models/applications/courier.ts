@@ -26,7 +26,7 @@ export interface CourierOptions {
 
 const OPTIONS: OptionFields<CourierOptions> = { serviceTime: true, service: renamedTo('serviceTime'), role: true };
 
-export interface Sending {
+export interface Shipment {
   /** The idempotency key, which is the same for all attempts. */
   readonly id: string;
   /** The recipient, or the order that the shipment belongs to. */
@@ -34,15 +34,15 @@ export interface Sending {
 }
 
 export interface CourierProtocol extends ComponentProtocol {
-  send(request: Sending): void;
+  send(request: Shipment): void;
 }
 
 export interface CourierState {
-  sent: Map<string, Sending>;
+  sent: Map<string, Shipment>;
   broken: boolean;
 }
 
-const JOURNAL = new Journal<CourierState, Sending>(
+const JOURNAL = new Journal<CourierState, Shipment>(
   'sendings',
   () => ({ sent: new Map(), broken: false }),
   ({ sent }, sending) => void sent.set(sending.id, sending),
@@ -56,7 +56,7 @@ const JOURNAL = new Journal<CourierState, Sending>(
 export function courier(given: CourierOptions = {}): Actor<CourierState, CourierProtocol> {
   const options = checkOptions(given, OPTIONS, 'courier');
   const service = compile(options.serviceTime ?? constant(ms(1)), 'courier.serviceTime');
-  function* send({ id, of }: Sending, ctx: Context<CourierState>): Flow {
+  function* send({ id, of }: Shipment, ctx: Context<CourierState>): Flow {
     yield* ctx.work(service.sample(ctx.random));
     yield* JOURNAL.perform(ctx, ({ sent }) => {
       if (sent.has(id)) return undefined;

@@ -16,7 +16,7 @@ export {
   type CardMerchantOptions,
   type CardMerchantProtocol,
   type CardMerchantState,
-  type OnSilence,
+  type OnTimeout,
 } from './card-merchant.ts';
 export {
   cardProvider,
@@ -30,9 +30,9 @@ export {
   type SettlementProtocol,
 } from './card-provider.ts';
 export { checkout, type CheckoutOptions, type CheckoutState } from './checkout.ts';
-export { courier, type CourierOptions, type CourierProtocol, type CourierState, type Sending } from './courier.ts';
-export { emptyLedger, post, sumOfBalances, type Ledger, type LedgerEntry, type Postings } from './ledger.ts';
-export { ownSessions, type OwnSessionsOptions } from './local-sessions.ts';
+export { courier, type CourierOptions, type CourierProtocol, type CourierState, type Shipment } from './courier.ts';
+export { emptyLedger, postEntry, sumOfBalances, type Ledger, type LedgerEntry, type Postings } from './ledger.ts';
+export { localSessions, type LocalSessionsOptions } from './local-sessions.ts';
 export {
   payments,
   type Payment,
@@ -41,13 +41,13 @@ export {
   type PaymentsState,
   type Receipt,
 } from './payments.ts';
-export { cartOf, shopper, type ShopperOptions, type ShopperState } from './shopper.ts';
+export { mergeCarts, shopper, type ShopperOptions, type ShopperState } from './shopper.ts';
 export { retryUntilResponse } from '../base/retry-until-response.ts';
 export { visitor, type VisitorOptions, type VisitorState } from './visitor.ts';
 export { webServer, type WebProtocol, type WebServerOptions, type WebServerState } from './web-server.ts';
 export {
   warehouse,
-  type Ordered,
+  type OrderRequest,
   type WarehouseOptions,
   type WarehouseProtocol,
   type WarehouseState,

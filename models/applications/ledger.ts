@@ -24,7 +24,7 @@ export const emptyLedger = (): Ledger => ({ balances: new Map(), entries: new Se
  * Posts an entry to the ledger. Returns false if it was already posted.
  * @throws ConfigError unless the amounts are integers that sum to 0.
  */
-export function post({ balances, entries }: Ledger, { id, postings }: LedgerEntry): boolean {
+export function postEntry({ balances, entries }: Ledger, { id, postings }: LedgerEntry): boolean {
   const amounts = Object.entries(postings);
   let sum = 0;
   for (const [account, amount] of amounts) {

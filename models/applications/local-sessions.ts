@@ -10,12 +10,12 @@ import { checkOptions, type NodeRef, type OptionFields } from '../../sim/index.t
 import { hashRing } from '../hashing/hash-ring.ts';
 import type { Policy } from '../resilience/policy.ts';
 
-export interface OwnSessionsOptions {
+export interface LocalSessionsOptions {
   /** All servers behind the load balancer. */
   readonly servers: readonly NodeRef[];
 }
 
-const OWN_SESSIONS_OPTIONS: OptionFields<OwnSessionsOptions> = { servers: 'a list of at least one server' };
+const OWN_SESSIONS_OPTIONS: OptionFields<LocalSessionsOptions> = { servers: 'a list of at least one server' };
 
 interface Sessions {
   /**
@@ -27,14 +27,14 @@ interface Sessions {
 }
 
 /** A ring depends only on its list of servers, so all servers in one list share it. */
-const rings = new WeakMap<OwnSessionsOptions['servers'], ReturnType<typeof hashRing>>();
+const rings = new WeakMap<LocalSessionsOptions['servers'], ReturnType<typeof hashRing>>();
 
 /**
  * Creates an admission policy that keeps sessions in a server's memory and counts the users who are logged out because
  * they reach another server. Counter: `logged-out`.
  * @throws ConfigError if an option is invalid.
  */
-export function ownSessions(options: OwnSessionsOptions): Policy<Sessions> {
+export function localSessions(options: LocalSessionsOptions): Policy<Sessions> {
   checkOptions(options, OWN_SESSIONS_OPTIONS, 'ownSessions');
   const { servers } = options;
   const ring = rings.get(servers) ?? hashRing({ members: servers.map(({ id }) => id) });

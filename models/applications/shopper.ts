@@ -27,8 +27,8 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/sequential-loop.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { sequentialLoop } from '../base/sequential-loop.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { DynamoProtocol } from '../dynamo/dynamo-protocol.ts';
 
 export interface ShopperState {
@@ -107,9 +107,9 @@ export function shopper(given: ShopperOptions): Actor<ShopperState, Record<never
   return defineActor<ShopperState, Record<never, never>>({
     role: 'client',
     init: (ctx) => begin(ctx.self.id),
-    recover: (_disk, ctx) => begin(nextLife(ctx)),
+    recover: (_disk, ctx) => begin(nextIncarnation(ctx)),
     start: (_state, ctx) =>
-      ctx.spawn(oneAtATime({ pause, until }, ctx, () => add(ctx.random.pick(carts), settings, ctx))),
+      ctx.spawn(sequentialLoop({ pause, until }, ctx, () => add(ctx.random.pick(carts), settings, ctx))),
   });
 }
 
@@ -129,7 +129,7 @@ function* add(key: string, settings: Settings, ctx: ShopperContext): Flow {
       const got = yield* ask('get', { key }, settings, ctx);
       if (got.values.length > 1) ctx.update((state) => state.merged++);
       began = true;
-      const value = cartOf([...got.values, [item]]);
+      const value = mergeCarts([...got.values, [item]]);
       try {
         const { version } = yield* ask('put', { key, value, context: got.context }, settings, ctx);
         ctx.update((state) => void (state.latest = { operation: id, key, version }));
@@ -148,7 +148,7 @@ function* add(key: string, settings: Settings, ctx: ShopperContext): Flow {
 }
 
 /** Merges sibling carts into the sorted union of their items. */
-export const cartOf = (siblings: readonly unknown[]): readonly string[] =>
+export const mergeCarts = (siblings: readonly unknown[]): readonly string[] =>
   [...new Set((siblings as readonly (readonly string[])[]).flat())].toSorted();
 
 type Asked = Pick<DynamoProtocol, 'get' | 'put'>;

@@ -27,19 +27,19 @@ export interface WarehouseOptions {
 const OPTIONS: OptionFields<WarehouseOptions> = { stock: 'the initial number of items', expiresAfter: true };
 
 /** A warehouse request, identified by its order id. */
-export interface Ordered {
+export interface OrderRequest {
   readonly order: string;
 }
 
 export interface WarehouseProtocol extends ComponentProtocol {
   look(request: Record<never, never>): { readonly free: number };
   /** Reserves one item. Rejected with `sold-out` if none is free. */
-  reserve(request: Ordered): void;
+  reserve(request: OrderRequest): void;
   /** Sells the reserved item. Rejected with `expired` if the order has no current reservation. */
-  confirm(request: Ordered): void;
+  confirm(request: OrderRequest): void;
   /** Releases a reservation. It has no effect on an item that is already sold. */
-  release(request: Ordered): void;
-  take(request: Ordered): void;
+  release(request: OrderRequest): void;
+  take(request: OrderRequest): void;
 }
 
 export interface WarehouseState {

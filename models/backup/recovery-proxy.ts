@@ -30,7 +30,7 @@ import {
 } from '../../sim/index.ts';
 import type { KvProtocol } from '../storage/kv-protocol.ts';
 import { LogFile } from '../storage/log-file.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { KvMessage, Point, ProtectedStoreProtocol, SourceProtocol, Target } from './protocol.ts';
 import {
   recordWrite,
@@ -175,7 +175,7 @@ class FailoverProxy {
 
   constructor({ stores, silence = ms(500), planned = [], every = ms(100), deadline = s(1) }: RecoveryProxyOptions) {
     if (stores.length < 2) throw new ConfigError('recoveryProxy.stores', stores, 'at least two nodes');
-    eachOnce(stores, 'recoveryProxy.stores');
+    checkDistinctNodes(stores, 'recoveryProxy.stores');
     this.stores = stores;
     this.silence = silence === 'never' ? Infinity : parseDuration(silence, 'recoveryProxy.silence');
     this.planned = planned.map((step, i) => stepFrom(step, `recoveryProxy.planned[${i}]`));

@@ -18,7 +18,7 @@ export type { ActiveHealth, BackendState, PassiveHealth, SuccessRate } from './h
 export { leastConnections } from './least-connections.ts';
 export { loadBalancer, type LoadBalancerOptions, type LoadBalancerState } from './load-balancer.ts';
 export { peakEwma, type PeakEwmaOptions, type PeakEwmaState } from './peak-ewma.ts';
-export type { BackendIdentity, BackendView, BalancerPolicy, Ending, Placing } from './policy.ts';
+export type { BackendIdentity, BackendView, BalancerPolicy, AttemptOutcome, PickContext } from './policy.ts';
 export type { PriorityOptions } from './priority-levels.ts';
 export { powerOfChoices, type PowerOfChoicesOptions } from './power-of-choices.ts';
 export { randomBackend } from './random-backend.ts';
@@ -40,3 +40,4 @@ export {
 export type { VrrpOptions, VrrpState } from './vrrp.ts';
 export type { ReplyCacheOptions } from './reply-cache.ts';
 export type { TlsOptions } from './tls.ts';
+export * from './deprecated.ts';

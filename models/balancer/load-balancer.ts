@@ -39,7 +39,7 @@ import type { BackendIdentity, BackendView, BalancerPolicy } from './policy.ts';
 import { priorityLevels, type PriorityLevels, type PriorityOptions } from './priority-levels.ts';
 import { ReplyCache, type KeptReplies, type ReplyCacheOptions } from './reply-cache.ts';
 import { slowStart, type SlowStart, type SlowStartOptions } from './slow-start.ts';
-import { TlsEnd, type TlsOptions, type TlsSessions } from './tls.ts';
+import { TlsTerminator, type TlsOptions, type TlsSessions } from './tls.ts';
 import { VrrpRouter, type VrrpAdvertisement, type VrrpOptions, type VrrpState } from './vrrp.ts';
 
 export interface LoadBalancerOptions<P, S> {
@@ -244,7 +244,7 @@ class BalancerDesk<P, S> {
   private readonly slowStart: SlowStart | undefined;
   private readonly priorities: PriorityLevels | undefined;
   private readonly panic: number;
-  private readonly tls: TlsEnd | undefined;
+  private readonly tls: TlsTerminator | undefined;
   private readonly cached: ReplyCache | undefined;
 
   constructor(options: LoadBalancerOptions<P, S>) {
@@ -278,7 +278,7 @@ class BalancerDesk<P, S> {
     this.affinity = options.affinity && affinity(options.affinity);
     this.slowStart = options.slowStart && slowStart(options.slowStart);
     this.priorities = options.priorities && priorityLevels(options.priorities, backends.length);
-    this.tls = options.tls && new TlsEnd(options.tls);
+    this.tls = options.tls && new TlsTerminator(options.tls);
     this.cached = options.cached && new ReplyCache(options.cached);
     this.router = options.vrrp && new VrrpRouter(options.vrrp);
   }

@@ -21,7 +21,7 @@ import {
   type Micros,
   type OptionFields,
 } from '../../sim/index.ts';
-import { drawDistinct } from './sample-distinct.ts';
+import { sampleDistinct } from './sample-distinct.ts';
 import type { BackendView, BalancerPolicy } from './policy.ts';
 
 export interface PeakEwmaOptions {
@@ -79,7 +79,7 @@ export function peakEwma(options: PeakEwmaOptions = {}): BalancerPolicy<PeakEwma
       if (candidates.length === 1) return (candidates[0] as BackendView).index;
       let best = -1;
       let least = Infinity;
-      for (const candidate of drawDistinct(candidates, choices, random)) {
+      for (const candidate of sampleDistinct(candidates, choices, random)) {
         const mine = load(candidate);
         if (best >= 0 && mine >= least) continue;
         best = candidate.index;

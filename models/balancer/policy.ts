@@ -24,7 +24,7 @@ export interface BackendView extends BackendIdentity {
 }
 
 /** The inputs that a policy may use to pick a backend for one request. */
-export interface Placing {
+export interface PickContext {
   /** The hash key of the request, or `''` if the load balancer has no `keyOf`. */
   readonly key: string;
   /** The current time on the load balancer's monotonic clock. */
@@ -33,7 +33,7 @@ export interface Placing {
 }
 
 /** The outcome of one attempt on a backend. */
-export interface Ending {
+export interface AttemptOutcome {
   readonly ok: boolean;
   /** True if the attempt failed definitely. A rejection shows that the backend is alive. */
   readonly refused: boolean;
@@ -52,9 +52,9 @@ export interface BalancerPolicy<S> {
   /** Returns the initial state for these backends, which are sorted by index. */
   init(backends: readonly BackendIdentity[]): S;
   /** Returns the index of the chosen backend. `candidates` is non-empty and sorted by index. */
-  pick(state: S, candidates: readonly BackendView[], placing: Placing): number;
+  pick(state: S, candidates: readonly BackendView[], placing: PickContext): number;
   /** Called when a request to `backend` has finished. */
-  ended?(state: S, backend: number, ending: Ending): void;
+  ended?(state: S, backend: number, ending: AttemptOutcome): void;
 }
 
 /** Returns whether `a` has fewer in-flight requests per unit of weight than `b`. */

@@ -8,7 +8,7 @@
  * corresponds to NGINX's `random two least_conn` and to Envoy's `LEAST_REQUEST` with equal weights.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { drawDistinct } from './sample-distinct.ts';
+import { sampleDistinct } from './sample-distinct.ts';
 import { isLessLoaded, type BackendView, type BalancerPolicy } from './policy.ts';
 
 export interface PowerOfChoicesOptions {
@@ -32,7 +32,7 @@ export function powerOfChoices(options: PowerOfChoicesOptions = {}): BalancerPol
     name: 'power-of-choices',
     init: () => ({}),
     pick(_state, candidates, { random }) {
-      const drawn = drawDistinct(candidates, choices, random);
+      const drawn = sampleDistinct(candidates, choices, random);
       return drawn.reduce((best: BackendView, other) => (isLessLoaded(other, best) ? other : best)).index;
     },
   };

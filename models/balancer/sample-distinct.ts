@@ -5,7 +5,7 @@ import type { RandomStream } from '../../sim/index.ts';
  * Returns `wanted` distinct items in random order, or all items if there are no more than that. Uses one random number
  * per item, and none if there is only one item.
  */
-export function drawDistinct<T>(items: readonly T[], wanted: number, random: RandomStream): readonly T[] {
+export function sampleDistinct<T>(items: readonly T[], wanted: number, random: RandomStream): readonly T[] {
   if (items.length <= wanted) return random.shuffle(items);
   if (wanted === 2) {
     // Fast path for the most common case.

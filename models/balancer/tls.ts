@@ -66,7 +66,7 @@ const OPTIONS: OptionFields<TlsOptions> = {
 export type TlsSessions = Map<string, Micros>;
 
 /** Implements TLS termination. Holds configuration only, no simulation state. */
-export class TlsEnd {
+export class TlsTerminator {
   private readonly options: TlsOptions;
   private readonly handshake: Sampler;
   private readonly resumption: Sampler;

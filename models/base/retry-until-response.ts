@@ -7,7 +7,7 @@ const FOR_NOW = new Set(['disk-failed', 'unavailable', 'storage-failed', 'not-re
 /**
  * Returns whether the request itself was rejected. After any other failure, an earlier attempt may have taken effect.
  */
-export const isFinalRefusal = ({ kind, definite, code }: CallError): boolean =>
+export const isFinalRejection = ({ kind, definite, code }: CallError): boolean =>
   kind === 'rejected' && definite && !FOR_NOW.has(code);
 
 /** The initial delay between attempts. */
@@ -31,7 +31,7 @@ export function* retryUntilResponse<P, M extends keyof P & string>(
       return undefined;
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
-      if (isFinalRefusal(error)) return error.code;
+      if (isFinalRejection(error)) return error.code;
       yield* ctx.sleep(pause);
     }
   }

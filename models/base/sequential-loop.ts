@@ -13,7 +13,7 @@ export interface Pace {
   readonly most?: number;
 }
 
-export function* oneAtATime(
+export function* sequentialLoop(
   { pause, until, most = Infinity }: Pace,
   ctx: Pick<Context, 'sleep' | 'random' | 'clock'>,
   next: () => Flow<unknown>,

@@ -4,7 +4,7 @@ import type { Flow, Micros, Waitable } from '../../sim/index.ts';
 import type { Inner } from '../base/inner-context.ts';
 import type { KvFound } from '../storage/kv-protocol.ts';
 import type { AsideDesk, AsideState } from './cache-aside-core.ts';
-import type { LookedUp } from './cache-server.ts';
+import type { LookupResult } from './cache-server.ts';
 import type { CacheServerRef } from './cache-tier.ts';
 
 /** Holds configuration only, no simulation state. */
@@ -51,7 +51,7 @@ export class AsideReads {
     return yield* this.load(ask, ctx);
   }
 
-  private *lookup(server: CacheServerRef, key: string, ctx: Inner<AsideState>): Flow<LookedUp | undefined> {
+  private *lookup(server: CacheServerRef, key: string, ctx: Inner<AsideState>): Flow<LookupResult | undefined> {
     const { health, cacheDeadline } = this.desk;
     return yield* health.ask(server, ctx.call(server, 'lookup', { key }, { timeout: cacheDeadline }), ctx);
   }

@@ -33,14 +33,14 @@ import type { EvictionPolicy } from './policy.ts';
  * The result of a lookup: a cached result (which may record that the store has no value), a lease token for filling the
  * key, or `wait` if another reader is filling it.
  */
-export interface LookedUp {
+export interface LookupResult {
   readonly hit?: KvFound;
   readonly token?: number;
   readonly wait?: boolean;
 }
 
 export interface CacheServerProtocol {
-  lookup(payload: { readonly key: string }): LookedUp;
+  lookup(payload: { readonly key: string }): LookupResult;
   /** Returns a lease token for the key, even if a value is cached. */
   claim(payload: { readonly key: string }): { readonly token: number };
   /** Stores a value. If the server uses tokens, it stores nothing unless `token` is valid. */
@@ -145,7 +145,7 @@ class ServerDesk<S> {
     this.tokenFor = parsePeriod(options.tokenFor ?? '10s', 'cacheServer.tokenFor');
   }
 
-  lookup(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>): LookedUp {
+  lookup(state: CacheServerState<S>, key: string, ctx: Context<CacheServerState<S>>): LookupResult {
     const now = ctx.clock.monotonic;
     const entry = this.shape.lookup(state.table, key, now);
     ctx.count(entry === undefined ? 'misses' : 'hits');

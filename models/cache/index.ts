@@ -20,7 +20,7 @@ export {
   type CacheServerOptions,
   type CacheServerProtocol,
   type CacheServerState,
-  type LookedUp,
+  type LookupResult,
 } from './cache-server.ts';
 export { CacheShape, type CacheEntry, type CacheTable } from './cache-table.ts';
 export type { CacheServerRef, CacheTier } from './cache-tier.ts';
@@ -48,3 +48,4 @@ export { tinyLfu, type TinyLfuOptions, type TinyLfuState } from './tiny-lfu.ts';
 export { twoQueue, type TwoQueueOptions, type TwoQueueState } from './two-queue.ts';
 export { writeBehind, type WriteBehindOptions, type WriteBehindState } from './write-behind.ts';
 export { xFetch, type XFetchOptions } from './x-fetch.ts';
+export * from './deprecated.ts';

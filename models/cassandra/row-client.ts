@@ -27,8 +27,8 @@ import {
   type OptionFields,
   byName,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/sequential-loop.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { sequentialLoop } from '../base/sequential-loop.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { CassandraProtocol } from './cassandra-protocol.ts';
 import { READ_LEVELS, WRITE_LEVELS, type ConsistencyLevel } from './consistency-level.ts';
 
@@ -99,8 +99,8 @@ export function rowClient(options: RowClientOptions): Actor<RowClientState, Reco
   return defineActor<RowClientState, Record<never, never>>({
     role: 'client',
     init: (ctx) => begin(ctx.self.id),
-    recover: (_disk, ctx) => begin(nextLife(ctx)),
-    start: (_state, ctx) => ctx.spawn(oneAtATime({ pause, until }, ctx, () => next(settings, ctx))),
+    recover: (_disk, ctx) => begin(nextIncarnation(ctx)),
+    start: (_state, ctx) => ctx.spawn(sequentialLoop({ pause, until }, ctx, () => next(settings, ctx))),
   });
 }
 

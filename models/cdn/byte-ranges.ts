@@ -95,7 +95,7 @@ export function piecesIn({ status, headers, body }: HttpResponse): Pieces | unde
 }
 
 /** Merges two sets of parts of the same representation. */
-export function together(a: Pieces, b: Pieces): Pieces {
+export function mergePieces(a: Pieces, b: Pieces): Pieces {
   const pieces: { first: number; text: string }[] = [];
   for (const { first, text } of [...a.pieces, ...b.pieces].toSorted((x, y) => x.first - y.first)) {
     const before = pieces.at(-1);

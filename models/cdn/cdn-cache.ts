@@ -15,7 +15,13 @@ import type { Actor, Context, Distribution, Flow, Micros, OptionFields, Sampler 
 import type { EvictionPolicy } from '../cache/policy.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { piecesIn } from './byte-ranges.ts';
-import { answerTo, askingAgain, askingForPiece, changedBy, understood } from './http-conditions.ts';
+import {
+  responseForRequest,
+  revalidationHeaders,
+  rangeRequestHeaders,
+  invalidatedUrls,
+  normaliseResponse,
+} from './http-conditions.ts';
 import {
   isSafe,
   isServerError,
@@ -34,12 +40,12 @@ import {
 } from './purge-sync.ts';
 import { REQUEST_RULES_OPTIONS, RequestRules, type RequestRulesOptions } from './request-rules.ts';
 import {
-  completed,
+  mergeStoredParts,
   freshFor,
   isFor,
-  pageFrom,
+  responseFrom,
   storedResponse,
-  StoredPages,
+  ResponseStore,
   type Purge,
   type StoredResponse,
   type StoredTable,
@@ -222,7 +228,7 @@ const MOST_REDIRECTS = 3;
 
 /** Implements the CDN cache's flows. Holds configuration only, no simulation state. */
 class CdnDesk<S> {
-  readonly pages: StoredPages<S>;
+  readonly pages: ResponseStore<S>;
   readonly sync: PurgeSync<CdnCacheState<S>> | undefined;
   private readonly rules: HttpRules;
   private readonly requestRules: RequestRules;
@@ -235,7 +241,7 @@ class CdnDesk<S> {
     this.options = options;
     this.rules = new HttpRules(options, 'cdnCache');
     this.requestRules = new RequestRules(options, 'cdnCache');
-    this.pages = new StoredPages(options.capacity, options.policy, this.rules.keep);
+    this.pages = new ResponseStore(options.capacity, options.policy, this.rules.keep);
     this.upstreams = new Upstreams(options, 'cdnCache');
     this.sync = options.purges && new PurgeSync(options.purges, this.forget);
     this.keepsPieces = oneOf(options.ranges ?? 'whole', ['whole', 'pieces', 'ignore'], 'cdnCache.ranges') === 'pieces';
@@ -263,7 +269,7 @@ class CdnDesk<S> {
         [url],
         this.upstreams.change(request, ctx),
         (response) =>
-          changedBy(url, response).filter((one) => one === url || this.options.invalidatesLocations !== false),
+          invalidatedUrls(url, response).filter((one) => one === url || this.options.invalidatesLocations !== false),
         ctx,
       );
     }
@@ -273,7 +279,7 @@ class CdnDesk<S> {
       return (yield* this.upstreams.get({ ...request, headers: asked }, ctx)) ?? NO_ANSWER;
     // Ranges apply only to GET.
     if (method === 'HEAD' || this.options.ranges === 'ignore') delete asked['range'];
-    return answerTo(request, asked, yield* this.get({ ...request, method: 'GET', headers: asked }, ctx));
+    return responseForRequest(request, asked, yield* this.get({ ...request, method: 'GET', headers: asked }, ctx));
   }
 
   /**
@@ -302,7 +308,7 @@ class CdnDesk<S> {
     const now = ctx.clock.monotonic;
     const stored = ctx.update((state) => this.pages.find(state.table, url, headers, now));
     const left = stored === undefined ? -Infinity : this.freshFor(stored, request, now, ctx);
-    const page = stored && pageFrom(stored, headers);
+    const page = stored && responseFrom(stored, headers);
     if (stored !== undefined && page !== undefined && left + stored.staleWhileRevalidate > 0) {
       ctx.count('hits');
       if (left <= 0) {
@@ -340,7 +346,7 @@ class CdnDesk<S> {
       ctx.count('shared');
       const { failure, isCoverable = true, answer } = (yield* ctx.wait(fetchSignal(running), LONGEST_FETCH)) as Fetched;
       if (failure !== undefined) return isCoverable ? this.covered(request, failure, ctx) : failure;
-      const page = answer && isFor(answer, headers) ? pageFrom(answer, headers) : undefined;
+      const page = answer && isFor(answer, headers) ? responseFrom(answer, headers) : undefined;
       if (answer === undefined || page === undefined) return undefined;
       // A slow response is acceptable if it was fresh when this request arrived.
       if (freshFor(answer, since) > 0) return this.served(answer, page, ctx);
@@ -363,7 +369,7 @@ class CdnDesk<S> {
     const answer = (yield* this.upstreams.get(asking, ctx)) ?? NO_ANSWER;
     if (answer.status === 304 && known !== undefined) ctx.count('revalidated');
     const confirmed = answer.status === 304 ? known : undefined;
-    const updated = understood(answer, known);
+    const updated = normaliseResponse(answer, known);
     const isFrozen = confirmed !== undefined && this.options.updatesHeaders === false;
     const response = isFrozen ? { ...updated, headers: confirmed.headers } : updated;
     const renewed = this.stored(request, updated, confirmed, askedAt, ctx);
@@ -372,7 +378,7 @@ class CdnDesk<S> {
     const fresh = ctx.update((state) => {
       const now = ctx.clock.monotonic;
       const old = brought?.pieces === undefined ? undefined : this.pages.find(state.table, url, headers, now);
-      const whole = brought && completed(brought, old);
+      const whole = brought && mergeStoredParts(brought, old);
       const isShared = whole !== undefined && freshFor(whole, askedAt) > 0;
       const isKept = state.fetches.delete(number);
       if (state.leading.get(url) === number) state.leading.delete(url);
@@ -399,12 +405,12 @@ class CdnDesk<S> {
         : answer.status !== 304 || known?.pieces === undefined;
     // Without a stored response, a second fetch would only repeat this one.
     if (isAnswer || stored === undefined) return response;
-    return (fresh && pageFrom(fresh, headers)) ?? (yield* this.fetch(request, undefined, ctx));
+    return (fresh && responseFrom(fresh, headers)) ?? (yield* this.fetch(request, undefined, ctx));
   }
 
   private asking(headers: HttpHeaders, known: StoredResponse | undefined): HttpHeaders {
-    if (this.keepsPieces) return askingForPiece(headers, known);
-    const { range: _, ...whole } = askingAgain(headers, known);
+    if (this.keepsPieces) return rangeRequestHeaders(headers, known);
+    const { range: _, ...whole } = revalidationHeaders(headers, known);
     return whole;
   }
 
@@ -447,7 +453,7 @@ class CdnDesk<S> {
     const { url, headers = {} } = request;
     const now = ctx.clock.monotonic;
     const stored = ctx.update((state) => this.pages.find(state.table, url, headers, now));
-    const page = stored && pageFrom(stored, headers);
+    const page = stored && responseFrom(stored, headers);
     if (stored === undefined || page === undefined) return failure;
     if (this.freshFor(stored, request, now, ctx) + stored.staleIfError <= 0) return failure;
     ctx.count('covered');

@@ -34,7 +34,7 @@ export function lowerCased(headers: HttpHeaders = {}): Record<string, string> {
 }
 
 /** Splits a comma-separated header value such as `Vary` or `If-None-Match`. */
-export const listed = (value = ''): string[] =>
+export const splitList = (value = ''): string[] =>
   value
     .split(',')
     .map((member) => member.trim())

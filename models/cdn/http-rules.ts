@@ -161,7 +161,7 @@ export const HTTP_RULES_OPTIONS: OptionFields<HttpRulesOptions> = {
 };
 
 /** The caching periods of a response, measured from the time of its request. */
-export interface Terms {
+export interface CachingTerms {
   /** The age of the response at the time of the request. */
   readonly age: Micros;
   readonly lifetime: Micros;
@@ -222,7 +222,7 @@ export class HttpRules {
    * Returns the caching periods of a response, or undefined if it may not be stored. Header names must be in lower
    * case. `receivedAt` is on the cache's wall clock.
    */
-  terms(request: HttpRequest, { status, headers }: HttpResponse, receivedAt: Micros): Terms | undefined {
+  terms(request: HttpRequest, { status, headers }: HttpResponse, receivedAt: Micros): CachingTerms | undefined {
     const control = this.control(headers);
     const forced = status >= 400 ? Math.max(this.least, this.leastOfErrors) : this.least;
     const asked = lowerCased(request.headers);

@@ -5,9 +5,9 @@
 import { canonicalJson, copyOf, NEVER, type Micros, type RandomStream } from '../../sim/index.ts';
 import { CacheShape, type CacheTable } from '../cache/cache-table.ts';
 import type { EvictionPolicy } from '../cache/policy.ts';
-import { partFrom, strongTag, together, wholeOf, type Pieces } from './byte-ranges.ts';
-import { listed, type HttpHeaders, type HttpResponse } from './http-message.ts';
-import type { Terms } from './http-rules.ts';
+import { partFrom, strongTag, mergePieces, wholeOf, type Pieces } from './byte-ranges.ts';
+import { splitList, type HttpHeaders, type HttpResponse } from './http-message.ts';
+import type { CachingTerms } from './http-rules.ts';
 
 /** Selects what to purge: all variants of a URL, all responses with a tag, or everything if neither is given. */
 export interface Purge {
@@ -21,7 +21,7 @@ export interface Purge {
   readonly soft?: boolean;
 }
 
-export interface StoredResponse extends Terms {
+export interface StoredResponse extends CachingTerms {
   readonly status: number;
   readonly headers: HttpHeaders;
   readonly body: unknown;
@@ -40,16 +40,16 @@ const MOST_VARIANTS = 50;
 /** The header fields that carry purge tags: Varnish's and Fastly's, then Cloudflare's. */
 const TAG_FIELDS = ['surrogate-key', 'cache-tag'];
 
-const selecting = (headers: HttpHeaders, name: string): string => listed(headers[name]).join(', ');
+const selecting = (headers: HttpHeaders, name: string): string => splitList(headers[name]).join(', ');
 
 /** Builds the stored form of a response to a request with the headers `asked`. */
 export const storedResponse = (
   asked: HttpHeaders,
   { status, headers, body }: HttpResponse,
-  terms: Terms,
+  terms: CachingTerms,
   askedAt: Micros,
 ): StoredResponse => {
-  const names = listed(headers['vary']).map((name) => name.toLowerCase());
+  const names = splitList(headers['vary']).map((name) => name.toLowerCase());
   return { ...terms, status, headers, body, selectedBy: names.map((name) => [name, selecting(asked, name)]), askedAt };
 };
 
@@ -61,19 +61,19 @@ export const isFor = ({ selectedBy }: StoredResponse, asked: HttpHeaders): boole
  * Builds a response from a stored one, before the client's conditions are applied. Returns undefined if the stored
  * parts do not cover the request.
  */
-export const pageFrom = (
+export const responseFrom = (
   { status, headers, body, pieces }: StoredResponse,
   asked: HttpHeaders,
 ): HttpResponse | undefined => (pieces === undefined ? { status, headers, body } : partFrom(pieces, headers, asked));
 
 /** Merges a new partial response with the stored parts of the same representation. */
-export function completed(fresh: StoredResponse, old: StoredResponse | undefined): StoredResponse {
+export function mergeStoredParts(fresh: StoredResponse, old: StoredResponse | undefined): StoredResponse {
   const { pieces, ...whole } = fresh;
   const tag = strongTag(fresh.headers);
   const isSame = old !== undefined && tag !== undefined && strongTag(old.headers) === tag;
   if (pieces === undefined) return fresh;
   if (isSame && old.pieces === undefined) return { ...whole, body: old.body };
-  const all = isSame && old.pieces !== undefined ? together(old.pieces, pieces) : pieces;
+  const all = isSame && old.pieces !== undefined ? mergePieces(old.pieces, pieces) : pieces;
   const text = wholeOf(all);
   return text === undefined ? { ...whole, pieces: all } : { ...whole, body: text };
 }
@@ -83,7 +83,7 @@ export const freshFor = ({ askedAt, age, lifetime }: StoredResponse, now: Micros
   lifetime - age - (now - askedAt);
 
 /** Holds configuration only, no simulation state. */
-export class StoredPages<S> {
+export class ResponseStore<S> {
   private readonly shape: CacheShape<StoredResponse[], S>;
   private readonly keep: Micros;
 

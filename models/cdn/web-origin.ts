@@ -25,7 +25,7 @@ import { canonicalJson } from '../../sim/index.ts';
 import { InvalidationFeed, type FeedOptions, type FeedState } from '../cache/invalidation-feed.ts';
 import type { ComponentResponse, ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
 import { httpDate } from './http-date.ts';
-import { answerTo } from './http-conditions.ts';
+import { responseForRequest } from './http-conditions.ts';
 import { isSafe, lowerCased, type HttpHeaders, type HttpRequest, type HttpResponse } from './http-message.ts';
 import type { PurgeLogProtocol } from './purge-sync.ts';
 import type { Purge } from './response-store.ts';
@@ -163,7 +163,7 @@ class OriginDesk {
     }
     try {
       const { value } = yield* this.pass({ op: 'read', key }, ctx);
-      const response = answerTo(request, asked, this.page(path, query, value, ctx));
+      const response = responseForRequest(request, asked, this.page(path, query, value, ctx));
       if (response.status === 304) ctx.count('unchanged');
       return response;
     } catch (error) {

@@ -10,7 +10,7 @@ import type { Distribution, KeyedRandom, Micros, RandomSource, Sampler } from '.
 import type { RateShape } from './rate-shape.ts';
 
 /** The inputs for scheduling the next arrival. */
-export interface Arriving {
+export interface ArrivalContext {
   /** The time of the previous arrival, or the start, in unrounded µs on the client's clock. */
   readonly after: number;
   /** The start time of the workload. */
@@ -27,7 +27,7 @@ export interface ArrivalProcess<S> {
   readonly name: string;
   init(): S;
   /** Returns the time from `after` to the next arrival in unrounded µs, or `NEVER` if there are no more. */
-  gap(state: S, arriving: Arriving): number;
+  gap(state: S, arriving: ArrivalContext): number;
   /** Returns the index of the trace entry for the arrival that was just scheduled. */
   entry?(state: S): number;
 }

@@ -15,7 +15,7 @@ export interface ClientState {
   sessions: number;
   free: number[];
   /** The operations that are due but wait for a free connection. */
-  backlog: Intended[];
+  backlog: ScheduledOperation[];
   /** The state of the arrival process, if it has any. */
   arrivals?: unknown;
   /** The index of the target that responded last. */
@@ -27,7 +27,7 @@ export interface ClientState {
 }
 
 /** An operation that has been scheduled. */
-export interface Intended {
+export interface ScheduledOperation {
   readonly n: number;
   /** The intended start time. */
   readonly at: Micros;

@@ -37,7 +37,7 @@ import type {
   RandomSource,
   RetryPolicy,
 } from '../../sim/index.ts';
-import type { ClientState, Intended } from './client-state.ts';
+import type { ClientState, ScheduledOperation } from './client-state.ts';
 import { ROUTINGS, chooseTarget, learnTarget, PREFERRED, preferringCall, type Routing } from './routing.ts';
 import { PolicyChain, type PolicyStates } from '../resilience/chain.ts';
 import type { CallScope, Policy } from '../resilience/policy.ts';
@@ -63,7 +63,7 @@ export type RequestOf<P> = {
 }[MessageOf<P>];
 
 /** The outcome and output that the history records for a response. */
-export interface Judgement {
+export interface OperationOutcome {
   readonly outcome: 'ok' | 'fail';
   readonly output?: unknown;
 }
@@ -76,7 +76,7 @@ export type OperationSource<P> = (
   ctx: Context<ClientState>,
   n: number,
   draws: RandomSource,
-  intended: Intended,
+  intended: ScheduledOperation,
 ) => RequestOf<P>;
 
 export interface ClientOptions<P> {
@@ -89,7 +89,7 @@ export interface ClientOptions<P> {
    * Maps a response to the outcome and output in the history.
    * @defaultValue `ok`, with the response as the output.
    */
-  readonly outcome?: (reply: unknown, request: RequestOf<P>) => Judgement;
+  readonly outcome?: (reply: unknown, request: RequestOf<P>) => OperationOutcome;
   /**
    * How to select among several targets. See `Routing`.
    * @defaultValue `'rotate'`
@@ -330,13 +330,13 @@ class OperationRunner<P> {
   }
 
   /** Starts an open-loop operation, or queues it if the concurrency limit is reached. */
-  arrive(state: ClientState, ctx: ClientContext, intended: Intended): void {
+  arrive(state: ClientState, ctx: ClientContext, intended: ScheduledOperation): void {
     ctx.count('offered');
     if (state.open >= this.options.workload.concurrency) state.backlog.push(intended);
     else this.begin(state, ctx, intended);
   }
 
-  private begin(state: ClientState, ctx: ClientContext, intended: Intended): void {
+  private begin(state: ClientState, ctx: ClientContext, intended: ScheduledOperation): void {
     state.open++;
     const session = this.options.record === false ? 0 : (state.free.pop() ?? state.sessions++);
     ctx.spawn(this.perform(ctx, intended, session, true));
@@ -382,7 +382,7 @@ class OperationRunner<P> {
    * Runs one operation. With `isLoose`, no flow awaits it and it cleans up after itself, because a wrapper flow would
    * double the cost.
    */
-  private *perform(ctx: ClientContext, intended: Intended, session: number, isLoose: boolean): Flow {
+  private *perform(ctx: ClientContext, intended: ScheduledOperation, session: number, isLoose: boolean): Flow {
     const { n, at } = intended;
     const request = this.options.operation(ctx, n, this.drawsOf(ctx).operations.at(n), intended);
     const begun = ctx.clock.monotonic;

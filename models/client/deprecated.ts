@@ -7,3 +7,27 @@ export type {
   /** @deprecated Use `RequestMixOptions`. */
   RequestMixOptions as AsksOptions,
 } from './request-mix.ts';
+export {
+  /** @deprecated Use `replayTrace`. */
+  replayTrace as replayed,
+} from './trace-replay.ts';
+export type {
+  /** @deprecated Use `RecordedRequest`. */
+  RecordedRequest as Recorded,
+} from './trace-replay.ts';
+export type {
+  /** @deprecated Use `RequestMix`. */
+  RequestMix as Asks,
+} from './request-mix.ts';
+export type {
+  /** @deprecated Use `ArrivalContext`. */
+  ArrivalContext as Arriving,
+} from './arrivals.ts';
+export type {
+  /** @deprecated Use `ScheduledOperation`. */
+  ScheduledOperation as Intended,
+} from './client-state.ts';
+export type {
+  /** @deprecated Use `OperationOutcome`. */
+  OperationOutcome as Judgement,
+} from './client.ts';

@@ -10,14 +10,14 @@
  * instead.
  * @module orrery/models/client
  */
-export type { AnyArrivals, ArrivalProcess, Arriving } from './arrivals.ts';
-export { requestMix, type Asks, type RequestMixOptions } from './request-mix.ts';
+export type { AnyArrivals, ArrivalProcess, ArrivalContext } from './arrivals.ts';
+export { requestMix, type RequestMix, type RequestMixOptions } from './request-mix.ts';
 export { bursts, type Phase } from './bursts.ts';
-export type { ClientState, Intended } from './client-state.ts';
+export type { ClientState, ScheduledOperation } from './client-state.ts';
 export {
   client,
   type ClientOptions,
-  type Judgement,
+  type OperationOutcome,
   type NoMessages,
   type OperationSource,
   type RequestOf,
@@ -34,7 +34,7 @@ export {
   type RatePoint,
   type RateShape,
 } from './rate-shape.ts';
-export { parseRecording, replayed, type Recorded, type ReplayOptions } from './trace-replay.ts';
+export { parseRecording, replayTrace, type RecordedRequest, type ReplayOptions } from './trace-replay.ts';
 export { retryBudget, type RetryBudget, type RetryBudgetOptions } from '../resilience/retry-budget.ts';
 export type { Routing } from './routing.ts';
 export { closedLoop, openLoop, type ClosedLoopOptions, type OpenLoopOptions, type Workload } from './workload.ts';

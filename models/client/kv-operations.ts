@@ -6,7 +6,7 @@ import { ConfigError, checkOptions, checkFraction, wholeNumber, type OptionField
 import type { Context, RandomSource } from '../../sim/index.ts';
 import type { KvFound, KvProtocol } from '../storage/kv-protocol.ts';
 import type { ClientState } from './client-state.ts';
-import type { ClientOptions, Judgement, RequestOf } from './client.ts';
+import type { ClientOptions, OperationOutcome, RequestOf } from './client.ts';
 import { zipf } from './zipf.ts';
 
 export interface KvOperationsOptions {
@@ -99,7 +99,7 @@ const guess = (ctx: Context<ClientState>, n: number, draws: RandomSource): strin
   return n < back ? null : uniqueValue(ctx, n - back);
 };
 
-function judge(reply: unknown, request: RequestOf<KvProtocol>): Judgement {
+function judge(reply: unknown, request: RequestOf<KvProtocol>): OperationOutcome {
   if (request.message === 'get') {
     const { found, value } = reply as KvFound;
     return { outcome: 'ok', output: found ? value : null };

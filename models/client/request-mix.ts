@@ -56,14 +56,14 @@ const ASKS_OPTIONS: OptionFields<RequestMixOptions> = {
 const MAX_LISTED_KEYS = 10_000;
 
 /** The client options that define its operations: `client({ ...requestMix({ keys: 5 }), target, workload })`. */
-export type Asks = Required<Pick<ClientOptions<ComponentProtocol>, 'operation' | 'outcome'>>;
+export type RequestMix = Required<Pick<ClientOptions<ComponentProtocol>, 'operation' | 'outcome'>>;
 
 /**
  * Creates a mix of generic requests for a client of any component. The history records `read`, `write` and `do`
  * operations, and the input of a write or `do` is its idempotency key.
  * @throws ConfigError if an option is invalid.
  */
-export function requestMix(given: RequestMixOptions = {}): Asks {
+export function requestMix(given: RequestMixOptions = {}): RequestMix {
   const options = checkOptions(given, ASKS_OPTIONS, 'requestMix');
   const { skew = 0, reads = 0.5, sideEffects = false, users } = options;
   checkFraction(reads, 'requestMix.reads');

@@ -16,7 +16,7 @@ import {
 import type { AnyArrivals, ArrivalProcess } from './arrivals.ts';
 
 /** One request in a trace. */
-export interface Recorded {
+export interface RecordedRequest {
   /** The time since the start of the trace. */
   readonly at: Micros;
   /** The key that the request accessed. */
@@ -25,7 +25,7 @@ export interface Recorded {
 
 export interface ReplayOptions {
   /** The requests in time order, at least one. */
-  readonly recording: readonly Recorded[];
+  readonly recording: readonly RecordedRequest[];
   /**
    * The playback speed. Must be positive.
    * @defaultValue `1`
@@ -54,7 +54,7 @@ interface ReplayState {
  * as `intended.entry`.
  * @throws ConfigError if an option is invalid.
  */
-export function replayed(options: ReplayOptions): AnyArrivals {
+export function replayTrace(options: ReplayOptions): AnyArrivals {
   checkOptions(options, REPLAY_OPTIONS, 'replayed');
   const { recording, speed = 1, repeat } = options;
   const { length } = recording;
@@ -67,12 +67,12 @@ export function replayed(options: ReplayOptions): AnyArrivals {
       'a time no earlier than the previous entry',
     );
   numberWithin(speed, 'replayed.speed', { above: 0 });
-  const last = recording[length - 1] as Recorded;
+  const last = recording[length - 1] as RecordedRequest;
   const period = repeat === undefined ? NEVER : parseDuration(repeat, 'replayed.repeat');
   if (period <= last.at) throw new ConfigError('replayed.repeat', repeat, `longer than the recording, ${last.at} µs`);
   const timeOf = (index: number): number => {
     if (index >= length && repeat === undefined) return NEVER;
-    return (Math.floor(index / length) * period + (recording[index % length] as Recorded).at) / speed;
+    return (Math.floor(index / length) * period + (recording[index % length] as RecordedRequest).at) / speed;
   };
   /** Returns the index of the first entry at or after a time. */
   const firstFrom = (time: number): number => {
@@ -103,8 +103,8 @@ const SECONDS = /^\+?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i;
  * `0.0153 /index`. Empty lines and comments that start with `#` are ignored.
  * @throws ConfigError with the line number if a line is invalid.
  */
-export function parseRecording(text: string): readonly Recorded[] {
-  const recording: Recorded[] = [];
+export function parseRecording(text: string): readonly RecordedRequest[] {
+  const recording: RecordedRequest[] = [];
   for (const [i, line] of text.split(/\r\n|[\n\r\u0085\u2028\u2029]/).entries()) {
     const [, seconds, key] = /^\s*(\S+)(?:\s+(\S.*?))?\s*$/.exec(line.replace(/(^|\s)#.*$/, '')) ?? [];
     if (seconds === undefined) continue;

@@ -6,12 +6,12 @@
  * learns of such an alert only later, or forgets it in a crash, it blames the release.
  */
 import { parseDuration, type Context, type Duration, type Flow, type Micros } from '../../sim/index.ts';
-import { isCalledBy, type AlertTold } from '../monitoring/monitor.ts';
+import { triggersAction, type AlertNotification } from '../monitoring/monitor.ts';
 import type { RolloutContext, RolloutState } from './rollout.ts';
 import type { ReleaseEnd } from './strategy.ts';
 import { FOR_EVER } from './background-analysis.ts';
 
-export interface CalledOffOptions {
+export interface AlertRollbackOptions {
   /**
    * The names of the alerts that trigger a rollback.
    * @defaultValue Any alert that a monitor reports to the rollout.
@@ -27,26 +27,26 @@ export interface CalledOffOptions {
 
 const CALLED = 'called off';
 
-const keyOf = ({ name, labels = {} }: AlertTold): string => JSON.stringify([name, labels]);
+const keyOf = ({ name, labels = {} }: AlertNotification): string => JSON.stringify([name, labels]);
 
 /** Holds configuration only, no simulation state. */
-export class CalledOff {
+export class AlertRollback {
   private readonly alerts: readonly string[] | undefined;
   readonly bake: Micros;
   private readonly at: Micros;
 
-  constructor({ alerts, bake = 0, at }: CalledOffOptions & { readonly at: Duration }) {
+  constructor({ alerts, bake = 0, at }: AlertRollbackOptions & { readonly at: Duration }) {
     this.alerts = alerts;
     this.bake = parseDuration(bake, 'rollout.bake');
     this.at = parseDuration(at, 'rollout.at');
   }
 
-  hear(state: RolloutState, told: AlertTold, ctx: Pick<Context, 'clock' | 'signal'>): void {
+  hear(state: RolloutState, told: AlertNotification, ctx: Pick<Context, 'clock' | 'signal'>): void {
     const { earlier = [] } = state;
     const key = keyOf(told);
     if (earlier.includes(key)) {
       if (!told.isFiring) state.earlier = earlier.filter((one) => one !== key);
-    } else if (isCalledBy(told, this.alerts)) {
+    } else if (triggersAction(told, this.alerts)) {
       if (ctx.clock.monotonic < this.at) state.earlier = [...earlier, key];
       else ctx.signal(CALLED, told.name);
     }

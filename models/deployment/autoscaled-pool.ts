@@ -28,7 +28,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, Micros, NodeRef } from '../../sim/index.ts';
-import { isCalledBy, type AlertTold } from '../monitoring/monitor.ts';
+import { triggersAction, type AlertNotification } from '../monitoring/monitor.ts';
 import { desiredReplicas } from './desired-replicas.ts';
 
 export interface AutoscaledPoolOptions<P> {
@@ -154,12 +154,12 @@ export function autoscaledPool<P>(given: AutoscaledPoolOptions<P>): Actor<Autosc
   });
   const listening = {
     on: {
-      alert(state: AutoscaledPoolState, told: AlertTold, ctx: PoolContext) {
+      alert(state: AutoscaledPoolState, told: AlertNotification, ctx: PoolContext) {
         // One rule can fire for several instances, each with its own labels.
         const which = told.labels === undefined ? told.name : `${told.name}${canonicalJson(told.labels)}`;
         const others = (state.alerts ?? []).filter((one) => one.which !== which);
         const until = told.lasts === undefined ? NEVER : ctx.clock.monotonic + told.lasts;
-        state.alerts = isCalledBy(told, options.alerts) ? [...others, { which, until }] : others;
+        state.alerts = triggersAction(told, options.alerts) ? [...others, { which, until }] : others;
       },
     },
   };

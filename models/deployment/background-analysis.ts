@@ -1,6 +1,6 @@
 /** Runs a canary analysis in the background of a release step. */
 import { s, type Flow } from '../../sim/index.ts';
-import type { Answers, CanaryAnalysis, Measurement } from './canary-analysis.ts';
+import type { RequestCounts, CanaryAnalysis, Measurement } from './canary-analysis.ts';
 import type { Fleet } from './fleet.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 
@@ -8,10 +8,10 @@ import type { Release, ReleaseEnd } from './strategy.ts';
 export const FOR_EVER = s(1_000_000_000);
 
 /** Returns the cumulative request counts of a group of servers, such as the new version or the baseline. */
-export type Count = () => Flow<Answers>;
+export type Count = () => Flow<RequestCounts>;
 
 /** Returns the result of `work`, unless the analysis aborts it first. */
-export function* watching(
+export function* withAnalysis(
   fleet: Fleet,
   analysis: CanaryAnalysis | undefined,
   count: Count,
@@ -25,7 +25,7 @@ export function* watching(
 /** Takes periodic measurements, and returns only if the version does not pass. */
 function* judging(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline?: Count): Flow<ReleaseEnd> {
   const measurements: Measurement[] = [];
-  const since = (now: Answers, then: Answers): Answers => ({
+  const since = (now: RequestCounts, then: RequestCounts): RequestCounts => ({
     served: now.served - then.served,
     failed: now.failed - then.failed,
   });
@@ -36,7 +36,7 @@ function* judging(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline
     const now = yield* count();
     const usual = baseline && (yield* baseline());
     const latest = since(now, before);
-    measurements.push(analysis.measure(latest, usual && since(usual, usualBefore as Answers)));
+    measurements.push(analysis.measure(latest, usual && since(usual, usualBefore as RequestCounts)));
     before = now;
     usualBefore = usual;
     const verdict = analysis.assess(measurements);
@@ -48,11 +48,11 @@ function* judging(fleet: Fleet, analysis: CanaryAnalysis, count: Count, baseline
 }
 
 /** Sums the request counts of several nodes, allowing for counters that reset to 0 on restart. */
-export class AnswerSum {
-  private readonly last = new Map<string, Answers>();
-  all: Answers = { served: 0, failed: 0 };
+export class RequestTotals {
+  private readonly last = new Map<string, RequestCounts>();
+  all: RequestCounts = { served: 0, failed: 0 };
 
-  count(by: string, { served, failed }: Answers): void {
+  count(by: string, { served, failed }: RequestCounts): void {
     const known = this.last.get(by);
     const since = known !== undefined && known.served <= served ? known : { served: 0, failed: 0 };
     this.all = {
@@ -64,8 +64,8 @@ export class AnswerSum {
 }
 
 /** Creates a counter of the requests to version `to`, limited to the `first` servers that run it. */
-export function answersOf({ fleet, to }: Pick<Release, 'fleet' | 'to'>, first = Infinity): Count {
-  const sum = new AnswerSum();
+export function requestCounter({ fleet, to }: Pick<Release, 'fleet' | 'to'>, first = Infinity): Count {
+  const sum = new RequestTotals();
   const counted = new Set<string>();
   return function* () {
     for (const sight of yield* fleet.look()) {

@@ -5,13 +5,13 @@
  */
 import { checkOptions, parseDuration, type Duration, type Flow, type OptionFields } from '../../sim/index.ts';
 import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
-import { PACE, paceOf, type PaceOptions } from './progress-options.ts';
-import { steer, type Course } from './reconcile.ts';
+import { PROGRESS_OPTIONS, readProgressOptions, type ProgressOptions } from './progress-options.ts';
+import { reconcile, type ReplicaPlan } from './reconcile.ts';
 import type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
 import { stopAll, Traffic, TRAFFIC, type TrafficOptions } from './traffic-shift.ts';
-import { watching } from './background-analysis.ts';
+import { withAnalysis } from './background-analysis.ts';
 
-export interface BlueGreenOptions extends PaceOptions, TrafficOptions {
+export interface BlueGreenOptions extends ProgressOptions, TrafficOptions {
   /**
    * The analysis of the new version's responses after the switch.
    * @defaultValue No analysis.
@@ -24,7 +24,7 @@ export interface BlueGreenOptions extends PaceOptions, TrafficOptions {
   readonly keepWarm?: Duration;
 }
 
-const OPTIONS: OptionFields<BlueGreenOptions> = { ...PACE, ...TRAFFIC, analysis: true, keepWarm: true };
+const OPTIONS: OptionFields<BlueGreenOptions> = { ...PROGRESS_OPTIONS, ...TRAFFIC, analysis: true, keepWarm: true };
 
 /**
  * Creates a blue-green deployment strategy, as in Argo Rollouts, which switches all traffic to a second set of servers
@@ -33,7 +33,7 @@ const OPTIONS: OptionFields<BlueGreenOptions> = { ...PACE, ...TRAFFIC, analysis:
  */
 export function blueGreen(given: BlueGreenOptions): RolloutStrategy {
   const options = checkOptions(given, OPTIONS, 'blueGreen');
-  const pace = paceOf(options, 'blueGreen');
+  const pace = readProgressOptions(options, 'blueGreen');
   const traffic = new Traffic(options, 'blueGreen');
   const analysis = options.analysis && canaryAnalysis(options.analysis);
   const keepWarm = parseDuration(options.keepWarm ?? '30s', 'blueGreen.keepWarm');
@@ -41,7 +41,7 @@ export function blueGreen(given: BlueGreenOptions): RolloutStrategy {
     yield* fleet.sleep(keepWarm);
     return 'done';
   };
-  const old = ({ replicas }: Release): Course => ({
+  const old = ({ replicas }: Release): ReplicaPlan => ({
     next: () => ({ old: 0, fresh: replicas }),
     isThere: (_others, { ready }) => ready >= replicas,
   });
@@ -51,13 +51,14 @@ export function blueGreen(given: BlueGreenOptions): RolloutStrategy {
     *release(release) {
       if (!(yield* traffic.start(release, pace))) return pace.late;
       yield* traffic.divide(release, { weights: { [traffic.next]: 1 } });
-      const end = yield* watching(release.fleet, analysis, traffic.answers(release), warm(release));
+      const end = yield* withAnalysis(release.fleet, analysis, traffic.answers(release), warm(release));
       if (end === 'done') yield* stopAll(release, pace);
       return end;
     },
     *takeBack(release) {
       // Restart the old version before sending traffic back to it.
-      if (release.isOut === true) yield* steer({ ...release, from: release.to, to: release.from }, old(release), pace);
+      if (release.isOut === true)
+        yield* reconcile({ ...release, from: release.to, to: release.from }, old(release), pace);
       yield* traffic.divide(release, { weights: { [traffic.live]: 1 } });
       yield* release.fleet.sleep(keepWarm);
       yield* traffic.stop(release, pace);

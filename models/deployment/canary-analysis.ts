@@ -74,7 +74,7 @@ const OPTIONS: OptionFields<CanaryAnalysisOptions> = {
 export type Measurement = 'successful' | 'failed' | 'inconclusive' | 'error';
 
 /** The number of requests served, and how many of them failed. */
-export interface Answers {
+export interface RequestCounts {
   readonly served: number;
   readonly failed: number;
 }
@@ -85,7 +85,7 @@ export interface CanaryAnalysis {
    * Classifies one measurement. `served` includes the failed requests. With a `baseline`, which also needs the minimum
    * number of requests, only failures above the baseline's rate count.
    */
-  measure(answers: Answers, baseline?: Answers): Measurement;
+  measure(answers: RequestCounts, baseline?: RequestCounts): Measurement;
   /** Returns the verdict for a sequence of measurements, or `running` if it is not yet decided. */
   assess(measurements: readonly Measurement[]): Measurement | 'running';
 }

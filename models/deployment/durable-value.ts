@@ -9,7 +9,7 @@ import { PAUSE } from './fleet.ts';
 type OnDisk = Pick<Context, 'disk'>;
 
 /** Returns the last durable value, or undefined if there is none. Call it from an actor's `recover`. */
-export function lastKept<T>({ disk }: OnDisk, file: string): T | undefined {
+export function readDurable<T>({ disk }: OnDisk, file: string): T | undefined {
   const log = new LogFile<T>(file);
   const values = log.recovered(disk);
   log.cut(disk, values.length);
@@ -20,7 +20,7 @@ export function lastKept<T>({ disk }: OnDisk, file: string): T | undefined {
  * Writes a value and waits until it is durable.
  * @throws CallError if the disk fails.
  */
-export function* keep({ disk }: OnDisk, file: string, value: unknown): Flow {
+export function* writeDurable({ disk }: OnDisk, file: string, value: unknown): Flow {
   new LogFile(file).append(disk, value);
   yield* disk.fsync();
 }
@@ -29,7 +29,7 @@ export function* keep({ disk }: OnDisk, file: string, value: unknown): Flow {
  * Retries until the value is durable or no longer wanted. A failed sync may lose the data, so each attempt writes it
  * again.
  */
-export function* keepTrying(
+export function* writeDurableWithRetry(
   ctx: OnDisk & Pick<Context, 'sleep'>,
   file: string,
   value: unknown,
@@ -37,7 +37,7 @@ export function* keepTrying(
 ): Flow {
   while (isWanted()) {
     try {
-      return yield* keep(ctx, file, value);
+      return yield* writeDurable(ctx, file, value);
     } catch (error) {
       if (!(error instanceof CallError)) throw error;
       yield* ctx.sleep(PAUSE);

@@ -8,7 +8,7 @@ export type VersionedRef = NodeRef<DeployProtocol>;
 export const PAUSE = ms(100);
 
 /** A server and its last reported status. A server that does not respond counts as not ready. */
-export interface ServerSight extends VersionReport {
+export interface ServerStatus extends VersionReport {
   readonly server: VersionedRef;
 }
 
@@ -18,7 +18,7 @@ export type FleetContext = Pick<Context, 'call' | 'sleep' | 'all' | 'race' | 'cl
 export class Fleet {
   readonly servers: readonly VersionedRef[];
   readonly ctx: FleetContext;
-  private readonly seen: (all: readonly ServerSight[]) => void;
+  private readonly seen: (all: readonly ServerStatus[]) => void;
   private readonly known = new Map<string, VersionReport>();
 
   /** `seen` is called after every poll, including polls of the fleets derived with `of`. */
@@ -43,7 +43,7 @@ export class Fleet {
   }
 
   /** Polls all servers concurrently. Servers that have never responded are omitted. */
-  *look(): Flow<readonly ServerSight[]> {
+  *look(): Flow<readonly ServerStatus[]> {
     yield* this.ctx.all(this.servers.map((server) => this.ask(server)));
     const all = this.servers.flatMap((server) => {
       const report = this.known.get(server.id);

@@ -11,11 +11,11 @@ import {
 } from '../../sim/index.ts';
 import type { Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
-import type { CalledOff } from './alert-rollback.ts';
+import type { AlertRollback } from './alert-rollback.ts';
 import { checkKnown, PAUSE } from './fleet.ts';
 import type { CanaryOptions, RolloutContext, RolloutOptions, RolloutState } from './rollout.ts';
 import type { ReleaseEnd } from './strategy.ts';
-import { AnswerSum } from './background-analysis.ts';
+import { RequestTotals } from './background-analysis.ts';
 import type { DeployProtocol, VersionReport } from './versioned-server.ts';
 
 const CANARY: OptionFields<CanaryOptions> = { servers: true, requests: true, failures: true };
@@ -29,9 +29,12 @@ export class InPlace {
   private readonly batchSize: number;
   private readonly canary: Required<CanaryOptions> | undefined;
   private readonly maxWait: Micros;
-  private readonly calledOff: CalledOff;
+  private readonly calledOff: AlertRollback;
 
-  constructor({ servers, from, to, at, batchSize = 1, canary, maxWait = s(10) }: RolloutOptions, calledOff: CalledOff) {
+  constructor(
+    { servers, from, to, at, batchSize = 1, canary, maxWait = s(10) }: RolloutOptions,
+    calledOff: AlertRollback,
+  ) {
     if (servers.length === 0) throw new ConfigError('rollout.servers', servers, 'at least one server');
     this.servers = servers;
     this.calledOff = calledOff;
@@ -87,7 +90,7 @@ export class InPlace {
   private *passes(first: number, { requests, failures }: Required<CanaryOptions>, ctx: RolloutContext): Flow<boolean> {
     const canaries = this.servers.slice(0, first);
     // A canary that crashes loses its counters, so they are accumulated here.
-    const sum = new AnswerSum();
+    const sum = new RequestTotals();
     const isJudged = yield* this.until(canaries, ctx, (report, server) => {
       sum.count(server.id, report);
       return sum.all.served >= requests;

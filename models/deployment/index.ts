@@ -18,10 +18,10 @@ export {
   type AutoscaledPoolState,
   type PoolReplica,
 } from './autoscaled-pool.ts';
-export type { CalledOffOptions } from './alert-rollback.ts';
+export type { AlertRollbackOptions } from './alert-rollback.ts';
 export {
   canaryAnalysis,
-  type Answers,
+  type RequestCounts,
   type CanaryAnalysis,
   type CanaryAnalysisOptions,
   type Measurement,
@@ -64,3 +64,4 @@ export {
   type VersionedServerState,
   type VersionReport,
 } from './versioned-server.ts';
+export * from './deprecated.ts';

@@ -8,10 +8,10 @@ import {
   type Flow,
   type OptionFields,
 } from '../../sim/index.ts';
-import { steer, type Course, type Pace } from './reconcile.ts';
+import { reconcile, type ReplicaPlan, type ProgressLimits } from './reconcile.ts';
 import type { Release, ReleaseEnd } from './strategy.ts';
 
-export interface PaceOptions {
+export interface ProgressOptions {
   /**
    * How long a new server must stay ready before it counts as available.
    * @defaultValue `0`
@@ -31,14 +31,14 @@ export interface PaceOptions {
   readonly takesBack?: boolean;
 }
 
-export const PACE: OptionFields<PaceOptions> = {
+export const PROGRESS_OPTIONS: OptionFields<ProgressOptions> = {
   minReady: true,
   progressDeadline: true,
   rollBack: true,
   takesBack: renamedTo('rollBack'),
 };
 
-export interface ReadPace extends Pace {
+export interface ProgressSettings extends ProgressLimits {
   /** The result of a release that exceeds its progress deadline. */
   readonly late: Exclude<ReleaseEnd, 'done'>;
 }
@@ -47,7 +47,10 @@ export interface ReadPace extends Pace {
  * Validates the progress options. `where` names the strategy in errors.
  * @throws ConfigError if an option is invalid.
  */
-export function paceOf({ minReady, progressDeadline, rollBack = false }: PaceOptions, where: string): ReadPace {
+export function readProgressOptions(
+  { minReady, progressDeadline, rollBack = false }: ProgressOptions,
+  where: string,
+): ProgressSettings {
   if (typeof rollBack !== 'boolean') throw new ConfigError(`${where}.rollBack`, rollBack, 'true or false');
   const least = parseDuration(minReady ?? 0, `${where}.minReady`);
   const deadline = parsePeriod(progressDeadline ?? '10m', `${where}.progressDeadline`);
@@ -61,12 +64,12 @@ export function paceOf({ minReady, progressDeadline, rollBack = false }: PaceOpt
 }
 
 /** Builds the release and rollback flows of a strategy that only replaces one version with the other. */
-export const replacing = (courseOf: (release: Release) => Course, pace: ReadPace) => ({
+export const replacing = (courseOf: (release: Release) => ReplicaPlan, pace: ProgressSettings) => ({
   *release(release: Release): Flow<ReleaseEnd> {
-    return (yield* steer(release, courseOf(release), pace)) ? 'done' : pace.late;
+    return (yield* reconcile(release, courseOf(release), pace)) ? 'done' : pace.late;
   },
   *takeBack(release: Release): Flow {
     const back = { ...release, from: release.to, to: release.from };
-    while (!(yield* steer(back, courseOf(back), pace)));
+    while (!(yield* reconcile(back, courseOf(back), pace)));
   },
 });

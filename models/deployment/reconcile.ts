@@ -1,6 +1,6 @@
 /** The reconciliation loop, which starts and stops servers according to a plan and tracks progress. */
 import type { Flow, Micros } from '../../sim/index.ts';
-import type { ServerSight, VersionedRef } from './fleet.ts';
+import type { ServerStatus, VersionedRef } from './fleet.ts';
 import type { VersionCount } from './rolling-update.ts';
 import type { Release } from './strategy.ts';
 
@@ -10,7 +10,7 @@ export interface Counts {
   readonly fresh: number;
 }
 
-export interface Course {
+export interface ReplicaPlan {
   /** Returns the counts for the next step. */
   next(old: VersionCount, fresh: VersionCount): Counts;
   isThere(old: VersionCount, fresh: VersionCount): boolean;
@@ -21,7 +21,7 @@ export interface Course {
   readonly waitsForDrains?: boolean;
 }
 
-export interface Pace {
+export interface ProgressLimits {
   /** How long a new server must stay ready before it counts as available. */
   readonly minReady: Micros;
   /** The maximum time without progress. */
@@ -32,10 +32,10 @@ export interface Pace {
  * Drives the servers towards the plan's goal. Returns false if the progress deadline passes first. `from` is the old
  * version and `to` the new one.
  */
-export function* steer(
+export function* reconcile(
   { fleet, from, to, last = [] }: Pick<Release, 'fleet' | 'from' | 'to' | 'last'>,
-  course: Course,
-  { minReady, progressDeadline }: Pace,
+  course: ReplicaPlan,
+  { minReady, progressDeadline }: ProgressLimits,
 ): Flow<boolean> {
   let readySince = new Map<string, Micros>();
   let furthest: readonly number[] = [];
@@ -72,11 +72,11 @@ export function* steer(
   }
 }
 
-const serversOf = (some: readonly ServerSight[]) => some.map(({ server }) => server);
+const serversOf = (some: readonly ServerStatus[]) => some.map(({ server }) => server);
 
 /** Selects the servers to stop: those that are not ready first, and those in `last` after all others. */
-function surplus(some: readonly ServerSight[], most: number, last: readonly VersionedRef[]): VersionedRef[] {
-  const rank = ({ server, isReady }: ServerSight): number =>
+function surplus(some: readonly ServerStatus[], most: number, last: readonly VersionedRef[]): VersionedRef[] {
+  const rank = ({ server, isReady }: ServerStatus): number =>
     last.some(({ id }) => id === server.id) ? 2 : Number(isReady);
   return serversOf(some.toSorted((a, b) => rank(a) - rank(b)).slice(0, Math.max(0, some.length - most)));
 }

@@ -3,17 +3,17 @@
  * downtime in between.
  */
 import { checkOptions } from '../../sim/index.ts';
-import { PACE, paceOf, replacing, type PaceOptions } from './progress-options.ts';
+import { PROGRESS_OPTIONS, readProgressOptions, replacing, type ProgressOptions } from './progress-options.ts';
 import type { RolloutStrategy } from './strategy.ts';
 
-export type RecreateOptions = PaceOptions;
+export type RecreateOptions = ProgressOptions;
 
 /**
  * Creates Kubernetes' recreate deployment strategy, which stops all old servers before it starts new ones.
  * @throws ConfigError if an option is invalid.
  */
 export function recreate(given: RecreateOptions = {}): RolloutStrategy {
-  const options = checkOptions(given, PACE, 'recreate');
+  const options = checkOptions(given, PROGRESS_OPTIONS, 'recreate');
   return {
     name: 'recreate',
     fits: () => undefined,
@@ -23,7 +23,7 @@ export function recreate(given: RecreateOptions = {}): RolloutStrategy {
         next: (old, fresh) => ({ old: 0, fresh: old.instances === 0 ? replicas : fresh.instances }),
         isThere: (old, fresh) => old.instances === 0 && fresh.ready >= replicas,
       }),
-      paceOf(options, 'recreate'),
+      readProgressOptions(options, 'recreate'),
     ),
   };
 }

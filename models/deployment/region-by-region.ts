@@ -14,7 +14,7 @@ import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts
 import type { VersionedRef } from './fleet.ts';
 import { rolling } from './rolling.ts';
 import { checkStrategy, type Release, type ReleaseEnd, type RolloutStrategy } from './strategy.ts';
-import { answersOf, watching } from './background-analysis.ts';
+import { requestCounter, withAnalysis } from './background-analysis.ts';
 
 export interface RegionByRegionOptions {
   /** The rollout's servers grouped by region, in release order. */
@@ -75,7 +75,7 @@ export function regionByRegion(options: RegionByRegionOptions): RolloutStrategy 
         );
       for (const region of regions) each.fits(region.length, region.length);
     },
-    release: (release) => watching(release.fleet, analysis, answersOf(release), oneAfterTheOther(release)),
+    release: (release) => withAnalysis(release.fleet, analysis, requestCounter(release), oneAfterTheOther(release)),
     *takeBack(release) {
       yield* release.fleet.ctx.all(parts(release).map((region) => each.takeBack(region)));
     },

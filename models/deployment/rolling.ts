@@ -7,13 +7,13 @@
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
 import { rollingUpdate } from './rolling-update.ts';
-import { PACE, paceOf, replacing, type PaceOptions } from './progress-options.ts';
+import { PROGRESS_OPTIONS, readProgressOptions, replacing, type ProgressOptions } from './progress-options.ts';
 import type { RolloutStrategy } from './strategy.ts';
 import { checkSurge, SURGE, surgeWithin, type SurgeOptions } from './surge.ts';
 
-export interface RollingOptions extends PaceOptions, SurgeOptions {}
+export interface RollingOptions extends ProgressOptions, SurgeOptions {}
 
-const ROLLING: OptionFields<RollingOptions> = { ...PACE, ...SURGE };
+const ROLLING: OptionFields<RollingOptions> = { ...PROGRESS_OPTIONS, ...SURGE };
 
 /**
  * Creates a rolling update strategy, as in Kubernetes, which never has more servers unavailable than `unavailable`
@@ -22,7 +22,7 @@ const ROLLING: OptionFields<RollingOptions> = { ...PACE, ...SURGE };
  */
 export function rolling(given: RollingOptions = {}): RolloutStrategy {
   const options = checkOptions(given, ROLLING, 'rolling');
-  const pace = paceOf(options, 'rolling');
+  const pace = readProgressOptions(options, 'rolling');
   const updateOf = (servers: number, replicas: number) =>
     rollingUpdate(surgeWithin(options, servers, replicas, 'rolling'));
   return {

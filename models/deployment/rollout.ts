@@ -11,10 +11,10 @@
 import { checkOptions, ConfigError, defineActor, parseDuration, renamedTo, s, wholeNumber } from '../../sim/index.ts';
 import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../../sim/index.ts';
 import type { AlertProtocol } from '../monitoring/monitor.ts';
-import { CalledOff, type CalledOffOptions } from './alert-rollback.ts';
+import { AlertRollback, type AlertRollbackOptions } from './alert-rollback.ts';
 import { Fleet } from './fleet.ts';
 import { InPlace } from './in-place.ts';
-import { keepTrying, lastKept } from './durable-value.ts';
+import { writeDurableWithRetry, readDurable } from './durable-value.ts';
 import { checkStrategy, type Release, type RolloutStrategy } from './strategy.ts';
 import type { DeployProtocol } from './versioned-server.ts';
 
@@ -36,7 +36,7 @@ export interface CanaryOptions {
   readonly failures?: number;
 }
 
-export interface RolloutOptions extends CalledOffOptions {
+export interface RolloutOptions extends AlertRollbackOptions {
   readonly servers: readonly NodeRef<DeployProtocol>[];
   readonly from: string;
   readonly to: string;
@@ -112,7 +112,7 @@ const AGAIN = s(1);
  */
 export function rollout(given: RolloutOptions): Actor<RolloutState, AlertProtocol> {
   const options = checkOptions(given, OPTIONS, 'rollout');
-  const calledOff = new CalledOff(options);
+  const calledOff = new AlertRollback(options);
   const work =
     options.strategy === undefined
       ? new InPlace(options, calledOff)
@@ -120,7 +120,7 @@ export function rollout(given: RolloutOptions): Actor<RolloutState, AlertProtoco
   return defineActor<RolloutState, AlertProtocol>({
     role: 'rollout',
     init: () => ({ stage: 'waiting', given: 0 }),
-    recover: (_disk, ctx) => ({ stage: lastKept<RolloutState['stage']>(ctx, FILE) ?? 'waiting', given: 0 }),
+    recover: (_disk, ctx) => ({ stage: readDurable<RolloutState['stage']>(ctx, FILE) ?? 'waiting', given: 0 }),
     start: (_state, ctx) => void ctx.spawn(work.run(ctx)),
     on: { alert: (state, told, ctx) => calledOff.hear(state, told, ctx) },
     phase: ({ stage }) => stage,
@@ -131,11 +131,11 @@ export function rollout(given: RolloutOptions): Actor<RolloutState, AlertProtoco
 class ByStrategy {
   private readonly options: RolloutOptions;
   private readonly strategy: RolloutStrategy;
-  private readonly calledOff: CalledOff;
+  private readonly calledOff: AlertRollback;
   private readonly replicas: number;
   private readonly at: number;
 
-  constructor(options: RolloutOptions, strategy: RolloutStrategy, calledOff: CalledOff) {
+  constructor(options: RolloutOptions, strategy: RolloutStrategy, calledOff: AlertRollback) {
     const { servers, at } = options;
     for (const field of ['batchSize', 'canary', 'maxWait'] as const)
       if (options[field] !== undefined)
@@ -192,6 +192,6 @@ class ByStrategy {
   private enter(stage: RolloutState['stage'], ctx: RolloutContext): void {
     ctx.update((state) => void (state.stage = stage));
     ctx.note(`${this.options.to}: ${stage}`);
-    ctx.spawn(keepTrying(ctx, FILE, stage, () => ctx.state.stage === stage));
+    ctx.spawn(writeDurableWithRetry(ctx, FILE, stage, () => ctx.state.stage === stage));
   }
 }

@@ -12,7 +12,7 @@ import type { Actor, Context, Duration, Flow, NodeRef, OptionFields } from '../.
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import { Fleet, PAUSE, type VersionedRef } from './fleet.ts';
-import { keepTrying, lastKept } from './durable-value.ts';
+import { writeDurableWithRetry, readDurable } from './durable-value.ts';
 import { rolling } from './rolling.ts';
 import { checkStrategy, type RolloutStrategy } from './strategy.ts';
 
@@ -87,13 +87,13 @@ export function schemaChange(options: SchemaChangeOptions): Actor<SchemaChangeSt
       } else if (!(yield* changeTable(options.table, step, ctx))) return;
       ctx.update((state) => void state.done++);
       // Persist the progress, or a crash would repeat steps and redeploy outdated versions.
-      yield* keepTrying(ctx, FILE, i + 1);
+      yield* writeDurableWithRetry(ctx, FILE, i + 1);
     }
   };
   return defineActor<SchemaChangeState, Record<never, never>>({
     role: 'schema change',
     init: () => ({ done: 0 }),
-    recover: (_disk, ctx) => ({ done: lastKept<number>(ctx, FILE) ?? 0 }),
+    recover: (_disk, ctx) => ({ done: readDurable<number>(ctx, FILE) ?? 0 }),
     start: (_state, ctx) => void ctx.spawn(run(ctx)),
     phase: ({ done }) => Object.keys(steps[done] ?? { done: true })[0] as string,
   });

@@ -15,17 +15,17 @@ import {
 } from '../../sim/index.ts';
 import { canaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
 import { canaryUpdate, type CanaryUpdate } from './canary-update.ts';
-import { PACE, paceOf, type PaceOptions } from './progress-options.ts';
-import { steer, type Course } from './reconcile.ts';
+import { PROGRESS_OPTIONS, readProgressOptions, type ProgressOptions } from './progress-options.ts';
+import { reconcile, type ReplicaPlan } from './reconcile.ts';
 import type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
 import { stopAll } from './traffic-shift.ts';
 import { checkSurge, SURGE, surgeWithin, type SurgeOptions } from './surge.ts';
-import { answersOf, watching } from './background-analysis.ts';
+import { requestCounter, withAnalysis } from './background-analysis.ts';
 
 /** A canary step: move to a percentage of the servers, or pause. */
 export type CanaryStep = { readonly weight: number } | { readonly pause: Duration };
 
-export interface SteppedCanaryOptions extends PaceOptions, SurgeOptions {
+export interface SteppedCanaryOptions extends ProgressOptions, SurgeOptions {
   /** The canary steps. After the last one, all servers get the new version. */
   readonly steps: readonly CanaryStep[];
   /**
@@ -42,7 +42,7 @@ export interface SteppedCanaryOptions extends PaceOptions, SurgeOptions {
 }
 
 const OPTIONS: OptionFields<SteppedCanaryOptions> = {
-  ...PACE,
+  ...PROGRESS_OPTIONS,
   ...SURGE,
   steps: 'a list of steps, such as { weight: 20 } and { pause: "1m" }',
   analysis: true,
@@ -60,14 +60,14 @@ type ReadStep = { readonly weight: number } | { readonly pause: Micros };
  */
 export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
   const options = checkOptions(given, OPTIONS, 'steppedCanary');
-  const pace = paceOf(options, 'steppedCanary');
+  const pace = readProgressOptions(options, 'steppedCanary');
   const steps = options.steps.map((step, i) => stepOf(step, `steppedCanary.steps[${i}]`));
   const analysis = options.analysis && canaryAnalysis(options.analysis);
   const baseline = wholeNumber(options.baseline ?? 0, 'steppedCanary.baseline', { least: 0 });
   const updateOf = (servers: number, replicas: number) =>
     canaryUpdate(surgeWithin(options, servers, replicas, 'steppedCanary'));
   const go = (weight: number, release: Release): Flow<boolean> =>
-    steer(release, courseTo(weight, updateOf(release.fleet.servers.length, release.replicas)), pace);
+    reconcile(release, courseTo(weight, updateOf(release.fleet.servers.length, release.replicas)), pace);
   const climb = function* (release: Release): Flow<ReleaseEnd> {
     for (const step of [...steps, { weight: 100 }]) {
       if ('pause' in step) yield* release.fleet.sleep(step.pause);
@@ -83,17 +83,23 @@ export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
       wholeNumber(baseline, 'steppedCanary.baseline', { least: 0, most: replicas - 1 });
     },
     *release(release) {
-      if (baseline === 0) return yield* watching(release.fleet, analysis, answersOf(release), climb(release));
+      if (baseline === 0) return yield* withAnalysis(release.fleet, analysis, requestCounter(release), climb(release));
       const { fleet, from } = release;
       const some = fleet.servers.slice(0, release.replicas).slice(-baseline);
       const compared = { fleet: fleet.of(some), from, to: release.to };
       yield* stopAll(compared, pace);
-      yield* steer(compared, started(baseline), pace);
-      const usual = answersOf({ ...compared, to: from });
+      yield* reconcile(compared, started(baseline), pace);
+      const usual = requestCounter({ ...compared, to: from });
       // Only the first step's servers are compared. Later ones are colder than the baseline and would look worse.
       const [weight = 100] = steps.flatMap((step) => ('weight' in step && step.weight > 0 ? step.weight : []));
       const ofItsAge = Math.max(1, updateOf(fleet.servers.length, release.replicas).wanted(weight).canary);
-      return yield* watching(fleet, analysis, answersOf(release, ofItsAge), climb({ ...release, last: some }), usual);
+      return yield* withAnalysis(
+        fleet,
+        analysis,
+        requestCounter(release, ofItsAge),
+        climb({ ...release, last: some }),
+        usual,
+      );
     },
     *takeBack(release) {
       while (!(yield* go(0, release)));
@@ -102,12 +108,12 @@ export function steppedCanary(given: SteppedCanaryOptions): RolloutStrategy {
 }
 
 /** A plan that starts `count` old servers without waiting for them to become ready. */
-const started = (count: number): Course => ({
+const started = (count: number): ReplicaPlan => ({
   next: () => ({ old: count, fresh: 0 }),
   isThere: (old) => old.instances === count,
 });
 
-function courseTo(weight: number, update: CanaryUpdate): Course {
+function courseTo(weight: number, update: CanaryUpdate): ReplicaPlan {
   const { stable, canary } = update.wanted(weight);
   return {
     next(old, fresh) {

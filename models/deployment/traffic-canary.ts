@@ -17,13 +17,18 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { canaryAnalysis, type CanaryAnalysis, type CanaryAnalysisOptions } from './canary-analysis.ts';
-import { PACE, paceOf, type PaceOptions, type ReadPace } from './progress-options.ts';
+import {
+  PROGRESS_OPTIONS,
+  readProgressOptions,
+  type ProgressOptions,
+  type ProgressSettings,
+} from './progress-options.ts';
 import { rolling } from './rolling.ts';
 import type { Release, ReleaseEnd, RolloutStrategy } from './strategy.ts';
 import type { TrafficRoute } from './traffic-split.ts';
 import { Traffic, TRAFFIC, type TrafficOptions } from './traffic-shift.ts';
 
-export interface TrafficCanaryOptions extends PaceOptions, TrafficOptions {
+export interface TrafficCanaryOptions extends ProgressOptions, TrafficOptions {
   /**
    * The interval between checks. Must be positive.
    * @defaultValue `'1m'`
@@ -59,7 +64,7 @@ export interface TrafficCanaryOptions extends PaceOptions, TrafficOptions {
 }
 
 const OPTIONS: OptionFields<TrafficCanaryOptions> = {
-  ...PACE,
+  ...PROGRESS_OPTIONS,
   ...TRAFFIC,
   interval: true,
   stepWeight: true,
@@ -94,7 +99,7 @@ export function trafficCanary(given: TrafficCanaryOptions): RolloutStrategy {
 /** Holds configuration only, no simulation state. */
 class TrafficCanary implements RolloutStrategy {
   readonly name = 'trafficCanary';
-  private readonly pace: ReadPace;
+  private readonly pace: ProgressSettings;
   private readonly traffic: Traffic;
   private readonly check: CanaryAnalysis;
   private readonly interval: Micros;
@@ -106,7 +111,7 @@ class TrafficCanary implements RolloutStrategy {
 
   constructor(options: TrafficCanaryOptions) {
     const { interval = '1m', stepWeight = 10, maxWeight = 50, threshold = 1, iterations, mirror = false } = options;
-    this.pace = paceOf(options, 'trafficCanary');
+    this.pace = readProgressOptions(options, 'trafficCanary');
     this.traffic = new Traffic(options, 'trafficCanary');
     this.check = canaryAnalysis(options.check);
     this.interval = parsePeriod(interval, 'trafficCanary.interval');

@@ -1,12 +1,12 @@
 /** Helpers for strategies that deploy to a second set of servers and shift traffic there through a traffic split. */
 import { CallError, ConfigError, type Flow, type NodeRef, type OptionFields } from '../../sim/index.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
-import type { Answers } from './canary-analysis.ts';
+import type { RequestCounts } from './canary-analysis.ts';
 import { PAUSE, type VersionedRef } from './fleet.ts';
 import type { TrafficRoute, TrafficSplitProtocol } from './traffic-split.ts';
 import type { Release } from './strategy.ts';
-import { steer, type Course, type Pace } from './reconcile.ts';
-import { AnswerSum } from './background-analysis.ts';
+import { reconcile, type ReplicaPlan, type ProgressLimits } from './reconcile.ts';
+import { RequestTotals } from './background-analysis.ts';
 
 export interface TrafficOptions {
   /** The `trafficSplit` node that routes the requests. */
@@ -33,12 +33,12 @@ export const TRAFFIC: OptionFields<TrafficOptions> = {
 };
 
 /** Stops all servers, whichever version they run. */
-export function* stopAll(release: Pick<Release, 'fleet' | 'from' | 'to'>, pace: Pace): Flow {
-  const course: Course = {
+export function* stopAll(release: Pick<Release, 'fleet' | 'from' | 'to'>, pace: ProgressLimits): Flow {
+  const course: ReplicaPlan = {
     next: () => ({ old: 0, fresh: 0 }),
     isThere: (old, fresh) => old.instances + fresh.instances === 0,
   };
-  while (!(yield* steer(release, course, pace)));
+  while (!(yield* reconcile(release, course, pace)));
 }
 
 export class Traffic {
@@ -56,17 +56,17 @@ export class Traffic {
   }
 
   /** Starts the new version on the spare servers. Returns false if they are not ready in time. */
-  start({ fleet, from, to }: Release, pace: Pace): Flow<boolean> {
+  start({ fleet, from, to }: Release, pace: ProgressLimits): Flow<boolean> {
     const all = this.servers.length;
-    const course: Course = {
+    const course: ReplicaPlan = {
       next: () => ({ old: 0, fresh: all }),
       isThere: (_old, fresh) => fresh.ready === all,
     };
-    return steer({ fleet: fleet.of(this.servers), from, to }, course, pace);
+    return reconcile({ fleet: fleet.of(this.servers), from, to }, course, pace);
   }
 
   /** Stops the spare servers. */
-  stop({ fleet, from, to }: Release, pace: Pace): Flow {
+  stop({ fleet, from, to }: Release, pace: ProgressLimits): Flow {
     return stopAll({ fleet: fleet.of(this.servers), from, to }, pace);
   }
 
@@ -76,9 +76,9 @@ export class Traffic {
   }
 
   /** Creates a counter of the requests to the spare servers. It does not advance while the split is unreachable. */
-  answers({ fleet }: Release): () => Flow<Answers> {
+  answers({ fleet }: Release): () => Flow<RequestCounts> {
     const { split, next } = this;
-    const sum = new AnswerSum();
+    const sum = new RequestTotals();
     return function* () {
       try {
         const traffic = yield* fleet.ctx.call(split, 'traffic', {}, { timeout: PAUSE });

@@ -25,8 +25,8 @@ import {
 import type { Actor, Context, Duration, Flow, Micros, NodeRef, OptionFields } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import type { Answers } from './canary-analysis.ts';
-import { keep, lastKept } from './durable-value.ts';
+import type { RequestCounts } from './canary-analysis.ts';
+import { writeDurable, readDurable } from './durable-value.ts';
 
 type AboutRequest<R> = (message: string, payload: unknown) => R;
 
@@ -103,7 +103,7 @@ export interface TrafficSplitProtocol {
   /** Changes the route. The change survives crashes. */
   divide(route: TrafficRoute): void;
   /** Returns the request counts of each side, including mirrored requests. */
-  traffic(request: Record<never, never>): Readonly<Record<string, Answers>>;
+  traffic(request: Record<never, never>): Readonly<Record<string, RequestCounts>>;
 }
 
 export interface TrafficSplitState {
@@ -130,7 +130,7 @@ export function trafficSplit<P = ComponentProtocol>(
   const actor: Actor<TrafficSplitState, TrafficSplitProtocol> = {
     role: 'split',
     init: () => initial(desk.first),
-    recover: (_disk, ctx) => initial(lastKept<TrafficRoute>(ctx, FILE) ?? desk.first),
+    recover: (_disk, ctx) => initial(readDurable<TrafficRoute>(ctx, FILE) ?? desk.first),
     on: {
       traffic: ({ seen }) => Object.fromEntries(Object.entries(seen).map(([side, answers]) => [side, { ...answers }])),
     },
@@ -142,7 +142,7 @@ export function trafficSplit<P = ComponentProtocol>(
           if (error instanceof ConfigError) throw reject('bad-route', error.message);
           throw error;
         }
-        yield* keep(ctx, FILE, route);
+        yield* writeDurable(ctx, FILE, route);
         ctx.update((state) => void (state.route = route));
       },
     },

@@ -30,7 +30,7 @@ import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guarded } from '../server/server-state.ts';
 import type { ColumnTableProtocol } from './column-table.ts';
 import { FlagReader, type FlagOptions, type HeardFlags } from './flag-reader.ts';
-import { keep, lastKept } from './durable-value.ts';
+import { writeDurable, readDurable } from './durable-value.ts';
 
 export interface ServerVersion {
   /**
@@ -229,7 +229,7 @@ export function versionedServer(
       ...desk.downstream.initial(ctx),
     }),
     recover: (_disk, ctx) => ({
-      version: lastKept<string>(ctx, FILE) ?? initial,
+      version: readDurable<string>(ctx, FILE) ?? initial,
       ...{ isReady: false, served: 0, failed: 0 },
       ...desk.downstream.initial(ctx),
     }),
@@ -328,7 +328,7 @@ class VersionDesk {
    * on a reported version surviving a crash.
    */
   *goOver(version: string, ctx: ServerContext): Flow {
-    yield* keep(ctx, FILE, version);
+    yield* writeDurable(ctx, FILE, version);
     const { next, version: present, isReady } = ctx.state;
     if ((next ?? present) === version) return;
     if (isReady && this.drain > 0) {

@@ -36,7 +36,8 @@ export {
   proximityRouting,
   weightedRouting,
   type AddressRecord,
-  type Between,
+  type RegionMatrix,
   type MultivalueOptions,
   type RoutingPolicy,
 } from './routing-policies.ts';
+export * from './deprecated.ts';

@@ -35,7 +35,7 @@ export interface RoutingPolicy {
 }
 
 /** A table of latencies or distances, indexed by the client's region and then by the record's region. */
-export type Between = Readonly<Record<string, Readonly<Record<string, number>>>>;
+export type RegionMatrix = Readonly<Record<string, Readonly<Record<string, number>>>>;
 
 /** Returns the first record with the smallest value. */
 function least(records: readonly AddressRecord[], figure: (record: AddressRecord) => number): AddressRecord[] {
@@ -44,7 +44,7 @@ function least(records: readonly AddressRecord[], figure: (record: AddressRecord
   return [best];
 }
 
-const between = (figures: Between, from: string, { region = '' }: AddressRecord): number =>
+const between = (figures: RegionMatrix, from: string, { region = '' }: AddressRecord): number =>
   figures[from]?.[region] ?? Infinity;
 
 /** Creates a weighted routing policy, which picks a record with probability proportional to its weight. */
@@ -60,7 +60,7 @@ export const weightedRouting = (): RoutingPolicy => ({
 });
 
 /** Creates a latency-based routing policy, which picks the region with the lowest latency in a table. */
-export const latencyRouting = (latencies: Between): RoutingPolicy => ({
+export const latencyRouting = (latencies: RegionMatrix): RoutingPolicy => ({
   name: 'latency',
   choose: (records, from) => least(records, (record) => between(latencies, from, record)),
 });
@@ -69,7 +69,7 @@ export const latencyRouting = (latencies: Between): RoutingPolicy => ({
  * Creates a geoproximity routing policy, which picks the nearest region. A positive bias b multiplies the distance by 1
  * − b/100, and a negative one by 1/(1 + b/100).
  */
-export const proximityRouting = (distances: Between): RoutingPolicy => ({
+export const proximityRouting = (distances: RegionMatrix): RoutingPolicy => ({
   name: 'proximity',
   choose: (records, from) =>
     least(records, (record) => {

@@ -12,7 +12,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { dottedVersionVectors } from '../versioning/dotted-version-vectors.ts';
 import type { Versioning } from '../versioning/versioning.ts';
 import type { DynamoProtocol } from './dynamo-protocol.ts';
@@ -140,7 +140,7 @@ export function dynamoSettings(options: DynamoOptions, listOf = byZones(options)
   if (members.length === 0 || members.some((name) => nodes[name] === undefined))
     throw new ConfigError('dynamo.members', members, `some of the nodes: ${Object.keys(nodes).join(', ')}`);
   if (new Set(members).size < members.length) throw new ConfigError('dynamo.members', members, 'each member once');
-  eachOnce(options.nodes, 'dynamo.nodes');
+  checkDistinctNodes(options.nodes, 'dynamo.nodes');
   const { replicas = Math.min(3, options.nodes.length) } = options;
   wholeNumber(replicas, 'dynamo.replicas', { most: options.nodes.length }, 'a whole number of nodes');
   const { readQuorum = Math.min(2, replicas), writeQuorum = Math.min(2, replicas) } = options;

@@ -28,7 +28,7 @@ import type {
   OptionFields,
   RandomStream,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/sequential-loop.ts';
+import { sequentialLoop } from '../base/sequential-loop.ts';
 import { transact, type OpenTransaction } from './open-transaction.ts';
 import type { TransactionalStoreProtocol } from './store-protocol.ts';
 
@@ -128,7 +128,7 @@ export function transactionClient(
     init: () => ({ begun: 0 }),
     start(_state, ctx) {
       const session = `${ctx.self.id}~${ctx.random.uint32().toString(36)}`;
-      ctx.spawn(oneAtATime({ pause, until }, ctx, () => perform(session, ctx)));
+      ctx.spawn(sequentialLoop({ pause, until }, ctx, () => perform(session, ctx)));
     },
   });
 }

@@ -13,7 +13,7 @@ import { checkOptions, copyOf, defineActor, oneOf, reject } from '../../sim/inde
 import type { Actor, Flow, OptionFields } from '../../sim/index.ts';
 import { signalWithin } from '../base/wait-for-signal.ts';
 import { logSynced } from '../storage/log-file.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { numberedFile } from '../storage/numbered-log.ts';
 import type { CommitRecord, ChangesRequest, TransactionalStoreProtocol } from './store-protocol.ts';
 import type { StoreContext, TransactionalStoreState } from './store-state.ts';
@@ -89,7 +89,7 @@ export function transactionalStore(
     ...transactionHandlers(desk),
     role: options.role ?? 'store',
     init: (ctx) => booted(ctx.self.id, []),
-    recover: (disk, ctx) => booted(nextLife(ctx), LOG.recovered(disk)),
+    recover: (disk, ctx) => booted(nextIncarnation(ctx), LOG.recovered(disk)),
     start: (state, ctx) => LOG.cut(ctx.disk, state.logged),
     doors: { ask: (asked, ctx) => desk.ask(asked, ctx), changes },
     phase: ({ table }) => (table.waiting.length > 0 ? 'waiting' : 'store'),

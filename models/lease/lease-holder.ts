@@ -24,7 +24,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { oneAtATime, type Pace } from '../base/sequential-loop.ts';
+import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import type { LeaseGrant, LeaseServiceProtocol } from './lease-service.ts';
 import type { ProtectedResourceProtocol } from './protected-resource.ts';
 
@@ -96,7 +96,7 @@ export function leaseHolder(options: LeaseHolderOptions): Actor<LeaseHolderState
   return defineActor<LeaseHolderState, Record<never, never>>({
     role: 'holder',
     init: () => ({ token: 0, validUntil: 0, saved: 0, grants: 0 }),
-    start: (_state, ctx) => ctx.spawn(oneAtATime(settings, ctx, () => tenure(settings, ctx))),
+    start: (_state, ctx) => ctx.spawn(sequentialLoop(settings, ctx, () => tenure(settings, ctx))),
     phase: ({ token }) => (token === 0 ? 'waiting' : 'holding'),
   });
 }

@@ -4,7 +4,7 @@ import type { Decision, GateState } from './gate.ts';
 import type { LimitStoreProtocol } from './limit-store.ts';
 
 /** The key and cost of a request to count. */
-export interface Counted {
+export interface CountedRequest {
   readonly key: string;
   readonly cost: number;
 }
@@ -16,7 +16,7 @@ export interface Counting {
    * @throws CallError if the store does not respond.
    */
   decide(
-    counted: Counted,
+    counted: CountedRequest,
     store: NodeRef<LimitStoreProtocol>,
     timeout: Micros,
     ctx: Context<GateState>,

@@ -3,3 +3,7 @@ export {
   /** @deprecated Use `respectRetryAfter`. */
   respectRetryAfter as heedingRetryAfter,
 } from './retry-after.ts';
+export type {
+  /** @deprecated Use `CountedRequest`. */
+  CountedRequest as Counted,
+} from './counting.ts';

@@ -13,7 +13,7 @@
  */
 export { atomicIncrement } from './atomic-increment.ts';
 export { centralLimiter, type CentralLimiterOptions } from './central-limiter.ts';
-export type { Counted, Counting } from './counting.ts';
+export type { CountedRequest, Counting } from './counting.ts';
 export { fixedWindow, type FixedWindowState } from './fixed-window.ts';
 export type {
   Arrival,

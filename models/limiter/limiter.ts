@@ -26,7 +26,7 @@ import type { Actor, Context, Micros } from '../../sim/index.ts';
 import { fixedWindow } from './fixed-window.ts';
 import { GATE_OPTIONS, Gate, openGate, type Arrival, type Decision, type GateOptions, type GateState } from './gate.ts';
 import type { LimiterPolicy } from './policy.ts';
-import { refuseAll } from './reject-all.ts';
+import { rejectAll } from './reject-all.ts';
 import { RuleUpdates, type RuleUpdateOptions } from './rule-updates.ts';
 import type { Descriptor, LimitRules, RuleLimit } from './rules.ts';
 import { parseLimitRules } from './rules.ts';
@@ -174,7 +174,7 @@ function rulingOf(
  * @throws ConfigError with the rule's name if `policyOf` rejects it.
  */
 function policyFor(limit: RuleLimit, policyOf: (limit: RuleLimit) => LimiterPolicy<unknown>): LimiterPolicy<unknown> {
-  if (limit.requests === 0) return refuseAll;
+  if (limit.requests === 0) return rejectAll;
   try {
     return policyOf(limit);
   } catch (error) {

@@ -2,7 +2,7 @@
 import { NEVER } from '../../sim/index.ts';
 import type { LimiterPolicy } from './policy.ts';
 
-export const refuseAll: LimiterPolicy<unknown> = {
+export const rejectAll: LimiterPolicy<unknown> = {
   name: 'refuse-all',
   limit: 0,
   memory: 0,

@@ -24,7 +24,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { EffectStoreProtocol } from '../queue/effect-store.ts';
 import { runMember, committed, owns, type MemberSettings } from './group-member.ts';
 import type { LogRecord } from './log-record.ts';
@@ -90,7 +90,7 @@ export function logConsumer(options: LogConsumerOptions): Actor<LogConsumerState
   return defineActor<LogConsumerState, Record<never, never>>({
     role: options.role ?? 'consumer',
     init: (ctx) => newMember(ctx.self.id),
-    recover: (_disk, ctx) => newMember(nextLife(ctx)),
+    recover: (_disk, ctx) => newMember(nextIncarnation(ctx)),
     start: (_state, ctx) =>
       ctx.spawn(runMember(settings, (partition, generation) => reading(partition, generation, settings, ctx), ctx)),
   });

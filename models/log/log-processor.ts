@@ -24,7 +24,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { runMember, committed, owns, type MemberSettings } from './group-member.ts';
 import { ATTEMPT_TIMEOUT, IdempotentWriter, retryUntilFinal, type NewMessage } from './idempotent-writer.ts';
 import type { LogRecord } from './log-record.ts';
@@ -108,7 +108,7 @@ export function logProcessor(options: LogProcessorOptions): Actor<LogConsumerSta
   return defineActor<LogConsumerState, Record<never, never>>({
     role: 'processor',
     init: (ctx) => newMember(ctx.self.id),
-    recover: (_disk, ctx) => newMember(nextLife(ctx)),
+    recover: (_disk, ctx) => newMember(nextIncarnation(ctx)),
     start(_state, ctx) {
       const reading = (partition: string, generation: number): Flow => {
         const task = { partition, generation, settings, ctx };

@@ -31,7 +31,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { murmur3 } from '../hashing/murmur3.ts';
 import type { Acks } from './log-protocol.ts';
 import type { LogMessage } from './log-record.ts';
@@ -153,7 +153,7 @@ export function logProducer(options: LogProducerOptions): Actor<LogProducerState
   return defineActor<LogProducerState, Record<never, never>>({
     role: 'producer',
     init: (ctx) => stateOf(ctx.self.id),
-    recover: (_disk, ctx) => stateOf(nextLife(ctx)),
+    recover: (_disk, ctx) => stateOf(nextIncarnation(ctx)),
     start(_state, ctx) {
       ctx.spawn(publishing(settings, ctx));
       for (const partition of partitions)

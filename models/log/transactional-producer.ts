@@ -26,7 +26,7 @@ import {
   type OptionFields,
   type Sampler,
 } from '../../sim/index.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { LogTransaction, newInstance, type TransactionParties } from './log-transaction.ts';
 import { emptyLeaderCache, type LeaderCache } from './partition-leaders.ts';
 import type { TransactionName } from './partition-transactions.ts';
@@ -112,7 +112,7 @@ export function transactionalProducer(
   return defineActor<TransactionalProducerState, Record<never, never>>({
     role: 'producer',
     init: (ctx) => stateOf(ctx.self.id),
-    recover: (_disk, ctx) => stateOf(nextLife(ctx)),
+    recover: (_disk, ctx) => stateOf(nextIncarnation(ctx)),
     start: (_state, ctx) => ctx.spawn(producing(settings, ctx)),
   });
 }

@@ -40,7 +40,7 @@ export interface AlertState {
 }
 
 /** Returns the state of an alert after an evaluation at time `at`. */
-export function evaluated(
+export function nextAlertState(
   { since, firing, ended }: AlertState,
   isTrue: boolean,
   at: Micros,

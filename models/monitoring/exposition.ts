@@ -12,7 +12,7 @@ const plain = (name: string): string => name.replaceAll(/[^\w:]/g, '_').replace(
  * Returns the samples of one scrape. A label that collides with a target label gets the prefix `exported_`, so that no
  * target can impersonate another.
  */
-export function exposed({ counters, gauges, histograms }: Measured, target: Labels): readonly Sample[] {
+export function scrapedSamples({ counters, gauges, histograms }: Measured, target: Labels): readonly Sample[] {
   const taken = target.map(([name]) => name);
   const sample = (name: string, labels: Labels, value: number, le?: string): Sample => {
     const own = labels.map(([label, text]) => [taken.includes(label) ? `exported_${label}` : label, text] as const);

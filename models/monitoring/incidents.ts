@@ -94,7 +94,7 @@ export const markOf = (alert: string): string => `alert ${alert}`;
  * Calculates the mean time to detect an incident, the mean time for alerts to clear after it, the number of missed
  * incidents and the number of false alarms. A mean is undefined if no incident was detected.
  */
-export function alarmFigures(
+export function alertMetrics(
   alerts: Iterable<string>,
   tolerated: number,
   { operations, now, marked }: EndOfRun,

@@ -18,7 +18,7 @@
  */
 export {
   burnRateAlert,
-  evaluated,
+  nextAlertState,
   failingAlert,
   type AlertRule,
   type AlertState,
@@ -28,9 +28,9 @@ export {
   type FailingAlertOptions,
 } from './alert.ts';
 export {
-  linesOf,
+  linesForOperation,
   logCollector,
-  trailOf,
+  auditTrail,
   type CollectedLine,
   type LogCollectorOptions,
   type LogCollectorState,
@@ -40,9 +40,10 @@ export {
   ALL_WELL,
   monitor,
   type AlertProtocol,
-  type AlertTold,
+  type AlertNotification,
   type MonitorOptions,
   type MonitorState,
 } from './monitor.ts';
-export { failedShare, withProbe, type ProbeMark } from './probe-record.ts';
+export { failedShare, recordProbe, type ProbeMark } from './probe-record.ts';
 export { scrapingMonitor, type ScrapingMonitorOptions, type ScrapingMonitorState } from './scraping-monitor.ts';
+export * from './deprecated.ts';

@@ -22,7 +22,7 @@ export function labelTemplate(name: string, text: unknown, where: string): Label
   return { name, text };
 }
 
-export const filled = ({ text }: LabelTemplate, { labels, value }: Sample): string =>
+export const expandTemplate = ({ text }: LabelTemplate, { labels, value }: Sample): string =>
   text.replaceAll(SLOT, (_slot, label: string | undefined) =>
     label === undefined ? String(value) : labelIn(labels, label),
   );

@@ -78,11 +78,14 @@ const byTime = (a: CollectedLine, b: CollectedLine): number => a.at - b.at;
  * Returns the collected lines of an operation, sorted by timestamp. They include its downstream calls, whose ids start
  * with its own, such as `ann-7/1`.
  */
-export const linesOf = (state: Pick<LogCollectorState, 'lines'>, operation: string): readonly CollectedLine[] =>
+export const linesForOperation = (
+  state: Pick<LogCollectorState, 'lines'>,
+  operation: string,
+): readonly CollectedLine[] =>
   state.lines.filter((line) => line.operation === operation || line.operation.startsWith(`${operation}/`)).sort(byTime);
 
 /** Returns the collected lines that record decisions instead of requests, sorted by timestamp. */
-export const trailOf = (state: Pick<LogCollectorState, 'lines'>): readonly CollectedLine[] =>
+export const auditTrail = (state: Pick<LogCollectorState, 'lines'>): readonly CollectedLine[] =>
   state.lines.filter(({ operation }) => operation === '').sort(byTime);
 
 /**
@@ -102,8 +105,8 @@ export function logCollector(given: LogCollectorOptions): Actor<LogCollectorStat
     init: () => ({ lines: [], read: new Map() }),
     start: (_state, ctx) => from.forEach((node) => ctx.spawn(following(node, { every, keeps }, ctx))),
     on: {
-      request: (state, { operation }) => linesOf(state, operation).map((line) => ({ ...line })),
-      trail: (state) => trailOf(state).map((line) => ({ ...line })),
+      request: (state, { operation }) => linesForOperation(state, operation).map((line) => ({ ...line })),
+      trail: (state) => auditTrail(state).map((line) => ({ ...line })),
     },
   });
 }

@@ -22,11 +22,11 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { evaluated, type AlertRule, type AlertState } from './alert.ts';
-import { alarmFigures, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
-import { failedShare, withProbe, type ProbeMark } from './probe-record.ts';
+import { nextAlertState, type AlertRule, type AlertState } from './alert.ts';
+import { alertMetrics, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
+import { failedShare, recordProbe, type ProbeMark } from './probe-record.ts';
 
-export interface AlertTold {
+export interface AlertNotification {
   readonly name: string;
   readonly isFiring: boolean;
   /** The labels of an alert that a Prometheus rule raised. */
@@ -40,7 +40,7 @@ export interface AlertTold {
 
 /** The protocol of nodes that act on alerts, such as a rollout that rolls back or a pool that scales out. */
 export interface AlertProtocol {
-  alert(told: AlertTold): void;
+  alert(told: AlertNotification): void;
 }
 
 export interface MonitorOptions {
@@ -98,7 +98,7 @@ export interface MonitorState {
 }
 
 /** Returns whether a notification is for a firing alert in the list. Without a list, any alert matches. */
-export const isCalledBy = ({ name, isFiring }: AlertTold, alerts: readonly string[] | undefined): boolean =>
+export const triggersAction = ({ name, isFiring }: AlertNotification, alerts: readonly string[] | undefined): boolean =>
   isFiring && (alerts?.includes(name) ?? true);
 
 /** The phase of a monitor with no firing alerts. */
@@ -131,7 +131,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
     ctx.count(isFailed ? 'failures' : 'probes');
     const at = ctx.clock.monotonic;
     const changed = ctx.update((state) => {
-      state.marks = withProbe(state.marks, at, isFailed, longest);
+      state.marks = recordProbe(state.marks, at, isFailed, longest);
       return alerts.filter((rule) => turns(state, rule, at));
     });
     for (const { name } of changed) {
@@ -145,7 +145,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
   /** Evaluates a rule and returns whether its alert fired or resolved. */
   function turns(state: MonitorState, rule: AlertRule, at: Micros): boolean {
     const before = state.alerts.get(rule.name) ?? { firing: false };
-    const after = evaluated(
+    const after = nextAlertState(
       before,
       rule.isTrue((window) => failedShare(state.marks, at, window)),
       at,
@@ -170,7 +170,7 @@ export function monitor(given: MonitorOptions): Actor<MonitorState, Record<never
         ctx.setTimer('probe', every);
       },
     },
-    figures: (_state, end) => alarmFigures(names, tolerated, end),
+    figures: (_state, end) => alertMetrics(names, tolerated, end),
     phase: ({ alerts: states }) => {
       const firing = [...states].flatMap(([name, { firing: isFiring }]) => (isFiring ? [name] : []));
       return firing.length === 0 ? ALL_WELL : firing.join(', ');

@@ -9,7 +9,7 @@ export interface ProbeMark {
 }
 
 /** Returns the record with one more probe result, and without the entries older than `longest`. */
-export function withProbe(
+export function recordProbe(
   marks: readonly ProbeMark[],
   at: Micros,
   isFailed: boolean,

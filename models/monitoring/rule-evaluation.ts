@@ -1,8 +1,8 @@
 /** Rule evaluation, which records new series and fires and resolves alerts. */
 import type { Micros } from '../../sim/index.ts';
-import { evaluated, type AlertState } from './alert.ts';
+import { nextAlertState, type AlertState } from './alert.ts';
 import { keepSample, markGone, placeOf, samplesIn, type Head, type SeriesPlace } from './head.ts';
-import { filled } from './label-template.ts';
+import { expandTemplate } from './label-template.ts';
 import { EvaluationError, type Sample } from './promql/sample.ts';
 import { vectorOf } from './promql/evaluate.ts';
 import { keyOf, labelsOf, NAME, withoutLabels, type Labels } from './promql/labels.ts';
@@ -29,11 +29,11 @@ export interface RuleResult {
 }
 
 /** Evaluates a rule without changing any state. Two results with the same labels are an error. */
-export function resultOf(rule: RecordingRule | AlertingRule, head: Head, at: Micros, lookback: Micros): RuleResult {
+export function evaluateRule(rule: RecordingRule | AlertingRule, head: Head, at: Micros, lookback: Micros): RuleResult {
   try {
     const seen = new Set<string>();
     const samples = vectorOf(rule.expression, { samples: samplesIn(head), at, lookback }).map((sample) => {
-      const own = rule.labels.map((template) => [template.name, filled(template, sample)] as const);
+      const own = rule.labels.map((template) => [template.name, expandTemplate(template, sample)] as const);
       const name = 'record' in rule ? ([NAME, rule.record] as const) : (['alertname', rule.alert] as const);
       const labels = labelsOf([...withoutLabels(sample.labels, [NAME]), ...own, name]);
       const key = keyOf(labels);
@@ -49,7 +49,7 @@ export function resultOf(rule: RecordingRule | AlertingRule, head: Head, at: Mic
 }
 
 /** Writes a rule's samples, and marks the series that it no longer produces as stale. */
-export function written(state: RuleState, head: Head, samples: readonly Sample[], at: Micros): void {
+export function writeSamples(state: RuleState, head: Head, samples: readonly Sample[], at: Micros): void {
   const places = samples.map(({ labels }) => placeOf(labels));
   const keys = new Set(places.map(([, key]) => key));
   for (const place of state.written) if (!keys.has(place[1])) markGone(head, place, at);
@@ -73,7 +73,7 @@ interface Evaluated {
 }
 
 /** Updates a rule's alerts and the `ALERTS` series after an evaluation. Returns the notifications to send. */
-export function alerted(
+export function updateAlerts(
   rule: AlertingRule,
   state: RuleState,
   { samples, at, head, tellsAgain }: Evaluated,
@@ -83,7 +83,7 @@ export function alerted(
   for (const [key, labels] of present) if (!state.alerts.has(key)) state.alerts.set(key, { labels, firing: false });
   for (const [key, alert] of state.alerts) {
     const { labels, sent = at } = alert;
-    const next = evaluated(alert, present.has(key), at, rule);
+    const next = nextAlertState(alert, present.has(key), at, rule);
     const isNew = next.firing !== alert.firing;
     const isTold = isNew || (next.firing && at - sent >= tellsAgain);
     if (isTold) news.push({ labels, isFiring: next.firing, isNew });
@@ -94,6 +94,6 @@ export function alerted(
     labels: labelsOf([...labels, ['alertstate', firing ? 'firing' : 'pending'], [NAME, 'ALERTS']]),
     value: 1,
   }));
-  written(state, head, shown, at);
+  writeSamples(state, head, shown, at);
   return news;
 }

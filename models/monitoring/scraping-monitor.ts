@@ -30,13 +30,13 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { exposed } from './exposition.ts';
+import { scrapedSamples } from './exposition.ts';
 import { dropOld, hasOld, keepSample, markGone, placeOf, seriesIn, type Head, type SeriesPlace } from './head.ts';
-import { alarmFigures, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
+import { alertMetrics, FIRING, markOf, QUIET, TOLERATED } from './incidents.ts';
 import { ALL_WELL, type AlertProtocol } from './monitor.ts';
 import { labelIn, labelsOf, NAME, type Labels } from './promql/labels.ts';
 import { longestRange } from './promql/longest-range.ts';
-import { alerted, resultOf, written, type RuleState } from './rule-evaluation.ts';
+import { updateAlerts, evaluateRule, writeSamples, type RuleState } from './rule-evaluation.ts';
 import { parseAlertRules, type AlertingRule, type RecordingRule, type RuleGroup } from './rules.ts';
 
 export interface ScrapingMonitorOptions {
@@ -166,7 +166,7 @@ export function scrapingMonitor(given: ScrapingMonitorOptions): Actor<ScrapingMo
     role: 'monitor',
     init: () => ({ head: new Map(), seen: new Map(), rules: new Map(), told: [] }),
     start: (_state, ctx) => work.start(ctx),
-    figures: (_state, end) => alarmFigures(work.alerts, tolerated, end),
+    figures: (_state, end) => alertMetrics(work.alerts, tolerated, end),
     phase: (state) => firingIn(state).join(', ') || ALL_WELL,
   });
 }
@@ -266,7 +266,7 @@ class ScrapingMonitor {
     { at, measured }: { readonly at: Micros; readonly measured: Measured | undefined },
     ctx: MonitorContext,
   ): void {
-    const told = measured === undefined ? [] : exposed(measured, labels);
+    const told = measured === undefined ? [] : scrapedSamples(measured, labels);
     const all = told.filter((sample) => !sample.labels.some(([name]) => this.drops.includes(name)));
     const isUp = measured !== undefined && all.length <= this.sampleLimit;
     const samples = isUp ? all : [];
@@ -303,7 +303,7 @@ class ScrapingMonitor {
   }
 
   private evaluate(place: string, rule: RecordingRule | AlertingRule, at: Micros, ctx: MonitorContext): void {
-    const { samples, problem } = resultOf(rule, ctx.state.head, at, this.lookback);
+    const { samples, problem } = evaluateRule(rule, ctx.state.head, at, this.lookback);
     if (problem !== undefined) {
       ctx.count('failed rules');
       ctx.note(`${place}: ${problem}`);
@@ -317,10 +317,10 @@ class ScrapingMonitor {
       }
       const { head } = state;
       if ('record' in rule) {
-        written(own, head, samples, at);
+        writeSamples(own, head, samples, at);
         return [];
       }
-      const all = alerted(rule, own, { samples, at, head, tellsAgain: this.tellsAgain });
+      const all = updateAlerts(rule, own, { samples, at, head, tellsAgain: this.tellsAgain });
       for (const { isFiring, isNew } of all) if (isNew) state.told.push({ at, name: rule.alert, isFiring });
       return copyOf(all);
     });

@@ -25,7 +25,7 @@ import {
 } from '../../sim/index.ts';
 import type { ComponentResponse, ComponentRequest } from '../base/component-request.ts';
 import { ownName } from '../replication/ask-group.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { ReadRequest, UpdateReply } from '../replication/command.ts';
 import { includes, type VersionVector } from '../versioning/version-vector.ts';
@@ -56,7 +56,7 @@ export function multiPrimary(options: MultiPrimaryOptions): Actor<MultiPrimarySt
   return defineActor<MultiPrimaryState, MultiPrimaryProtocol>({
     role: options.role ?? 'primary',
     init: (ctx) => freshMultiPrimary(ctx.self.id),
-    recover: (disk, ctx) => recovered(nextLife(ctx), disk, settings, ctx),
+    recover: (disk, ctx) => recovered(nextIncarnation(ctx), disk, settings, ctx),
     start(_state, ctx) {
       if (settings.antiEntropy !== undefined) ctx.setTimer('compare', settings.antiEntropy);
       if (settings.flushEvery !== undefined) ctx.setTimer('flush', settings.flushEvery);

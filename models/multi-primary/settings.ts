@@ -13,7 +13,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Change, ReadRequest, UpdateReply } from '../replication/command.ts';
 import type { VersionVector } from '../versioning/version-vector.ts';
 import type { ConflictPolicy, Reading, SentEdit } from './conflict-policy.ts';
@@ -112,7 +112,7 @@ const CHANGES_ASKED = {
 export function multiPrimarySettings(options: MultiPrimaryOptions): MultiPrimarySettings {
   const { nodes, policy, topology = 'mesh', antiEntropy = ms(300), fsync = 'always', writes = 'value' } = options;
   if (nodes.length === 0) throw new ConfigError('multiPrimary.nodes', nodes, 'at least one node');
-  eachOnce(nodes, 'multiPrimary.nodes');
+  checkDistinctNodes(nodes, 'multiPrimary.nodes');
   if (typeof policy !== 'function' && typeof policy?.merge !== 'function')
     throw new ConfigError('multiPrimary.policy', policy, 'a conflict policy such as lwwValues(), or a function');
   const above0 = (value: Duration, field: string): Micros => {

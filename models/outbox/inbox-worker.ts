@@ -35,7 +35,7 @@ import { DatabaseClient, type DatabaseClientState, type DatabaseNodes } from '..
 import type { OpenTransaction } from '../isolation/open-transaction.ts';
 import type { Delivered } from '../queue/queue-state.ts';
 import type { QueueProtocol } from '../queue/work-queue.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { OutboxEvent } from './outbox-event.ts';
 
 export interface InboxWorkerOptions {
@@ -135,7 +135,7 @@ export function inboxWorker(options: InboxWorkerOptions): Actor<InboxWorkerState
   return defineActor<InboxWorkerState, Record<never, never>>({
     role: 'worker',
     init: (ctx) => named(ctx.self.id),
-    recover: (_disk, ctx) => named(nextLife(ctx)),
+    recover: (_disk, ctx) => named(nextIncarnation(ctx)),
     start(_state, ctx) {
       for (let lane = 1; lane <= atOnce; lane++) ctx.spawn(worker.works(lane, ctx));
       if (worker.forgets) ctx.spawn(worker.cleansUp(ctx));

@@ -12,7 +12,7 @@ import {
   type OptionFields,
 } from '../../sim/index.ts';
 import type { AcceptedValue, PaxosView } from '../../sim/index.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { NO_BALLOT } from './ballots.ts';
 import { QUORUM_OPTIONS, quorumSizes, type QuorumOptions, type QuorumSizes } from './quorum-sizes.ts';
 
@@ -81,7 +81,7 @@ export interface SingleDecreeSettings extends QuorumSizes {
 export function singleDecreeSettings(options: SingleDecreeOptions): SingleDecreeSettings {
   const where = 'singleDecreePaxos';
   const { nodes, sync = 'before-answering' } = options;
-  eachOnce(nodes, `${where}.nodes`);
+  checkDistinctNodes(nodes, `${where}.nodes`);
   const backoff = parseDuration(options.backoff ?? ms(20), `${where}.backoff`);
   if (backoff < 0) throw new ConfigError(`${where}.backoff`, backoff, 'at least 0');
   return {

@@ -9,7 +9,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
   electionTiming,
@@ -74,7 +74,7 @@ export interface MultiPaxosSettings extends QuorumSizes, ElectionTiming {
 export function multiPaxosSettings(options: MultiPaxosOptions): MultiPaxosSettings {
   const { nodes, reads = 'read-index', sync = 'before-answering' } = options;
   const where = 'multiPaxos';
-  eachOnce(nodes, `${where}.nodes`);
+  checkDistinctNodes(nodes, `${where}.nodes`);
   return {
     ...quorumSizes(nodes.length, options, where),
     ...electionTiming(options, where),

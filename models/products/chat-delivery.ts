@@ -3,7 +3,7 @@ import { ms, type Flow, type Micros, type NodeRef } from '../../sim/index.ts';
 import type { ProjectionProtocol } from '../event-sourcing/projection.ts';
 import type { Reaction, ReactorContext } from '../event-sourcing/reaction.ts';
 import type { ComponentRequest, ComponentProtocol } from '../base/component-request.ts';
-import { markOf, type Mark, type Said } from './chat-events.ts';
+import { receiptKey, type Mark, type ChatMessage } from './chat-events.ts';
 import type { CourierProtocol } from '../applications/courier.ts';
 import { retryUntilResponse } from '../base/retry-until-response.ts';
 
@@ -24,9 +24,9 @@ export interface Delivery {
  * Creates the handler that copies a message to each member's inbox, or once to the chat's channel. Inboxes deduplicate
  * the copies by idempotency key.
  */
-export const delivers = ({ inboxes, isFollowed, members }: Delivery): Reaction =>
+export const deliveryHandler = ({ inboxes, isFollowed, members }: Delivery): Reaction =>
   function* ({ stream: chat, version: place, data }, ctx) {
-    const to = members === undefined ? (data as Said).to : yield* membersNow(members, chat, ctx);
+    const to = members === undefined ? (data as ChatMessage).to : yield* membersNow(members, chat, ctx);
     const channels = isFollowed(chat) ? [chat] : to;
     const copies = channels.map((key) => ({ op: 'do', key, operation: `${chat}/${place}/${key}` }));
     yield* ctx.all(copies.map((copy) => retryUntilResponse(ctx, inboxes, 'ask', copy, PATIENCE)));
@@ -45,11 +45,11 @@ export interface Notices {
   readonly after: Micros;
 }
 
-export const notifies = ({ push, history, after }: Notices): Reaction =>
+export const pushHandler = ({ push, history, after }: Notices): Reaction =>
   function* ({ stream: chat, version: place, data }, ctx) {
     yield* ctx.sleep(after);
-    for (const of of (data as Said).to) {
-      const key = markOf(chat, 'delivered', of);
+    for (const of of (data as ChatMessage).to) {
+      const key = receiptKey(chat, 'delivered', of);
       const { value: upTo = -1 } = yield* ctx.call(history, 'look', { key }, { timeout: PATIENCE });
       if (Number(upTo) < place)
         yield* retryUntilResponse(ctx, push, 'send', { id: `${chat}/${place}/${of}`, of }, PATIENCE);
@@ -58,7 +58,7 @@ export const notifies = ({ push, history, after }: Notices): Reaction =>
   };
 
 /** Parses the id of a delivered message into its chat and its position there. Chat names may contain slashes. */
-export function placeOf(copy: string): { readonly chat: string; readonly place: number } {
+export function messagePosition(copy: string): { readonly chat: string; readonly place: number } {
   const [, chat = '', place] = /^(.*)\/(\d+)\//.exec(copy) ?? [];
   return { chat, place: Number(place) };
 }
@@ -67,7 +67,7 @@ export function placeOf(copy: string): { readonly chat: string; readonly place: 
 export const receiptOf =
   (mark: Mark, who: string) =>
   (copy: string): ComponentRequest => {
-    const { chat, place } = placeOf(copy);
-    const key = markOf(chat, mark, who);
+    const { chat, place } = messagePosition(copy);
+    const key = receiptKey(chat, mark, who);
     return { op: 'write', key, value: place, operation: `${key}/${place}` };
   };

@@ -13,7 +13,7 @@ export type ChatCommand =
   /** Sends a message. The sender makes the text unique, so it also serves as the message id. */
   | { readonly does: 'say'; readonly who: string; readonly text: string };
 
-export interface Said {
+export interface ChatMessage {
   readonly by: string;
   readonly text: string;
   /** The members of the chat at the time of sending. */
@@ -51,18 +51,18 @@ function decideChat(members: ReadonlySet<string>, command: ChatCommand): readonl
   return [said({ by: who, text: command.text, to: [...members] })];
 }
 
-const said = (data: Said): DecidedEvent => ({ type: 'said', data });
+const said = (data: ChatMessage): DecidedEvent => ({ type: 'said', data });
 
 /** The kind of a receipt, which covers all messages of a chat up to a position. */
 export type Mark = 'delivered' | 'read';
 
-export const markOf = (chat: string, mark: Mark, who: string): string => `${chat}/${mark}/${who}`;
+export const receiptKey = (chat: string, mark: Mark, who: string): string => `${chat}/${mark}/${who}`;
 
 /**
  * Creates the command handler for receipts, with one stream per user, chat and kind. A lagging device has no effect
  * unless `goBack` is set.
  */
-export const marking = (goBack: boolean): Deciding<{ upTo: number }, number> => ({
+export const receiptCommands = (goBack: boolean): Deciding<{ upTo: number }, number> => ({
   initial: () => ({ upTo: -1 }),
   apply: (mark, { data }) => void (mark.upTo = data as number),
   decide: ({ upTo }, to) => (to > upTo || (goBack && to < upTo) ? [{ type: 'marked', data: to }] : []),

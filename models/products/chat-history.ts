@@ -1,8 +1,8 @@
 /** The read model of a chat: its messages and their delivery status. */
 import type { ProjectionOptions } from '../event-sourcing/projection.ts';
-import { CHATS, markOf, type Mark, type Said } from './chat-events.ts';
+import { CHATS, receiptKey, type Mark, type ChatMessage } from './chat-events.ts';
 
-export interface ShownMessage extends Said {
+export interface ShownMessage extends ChatMessage {
   /** The position of the message in the chat's stream. */
   readonly place: number;
   readonly at: number;
@@ -34,12 +34,12 @@ export const historyOf = (
     if (type !== 'said') return;
     let index = chat.messages.length;
     while (sorts === 'time' && (chat.messages[index - 1]?.at ?? -1) > at) index--;
-    chat.messages.splice(index, 0, { ...(data as Said), place: version, at });
+    chat.messages.splice(index, 0, { ...(data as ChatMessage), place: version, at });
   },
   look(history, key) {
     const chat = history.chats.get(key);
     if (chat === undefined) return history.marks.get(key);
-    const messages = chat.messages.map((message) => ({ ...message, tick: tickOf(history, key, message) }));
+    const messages = chat.messages.map((message) => ({ ...message, tick: deliveryStatus(history, key, message) }));
     return { members: [...chat.members], messages };
   },
 });
@@ -47,9 +47,9 @@ export const historyOf = (
 /**
  * Returns a message's status: `sent` once it is stored, and `delivered` or `read` once that is true for all recipients.
  */
-export function tickOf(history: ChatHistory, chat: string, message: ShownMessage): 'sent' | Mark {
+export function deliveryStatus(history: ChatHistory, chat: string, message: ShownMessage): 'sent' | Mark {
   const { by, to, place } = message;
   const everybody = (mark: Mark): boolean =>
-    to.every((who) => who === by || (history.marks.get(markOf(chat, mark, who)) ?? -1) >= place);
+    to.every((who) => who === by || (history.marks.get(receiptKey(chat, mark, who)) ?? -1) >= place);
   return everybody('read') ? 'read' : everybody('delivered') ? 'delivered' : 'sent';
 }

@@ -34,8 +34,8 @@ import { messageFeed } from '../realtime/message-feed.ts';
 import { pushGateway, type DeviceProtocol, type PushGatewayProtocol } from '../realtime/push-gateway.ts';
 import { serverNode } from '../server/server.ts';
 import { kvStore } from '../storage/kv-store.ts';
-import { delivers, notifies, receiptOf } from './chat-delivery.ts';
-import { CHATS, marking, type ChatCommand } from './chat-events.ts';
+import { deliveryHandler, pushHandler, receiptOf } from './chat-delivery.ts';
+import { CHATS, receiptCommands, type ChatCommand } from './chat-events.ts';
 import { historyOf } from './chat-history.ts';
 import { courier, type CourierProtocol } from '../applications/courier.ts';
 
@@ -136,17 +136,17 @@ export function chat(world: Pick<WorldBuilder, 'links' | 'node' | 'refs'>, optio
   // Fan messages out to the members' inboxes.
   const inboxes = world.node('inboxes', { actor: messageFeed({ remembers: REMEMBERS, role: 'inboxes' }) });
   const isFollowed = (name: string): boolean => Object.hasOwn(followed, name);
-  const said = delivers({ inboxes, isFollowed, ...(members === 'when-said' ? {} : { members: history }) });
+  const said = deliveryHandler({ inboxes, isFollowed, ...(members === 'when-said' ? {} : { members: history }) });
   world.node('delivery', { actor: reactor({ store, inOrder: true, reactions: { said }, role: 'delivery' }) });
 
   // Send push notifications to offline users.
   const push = world.node('push', { actor: courier({ role: 'push' }) });
-  const tells = notifies({ push, history, after: parsePeriod(options.pushAfter ?? s(1), 'chat.pushAfter') });
+  const tells = pushHandler({ push, history, after: parsePeriod(options.pushAfter ?? s(1), 'chat.pushAfter') });
   world.node('notices', { actor: reactor({ store, atOnce: 1_000, reactions: { said: tells }, role: 'notices' }) });
 
   // Devices subscribe through gateways and send receipts.
   const marks = world.node('marks', {
-    actor: commandServer({ ...marking(options.lateMarks === 'go-back'), store, role: 'marks' }),
+    actor: commandServer({ ...receiptCommands(options.lateMarks === 'go-back'), store, role: 'marks' }),
   });
   const gateways = world.refs<PushGatewayProtocol>('gateway', 2);
   for (const ref of gateways)

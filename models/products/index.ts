@@ -13,9 +13,9 @@ export {
   type CallerIdentificationOptions,
 } from './caller-identification.ts';
 export { chat, type Chat, type ChatOptions } from './chat.ts';
-export { placeOf } from './chat-delivery.ts';
-export { CHATS, markOf, type ChatCommand, type Mark, type Said } from './chat-events.ts';
-export { tickOf, type ChatHistory, type ShownMessage } from './chat-history.ts';
+export { messagePosition } from './chat-delivery.ts';
+export { CHATS, receiptKey, type ChatCommand, type Mark, type ChatMessage } from './chat-events.ts';
+export { deliveryStatus, type ChatHistory, type ShownMessage } from './chat-history.ts';
 export { chessClub, type ChessClub, type ChessClubOptions } from './chess-club.ts';
 export { chessPlayer, type ChessPlayerOptions } from './chess-player.ts';
 export {
@@ -32,3 +32,4 @@ export { liftDispatch, type LiftDispatch, type LiftDispatchOptions } from './lif
 export { matching, type Matching, type MatchingOptions } from './matching.ts';
 export { pairOf, PAIRS, type SwipeCommand } from './pair-events.ts';
 export { swiper, type SwiperOptions, type SwiperState } from './swiper.ts';
+export * from './deprecated.ts';

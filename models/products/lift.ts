@@ -28,7 +28,7 @@ import {
 } from '../../sim/index.ts';
 import type { Delivered } from '../queue/queue-state.ts';
 import type { MessageBody, QueueProtocol } from '../queue/work-queue.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 
 export type LiftOrder = 'nearest' | 'scan' | 'look';
 
@@ -87,7 +87,7 @@ export function lift(options: LiftOptions): Actor<LiftState, Record<never, never
   return defineActor<LiftState, Record<never, never>>({
     role: 'lift',
     init: (ctx) => start(ctx.self.id),
-    recover: (_disk, ctx) => start(nextLife(ctx)),
+    recover: (_disk, ctx) => start(nextIncarnation(ctx)),
     start: (_state, ctx) => void ctx.spawn(drive.works(ctx)),
   });
 }

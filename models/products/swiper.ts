@@ -30,7 +30,7 @@ import type {
 } from '../../sim/index.ts';
 import type { CommandProtocol } from '../event-sourcing/command-server.ts';
 import type { ProjectionProtocol } from '../event-sourcing/projection.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { pairOf, type SwipeCommand } from './pair-events.ts';
 
 export interface SwiperOptions {
@@ -115,7 +115,7 @@ export function swiper(options: SwiperOptions): Actor<SwiperState, Record<never,
   return defineActor<SwiperState, Record<never, never>>({
     role: 'phone',
     init: fresh,
-    recover: (_disk, ctx) => ({ ...fresh(), life: nextLife(ctx) }),
+    recover: (_disk, ctx) => ({ ...fresh(), life: nextIncarnation(ctx) }),
     start: (_state, ctx) => ctx.spawn(phone.browse(ctx)),
   });
 }

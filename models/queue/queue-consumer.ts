@@ -31,7 +31,7 @@ import {
   type Sampler,
 } from '../../sim/index.ts';
 import { inShare } from '../hashing/in-share.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import type { EffectStoreProtocol } from './effect-store.ts';
 import type { Delivered } from './queue-state.ts';
@@ -133,7 +133,7 @@ export function queueConsumer(options: ConsumerOptions): Actor<ConsumerState, Re
     recover(disk, ctx) {
       const done = disk.log<string>(DONE);
       ctx.disk.truncate(DONE, done.length);
-      return consumerNamed(nextLife(ctx), done);
+      return consumerNamed(nextIncarnation(ctx), done);
     },
     start(_state, ctx) {
       for (let worker = 1; worker <= settings.parallel; worker++) ctx.spawn(consuming(worker, settings, ctx));

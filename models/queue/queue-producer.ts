@@ -21,8 +21,8 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/sequential-loop.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { sequentialLoop } from '../base/sequential-loop.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { QueueProtocol } from './work-queue.ts';
 
 export interface ProducerState {
@@ -119,10 +119,10 @@ export function queueProducer(options: ProducerOptions): Actor<ProducerState, Re
     role: 'producer',
     init: (ctx) => ({ session: ctx.self.id, published: 0, acknowledged: 0 }),
     recover: (_disk, ctx) => ({
-      session: nextLife(ctx),
+      session: nextIncarnation(ctx),
       published: 0,
       acknowledged: 0,
     }),
-    start: (_state, ctx) => ctx.spawn(oneAtATime({ pause: every, until }, ctx, () => publish(ctx))),
+    start: (_state, ctx) => ctx.spawn(sequentialLoop({ pause: every, until }, ctx, () => publish(ctx))),
   });
 }

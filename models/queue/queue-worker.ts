@@ -32,7 +32,7 @@ import type { ComponentRequest } from '../base/component-request.ts';
 import { Downstream } from '../server/downstream.ts';
 import type { DownstreamCall } from '../server/server-options.ts';
 import type { Guard } from '../server/server-state.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { MessageBody, QueueProtocol } from './work-queue.ts';
 
 export interface QueueWorkerOptions {
@@ -138,7 +138,7 @@ export function queueWorker(options: QueueWorkerOptions): Actor<WorkerState, Rec
   return defineActor<WorkerState, Record<never, never>>({
     role: options.role ?? 'worker',
     init: (ctx) => worker.initial(ctx.self.id, ctx),
-    recover: (_disk, ctx) => worker.initial(nextLife(ctx), ctx),
+    recover: (_disk, ctx) => worker.initial(nextIncarnation(ctx), ctx),
     start(_state, ctx) {
       if (options.queue !== undefined) ctx.gauge('concurrency.size', atOnce);
       for (let lane = 1; lane <= atOnce; lane++) ctx.spawn(worker.works(lane, ctx));

@@ -9,7 +9,7 @@ import {
   type NodeRef,
   type OptionFields,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import {
   ELECTION_TIMING_OPTIONS,
   electionTiming,
@@ -110,7 +110,7 @@ export function raftSettings(options: RaftOptions): RaftSettings {
     driftBoundPpm = 0,
   } = options;
   if (nodes.length === 0) throw new ConfigError('raft.nodes', nodes, 'at least one node');
-  eachOnce(nodes, 'raft.nodes');
+  checkDistinctNodes(nodes, 'raft.nodes');
   if (voters.length === 0) throw new ConfigError('raft.voters', voters, 'at least one voter');
   if (new Set(voters).size < voters.length) throw new ConfigError('raft.voters', voters, 'each voter once');
   for (const id of voters) {

@@ -37,8 +37,8 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { isCalledBy, type AlertProtocol } from '../monitoring/monitor.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { triggersAction, type AlertProtocol } from '../monitoring/monitor.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { sameMembers, writeQuorum } from './in-sync-members.ts';
 import type { ReplicationMode, ReplicationProtocol, ReplicaStatus } from './replica-protocol.ts';
 
@@ -132,7 +132,7 @@ export function failoverOperator(options: FailoverOperatorOptions): Actor<Failov
     start: (_state, ctx) => ctx.spawn(watch(settings, ctx)),
     on: {
       alert(state, told) {
-        if (isCalledBy(told, options.alerts)) state.isCalled = true;
+        if (triggersAction(told, options.alerts)) state.isCalled = true;
       },
     },
   });
@@ -141,7 +141,7 @@ export function failoverOperator(options: FailoverOperatorOptions): Actor<Failov
 function settingsOf(options: FailoverOperatorOptions): Settings {
   const { nodes, choose = 'freshest', answers = Math.max(1, nodes.length - 1), at = [] } = options;
   if (nodes.length === 0) throw new ConfigError('failoverOperator.nodes', nodes, 'at least one node');
-  eachOnce(nodes, 'failoverOperator.nodes');
+  checkDistinctNodes(nodes, 'failoverOperator.nodes');
   wholeNumber(answers, 'failoverOperator.answers', { most: nodes.length });
   const { silence = ms(500), replication } = options;
   if (replication !== undefined) {

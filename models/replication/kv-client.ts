@@ -26,8 +26,8 @@ import {
   type OptionFields,
   type QuorumUsed,
 } from '../../sim/index.ts';
-import { oneAtATime } from '../base/sequential-loop.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { sequentialLoop } from '../base/sequential-loop.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import type { Change, StoredValue } from './command.ts';
 
 export interface KvClientState {
@@ -121,7 +121,7 @@ export function kvClient(options: KvClientOptions): Actor<KvClientState, Record<
     role: 'client',
     init: (ctx) => newSession(ctx.self.id),
     // A client that has crashed begins a new session: it does not know what it had sent.
-    recover: (_disk, ctx) => newSession(nextLife(ctx)),
+    recover: (_disk, ctx) => newSession(nextIncarnation(ctx)),
     start: (_state, ctx) => ctx.spawn(workload(settings, ctx)),
   });
 }
@@ -163,7 +163,7 @@ function* workload(settings: Settings, ctx: KvClientContext): Flow {
   yield* ctx.sleep(settings.from);
   let known: StoredValue | null = null;
   const knownOf = new Map<string, StoredValue | null>();
-  yield* oneAtATime(settings, ctx, function* operation(): Flow {
+  yield* sequentialLoop(settings, ctx, function* operation(): Flow {
     const key = ctx.random.pick(settings.keys);
     const change: Change | undefined = ctx.random.chance(settings.reads)
       ? undefined

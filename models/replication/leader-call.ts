@@ -20,7 +20,7 @@ import {
   type Op,
   type OptionFields,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Passable } from './passing-on.ts';
 
 export interface LeaderCallOptions<P> {
@@ -52,7 +52,7 @@ export interface LeaderCallSettings<P> {
 export function leaderCallSettings<P>(options: LeaderCallOptions<P>, where: string): LeaderCallSettings<P> {
   const { nodes } = options;
   if (nodes.length === 0) throw new ConfigError(`${where}.nodes`, nodes, 'at least one node');
-  eachOnce(nodes, `${where}.nodes`);
+  checkDistinctNodes(nodes, `${where}.nodes`);
   return {
     nodes,
     attempt: parsePeriod(options.attempt ?? ms(400), `${where}.attempt`),

@@ -27,7 +27,7 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { Answered, KvClientContext, KvStore } from './kv-client.ts';
 import { isLater, UNWRITTEN, type RegisterReplicaProtocol, type Stamped } from './quorum-register.ts';
 
@@ -109,7 +109,7 @@ export function quorumStore(options: QuorumStoreOptions): KvStore {
 
 function settingsOf(options: QuorumStoreOptions): Settings {
   const { replicas, readRepair = 'write-back', reach = 'all', attempts = 3 } = options;
-  eachOnce(replicas, 'quorumStore.replicas');
+  checkDistinctNodes(replicas, 'quorumStore.replicas');
   oneOf(readRepair, ['write-back', 'none'], 'quorumStore.readRepair');
   oneOf(reach, ['all', 'random'], 'quorumStore.reach');
   const majority = Math.floor(replicas.length / 2) + 1;

@@ -15,7 +15,7 @@ import {
 } from '../../sim/index.ts';
 import type { ComponentProtocol } from '../base/component-request.ts';
 import type { Command, ReplicatedKvProtocol } from './command.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import type { LogEntry } from './replica-state.ts';
 
 /** The messages between the nodes of a group, and from its operator. */
@@ -188,7 +188,7 @@ export interface ReplicaSettings {
 export function replicaSettings(options: PrimaryReplicaOptions): ReplicaSettings {
   const { nodes, failover = 'fenced', replication = 'sync', batch = 64 } = options;
   if (nodes.length === 0) throw new ConfigError('primaryReplica.nodes', nodes, 'at least one node');
-  eachOnce(nodes, 'primaryReplica.nodes');
+  checkDistinctNodes(nodes, 'primaryReplica.nodes');
   oneOf(failover, ['naive', 'quorum', 'fenced', 'operator'], 'primaryReplica.failover');
   oneOf(replication, ['sync', 'semi-sync', 'async'], 'primaryReplica.replication');
   if (failover === 'fenced' && replication !== 'sync') {

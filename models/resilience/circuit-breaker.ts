@@ -15,7 +15,7 @@ import { CallError, checkOptions, parsePeriod, wholeNumber, checkMethods, type O
 import type { Duration, Micros } from '../../sim/index.ts';
 import { consecutiveFailures } from './consecutive-failures.ts';
 import { refused, type Policy, type PolicyHost } from './policy.ts';
-import type { Probed, TripRule } from './trip-rule.ts';
+import type { ProbeResults, TripRule } from './trip-rule.ts';
 
 export interface CircuitBreakerOptions<S> {
   /**
@@ -61,7 +61,7 @@ export interface CircuitBreakerState<S> {
   until: Micros;
   /** The number of probes that may still start while half-open. `probed` has the results so far. */
   permits: number;
-  probed: Probed;
+  probed: ProbeResults;
   rule: S;
 }
 

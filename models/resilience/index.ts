@@ -22,13 +22,13 @@ export { errorRate, type ErrorRateOptions, type ErrorRateState } from './error-r
 export { fallback, type FallbackOptions } from './fallback.ts';
 export { gradientLimit, type GradientLimitOptions, type GradientLimitState } from './gradient-limit.ts';
 export { hedge, type HedgeOptions, type HedgeState } from './hedge.ts';
-export { lastGoodAnswer, type LastGoodAnswerOptions, type LastGoodState } from './last-good-response.ts';
+export { lastGoodResponse, type LastGoodResponseOptions, type LastGoodState } from './last-good-response.ts';
 export { loadShedder, type LoadShedderOptions } from './load-shedder.ts';
 export { nextAddress, type NextAddressOptions } from './next-address.ts';
 export type { Attempt, CallScope, Ending as CallEnding, Policy, PolicyContext, PolicyHost } from './policy.ts';
-export { retryPolicy, type RetryAroundOptions, type RetryState } from './retry-policy.ts';
+export { retryPolicy, type RetryPolicyOptions, type RetryState } from './retry-policy.ts';
 export { sidecar, type SidecarOptions, type SidecarState } from './sidecar.ts';
 export { tiedRequests, type TiedRequestsOptions } from './tied-requests.ts';
-export { timeoutPolicy, type TimeLimitOptions } from './timeout-policy.ts';
-export type { Probed, TripRule } from './trip-rule.ts';
+export { timeoutPolicy, type TimeoutPolicyOptions } from './timeout-policy.ts';
+export type { ProbeResults, TripRule } from './trip-rule.ts';
 export * from './deprecated.ts';

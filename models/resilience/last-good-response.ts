@@ -7,7 +7,7 @@ import { CallError, checkOptions, copyOf, parseDuration, wholeNumber, type Optio
 import type { Duration, Micros } from '../../sim/index.ts';
 import type { Policy } from './policy.ts';
 
-export interface LastGoodAnswerOptions {
+export interface LastGoodResponseOptions {
   /**
    * The maximum age of a response that may be served.
    * @defaultValue No limit.
@@ -25,7 +25,7 @@ export interface LastGoodAnswerOptions {
   readonly name?: string;
 }
 
-const LAST_GOOD_ANSWER_OPTIONS: OptionFields<LastGoodAnswerOptions> = { maxAge: true, keys: true, name: true };
+const LAST_GOOD_ANSWER_OPTIONS: OptionFields<LastGoodResponseOptions> = { maxAge: true, keys: true, name: true };
 
 /** The last successful response for each key, oldest first. */
 export type LastGoodState = Map<string, { answer: unknown; at: Micros }>;
@@ -35,7 +35,7 @@ export type LastGoodState = Map<string, { answer: unknown; at: Micros }>;
  * `<name>` for stale responses served.
  * @throws ConfigError if an option is invalid.
  */
-export function lastGoodAnswer(options: LastGoodAnswerOptions = {}): Policy<LastGoodState> {
+export function lastGoodResponse(options: LastGoodResponseOptions = {}): Policy<LastGoodState> {
   checkOptions(options, LAST_GOOD_ANSWER_OPTIONS, 'lastGoodAnswer');
   const { name = 'last-good', keys = 1_000 } = options;
   const maxAge = options.maxAge === undefined ? Infinity : parseDuration(options.maxAge, `${name}.maxAge`);

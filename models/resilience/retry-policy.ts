@@ -9,7 +9,7 @@ import type { Micros, RetryPolicy } from '../../sim/index.ts';
 import { retryBudget, type RetryBudgetOptions } from './retry-budget.ts';
 import type { Policy } from './policy.ts';
 
-export interface RetryAroundOptions {
+export interface RetryPolicyOptions {
   /** The number of attempts, the delays and the retryable errors, such as `fullJitter({ attempts: 3 })`. */
   readonly backoff: RetryPolicy;
   /**
@@ -24,7 +24,7 @@ export interface RetryAroundOptions {
   readonly name?: string;
 }
 
-const RETRY_AROUND_OPTIONS: OptionFields<RetryAroundOptions> = {
+const RETRY_AROUND_OPTIONS: OptionFields<RetryPolicyOptions> = {
   backoff: 'a retry policy, such as fullJitter({ attempts: 3 })',
   budget: true,
   name: true,
@@ -40,7 +40,7 @@ export interface RetryState {
  * `<name> budget-exhausted`, and the node-wide totals `retry.calls` and `retry.retries`.
  * @throws ConfigError if an option is invalid.
  */
-export function retryPolicy(options: RetryAroundOptions): Policy<RetryState> {
+export function retryPolicy(options: RetryPolicyOptions): Policy<RetryState> {
   checkOptions(options, RETRY_AROUND_OPTIONS, 'retry');
   const { backoff, name = 'retry' } = options;
   checkMethods(backoff, ['delay'], `${name}.backoff`, 'a retry policy, such as fullJitter({ attempts: 3 })');

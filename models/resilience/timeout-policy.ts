@@ -8,7 +8,7 @@ import { CallError, checkOptions, parsePeriod, type OptionFields } from '../../s
 import type { Duration } from '../../sim/index.ts';
 import type { Policy } from './policy.ts';
 
-export interface TimeLimitOptions {
+export interface TimeoutPolicyOptions {
   /** The timeout, on the node's clock. Must be positive. */
   readonly after: Duration;
   /**
@@ -18,14 +18,14 @@ export interface TimeLimitOptions {
   readonly name?: string;
 }
 
-const TIME_LIMIT_OPTIONS: OptionFields<TimeLimitOptions> = { after: 'a duration such as "250ms"', name: true };
+const TIME_LIMIT_OPTIONS: OptionFields<TimeoutPolicyOptions> = { after: 'a duration such as "250ms"', name: true };
 
 /**
  * Creates a policy that applies an overall timeout to a call and all policies inside it. Counter: `<name>` for calls
  * that timed out.
  * @throws ConfigError if an option is invalid.
  */
-export function timeoutPolicy(options: TimeLimitOptions): Policy<null> {
+export function timeoutPolicy(options: TimeoutPolicyOptions): Policy<null> {
   checkOptions(options, TIME_LIMIT_OPTIONS, 'timeout');
   const { after, name = 'timeout' } = options;
   const limit = parsePeriod(after, `${name}.after`);

@@ -2,7 +2,7 @@
 import type { Ending } from './policy.ts';
 
 /** The number of finished probes, and how many of them failed or were slow. */
-export interface Probed {
+export interface ProbeResults {
   all: number;
   failed: number;
   slow: number;
@@ -18,7 +18,7 @@ export interface TripRule<S = unknown> {
    * Returns whether the probes so far should reopen a half-open circuit. If this is false when `left` is 0, the circuit
    * closes.
    */
-  failsAgain(probes: Probed, left: number): boolean;
+  failsAgain(probes: ProbeResults, left: number): boolean;
   /** Returns whether a call with this latency counts as slow. */
   isSlow(latency: number): boolean;
 }

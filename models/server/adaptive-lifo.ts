@@ -6,7 +6,7 @@
  * The oldest requests can starve, so combine it with a queue timeout: `controlledDelay({ order: adaptiveLifo() })`.
  */
 import { checkOptions, wholeNumber, type OptionFields } from '../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 
 export interface AdaptiveLifoOptions {
   /**
@@ -22,7 +22,7 @@ const ADAPTIVE_LIFO_OPTIONS: OptionFields<AdaptiveLifoOptions> = { threshold: tr
  * Creates an adaptive LIFO queue discipline, which switches from FIFO to LIFO when the queue is long.
  * @throws ConfigError if an option is invalid.
  */
-export function adaptiveLifo(options: AdaptiveLifoOptions = {}): QueueDiscipline<Waiting[]> {
+export function adaptiveLifo(options: AdaptiveLifoOptions = {}): QueueDiscipline<QueuedRequest[]> {
   checkOptions(options, ADAPTIVE_LIFO_OPTIONS, 'adaptiveLifo');
   const { threshold = 10 } = options;
   wholeNumber(threshold, 'adaptiveLifo.threshold', { least: 0 });
@@ -32,7 +32,7 @@ export function adaptiveLifo(options: AdaptiveLifoOptions = {}): QueueDiscipline
     enter: (queue, item) => void queue.push(item),
     next(queue) {
       const serve = queue.length > threshold ? queue.pop() : queue.shift();
-      return serve === undefined ? NOBODY : { serve: copied(serve), drop: [] };
+      return serve === undefined ? EMPTY_QUEUE : { serve: copied(serve), drop: [] };
     },
     leave: removeTicket,
     length: (queue) => queue.length,

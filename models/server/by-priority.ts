@@ -4,7 +4,7 @@
  * Under overload, the lowest priorities starve.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
-import type { QueueDiscipline, Waiting } from './discipline.ts';
+import type { QueueDiscipline, QueuedRequest } from './discipline.ts';
 import { inOrder } from './in-order.ts';
 
 export interface ByPriorityOptions {
@@ -17,7 +17,7 @@ export interface ByPriorityOptions {
 
 const BY_PRIORITY_OPTIONS: OptionFields<ByPriorityOptions> = { preemptive: true };
 
-export function byPriority(options: ByPriorityOptions = {}): QueueDiscipline<Waiting[]> {
+export function byPriority(options: ByPriorityOptions = {}): QueueDiscipline<QueuedRequest[]> {
   checkOptions(options, BY_PRIORITY_OPTIONS, 'byPriority');
   const { preemptive = false } = options;
   const order = inOrder(preemptive ? 'priority, pre-emptive' : 'priority', ({ priority }) => priority);

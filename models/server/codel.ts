@@ -8,7 +8,7 @@
  */
 import { ConfigError, checkOptions, ms, parseDuration, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 
 export interface CodelOptions {
   /**
@@ -26,7 +26,7 @@ export interface CodelOptions {
 const CODEL_OPTIONS: OptionFields<CodelOptions> = { target: true, interval: true };
 
 export interface CodelState {
-  queue: Waiting[];
+  queue: QueuedRequest[];
   /** The time at which the delay will have exceeded the target for an interval, or 0 if it is below the target. */
   firstAbove: Micros;
   dropNext: Micros;
@@ -66,7 +66,7 @@ class ControlLaw {
   }
 
   /** The RFC's `dodequeue`: removes the head of the queue and returns whether it may be dropped. */
-  private take(state: CodelState, now: Micros): { item: Waiting | undefined; mayDrop: boolean } {
+  private take(state: CodelState, now: Micros): { item: QueuedRequest | undefined; mayDrop: boolean } {
     const first = state.queue.shift();
     if (first === undefined) {
       state.firstAbove = 0;
@@ -88,12 +88,12 @@ class ControlLaw {
     return at + Math.round(this.interval / Math.sqrt(count));
   }
 
-  dequeue(state: CodelState, now: Micros): { serve: Waiting | undefined; drop: readonly Waiting[] } {
-    const drop: Waiting[] = [];
+  dequeue(state: CodelState, now: Micros): { serve: QueuedRequest | undefined; drop: readonly QueuedRequest[] } {
+    const drop: QueuedRequest[] = [];
     let taken = this.take(state, now);
     if (taken.item === undefined) {
       state.dropping = false;
-      return NOBODY;
+      return EMPTY_QUEUE;
     }
     if (state.dropping) {
       if (!taken.mayDrop) state.dropping = false;

@@ -8,7 +8,7 @@
  */
 import { checkOptions, ms, parsePeriod, type OptionFields } from '../../sim/index.ts';
 import type { Duration, Micros } from '../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 
 export interface DeficitRoundRobinOptions {
@@ -31,7 +31,7 @@ interface Flow {
   deficit: Micros;
   /** Whether the flow has received its quantum in this round. */
   served: boolean;
-  queue: Waiting[];
+  queue: QueuedRequest[];
 }
 
 export interface DeficitRoundRobinState {
@@ -60,12 +60,12 @@ export function deficitRoundRobin(options: DeficitRoundRobinOptions = {}): Queue
     next(state) {
       for (;;) {
         const flow = state.flows[0];
-        if (flow === undefined) return NOBODY;
+        if (flow === undefined) return EMPTY_QUEUE;
         if (!flow.served) {
           flow.deficit += quantum * weightOf(flow.name);
           flow.served = true;
         }
-        const head = flow.queue[0] as Waiting;
+        const head = flow.queue[0] as QueuedRequest;
         if (head.work <= flow.deficit) {
           const item = copied(head);
           flow.deficit -= item.work;

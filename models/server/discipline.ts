@@ -7,7 +7,7 @@
 import type { Micros } from '../../sim/index.ts';
 
 /** A request in a server's queue. */
-export interface Waiting {
+export interface QueuedRequest {
   /** A sequence number in order of arrival. */
   readonly ticket: number;
   /** The arrival time, on the server's monotonic clock. */
@@ -22,19 +22,19 @@ export interface Waiting {
   readonly expires: Micros;
 }
 
-export interface Next {
+export interface DequeueResult {
   /** The request to serve, or undefined if the queue is empty. */
-  readonly serve: Waiting | undefined;
+  readonly serve: QueuedRequest | undefined;
   /** The requests that were dropped while selecting it. */
-  readonly drop: readonly Waiting[];
+  readonly drop: readonly QueuedRequest[];
 }
 
 export interface QueueDiscipline<S = unknown> {
   readonly name: string;
   init(): S;
-  enter(queue: S, item: Waiting, now: Micros): void;
+  enter(queue: S, item: QueuedRequest, now: Micros): void;
   /** Removes and returns the next request to serve. */
-  next(queue: S, now: Micros): Next;
+  next(queue: S, now: Micros): DequeueResult;
   /** Removes a request that has stopped waiting. Returns false if it is not in the queue. */
   leave(queue: S, ticket: number): boolean;
   length(queue: S): number;
@@ -44,12 +44,12 @@ export interface QueueDiscipline<S = unknown> {
    */
   patience?(queue: S, now: Micros): Micros;
   /** Returns whether an arriving request takes the worker of a running one, which resumes later. */
-  preempts?(arriving: Waiting, running: Waiting): boolean;
+  preempts?(arriving: QueuedRequest, running: QueuedRequest): boolean;
   /** Set for processor sharing, in which all requests share the workers and none waits. */
   readonly shares?: true;
 }
 
-export const NOBODY: Next = { serve: undefined, drop: [] };
+export const EMPTY_QUEUE: DequeueResult = { serve: undefined, drop: [] };
 
 /** Removes the request with a ticket from a list, and returns whether it was there. */
 export function removeTicket(list: { readonly ticket: number }[], ticket: number): boolean {
@@ -59,13 +59,13 @@ export function removeTicket(list: { readonly ticket: number }[], ticket: number
 }
 
 /** Dequeues the first request of a list. */
-export function shifted(list: Waiting[]): Next {
+export function shifted(list: QueuedRequest[]): DequeueResult {
   const serve = list.shift();
-  return serve === undefined ? NOBODY : { serve: copied(serve), drop: [] };
+  return serve === undefined ? EMPTY_QUEUE : { serve: copied(serve), drop: [] };
 }
 
 /** Copies a request, so that it can be used outside the actor's state. */
-export const copied = ({ ticket, arrived, work, priority, flow, expires }: Waiting): Waiting => ({
+export const copied = ({ ticket, arrived, work, priority, flow, expires }: QueuedRequest): QueuedRequest => ({
   ticket,
   arrived,
   work,

@@ -4,17 +4,17 @@
  * expired ones. Requests send their deadline as `within`, and those without one are served last.
  */
 import { NEVER, type Micros } from '../../sim/index.ts';
-import { NOBODY, copied, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { EMPTY_QUEUE, copied, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 import { inOrder } from './in-order.ts';
 
-export function earliestDeadlineFirst(): QueueDiscipline<Waiting[]> {
+export function earliestDeadlineFirst(): QueueDiscipline<QueuedRequest[]> {
   return {
     ...inOrder('earliest-deadline-first', ({ expires }) => expires),
     next(queue, now: Micros) {
-      const drop: Waiting[] = [];
+      const drop: QueuedRequest[] = [];
       for (;;) {
         const item = queue.shift();
-        if (item === undefined) return drop.length === 0 ? NOBODY : { serve: undefined, drop };
+        if (item === undefined) return drop.length === 0 ? EMPTY_QUEUE : { serve: undefined, drop };
         if (item.expires > now || item.expires === NEVER) return { serve: copied(item), drop };
         drop.push(copied(item));
       }

@@ -2,9 +2,9 @@
  * Creates a FIFO queue discipline. Under overload, every request waits for the whole queue, so the server works on the
  * oldest requests.
  */
-import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 
-export const firstComeFirstServed = (): QueueDiscipline<Waiting[]> => ({
+export const firstComeFirstServed = (): QueueDiscipline<QueuedRequest[]> => ({
   name: 'first-come-first-served',
   init: () => [],
   enter: (queue, item) => void queue.push(item),

@@ -1,8 +1,8 @@
 /** A queue that is sorted by a rank. */
-import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 
 /** Creates a discipline that serves by ascending `rank`, with FIFO order among equals. */
-export const inOrder = (name: string, rank: (item: Waiting) => number): QueueDiscipline<Waiting[]> => ({
+export const inOrder = (name: string, rank: (item: QueuedRequest) => number): QueueDiscipline<QueuedRequest[]> => ({
   name,
   init: () => [],
   enter(queue, item) {
@@ -11,7 +11,7 @@ export const inOrder = (name: string, rank: (item: Waiting) => number): QueueDis
     let at = queue.length;
     const own = rank(item);
     while (at > 0) {
-      const before = queue[at - 1] as Waiting;
+      const before = queue[at - 1] as QueuedRequest;
       const its = rank(before);
       if (its < own || (its === own && before.ticket < item.ticket)) break;
       at--;

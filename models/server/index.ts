@@ -7,7 +7,7 @@
  * @module orrery/models/server
  */
 export type { CallFilter } from './call-filter.ts';
-export type { Next, QueueDiscipline, Waiting } from './discipline.ts';
+export type { DequeueResult, QueueDiscipline, QueuedRequest } from './discipline.ts';
 export { adaptiveLifo, type AdaptiveLifoOptions } from './adaptive-lifo.ts';
 export { byPriority, type ByPriorityOptions } from './by-priority.ts';
 export { codel, type CodelOptions, type CodelState } from './codel.ts';
@@ -28,3 +28,4 @@ export type { DownstreamCall, ServerOptions } from './server-options.ts';
 export type { ServerState } from './server-state.ts';
 export { server, serverNode } from './server.ts';
 export type { ServiceProtocol, ServiceReply, ServiceRequest } from '../base/service-protocol.ts';
+export * from './deprecated.ts';

@@ -3,15 +3,15 @@
  * overload it serves new requests, whose callers are still waiting. Old requests starve, so combine it with a queue
  * timeout.
  */
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 
-export const lastComeFirstServed = (): QueueDiscipline<Waiting[]> => ({
+export const lastComeFirstServed = (): QueueDiscipline<QueuedRequest[]> => ({
   name: 'last-come-first-served',
   init: () => [],
   enter: (queue, item) => void queue.push(item),
   next(queue) {
     const serve = queue.pop();
-    return serve === undefined ? NOBODY : { serve: copied(serve), drop: [] };
+    return serve === undefined ? EMPTY_QUEUE : { serve: copied(serve), drop: [] };
   },
   leave: removeTicket,
   length: (queue) => queue.length,

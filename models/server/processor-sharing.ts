@@ -7,9 +7,9 @@
  * No request queues, so `queue` limits how many share the workers. Their combined work runs as one job on the node's
  * CPU, which shows one busy worker. A slow or paused node therefore slows it too.
  */
-import { removeTicket, shifted, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { removeTicket, shifted, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 
-export const processorSharing = (): QueueDiscipline<Waiting[]> => ({
+export const processorSharing = (): QueueDiscipline<QueuedRequest[]> => ({
   name: 'processor-sharing',
   init: () => [],
   enter: (queue, item) => void queue.push(item),

@@ -7,7 +7,7 @@
  */
 import { CallError, NEVER, reject } from '../../sim/index.ts';
 import type { Context, Flow, Micros, NodeRef } from '../../sim/index.ts';
-import type { QueueDiscipline, Waiting } from './discipline.ts';
+import type { QueueDiscipline, QueuedRequest } from './discipline.ts';
 import { removeTicket } from './discipline.ts';
 import { firstComeFirstServed } from './first-come-first-served.ts';
 import { SharedProcessor } from './shared-processor.ts';
@@ -91,7 +91,7 @@ export class RequestQueue {
     return Math.max(0, wait);
   }
 
-  private itemOf(state: ServerState, { payload, amount, expires }: Job, ctx: ServerContext): Waiting {
+  private itemOf(state: ServerState, { payload, amount, expires }: Job, ctx: ServerContext): QueuedRequest {
     return {
       // Without pre-emption, only requests that queue need a ticket.
       ticket: this.discipline.preempts === undefined ? UNTICKETED : state.nextTicket++,
@@ -104,7 +104,13 @@ export class RequestQueue {
   }
 
   /** Waits until a worker is free for the request. */
-  private *turn(item: Waiting, maxWait: Micros, id: string | undefined, ctx: ServerContext, isBack = false): Flow {
+  private *turn(
+    item: QueuedRequest,
+    maxWait: Micros,
+    id: string | undefined,
+    ctx: ServerContext,
+    isBack = false,
+  ): Flow {
     const ticket = ctx.update((state) => this.enter(state, item, id, isBack, ctx));
     if (ticket === SERVED) return;
     let ended: unknown = 'given up';
@@ -131,7 +137,7 @@ export class RequestQueue {
    */
   private enter(
     state: ServerState,
-    item: Waiting,
+    item: QueuedRequest,
     id: string | undefined,
     isBack: boolean,
     ctx: ServerContext,
@@ -162,17 +168,17 @@ export class RequestQueue {
     return ticket;
   }
 
-  private runs(state: ServerState, item: Waiting): void {
+  private runs(state: ServerState, item: QueuedRequest): void {
     state.running?.push(item);
   }
 
   /** Selects the running request to pre-empt: the most recent among the least important. */
-  private victim(state: ServerState, item: Waiting): Waiting | undefined {
+  private victim(state: ServerState, item: QueuedRequest): QueuedRequest | undefined {
     const { discipline } = this;
-    const weaker = (one: Waiting, other: Waiting): boolean =>
+    const weaker = (one: QueuedRequest, other: QueuedRequest): boolean =>
       discipline.preempts?.(other, one) === true ||
       (discipline.preempts?.(one, other) === false && one.ticket > other.ticket);
-    let victim: Waiting | undefined;
+    let victim: QueuedRequest | undefined;
     for (const running of state.running ?? []) {
       if (discipline.preempts?.(item, running) !== true) continue;
       if (victim === undefined || weaker(running, victim)) victim = running;
@@ -194,7 +200,7 @@ export class RequestQueue {
     if (id !== undefined && tie !== undefined) ctx.send(tie as NodeRef<ServiceProtocol>, 'cancel', { id });
   }
 
-  private *work(item: Waiting, rest: () => Flow, ctx: ServerContext): Flow {
+  private *work(item: QueuedRequest, rest: () => Flow, ctx: ServerContext): Flow {
     const { holdsThread } = this.settings;
     try {
       if (this.discipline.preempts === undefined) yield* ctx.work(item.work);
@@ -207,7 +213,7 @@ export class RequestQueue {
   }
 
   /** Does pre-emptible work, which resumes where it stopped when the request gets a worker again. */
-  private *workInPieces(item: Waiting, ctx: ServerContext): Flow {
+  private *workInPieces(item: QueuedRequest, ctx: ServerContext): Flow {
     let left = item.work;
     for (;;) {
       if (ctx.state.running?.some(({ ticket }) => ticket === item.ticket) === true) {

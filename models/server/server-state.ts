@@ -1,7 +1,7 @@
 /** The state of a server, which is lost in a crash. */
 import type { Micros } from '../../sim/index.ts';
 import type { PolicyStates } from '../resilience/chain.ts';
-import type { Waiting } from './discipline.ts';
+import type { QueuedRequest } from './discipline.ts';
 
 /** The state of a node whose calls may have policies. */
 export interface Guarded {
@@ -18,7 +18,7 @@ export interface ServerState extends Guarded {
   queue: unknown;
   nextTicket: number;
   /** The requests in service, if the discipline is pre-emptive. */
-  running?: Waiting[];
+  running?: QueuedRequest[];
   /** The state of processor sharing, if it is used. */
   shared?: Shared;
   /** The request ids, if the server is cancellable. */

@@ -11,7 +11,7 @@
  * the queue unserved would still count against its flow, and a flow with short timeouts would starve.
  */
 import { checkOptions, type OptionFields } from '../../sim/index.ts';
-import { NOBODY, copied, removeTicket, type QueueDiscipline, type Waiting } from './discipline.ts';
+import { EMPTY_QUEUE, copied, removeTicket, type QueueDiscipline, type QueuedRequest } from './discipline.ts';
 import { weightsOf, type FlowWeights } from './flow-weights.ts';
 
 export interface StartTimeFairOptions {
@@ -29,7 +29,7 @@ interface Flow {
   /** The virtual end time of the flow's last served request. */
   end: number;
   /** The waiting requests, each with its virtual arrival time. */
-  queue: (Waiting & { readonly came: number })[];
+  queue: (QueuedRequest & { readonly came: number })[];
 }
 
 export interface StartTimeFairState {
@@ -64,9 +64,9 @@ export function startTimeFair(options: StartTimeFairOptions = {}): QueueDiscipli
         // At the end of a busy period, all flows are even again.
         for (const { end } of state.flows) state.now = Math.max(state.now, end);
         state.flows = [];
-        return NOBODY;
+        return EMPTY_QUEUE;
       }
-      const item = copied(first.queue[0] as Waiting);
+      const item = copied(first.queue[0] as QueuedRequest);
       state.now = startOf(first);
       first.end = state.now + item.work / weightOf(first.name);
       first.queue.shift();

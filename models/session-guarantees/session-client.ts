@@ -32,7 +32,7 @@ import {
   type OptionFields,
   type Waitable,
 } from '../../sim/index.ts';
-import { oneAtATime, type Pace } from '../base/sequential-loop.ts';
+import { sequentialLoop, type Pace } from '../base/sequential-loop.ts';
 import { joined, type VersionVector } from '../versioning/version-vector.ts';
 import type { SessionServerProtocol } from './session-protocol.ts';
 
@@ -117,7 +117,7 @@ export function sessionClient(options: SessionClientOptions): Actor<SessionClien
   return defineActor<SessionClientState, Record<never, never>>({
     role: 'client',
     init: (ctx) => newSession(ctx.self.id, 1),
-    start: (_state, ctx) => ctx.spawn(oneAtATime(settings, ctx, () => next(settings, ctx))),
+    start: (_state, ctx) => ctx.spawn(sequentialLoop(settings, ctx, () => next(settings, ctx))),
   });
 }
 

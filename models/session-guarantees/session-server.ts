@@ -26,7 +26,7 @@ import {
 } from '../../sim/index.ts';
 import { syncOrStop } from '../base/sync-or-stop.ts';
 import { unlessDiskFull } from '../base/unless-disk-full.ts';
-import { eachOnce } from '../base/distinct-nodes.ts';
+import { checkDistinctNodes } from '../base/distinct-nodes.ts';
 import { advanced, includes, knows, type VersionVector } from '../versioning/version-vector.ts';
 import type { Accepted, AcceptedWrite, SessionServerProtocol } from './session-protocol.ts';
 
@@ -89,7 +89,7 @@ const nothingKnown = (): SessionServerState => ({
 export function sessionServer(options: SessionServerOptions): Actor<SessionServerState, SessionServerProtocol> {
   checkOptions(options, SESSION_SERVER_OPTIONS, 'sessionServer');
   const { servers, role = 'server' } = options;
-  eachOnce(servers, 'sessionServer.servers');
+  checkDistinctNodes(servers, 'sessionServer.servers');
   const every = parsePeriod(options.antiEntropy ?? ms(100), 'sessionServer.antiEntropy');
   return defineActor<SessionServerState, SessionServerProtocol>({
     role,

@@ -39,7 +39,7 @@ import type {
   Sampler,
 } from '../../sim/index.ts';
 import { fnv1a } from '../hashing/fnv1a.ts';
-import { nextLife } from '../base/next-incarnation.ts';
+import { nextIncarnation } from '../base/next-incarnation.ts';
 import {
   matchPattern,
   emptyPatternState,
@@ -246,7 +246,7 @@ class Worker {
   }
 
   *works(ctx: WorkerContext): Flow {
-    const life = this.isAtOnce ? nextLife(ctx) : undefined;
+    const life = this.isAtOnce ? nextIncarnation(ctx) : undefined;
     // The last checkpoint may be durable although its results never reached the sink.
     if (life === undefined && ctx.state.checkpoint > 0) yield* this.deliver(ctx.state.checkpoint, life, ctx);
     for (let batch = 1; ;) {

@@ -4,8 +4,8 @@ import type { Check, Operation, RunView } from '../../sim/index.ts';
 import {
   CHATS,
   eventsOf,
-  placeOf,
-  tickOf,
+  messagePosition,
+  deliveryStatus,
   type Chat,
   type ChatHistory,
   type CourierState,
@@ -13,7 +13,7 @@ import {
   type EventStoreState,
   type KvStoreState,
   type ProjectionState,
-  type Said,
+  type ChatMessage,
   type StoredEvent,
 } from '../../models/index.ts';
 import { finalCheck, type FinalCheckResult } from './final-check.ts';
@@ -25,7 +25,7 @@ export const IN_ORDER = 'a reply never appears before its message';
 export const STAYS_READ = 'read messages stay read';
 export const TICKS_ARE_TRUE = 'read receipts are accurate';
 
-interface Message extends Said {
+interface Message extends ChatMessage {
   readonly chat: string;
   readonly place: number;
   /** The members of the chat when the message was stored, according to the preceding join and leave events. */
@@ -42,7 +42,7 @@ function messagesIn(events: readonly StoredEvent[]): Map<string, Message> {
     members.set(chat, present);
     CHATS.apply(present, event);
     if (type === 'said')
-      messages.set(`${chat}/${place}`, { ...(data as Said), chat, place, members: new Set(present) });
+      messages.set(`${chat}/${place}`, { ...(data as ChatMessage), chat, place, members: new Set(present) });
   }
   return messages;
 }
@@ -60,7 +60,7 @@ function seenBy(view: RunView, { devices }: Chat): readonly Seen[] {
       const heard = view.state<DeviceState>(id)?.heard;
       if (heard === undefined) return [];
       const places = heard.map((copy) => {
-        const { chat: name, place } = placeOf(copy);
+        const { chat: name, place } = messagePosition(copy);
         return `${name}/${place}`;
       });
       return [{ user, device: id, places }];
@@ -154,7 +154,7 @@ const inOrder = (built: Chat): Check =>
     return onDevices(built, ({ device, places }) => {
       const last = new Map<string, number>();
       for (const one of places) {
-        const { chat: name, place } = placeOf(one);
+        const { chat: name, place } = messagePosition(one);
         if (place < (last.get(name) ?? -1)) return `${device} received ${one} after ${name}/${last.get(name)}`;
         last.set(name, place);
       }
@@ -182,7 +182,7 @@ const ticksAreTrue = (built: Chat): Check =>
     const work = { pending: 0, done: 0 };
     for (const [name, { messages }] of history.chats)
       for (const message of messages) {
-        const tick = tickOf(history, name, message);
+        const tick = deliveryStatus(history, name, message);
         const expected = message.to.every((who) => built.devices.get(who)?.length !== 0) ? 'read' : 'sent';
         if (tick === expected) work.done++;
         else if (isBusy && expected === 'read') work.pending++;
@@ -202,8 +202,9 @@ const hasPicture = (built: Chat): Check =>
       for (const { id } of [...built.devices.values()].flat()) {
         const last = view.state<DeviceState>(id)?.heard.at(-1);
         if (last === undefined) continue;
-        const { chat: name, place } = placeOf(last);
-        const text = (store.events.get(store.streams.get(name)?.positions[place] ?? 0)?.data as Said | undefined)?.text;
+        const { chat: name, place } = messagePosition(last);
+        const text = (store.events.get(store.streams.get(name)?.positions[place] ?? 0)?.data as ChatMessage | undefined)
+          ?.text;
         if (text !== undefined && !pictures.has(text)) return `${id} shows ${text} without its picture`;
       }
       return true;

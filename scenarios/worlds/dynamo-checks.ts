@@ -16,7 +16,7 @@ import {
   type Operation,
   type RunView,
 } from '../../sim/index.ts';
-import { cartOf, dynamoEntries, type DynamoState, type ShopperState } from '../../models/index.ts';
+import { mergeCarts, dynamoEntries, type DynamoState, type ShopperState } from '../../models/index.ts';
 import { ownersOf, type DynamoGroup } from './dynamo-group.ts';
 import { durableCells, restartRecoversData } from './durable-cells.ts';
 import { isNamed } from './check-ids.ts';
@@ -122,7 +122,7 @@ function noAcknowledgedAddLost(group: DynamoGroup): Check {
       name: 'no acknowledged add is lost',
       *survivors(view) {
         for (const cell of keptCells(view, disks, group))
-          if (cell !== undefined) yield* cartOf(group.versioning.read(cell).values);
+          if (cell !== undefined) yield* mergeCarts(group.versioning.read(cell).values);
       },
     });
   return {
@@ -156,7 +156,7 @@ export function dynamoGroupChecks(group: DynamoGroup): readonly Check[] {
           const copies = ownersInContact(cart, nodes, group).map((replica) => {
             const state = nodes.get(replica);
             const cell = (state && dynamoEntries(state).get(cart)?.cell) ?? versioning.empty;
-            return { replica, state: cartOf(versioning.read(cell).values) };
+            return { replica, state: mergeCarts(versioning.read(cell).values) };
           });
           // If all owners are down until the end, there is nothing to compare.
           return copies.length > 0 ? copies : [{ replica: 'nobody', state: null }];

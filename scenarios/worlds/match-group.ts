@@ -7,12 +7,12 @@ import type { Check, Fault, Micros, Operation, RunView, WorldBuilder } from '../
 import {
   eventsOf,
   matching,
-  placeOf,
+  messagePosition,
   type DeviceState,
   type EventStoreState,
   type Matching,
   type MatchingOptions,
-  type Said,
+  type ChatMessage,
   type SwipeCommand,
   type SwiperOptions,
 } from '../../models/index.ts';
@@ -64,9 +64,9 @@ function announced(view: RunView, { talks }: Matching): readonly string[] | unde
     [...talks.devices].flatMap(([user, devices]) =>
       devices.flatMap(({ id }) =>
         (view.state<DeviceState>(id)?.heard ?? []).flatMap((copy) => {
-          const { chat, place } = placeOf(copy);
+          const { chat, place } = messagePosition(copy);
           const event = store.events.get(store.streams.get(chat)?.positions[place] ?? 0);
-          return (event?.data as Said | undefined)?.by === '' ? [`${chat} for ${user}`] : [];
+          return (event?.data as ChatMessage | undefined)?.by === '' ? [`${chat} for ${user}`] : [];
         }),
       ),
     )

@@ -24,7 +24,7 @@ import {
   multiPrimary,
   openLoop,
   payments,
-  placeOf,
+  messagePosition,
   serverNode,
   singleCache,
   singleFlight,
@@ -255,7 +255,7 @@ describe('whole products', () => {
     expect(world.metrics.counter('ann', 'fail').value).toBeGreaterThan(10);
     for (const { id } of [...devices.values()].flat()) {
       const { heard } = world.named(id).state as DeviceState;
-      expect(heard.map((copy) => placeOf(copy).place)).toEqual(said.map((_, i) => 2 + i));
+      expect(heard.map((copy) => messagePosition(copy).place)).toEqual(said.map((_, i) => 2 + i));
     }
   });
 
@@ -270,7 +270,7 @@ describe('whole products', () => {
     world.node('ann', { actor: client<ComponentProtocol>({ target: talks.uploads, workload, operation: says }) });
     drive(world, s(9));
     const heard = ['ann1', 'bob1', 'cy1'].map((id) =>
-      (world.named(id).state as DeviceState).heard.map((copy) => placeOf(copy).chat).sort(),
+      (world.named(id).state as DeviceState).heard.map((copy) => messagePosition(copy).chat).sort(),
     );
     const hellos = world.metrics.counter('ann', 'ok').value;
     expect(hellos).toBeGreaterThan(3);

@@ -35,7 +35,7 @@ import {
   workloads,
   type PlannedOperation,
 } from '../../sim/testing/index.ts';
-import { client, kvStore, openLoop, replayed, type KvProtocol } from '../../models/index.ts';
+import { client, kvStore, openLoop, replayTrace, type KvProtocol } from '../../models/index.ts';
 import { main } from '../../cli/main.ts';
 import { toyScenario } from '../support/toy-scenario.ts';
 
@@ -224,7 +224,7 @@ describe('workloads', () => {
         world.node('c', {
           actor: client<KvProtocol>({
             target,
-            workload: openLoop({ arrivals: replayed({ recording: planned }) }),
+            workload: openLoop({ arrivals: replayTrace({ recording: planned }) }),
             operation: (_ctx, n, _draws, { entry = 0 }) => {
               const { f, key } = planned[entry] as PlannedOperation;
               return f === 'read'

@@ -18,7 +18,7 @@ const COMPUTED: Readonly<Record<Aggregator, (values: readonly number[]) => numbe
   count: (values) => values.length,
 };
 
-export function aggregated(
+export function aggregate(
   { operator, grouping }: Extract<Expression, { kind: 'aggregation' }>,
   vector: readonly Sample[],
 ): readonly Sample[] {

@@ -29,7 +29,7 @@ const COMPUTED: Readonly<Record<Exclude<Operator, SetOperator>, (a: number, b: n
 };
 
 /** Applies an operator to two numbers. A comparison returns 1 or 0. */
-export const calculated = (operator: Operator, left: number, right: number): number =>
+export const applyOperator = (operator: Operator, left: number, right: number): number =>
   COMPUTED[operator as Exclude<Operator, SetOperator>](left, right);
 
 /**
@@ -54,7 +54,7 @@ export function binary(
  * the name.
  */
 function joined({ operator, isBool }: Binary, sample: Sample, left: number, right: number): readonly Sample[] {
-  const value = calculated(operator, left, right);
+  const value = applyOperator(operator, left, right);
   if (isComparison(operator) && !isBool) return value === 1 ? [sample] : [];
   return [{ labels: withoutLabels(sample.labels, [NAME]), value }];
 }

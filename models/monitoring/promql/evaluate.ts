@@ -1,7 +1,7 @@
 /** Evaluates an expression at one instant. */
 import { unreachable, type Micros } from '../../../sim/index.ts';
-import { aggregated, outermost } from './aggregate.ts';
-import { binary, calculated } from './binary.ts';
+import { aggregate, outermost } from './aggregate.ts';
+import { binary, applyOperator } from './binary.ts';
 import { bucketQuantile, type Bucket } from './bucket-quantile.ts';
 import type { Expression, Selector } from './expression.ts';
 import { keyOf, labelIn, labelsOf, labelsText, NAME, withoutLabels } from './labels.ts';
@@ -29,11 +29,11 @@ function evaluate(expression: Expression, now: Evaluation): number | readonly Sa
     }
     case 'binary': {
       const [left, right] = [evaluate(expression.left, now), evaluate(expression.right, now)];
-      if (typeof left === 'number' && typeof right === 'number') return calculated(expression.operator, left, right);
+      if (typeof left === 'number' && typeof right === 'number') return applyOperator(expression.operator, left, right);
       return unique(binary(expression, left, right));
     }
     case 'aggregation':
-      return aggregated(expression, vectorOf(expression.of, now));
+      return aggregate(expression, vectorOf(expression.of, now));
     case 'call':
       return called(expression, now);
     case 'range':

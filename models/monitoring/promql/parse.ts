@@ -22,7 +22,7 @@ import {
 import { NAME } from './labels.ts';
 import { matcherOf, matches } from './matches.ts';
 import { placeIn, tokensOf, type Token } from './tokens.ts';
-import { isElsewhere } from './unsupported.ts';
+import { isUnsupported } from './unsupported.ts';
 
 /** The binary operators, from lowest to highest precedence. */
 const BINDING: readonly (readonly string[])[] = [
@@ -189,7 +189,7 @@ class Parser {
       if (AGGREGATORS.some((one) => one === this.word)) return this.aggregation(this.word as Aggregator);
       if (Object.hasOwn(FUNCTIONS, token.text)) return this.call(token.text as FunctionName);
       const known = [...AGGREGATORS, ...Object.keys(FUNCTIONS)];
-      if (isElsewhere(token.text)) this.refuse(`one of ${known.join(', ')}: ${token.text} is not supported`);
+      if (isUnsupported(token.text)) this.refuse(`one of ${known.join(', ')}: ${token.text} is not supported`);
       const meant = nearest(token.text, known);
       this.refuse(
         meant === undefined ? `a function: there are ${known.join(', ')}` : `a function; did you mean ${meant}?`,

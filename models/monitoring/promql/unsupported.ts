@@ -13,4 +13,4 @@ const ELSEWHERE = `
   .trim()
   .split(/\s+/);
 
-export const isElsewhere = (name: string): boolean => ELSEWHERE.includes(name.toLowerCase());
+export const isUnsupported = (name: string): boolean => ELSEWHERE.includes(name.toLowerCase());

@@ -119,7 +119,7 @@ export interface EngineProtocol {
     ask: { readonly which: RunKind; readonly row: number; readonly since: number; readonly nodes: readonly string[] };
     answer: {
       readonly states: readonly NodeState[];
-      /** The changes made by the row, or by the event that produced it. `changedBy` is the row that made them. */
+      /** The changes made by the row, or by the event that produced it. `invalidatedUrls` is the row that made them. */
       readonly changes: readonly StateChange[];
       readonly changedBy: number;
     };

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { CallError, crash, defineActor, defineScenario, holds, ms, run, s } from '../../../sim/index.ts';
-import { cardProvider, emptyLedger, post, sumOfBalances } from '../../../models/index.ts';
+import { cardProvider, emptyLedger, postEntry, sumOfBalances } from '../../../models/index.ts';
 
 test('a ledger balances after any entries, and one that is posted again changes nothing', () => {
   const accounts = fc.constantFrom('bank', 'sales', 'constructor', '__proto__');
@@ -26,7 +26,7 @@ test('a ledger balances after any entries, and one that is posted again changes 
                   [to, amount],
                 ].map(([k, v]) => [k, v + 0]),
               );
-        expect(post(ledger, { id, postings })).toBe(isNew);
+        expect(postEntry(ledger, { id, postings })).toBe(isNew);
         if (!isNew) expect(ledger.balances).toEqual(before);
         expect(sumOfBalances(ledger)).toBe(0);
       }
@@ -37,7 +37,7 @@ test('a ledger balances after any entries, and one that is posted again changes 
 
 test('an entry that does not add up is refused, and posts nothing', () => {
   const ledger = emptyLedger();
-  expect(() => post(ledger, { id: 'a', postings: { bank: 5, sales: -4 } })).toThrow('amounts that add up to 0');
+  expect(() => postEntry(ledger, { id: 'a', postings: { bank: 5, sales: -4 } })).toThrow('amounts that add up to 0');
   expect(ledger.balances.size).toBe(0);
 });
 

@@ -2,7 +2,7 @@
 import { describe, test } from '@jest/globals';
 import { RandomStream, s } from '../../../sim/index.ts';
 import { requestMix, client, lru, openLoop, zipf, type Zipf } from '../../../models/index.ts';
-import { StoredPages, storedResponse } from '../../../models/cdn/response-store.ts';
+import { ResponseStore, storedResponse } from '../../../models/cdn/response-store.ts';
 import { drive } from '../../support/bare-world.ts';
 import { judge, seedsFor } from '../oracle-table.ts';
 import { cdnWorld } from './cdn-world.ts';
@@ -69,7 +69,7 @@ describe('[A3b] requests that reach the origin in a time to live; also 4 edges w
 function fullTiers(law: Zipf, seed: string, requests: number): { readonly edge: number; readonly shield: number } {
   const random = new RandomStream(seed, 'references');
   const tier = (capacity: number) => {
-    const pages = new StoredPages(capacity, lru(), 0);
+    const pages = new ResponseStore(capacity, lru(), 0);
     return { pages, table: pages.empty() };
   };
   const shield = tier(2_000);

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { type Flow } from '../../../sim/index.ts';
 import type { HttpResponse } from '../../../models/index.ts';
-import { missingIn, partOf, rangeIn, together, wholeOf } from '../../../models/cdn/byte-ranges.ts';
+import { missingIn, partOf, rangeIn, mergePieces, wholeOf } from '../../../models/cdn/byte-ranges.ts';
 import { cdnWorld, told, type CdnWorld, type Edge } from './cdn-world.ts';
 
 describe('a range of a page of 10,000 bytes', () => {
@@ -57,7 +57,7 @@ test('pieces come to the whole when nothing is missing, in whatever order they c
       const known = new Set(ranges.flatMap(([a, b]) => Array.from({ length: b - a + 1 }, (_, i) => a + i)));
       const all = ranges
         .map(([first, last]) => ({ length: 26, pieces: [{ first, text: TEXT.slice(first, last + 1) }] }))
-        .reduce(together);
+        .reduce(mergePieces);
       for (const { first, text } of all.pieces) expect(text).toBe(TEXT.slice(first, first + text.length));
       expect(all.pieces.reduce((sum, { text }) => sum + text.length, 0)).toBe(known.size);
       expect(wholeOf(all)).toBe(known.size === 26 ? TEXT : undefined);

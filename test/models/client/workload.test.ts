@@ -14,7 +14,7 @@ import {
   openLoop,
   parseRecording,
   ramp,
-  replayed,
+  replayTrace,
   serverNode,
   steps,
   sumOf,
@@ -232,7 +232,7 @@ describe('every process', () => {
       ]),
     ],
     ...SHAPES.map(([name, shape]) => [name, openLoop({ rate: shape }).arrivals] as const),
-    ['replayed', replayed({ recording: [{ at: 0 }, { at: ms(10) }, { at: ms(10) }], repeat: '15ms' })],
+    ['replayed', replayTrace({ recording: [{ at: 0 }, { at: ms(10) }, { at: ms(10) }], repeat: '15ms' })],
   ];
   test.each(processes)('%s: goes forward, is the same again, and keeps plain data', (_name, arrivals) => {
     const loop = openLoop({ arrivals });
@@ -308,7 +308,7 @@ describe('replay', () => {
     const target = world.node('s', serverNode());
     const operation = (_ctx: unknown, _n: number, _draws: RandomSource, { entry = -1 }: { entry?: number }) =>
       ({ message: 'request', payload: {}, key: recording[entry]?.key ?? 'none' }) as const;
-    const workload = openLoop({ arrivals: replayed({ recording }), from: '1s' });
+    const workload = openLoop({ arrivals: replayTrace({ recording }), from: '1s' });
     world.node('c', { actor: client<ServiceProtocol>({ target, workload, operation }) });
     drive(world, s(10));
     expect(world.history.operations.map((op) => [op.invokedAt / s(1), op.key])).toEqual([
@@ -321,12 +321,12 @@ describe('replay', () => {
 
   test('faster, again and again, and on where it would be after a restart', () => {
     const times = (options: { speed?: number; repeat?: string }, from = 0): number[] =>
-      arrivalsOf(openLoop({ arrivals: replayed({ recording, ...options }) }), { until: s(8), from }).map(
+      arrivalsOf(openLoop({ arrivals: replayTrace({ recording, ...options }) }), { until: s(8), from }).map(
         (t) => t / s(1),
       );
     expect(times({ speed: 2 })).toEqual([0, 0.25, 0.25, 1.125]);
     expect(times({ repeat: '3s' })).toEqual([0, 0.5, 0.5, 2.25, 3, 3.5, 3.5, 5.25, 6, 6.5, 6.5]);
-    const world = played(openLoop({ arrivals: replayed({ recording, repeat: '3s' }) }));
+    const world = played(openLoop({ arrivals: replayTrace({ recording, repeat: '3s' }) }));
     drive(world, s(1));
     crash(world, world.named('c'));
     drive(world, s(3) + ms(200));
@@ -341,17 +341,17 @@ describe('replay', () => {
     const first = played(openLoop({ rate: 200, until: '5s' }));
     drive(first, s(6));
     const again = first.history.operations.map(({ invokedAt, key }) => ({ at: invokedAt, key }));
-    const second = played(openLoop({ arrivals: replayed({ recording: again }) }), { seed: 'other' });
+    const second = played(openLoop({ arrivals: replayTrace({ recording: again }) }), { seed: 'other' });
     drive(second, s(6));
     expect(second.history.operations.map(({ invokedAt }) => invokedAt)).toEqual(again.map(({ at }) => at));
   });
 
   test('wrong options are named', () => {
-    expect(() => replayed({ recording: [] })).toThrow('replayed.recording');
-    expect(() => replayed({ recording: [{ at: 5 }, { at: 4 }] })).toThrow('replayed.recording[1].at');
-    expect(() => replayed({ recording, repeat: '2s' })).toThrow('replayed.repeat');
-    expect(() => replayed({ recording, speed: 0 })).toThrow('replayed.speed');
-    expect(() => openLoop({ rate: 5, arrivals: replayed({ recording }) })).toThrow('either rate');
+    expect(() => replayTrace({ recording: [] })).toThrow('replayed.recording');
+    expect(() => replayTrace({ recording: [{ at: 5 }, { at: 4 }] })).toThrow('replayed.recording[1].at');
+    expect(() => replayTrace({ recording, repeat: '2s' })).toThrow('replayed.repeat');
+    expect(() => replayTrace({ recording, speed: 0 })).toThrow('replayed.speed');
+    expect(() => openLoop({ rate: 5, arrivals: replayTrace({ recording }) })).toThrow('either rate');
   });
 });
 
@@ -410,7 +410,7 @@ test.each([
     'a flash crowd',
     openLoop({ rate: flashCrowd({ base: 20, peak: 400, at: '1s', halfLife: '300ms' }), concurrency: 2 }),
   ],
-  ['a replay', openLoop({ arrivals: replayed({ recording: [{ at: 0 }, { at: 700 }], repeat: '11ms' }) })],
+  ['a replay', openLoop({ arrivals: replayTrace({ recording: [{ at: 0 }, { at: 700 }], repeat: '11ms' }) })],
   ['a pace', closedLoop({ users: 3, pace: '20ms' })],
 ])('%s is the same run on the recorded path', (_name, workload) => {
   const digests = [undefined, new Trace({})].map((trace) => {

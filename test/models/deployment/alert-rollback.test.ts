@@ -7,7 +7,7 @@ import {
   rollout,
   trafficSplit,
   versionedServer,
-  type AlertTold,
+  type AlertNotification,
   type RolloutOptions,
   type RolloutState,
   type TrafficSplitState,
@@ -15,10 +15,13 @@ import {
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
 const VERSIONS = { old: {}, new: {} };
-const FIRING: AlertTold = { name: 'ShopFails', isFiring: true, labels: { job: 'shop' } };
+const FIRING: AlertNotification = { name: 'ShopFails', isFiring: true, labels: { job: 'shop' } };
 
 /** Four servers that get another version after a second, each of which takes as long to start; `told` says what the release hears, by second. */
-function releasing(told: readonly (readonly [second: number, alert: AlertTold])[], own: Partial<RolloutOptions> = {}) {
+function releasing(
+  told: readonly (readonly [second: number, alert: AlertNotification])[],
+  own: Partial<RolloutOptions> = {},
+) {
   const world = newWorld();
   const server = (name: string, spare = false) =>
     world.node(name, { actor: versionedServer({ versions: VERSIONS, version: 'old', startUp: s(1), spare }) });

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { ConfigError, crash, ms, partition, run, s, type Fault, type Flow } from '../../../sim/index.ts';
 import {
-  cartOf,
+  mergeCarts,
   dottedVersionVectors,
   dynamoNode,
   hashRing,
@@ -153,7 +153,7 @@ const standIn = numberOf(owners[3]);
 
 const itemsAt = (states: ReadonlyMap<string, DynamoState>, node: string): readonly string[] => {
   const policy = dottedVersionVectors();
-  return cartOf(policy.read((states.get(node)?.cells.cart?.cell ?? policy.empty) as typeof policy.empty).values);
+  return mergeCarts(policy.read((states.get(node)?.cells.cart?.cell ?? policy.empty) as typeof policy.empty).values);
 };
 
 describe('the store', () => {
@@ -171,7 +171,7 @@ describe('the store', () => {
       yield* ask.put(2, 'cart', ['bread']);
       const { values, context } = yield* ask.get(3, 'cart');
       siblings = values;
-      yield* ask.put(4, 'cart', cartOf(values), context);
+      yield* ask.put(4, 'cart', mergeCarts(values), context);
     });
     expect([...siblings].toSorted()).toEqual([['bread'], ['milk']]);
     for (const owner of owners.slice(0, 3)) expect(itemsAt(states, owner)).toEqual(['bread', 'milk']);

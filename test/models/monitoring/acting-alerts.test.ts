@@ -7,7 +7,7 @@ import {
   failoverOperator,
   primaryReplica,
   serverNode,
-  type AlertTold,
+  type AlertNotification,
   type AutoscaledPoolOptions,
   type AutoscaledPoolState,
   type FailoverOperatorState,
@@ -17,17 +17,21 @@ import {
 import { drive, newWorld, runner } from '../../support/bare-world.ts';
 
 /** Tells a node of alerts, each at its second. */
-function tells(world: World, to: NodeRef, alerts: readonly (readonly [second: number, told: AlertTold])[]): void {
+function tells(
+  world: World,
+  to: NodeRef,
+  alerts: readonly (readonly [second: number, told: AlertNotification])[],
+): void {
   const actor = runner(function* (ctx) {
     for (const [second, told] of alerts) {
       yield* ctx.sleep(s(second) - ctx.clock.monotonic);
-      ctx.send(to as NodeRef<{ alert(one: AlertTold): void }>, 'alert', told);
+      ctx.send(to as NodeRef<{ alert(one: AlertNotification): void }>, 'alert', told);
     }
   });
   world.node('watch', { actor });
 }
 
-const firing = (name: string): AlertTold => ({ name, isFiring: true });
+const firing = (name: string): AlertNotification => ({ name, isFiring: true });
 
 describe('an autoscaled pool that listens to alerts', () => {
   /** Replicas wanted at these seconds; a look each second, a replica starts in half a second. */
@@ -55,7 +59,11 @@ describe('an autoscaled pool that listens to alerts', () => {
     const replicas = [1, 2, 3, 4].map((i) => world.node(`r${i}`, serverNode()) as NodeRef);
     const times = { every: s(1), startUp: 0, stabilise: s(1) };
     const pool = world.node('pool', { actor: autoscaledPool({ replicas, target: 1, adds: 1, ...times }) });
-    const of = (instance: string, isFiring: boolean): AlertTold => ({ name: 'slow', isFiring, labels: { instance } });
+    const of = (instance: string, isFiring: boolean): AlertNotification => ({
+      name: 'slow',
+      isFiring,
+      labels: { instance },
+    });
     tells(world, pool as NodeRef, [
       [0.1, of('a', true)],
       [0.2, of('b', true)],

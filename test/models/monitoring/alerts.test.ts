@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import {
   burnRateAlert,
-  evaluated,
+  nextAlertState,
   failedShare,
-  withProbe,
+  recordProbe,
   type AlertRule,
   type AlertState,
   type ProbeMark,
@@ -16,7 +16,7 @@ const SECOND = 1_000_000;
 function told(samples: readonly boolean[], every: number, rule: Pick<AlertRule, 'for' | 'keepFiringFor'>): string[] {
   let state: AlertState = { firing: false };
   return samples.map((isTrue, i) => {
-    state = evaluated(state, isTrue, i * every, rule);
+    state = nextAlertState(state, isTrue, i * every, rule);
     return state.firing ? 'firing' : state.since === undefined ? '-' : 'pending';
   });
 }
@@ -51,10 +51,10 @@ function noticed(errors: number, rule: AlertRule, lasts: number): { readonly aft
     // A failure every so often, as the ratio wants it.
     const isFailed = isBad && Math.floor((second + 1) * errors) > Math.floor(second * errors);
     const at = second * SECOND;
-    marks = withProbe(marks, at, isFailed, rule.window);
+    marks = recordProbe(marks, at, isFailed, rule.window);
     const isTrue = rule.isTrue((window) => failedShare(marks, at, window));
     const before = state.firing;
-    state = evaluated(state, isTrue, at, rule);
+    state = nextAlertState(state, isTrue, at, rule);
     if (state.firing && !before) after = Math.min(after, second - start);
     if (before && !state.firing && second >= end) over = second - end;
   }

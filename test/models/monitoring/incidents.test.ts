@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
 import { RandomStream, type Operation } from '../../../sim/index.ts';
-import { alarmFigures } from '../../../models/monitoring/incidents.ts';
+import { alertMetrics } from '../../../models/monitoring/incidents.ts';
 
 const SECOND = 1_000_000;
 
@@ -24,7 +24,7 @@ const end = (operations: readonly Operation[], ...firing: readonly (readonly [fr
 
 describe('the figures of alerts', () => {
   test('are undefined where there was nothing to notice', () => {
-    expect(alarmFigures(['a'], 0.05, end(asked(), [2, 3]))).toEqual({
+    expect(alertMetrics(['a'], 0.05, end(asked(), [2, 3]))).toEqual({
       'seconds to detect': undefined,
       'seconds to clear': undefined,
       'incidents unnoticed': 0,
@@ -33,7 +33,7 @@ describe('the figures of alerts', () => {
   });
 
   test('tell how late an alert was, at the beginning and at the end', () => {
-    expect(alarmFigures(['a'], 0.05, end(asked([3, 6.1], [12, 13]), [4.5, 8], [16, 17]))).toEqual({
+    expect(alertMetrics(['a'], 0.05, end(asked([3, 6.1], [12, 13]), [4.5, 8], [16, 17]))).toEqual({
       'seconds to detect': 1.5,
       'seconds to clear': 2,
       'incidents unnoticed': 1,
@@ -56,7 +56,7 @@ test.each([
         const isBad = second >= 100 && second < 400 && random.next() < share;
         return { invokedAt: second * SECOND, outcome: isBad ? 'info' : 'ok' };
       });
-      const figures = alarmFigures(['a'], 0.05, { ...end(operations, [160, 430]), now: 500 * SECOND });
+      const figures = alertMetrics(['a'], 0.05, { ...end(operations, [160, 430]), now: 500 * SECOND });
       expect(figures['incidents unnoticed']).toBe(0);
       // From the first request that failed: of one in ten at 20 a second that is within seconds.
       expect(figures['seconds to detect']).toBeGreaterThan(45);

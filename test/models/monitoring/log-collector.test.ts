@@ -2,12 +2,12 @@ import { describe, expect, test } from '@jest/globals';
 import { constant, ms, s } from '../../../sim/index.ts';
 import { crash, restart } from '../../../sim/world/lifecycle.ts';
 import {
-  linesOf,
+  linesForOperation,
   logCollector,
   rolling,
   rollout,
   serverNode,
-  trailOf,
+  auditTrail,
   versionedServer,
   type LogCollectorState,
 } from '../../../models/index.ts';
@@ -34,7 +34,8 @@ function shop(instants: readonly number[], clock = {}) {
   world.node('ann', { actor: customer });
   const logs = world.node('logs', { actor: logCollector({ from: [front, database] }) });
   const state = () => world.named('logs').state as LogCollectorState;
-  const about = (operation: string) => linesOf(state(), operation).map(({ node, text }) => `${node}: ${text}`);
+  const about = (operation: string) =>
+    linesForOperation(state(), operation).map(({ node, text }) => `${node}: ${text}`);
   return { world, logs, state, about };
 }
 
@@ -112,7 +113,7 @@ test('the trail of a release is what has really happened', () => {
   });
   world.node('pager', { actor: pager });
   drive(world, s(12));
-  expect(trailOf(world.named('logs').state as LogCollectorState).map(({ text }) => text)).toEqual([
+  expect(auditTrail(world.named('logs').state as LogCollectorState).map(({ text }) => text)).toEqual([
     'releases new in place of old',
     'the alert ShopFails calls the release off',
     'new: taking back',

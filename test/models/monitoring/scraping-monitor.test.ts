@@ -5,7 +5,7 @@ import type { World } from '../../../sim/world/world.ts';
 import {
   scrapingMonitor,
   type AlertProtocol,
-  type AlertTold,
+  type AlertNotification,
   type ScrapingMonitorState,
 } from '../../../models/index.ts';
 import { labelsText } from '../../../models/monitoring/promql/labels.ts';
@@ -25,7 +25,7 @@ const busy: Actor<Record<never, never>, Record<never, never>> = {
   },
 };
 
-const told = defineActor<{ heard: AlertTold[] }, AlertProtocol>({
+const told = defineActor<{ heard: AlertNotification[] }, AlertProtocol>({
   role: 'pager',
   init: () => ({ heard: [] }),
   on: { alert: (state, news) => void state.heard.push(news) },
@@ -101,7 +101,7 @@ describe('a monitor that scrapes', () => {
     restart(world, world.named('a'));
     drive(world, s(12));
     const labels = { alertname: 'Down', instance: 'a', job: 'web', severity: 'page', who: 'a' };
-    const heard = (world.named('pager').state as { heard: AlertTold[] }).heard;
+    const heard = (world.named('pager').state as { heard: AlertNotification[] }).heard;
     const fires = { name: 'Down', isFiring: true, labels, lasts: s(8) };
     expect(heard).toEqual([fires, fires, { name: 'Down', isFiring: false, labels }]);
     expect((world.named('m').state as ScrapingMonitorState).told).toHaveLength(2);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { World } from '../../../sim/world/world.ts';
-import { CHATS, chat, matching, pairOf, PAIRS, placeOf, type SwipeCommand } from '../../../models/index.ts';
+import { CHATS, chat, matching, pairOf, PAIRS, messagePosition, type SwipeCommand } from '../../../models/index.ts';
 
 const newWorld = (): World => new World({ seed: 'products' });
 
@@ -23,7 +23,7 @@ test.each([
   ['work/lunch/12/ann', 'work/lunch', 12],
   ['work/lunch/12/work/lunch', 'work/lunch', 12],
 ])('a copy %s tells where its message stands', (copy, name, place) => {
-  expect(placeOf(copy)).toEqual({ chat: name, place });
+  expect(messagePosition(copy)).toEqual({ chat: name, place });
 });
 
 test('whoever is not in a chat cannot say anything there', () => {

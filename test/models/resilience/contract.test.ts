@@ -14,7 +14,7 @@ import {
   fallback,
   gradientLimit,
   hedge,
-  lastGoodAnswer,
+  lastGoodResponse,
   loadShedder,
   openLoop,
   retryPolicy,
@@ -45,7 +45,7 @@ const POLICIES: Readonly<Record<string, () => readonly Policy[]>> = {
   'learning hedge': () => [hedge({ learnFrom: 20 })],
   'tied requests': () => [tiedRequests()],
   fallback: () => [fallback({ answer: () => ({ by: 'nobody' }) })],
-  'last good answer': () => [lastGoodAnswer()],
+  'last good answer': () => [lastGoodResponse()],
   'all of them': () => [
     fallback({ answer: () => ({ by: 'nobody' }) }),
     timeoutPolicy({ after: '80ms' }),

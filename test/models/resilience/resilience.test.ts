@@ -14,7 +14,7 @@ import {
   fallback,
   gradientLimit,
   hedge,
-  lastGoodAnswer,
+  lastGoodResponse,
   loadShedder,
   openLoop,
   rejectionProbability,
@@ -434,7 +434,7 @@ describe('fallbacks', () => {
       { at: 100, key: 'b' },
       { at: 700, key: 'a' },
     ];
-    const { lines } = bench([lastGoodAnswer({ maxAge: '500ms' })], asks, (n) => ({ fails: n > 0 }));
+    const { lines } = bench([lastGoodResponse({ maxAge: '500ms' })], asks, (n) => ({ fails: n > 0 }));
     expect(words(lines)).toEqual(['answer 0@0', 'answer 0@0', 'failed', 'failed']);
   });
 });

@@ -23,7 +23,7 @@ import {
   type ServerState,
   type ServiceProtocol,
   type ServiceRequest,
-  type Waiting,
+  type QueuedRequest,
 } from '../../../models/index.ts';
 import { drive, runner } from '../../support/bare-world.ts';
 import { befall, type Incident } from '../../support/incident.ts';
@@ -47,7 +47,7 @@ const DISCIPLINES: readonly (() => QueueDiscipline)[] = [
 ];
 const table = DISCIPLINES.map((make) => [make().name, make] as const);
 
-const item = (ticket: number, rest: Partial<Waiting> = {}): Waiting => ({
+const item = (ticket: number, rest: Partial<QueuedRequest> = {}): QueuedRequest => ({
   ticket,
   arrived: 0,
   work: ms(5),

@@ -1,0 +1,9 @@
+/** Deprecated aliases of renamed exports. They keep code that was written for an earlier release working. */
+export type {
+  /** @deprecated Use `QueuedRequest`. */
+  QueuedRequest as Waiting,
+} from './discipline.ts';
+export type {
+  /** @deprecated Use `DequeueResult`. */
+  DequeueResult as Next,
+} from './discipline.ts';
