@@ -39,7 +39,8 @@ export default [
   design({
     name: 'retry-storm',
     title: 'Retry storm',
-    question: 'Does a service recover by itself from a 3 s slowdown of its database when clients retry aggressively?',
+    question:
+      'Does a service recover by itself from a three-second slowdown of its database when clients retry aggressively?',
     with: ({ attempts }) => ({ retry: fixedBackoff({ attempts, base: ms(10), cap: ms(10) }), sheds: false }),
     expect: violates('goodput returns'),
   }),
@@ -49,7 +50,7 @@ export default [
     name: 'retry-storm-budgeted',
     title: 'Retry storm with a retry budget',
     question:
-      'Does a service recover from a 3 s slowdown of its database with a retry budget, jitter and load shedding?',
+      'Does a service recover from a three-second slowdown of its database with a retry budget, jitter and load shedding?',
     with: ({ attempts }) => ({
       retry: fullJitter({ attempts, base: ms(20), cap: ms(500) }),
       budget: { share: 0.1 },

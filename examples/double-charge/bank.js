@@ -1,4 +1,7 @@
-/** An HTTP service in front of PostgreSQL: `POST /charges` charges a purchase, `GET /charges` lists the purchases that were charged. */
+/**
+ * An HTTP service backed by PostgreSQL. `POST /charges` charges a purchase, and `GET /charges` lists the charged
+ * purchases.
+ */
 import http from 'node:http';
 import { json } from 'node:stream/consumers';
 import { PGlite } from '@electric-sql/pglite';
@@ -10,7 +13,7 @@ await db.exec('create table charge (purchase int, amount int)');
 if (isIdempotent) await db.exec('create unique index on charge (purchase)');
 const insert = `insert into charge values ($1, $2) ${isIdempotent ? 'on conflict do nothing' : ''}`;
 
-async function answer(request) {
+async function handle(request) {
   if (request.method === 'GET') {
     const { rows } = await db.query('select purchase from charge order by purchase');
     return rows.map(({ purchase }) => purchase);
@@ -23,7 +26,7 @@ async function answer(request) {
 http
   .createServer(async (request, response) => {
     try {
-      response.end(JSON.stringify(await answer(request)));
+      response.end(JSON.stringify(await handle(request)));
     } catch (error) {
       response.writeHead(500).end(error.message);
     }

@@ -3,8 +3,8 @@ import { httpCalls, machines } from 'orrery/programs';
 
 export default defineScenario({
   name: 'double-charge',
-  question: 'Is each purchase charged once, although the shop tries again?',
-  params: { idempotent: flag(false, 'the bank charges no purchase a second time') },
+  question: 'Is each purchase charged only once when the shop retries?',
+  params: { idempotent: flag(false, 'whether the bank ignores a repeated charge for the same purchase') },
   duration: s(15),
   recovery: false,
   build: ({ world, params }) =>
@@ -20,6 +20,6 @@ export default defineScenario({
     }),
   ],
   expect: holds(),
-  // The bank's tables are in memory.
+  // Crashes are excluded, because the bank keeps its tables in memory.
   nemesis: { profiles: ['network', 'partitions', 'pauses'] },
 });

@@ -5,8 +5,8 @@ const SERVERS = ['a', 'b', 'c'];
 
 export default defineScenario({
   name: 'leader-election',
-  question: 'Does each term have one leader at most?',
-  params: { disk: flag(false, 'servers keep their votes on disk') },
+  question: 'Does each term have at most one leader?',
+  params: { disk: flag(false, 'whether servers persist their votes') },
   duration: s(5),
   recovery: false,
   build: ({ world, params }) =>

@@ -9,7 +9,7 @@ import { runFile } from 'orrery/programs';
 
 const SCENARIO = fileURLToPath(new URL('election.scenario.ts', import.meta.url));
 
-/** Explores orders in which packets arrive. Exit code 1: one of them broke the promise. */
+/** Searches the possible packet arrival orders. Exit code 1 means that one of them violated the check. */
 function searchOrders(...options) {
   const orrery = fileURLToPath(new URL('../cli/orrery.js', import.meta.resolve('orrery')));
   const out = mkdtempSync(join(tmpdir(), 'election-'));
@@ -17,19 +17,19 @@ function searchOrders(...options) {
   return spawnSync(process.execPath, [orrery, ...search, ...options], { encoding: 'utf8' });
 }
 
-test('in the usual order of things a term has one leader', async () => {
+test('each term has one leader in the default event order', async () => {
   const { status, output } = await runFile(SCENARIO);
   assert.equal(status, 'held');
   assert.match(output.lines[0].text, /^leads in term 1$/);
 });
 
-test('when two requests for a vote come at once, liferaft elects two leaders in one term', () => {
+test('liferaft elects two leaders in one term when two vote requests arrive together', () => {
   const { status, stdout } = searchOrders('--bail', '--runs', '500');
   assert.equal(status, 1, stdout);
   assert.match(stdout, /leads in the same term/);
 });
 
-test('with its votes on disk, and one packet after the other, it does not', () => {
+test('each term has one leader when votes are persisted and packets are handled one at a time', () => {
   const { status, stdout } = searchOrders('--runs', '20', '--param', 'disk=true');
   assert.equal(status, 0, stdout);
 });

@@ -1,4 +1,7 @@
-/** The finding without a simulator: two candidates of one term ask a server of liferaft for its vote at the same time, and both get it. */
+/**
+ * Reproduces the bug without the simulator: two candidates in the same term request a liferaft server's vote
+ * concurrently, and both get it.
+ */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

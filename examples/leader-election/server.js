@@ -1,4 +1,7 @@
-/** A server that takes part in elections with liferaft: `node server.js a b c` is a, whose peers are b and c. One connection a packet. */
+/**
+ * A server that runs leader election with liferaft. `node server.js a b c` starts server a with the peers b and c. Each
+ * packet uses its own connection.
+ */
 import net from 'node:net';
 import Log from 'liferaft/log.js';
 import LifeRaft from 'liferaft';
@@ -7,7 +10,7 @@ import { keepVotes } from './votes-on-disk.js';
 
 const PORT = 8081;
 const [self, ...peers] = process.argv.slice(2);
-/** Called before a packet leaves. */
+/** Persists the term and the vote. It is called before a packet is sent. */
 let keep = () => {};
 
 class Server extends LifeRaft {
@@ -42,10 +45,10 @@ const server = new Server(self, {
   adapter: memdown,
 });
 if (process.env.VOTES === 'on disk') keep = keepVotes(server, 'vote.json');
-// Rejected packets are told here, too.
+// liferaft also reports rejected packets as errors.
 server.on('error', () => {});
 server.on('leader', () => console.log(`leads in term ${server.term}`));
-// For the simulation's check; elsewhere there is nobody to tell.
-const tell = () => globalThis.orrery?.publish({ term: server.term, leads: server.state === LifeRaft.LEADER });
-server.on('state change', tell).on('term change', tell);
+// Publishes the state for the simulation's check. Outside the simulator this does nothing.
+const publishState = () => globalThis.orrery?.publish({ term: server.term, leads: server.state === LifeRaft.LEADER });
+server.on('state change', publishState).on('term change', publishState);
 for (const peer of peers) server.join(peer);

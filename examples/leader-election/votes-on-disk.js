@@ -1,8 +1,9 @@
 /**
- * What liferaft leaves to chance: it keeps its term and its vote in memory, so that a server which has crashed can vote twice in one term,
- * and it waits for its log between looking whether it has voted and voting, so that a second candidate who asks meanwhile gets a vote, too.
+ * Fixes two bugs in liferaft. It keeps its term and vote only in memory, so a restarted server can vote twice in one
+ * term. It also awaits its log between checking its vote and casting it, so a second candidate can get a vote in
+ * between.
  *
- * Here both are in a file, synced before anybody hears of them, and a packet waits until the one before it is done.
+ * This function syncs the term and the vote to a file before any packet reveals them, and handles one packet at a time.
  */
 import fs from 'node:fs';
 

@@ -1,6 +1,7 @@
 /**
- * The finding without a simulator: real sockets on this machine, and a server that counts an INCR and resets the connection instead of
- * answering. `node reality.js` counts 11 visitors of 10; `RESEND=no node reality.js` counts 10 and says that one answer is missing.
+ * Reproduces the bug without the simulator, on real local sockets. The server applies one INCR and resets the
+ * connection instead of responding. `node reality.js` counts 11 visitors instead of 10. `RESEND=no node reality.js`
+ * counts 10 and reports one missing response.
  */
 import net from 'node:net';
 import { Redis } from 'ioredis';

@@ -1,4 +1,4 @@
-/** A small server that speaks the Redis protocol. Each change is on the disk, synced, before it is answered. */
+/** A minimal server for the Redis protocol. It syncs each change to disk before it responds. */
 import fs from 'node:fs';
 import net from 'node:net';
 
@@ -23,7 +23,7 @@ function increment(key) {
 
 const bulk = (text) => `$${Buffer.byteLength(text)}\r\n${text}\r\n`;
 
-function answer([command, ...args]) {
+function execute([command, ...args]) {
   switch (command.toUpperCase()) {
     case 'INCR':
       return `:${increment(args[0])}\r\n`;
@@ -41,8 +41,8 @@ function answer([command, ...args]) {
   }
 }
 
-/** The first command in `text` and where it ends; undefined while it is not whole. */
-function commandIn(text) {
+/** Parses the first command in `text`. Returns its words and end position, or undefined if it is incomplete. */
+function parseCommand(text) {
   let at = 0;
   const line = () => {
     const end = text.indexOf('\r\n', at);
@@ -67,12 +67,12 @@ net
   .createServer((socket) => {
     let text = '';
     socket.setEncoding('latin1');
-    socket.on('error', (error) => console.log(`a client is gone: ${error.code}`));
+    socket.on('error', (error) => console.log(`client disconnected: ${error.code}`));
     socket.on('data', (chunk) => {
       text += chunk;
-      for (let next = commandIn(text); next !== undefined; next = commandIn(text)) {
+      for (let next = parseCommand(text); next !== undefined; next = parseCommand(text)) {
         text = text.slice(next.end);
-        socket.write(answer(next.words));
+        socket.write(execute(next.words));
       }
     });
   })

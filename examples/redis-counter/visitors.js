@@ -1,4 +1,6 @@
-/** Counts visitors with ioredis: one INCR each, and a look at the sum after every hundred and in the end. */
+/**
+ * Counts visitors with ioredis. It sends one INCR per visitor, and reads the total after every hundred and at the end.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 
@@ -12,7 +14,8 @@ redis.on('error', (error) => console.log(`ioredis: ${error.message}`));
 
 for (let visitor = 1; visitor <= VISITORS; visitor++) {
   await redis.incr('visitors').catch((error) => console.log(`visitor ${visitor}: ${error.message}`));
-  if (visitor % 100 === 0) await redis.get('visitors').catch((error) => console.log(`no sum: ${error.message}`));
+  if (visitor % 100 === 0)
+    await redis.get('visitors').catch((error) => console.log(`reading the total failed: ${error.message}`));
   await sleep(5);
 }
 console.log(`${VISITORS} visitors came, ${await redis.get('visitors')} were counted`);

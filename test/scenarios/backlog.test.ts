@@ -6,7 +6,7 @@ import { scenarios } from '../../scenarios/index.ts';
 
 const named = (name: string): Scenario => scenarios.find((one) => one.name === name) as Scenario;
 
-/** The node stops working off its input until the run has ended. */
+/** Pauses a node until after the run has ended, so that its input builds up. */
 const stalls = (node: string, at: number): Fault => pause({ node, at: s(at), for: s(60) });
 
 test.each<[string, readonly Fault[]]>([
@@ -32,7 +32,7 @@ test.each([
   'missed-callback-stored-first',
   'slow-endpoint-idempotent',
   'unbilled-order-outbox',
-])('%s claims to withstand traffic spikes', (name) => {
+])('%s claims to tolerate traffic spikes', (name) => {
   const nemesis = nemesisOf(named(name));
   expect(restrictionsOf(nemesis, nemesis.profiles).exemptRoles['client'] ?? []).not.toContain('load');
 });

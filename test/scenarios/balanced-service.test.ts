@@ -31,7 +31,7 @@ const expectAsDeclared = (all: readonly RunResult[]): void => {
 };
 
 describe('one of five servers is dead', () => {
-  test('without health checks every fifth request is lost, with them none, and hardly any is sent to the dead one', () => {
+  test('one request in five is lost without health checks; with them none is lost and few reach the dead server', () => {
     const [naive, sound] = [results(deadBackend), results(deadBackendProbed)];
     expectAsDeclared([...naive, ...sound]);
     for (const [i, lossy] of naive.entries()) {
@@ -44,18 +44,18 @@ describe('one of five servers is dead', () => {
 });
 
 describe('one of five servers is slow', () => {
-  test('round robin misses the objective', () => expectAsDeclared(results(grayBackend)));
+  test('round robin misses the SLO', () => expectAsDeclared(results(grayBackend)));
 
-  test.each(['peak-ewma', 'least-connections', 'two-choices'])('%s keeps it', (policy) =>
+  test.each(['peak-ewma', 'least-connections', 'two-choices'])('%s meets the SLO', (policy) =>
     expectAsDeclared(results(grayBackendAvoided, { policy })),
   );
 
-  test('peak EWMA is better than counting, and counting better than round robin', () => {
+  test('peak EWMA beats least connections, which beats round robin', () => {
     const late = (scenario: Scenario, params: Record<string, unknown> = {}): number =>
       results(scenario, params)
         .flatMap(({ verdicts }) => verdicts)
-        .flatMap(({ check, message }) =>
-          check === 'requests are answered in time' ? [100 - Number.parseFloat(message)] : [],
+        .flatMap(({ id, message }) =>
+          id === 'requests are answered in time' ? [100 - Number.parseFloat(message)] : [],
         )
         .reduce((sum, x) => sum + x, 0);
     const [ewma, least, inTurn] = [
@@ -68,10 +68,10 @@ describe('one of five servers is slow', () => {
   });
 });
 
-describe('the balancer crashes', () => {
-  test('alone it takes all requests with it', () => expectAsDeclared(results(loneBalancer)));
+describe('the load balancer crashes', () => {
+  test('a single load balancer loses all requests', () => expectAsDeclared(results(loneBalancer)));
 
-  test.each(['shared-address', 'both-known'])('of two, %s, the other one takes over', (redundancy) => {
+  test.each(['shared-address', 'both-known'])('the second load balancer takes over (%s)', (redundancy) => {
     const all = results(loneBalancerPair, { redundancy });
     expectAsDeclared(all);
     for (const result of all) {

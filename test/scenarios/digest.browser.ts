@@ -3,7 +3,9 @@ import { expect, test } from '@jest/globals';
 import { build } from 'esbuild';
 import { describeInBrowser } from '../support/browser.ts';
 
-/** The engine and every bundled scenario as one script; `platform: neutral` proves that no Node API can be reached. */
+/**
+ * Bundles the engine and all bundled scenarios into one script. `platform: neutral` proves that they use no Node API.
+ */
 async function engineScript(): Promise<string> {
   const entry = `
     import { run } from './sim/index.ts';
@@ -18,18 +20,18 @@ async function engineScript(): Promise<string> {
     format: 'iife',
     platform: 'neutral',
     mainFields: ['module', 'main'],
-    // immer asks which build it is; nothing else reads anything of Node.
+    // immer reads NODE_ENV. No other code uses anything from Node.
     define: { 'process.env.NODE_ENV': '"production"' },
     logLevel: 'silent',
   });
   return built.outputFiles[0]?.text ?? '';
 }
 
-/** scenarios.test.ts holds the runs in Node to these. */
+/** The digests that scenarios.test.ts requires of the runs in Node. */
 const golden: unknown = JSON.parse(readFileSync(new URL('golden-digests.json', import.meta.url), 'utf8'));
 
 describeInBrowser('in headless Chromium', (browser) => {
-  test('every bundled scenario gives the digest that it gives in Node', async () => {
+  test('every bundled scenario has the same digest as in Node', async () => {
     const page = await browser().newPage();
     await page.addScriptTag({ content: await engineScript() });
     expect(await page.evaluate('digests()')).toEqual(golden);

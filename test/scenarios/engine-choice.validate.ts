@@ -6,7 +6,7 @@ const under = (params: Readonly<Record<string, unknown>>): RunResult => run(engi
 const figure = (result: RunResult, name: string): number =>
   result.metrics.figures?.find((one) => one.name === name)?.value ?? NaN;
 
-test('a tree that is merged writes less than one that is written over when most operations write, and more when few do', () => {
+test('an LSM tree has less write amplification than a B+ tree for write-heavy loads, and more for read-heavy ones', () => {
   for (const [reads, sign] of [
     [0.1, -1],
     [0.95, 1],

@@ -1,4 +1,4 @@
-/** Scenario files as the command line loads them. */
+/** Tests how the command line loads the files of the bundled scenarios. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -16,14 +16,13 @@ import { digestsIn, orrery } from './run-files.ts';
 const folder = mkdtempSync(join(tmpdir(), 'orrery-files-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-test('a file holds the designs of one question, and their names begin with its own', () => {
+test('each file holds the variants of one design, whose names start with the file name', () => {
   const files = questions.map((designs) => [...new Set(designs.map(({ name }) => basename(scenarioFile(name))))]);
   const there = readdirSync('scenarios').filter((name) => name.endsWith('.ts') && name !== 'index.ts');
   expect(files).toEqual(there.sort().map((name) => [name]));
 });
 
-// All of them: scenarios.validate.ts.
-test('the table of smallest schedules has every failure of a naive design', () => {
+test('the table of minimal schedules lists every expected violation', () => {
   const failures = questions.flat().flatMap(({ name, params, expect: expected }) => {
     const { kind, checks } = expected(readParams(params)) as { kind: string; checks: readonly string[] };
     return kind === 'violates' ? checks.map((property) => [name, property]) : [];
@@ -33,6 +32,7 @@ test('the table of smallest schedules has every failure of a naive design', () =
   expect(failures.filter((failure) => !isListed(failure))).toEqual([]);
 });
 
+// scenarios.validate.ts covers all scenarios.
 test('a scenario has the same digest by its path as by its name', () => {
   const golden = JSON.parse(readFileSync('test/scenarios/golden-digests.json', 'utf8')) as Record<string, string>;
   const [some = []] = fc.sample(fc.shuffledSubarray([...questions], { minLength: 6, maxLength: 6 }), 1);
@@ -41,17 +41,22 @@ test('a scenario has the same digest by its path as by its name', () => {
   expect(digests).toEqual(Object.fromEntries(names.map((name) => [name, golden[name]])));
 });
 
-describe('a path that is not there', () => {
+test('every scenario file starts with a comment that describes it', () => {
+  const files = new Set(questions.flat().map(({ name }) => scenarioFile(name)));
+  expect([...files].filter((file) => !readFileSync(file, 'utf8').startsWith('/**'))).toEqual([]);
+});
+
+describe('a path that does not exist', () => {
   const moved = 'scenarios/dead-backend-probed.ts';
   const said = `there is no file ${moved}: this is the bundled scenario dead-backend-probed`;
 
-  test('finds the bundled scenario with the name of the file, and says so', () => {
+  test('falls back to the bundled scenario of that name, with a notice', () => {
     const { status, stdout, stderr } = orrery('run', moved, '--reporter', 'list');
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^✓ dead-backend-probed /)]);
     expect(stderr).toContain(said);
   });
 
-  test('finds it for a repro too', () => {
+  test('falls back in the same way for a repro', () => {
     const repro = reproOf(run(designOf(deadBackendDesigns, 'dead-backend-probed'), { seed: 'moved' }));
     const path = join(folder, 'moved.repro.json');
     writeFileSync(path, JSON.stringify({ ...repro, file: moved }));
@@ -60,7 +65,7 @@ describe('a path that is not there', () => {
     expect(stderr).toContain(said);
   });
 
-  test('is refused when no bundled scenario has the name', () => {
+  test('is rejected if no bundled scenario has that name', () => {
     const { status, stderr } = orrery('run', 'scenarios/dead-backend-probes.ts');
     expect([status, stderr]).toEqual([2, expect.stringContaining('expected an existing file')]);
   });

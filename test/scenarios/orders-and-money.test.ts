@@ -1,4 +1,4 @@
-/** What the sound shops and the bank withstand beyond their own faults, and what their runs tell. */
+/** Tests the correct shop and bank designs under additional faults and parameters. */
 import { expect, test } from '@jest/globals';
 import { brownOut, diskFull, isolate, loss, restart, run, s } from '../../sim/index.ts';
 import expiredHold from '../../scenarios/expired-hold.ts';
@@ -8,7 +8,7 @@ import unreadBackup from '../../scenarios/unread-backup.ts';
 import wrongTotal from '../../scenarios/wrong-total.ts';
 import { designOf } from '../support/design.ts';
 
-test('a merchant does not take a provider that is unavailable for one that has refused', () => {
+test('a merchant does not treat an unavailable provider as a decline', () => {
   const during = { at: s(2), for: s(3), probability: 0.3 };
   const faults = [
     loss({ from: 'provider', to: 'shop', ...during }),
@@ -17,12 +17,12 @@ test('a merchant does not take a provider that is unavailable for one that has r
   expect(run(designOf(expiredHold, 'expired-hold-heeded'), { seed: '1', faults }).status).toBe('held');
 });
 
-test('an order that was paid back is not sold when warehousing goes through its events again', () => {
+test('a refunded order is not sold when the warehouse service replays its events', () => {
   const faults = [diskFull({ node: 'warehousing', at: s(1), for: s(5) }), restart({ node: 'warehousing', at: s(6) })];
   expect(run(designOf(muddledOrder, 'muddled-order-careful'), { seed: '1', faults }).status).toBe('held');
 });
 
-test('a naive way to tell billing is expected to fail', () => {
+test('a broken way to notify billing is expected to fail', () => {
   const { status, expectation } = run(designOf(unbilledOrder, 'unbilled-order-outbox'), {
     seed: '1',
     params: { tells: 'no-inbox' },
@@ -30,7 +30,7 @@ test('a naive way to tell billing is expected to fail', () => {
   expect([status, expectation.met]).toEqual(['violated', true]);
 });
 
-test('without reports a bank does more transfers the more accounts it has', () => {
+test('without reports, more accounts give a higher transfer throughput', () => {
   const [few, many] = [2, 128].map((accounts) => {
     const params = { accounts, mechanism: 'locks', clients: 10, reports: false };
     return run(designOf(wrongTotal, 'wrong-total-isolated'), { seed: '1', params }).operations.filter(
@@ -40,7 +40,7 @@ test('without reports a bank does more transfers the more accounts it has', () =
   expect(many).toBeGreaterThan(few);
 });
 
-test('a drill is not held to what a replaced store has made of requests that reached it late', () => {
+test('a restore drill ignores late requests that reached a store after it was replaced', () => {
   const scenario = designOf(unreadBackup, 'unread-backup-drilled');
   const faults = [isolate({ node: 's1', at: '2.127s', for: '9.015s' })];
   expect(run(scenario, { seed: 'survive/493', params: { rate: 50 }, faults }).status).toBe('held');

@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 
-/** The built command line. */
+/** Runs the built command line. */
 export function orrery(...args: readonly string[]): { status: number | null; stdout: string; stderr: string } {
   const { GITHUB_ACTIONS: _, ...env } = process.env;
   const bin = resolve('dist/cli/orrery.js');
   return spawnSync(process.execPath, [bin, ...args], { encoding: 'utf8', env, maxBuffer: 2 ** 30 });
 }
 
-/** The digests of all scenarios in the files, by name, in one process. */
+/** Runs all scenarios in the files in one process, and returns their digests by name. */
 export function digestsIn(files: readonly string[]): Readonly<Record<string, string>> {
   const { runs } = JSON.parse(orrery('run', ...files, '--json').stdout) as {
     runs: readonly { result: { scenario: string; digest: string } }[];

@@ -1,8 +1,9 @@
 /**
- * Every bundled scenario answers as it says, the same each time and on both paths.
+ * Every bundled scenario has its expected outcome, and is deterministic with and without recording.
  *
- * golden-digests.json holds the digest of each at its own seed; `ORRERY_UPDATE_GOLDEN=1 npm test -- test/scenarios/scenarios` writes
- * it anew. A digest that changes says that the simulation has changed: say so in the changelog.
+ * golden-digests.json holds the digest of each scenario with its default seed.
+ * `ORRERY_UPDATE_GOLDEN=1 npm test -- test/scenarios/scenarios` regenerates it. A changed digest means that the
+ * simulation has changed, which belongs in the changelog.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
@@ -23,20 +24,20 @@ const atItsSeed = (scenario: Scenario): RunResult => {
 const table = scenarios.map((scenario) => ({ name: scenario.name, scenario }));
 
 describe.each(table)('$name', ({ name, scenario }) => {
-  test('answers as it expects', () => {
+  test('has the expected outcome', () => {
     const { expectation, verdicts } = atItsSeed(scenario);
     expect({ ...expectation, said: verdicts.map(({ check, status }) => `${check}: ${status}`) }).toMatchObject({
       met: true,
     });
   });
 
-  test('has a check that something happened, and faults that did something', () => {
+  test('has a `sometimes` check, and every fault has an effect', () => {
     const { verdicts, faults } = atItsSeed(scenario);
     expect(verdicts.some(({ kind }) => kind === 'sometimes')).toBe(true);
     expect(faults.filter(({ effects }) => effects === 0)).toEqual([]);
   });
 
-  test('leaves nothing unjudged that it claims', () => {
+  test('evaluates everything that it claims', () => {
     expect(atItsSeed(scenario).warnings).toEqual([]);
   });
 
@@ -46,35 +47,35 @@ describe.each(table)('$name', ({ name, scenario }) => {
   });
 });
 
-// All of them: scenarios.validate.ts.
+// scenarios.validate.ts covers all scenarios.
 test.each(table.filter(({ name }) => /canary|lease|raft|retry|race/.test(name)))(
-  '$name is the same again, while part of it is recorded',
+  '$name has the same digest when part of it is recorded',
   ({ scenario }) => {
     const { digest } = atItsSeed(scenario);
     expect(run(scenario, { seed: scenario.seed, record: { from: 3_950_000, to: 4_450_000 } }).digest).toBe(digest);
   },
 );
 
-test('the same seed gives the same run, another seed another', () => {
+test('the same seed gives the same run, and a different seed a different one', () => {
   for (const { scenario } of table.filter(({ name }) => /canary|lease/.test(name))) {
     expect(run(scenario, { seed: scenario.seed }).digest).toBe(atItsSeed(scenario).digest);
     expect(run(scenario, { seed: 'another' }).digest).not.toBe(atItsSeed(scenario).digest);
   }
 });
 
-test('the golden table has each scenario and no other', () => {
+test('the golden digests cover exactly the bundled scenarios', () => {
   const digests = Object.fromEntries(scenarios.map((scenario) => [scenario.name, atItsSeed(scenario).digest]));
   if (process.env['ORRERY_UPDATE_GOLDEN'] !== undefined)
     writeFileSync(FILE, `${JSON.stringify(digests, undefined, 2)}\n`);
   else expect(Object.keys(golden)).toEqual(Object.keys(digests));
 });
 
-test('the registry is sorted by name, each name once', () => {
+test('the registry is sorted by name and has no duplicates', () => {
   const names = scenarios.map(({ name }) => name);
   expect(names).toEqual([...new Set(names)].sort());
 });
 
-test('the designs of a question begin with a naive one and end with a sound one, under one seed and the same faults', () => {
+test('variants start with a broken design and end with a correct one, with the same seed and faults', () => {
   for (const designs of questions.filter(({ length }) => length > 1)) {
     const [naive, sound] = [designs[0], designs.at(-1)].map((design) => atItsSeed(design as Scenario)) as [
       RunResult,
@@ -86,14 +87,14 @@ test('the designs of a question begin with a naive one and end with a sound one,
   }
 });
 
-// test/search/naive-twins.validate.ts shows that these profiles break the naive designs.
-test('the designs of a question claim the same profiles', () => {
+// test/search/naive-twins.validate.ts shows that these profiles break the broken designs.
+test('the variants of a design claim the same fault profiles', () => {
   const claims = (designs: readonly Scenario[]): Set<string> =>
     new Set(designs.map(({ nemesis }) => nemesis.profiles.join()));
   expect(questions.filter((designs) => claims(designs).size > 1).map(([first]) => first?.name)).toEqual([]);
 });
 
-test('the canary is caught: a run in which it is not is itself a failure', () => {
+test('the checks catch the self-test store that drops writes', () => {
   const canary = atItsSeed(scenarios.find(({ name }) => name === 'canary') as Scenario);
   expect(canary.status).toBe('violated');
   expect(canary.verdicts.filter(({ status }) => status === 'violated').map(({ check }) => check)).toEqual([
