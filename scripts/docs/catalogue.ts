@@ -26,7 +26,7 @@ const escapeCell = (text: string): string => text.replace(/[|*_<]/g, '\\$&');
 const anchorOf = (heading: string): string => heading.toLowerCase().replaceAll(' ', '-');
 
 /** Returns the checks of a scenario with its default parameters. The world is built but not run. */
-function checksOf(scenario: Scenario): readonly Check[] {
+export function checksOf(scenario: Scenario): readonly Check[] {
   const params = readParams(scenario.params);
   const duration = scenario.duration(params);
   const built = scenario.build({ world: new World({ seed: scenario.seed }), params, duration });

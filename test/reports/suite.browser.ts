@@ -11,7 +11,7 @@ import { scenarios } from '../../scenarios/index.ts';
 import { readParams, type Scenario } from '../../sim/index.ts';
 import { describeInBrowser } from '../support/browser.ts';
 import { heldRun, staleRead } from '../support/register-result.ts';
-import { seriousFaults } from './serious-faults.ts';
+import { accessibilityViolations } from './accessibility.ts';
 
 const listed = scenarios.filter(({ tags }) => /^(rate limiting|overload|storage)/.test(tags?.[0] ?? ''));
 const isBrokenDesign = (scenario: Scenario): boolean =>
@@ -73,7 +73,7 @@ describeInBrowser('the index of a suite', (browser) => {
   test.each(['light', 'dark'] as const)('is accessible in %s mode, and fits a narrow screen', (colorScheme) =>
     visit({ colorScheme, bypassCSP: true, viewport: { width: 340, height: 700 } }, async (page) => {
       await page.locator('summary').first().click();
-      expect(await seriousFaults(page)).toEqual([]);
+      expect(await accessibilityViolations(page)).toEqual([]);
       expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(340);
     }),
   );

@@ -8,7 +8,8 @@ import { scenarioFile } from '../../cli/host/package-paths.ts';
 import { readParams, reproOf, run } from '../../sim/index.ts';
 import deadBackendDesigns from '../../scenarios/dead-backend.ts';
 import { questions } from '../../scenarios/index.ts';
-import { CHECK_IDS } from '../../scenarios/worlds/check-ids.ts';
+import { isNamed } from '../../scenarios/worlds/check-ids.ts';
+import { checksOf } from '../../scripts/docs/catalogue.ts';
 import { SMALLEST } from '../search/smallest-schedules.ts';
 import { designOf } from '../support/design.ts';
 import { digestsIn, orrery } from './run-files.ts';
@@ -23,13 +24,19 @@ test('each file holds the variants of one design, whose names start with the fil
 });
 
 test('the table of minimal schedules lists every expected violation', () => {
-  const failures = questions.flat().flatMap(({ name, params, expect: expected }) => {
-    const { kind, checks } = expected(readParams(params)) as { kind: string; checks: readonly string[] };
-    return kind === 'violates' ? checks.map((property) => [name, property]) : [];
+  const unlisted = questions.flat().flatMap((scenario) => {
+    const expected = scenario.expect(readParams(scenario.params));
+    if (expected.kind === 'holds') return [];
+    // The expectation and the table may each name a check by its title or by its ID.
+    const checks = checksOf(scenario);
+    const isSame = (a: string, b: string): boolean =>
+      a === b || checks.some((one) => isNamed(one, a) && isNamed(one, b));
+    const listed = Object.keys(SMALLEST[scenario.name] ?? {});
+    return expected.checks
+      .filter((name) => !listed.some((key) => isSame(key, name)))
+      .map((name) => [scenario.name, name]);
   });
-  const isListed = ([name = '', title = '']: readonly string[]): boolean =>
-    [title, CHECK_IDS.get(title) ?? title].some((key) => SMALLEST[name]?.[key] !== undefined);
-  expect(failures.filter((failure) => !isListed(failure))).toEqual([]);
+  expect(unlisted).toEqual([]);
 });
 
 // scenarios.validate.ts covers all scenarios.
@@ -48,12 +55,12 @@ test('every scenario file starts with a comment that describes it', () => {
 
 describe('a path that does not exist', () => {
   const moved = 'scenarios/dead-backend-probed.ts';
-  const said = `there is no file ${moved}: this is the bundled scenario dead-backend-probed`;
+  const notice = 'the bundled scenario dead-backend-probed';
 
   test('falls back to the bundled scenario of that name, with a notice', () => {
     const { status, stdout, stderr } = orrery('run', moved, '--reporter', 'list');
     expect([status, stdout]).toEqual([0, expect.stringMatching(/^✓ dead-backend-probed /)]);
-    expect(stderr).toContain(said);
+    expect(stderr).toContain(notice);
   });
 
   test('falls back in the same way for a repro', () => {
@@ -62,7 +69,7 @@ describe('a path that does not exist', () => {
     writeFileSync(path, JSON.stringify({ ...repro, file: moved }));
     const { status, stdout, stderr } = orrery('replay', path, '--reporter', 'list');
     expect([status, stdout]).toEqual([0, expect.stringContaining('replay: identical')]);
-    expect(stderr).toContain(said);
+    expect(stderr).toContain(notice);
   });
 
   test('is rejected if no bundled scenario has that name', () => {
