@@ -8,7 +8,7 @@ const step: JourneyStep = {
   name: 'alone',
   question: 'Is one enough?',
   cost: 2,
-  text: 'components:\n  web: { type: kv store }\n',
+  text: 'components:\n  web: { type: cache }\n',
   answered: 1,
   p99: 20_000,
   load: 200,
@@ -59,7 +59,7 @@ describe('a journey', () => {
     const head = { title: 'journey', question: '', seed: '1', command: 'orrery journey' };
     const odd = { ...step, name: 'odd', text: 'components:\n  web: { type: server, works: <b> }\n' };
     const page = journeyPage(head, [step, odd], { style: '' });
-    expect(page).toContain('<del>store</del>');
+    expect(page).toContain('<del>cache</del>');
     expect(page).toContain('&lt;b&gt;');
     expect(page).not.toContain('<b>');
   });
@@ -72,7 +72,7 @@ test('a word diff reproduces both texts', () => {
   fc.assert(
     fc.property(text, text, (before, after) => {
       const changes = wordChanges(before, after);
-      const without = (type: string): string =>
+      const without = (is: string): string =>
         changes.flatMap((change) => (change.is === is ? [] : [change.text])).join('');
       expect(without('added')).toBe(before);
       expect(without('removed')).toBe(after);

@@ -60,7 +60,7 @@ describe('client operations', () => {
     expect(stories.map(({ check }) => check)).toEqual(['no acknowledged write is lost', 'linearizable register']);
     expect(stories[0]?.words.illegal).toBe('acknowledged but lost');
     expect(stories[0]?.bars.every(({ standing }) => standing === 'illegal')).toBe(true);
-    expect(lines(stories[0]!)['acknowledged']).toBe('263 operations; 13 of them left no trace at the end');
+    expect(lines(stories[0]!)['acknowledged']).toBe('263 operations; 13 of them are missing at the end');
   });
 
   test('an invariant is explained with nearby operations; a run that held and an SLO have no explanation', () => {

@@ -19,7 +19,7 @@ duration: 4s
 components:
   users: { type: clients, rate: 200/s, calls: { api: { timeout: 300ms, retries: 1 } } }
   api: { type: server, instances: 2, threads: 4, calls: { db: { cache: redis, retries: 1 } } }
-  redis: { type: cache, holds: 2 keys }
+  redis: { type: cache, capacity: 2 keys }
   db: { type: kv store, service time: 10ms }`);
 
 const verdict = (check: string, status: Verdict['status'], more: Partial<Verdict> = {}): Verdict => ({

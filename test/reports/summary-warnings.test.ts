@@ -22,16 +22,20 @@ describe('a component without traffic', () => {
   test.each([
     ['a standby and its operator', '', []],
     ['a server that is never called', 'other: { type: server, instances: 2 }', ['idle other']],
-    ['a store whose replicas only talk to each other', 'other: { type: kv store, replicas: "2, sync" }', ['idle other']],
+    [
+      'a store whose replicas only talk to each other',
+      'other: { type: kv store, replicas: "2, sync" }',
+      ['idle other'],
+    ],
     [
       'workers that poll an unused queue',
       'jobs: { type: queue }\n  worker: { type: workers, queue: jobs }',
       ['idle jobs', 'idle worker'],
     ],
-    ['an unused log with its helper nodes', 'events: { type: log }', ['idle events']],
+    ['an unused log with its helper nodes', 'events: { type: partitioned log }', ['idle events']],
     [
       'a log whose transaction coordinator is idle',
-      'writers: { type: clients, rate: 10/s, reads: 0%, calls: events }\n  events: { type: log }',
+      'writers: { type: clients, rate: 10/s, reads: 0%, calls: events }\n  events: { type: partitioned log }',
       [],
     ],
     ['workers that have their own jobs', 'cron: { type: workers, calls: other }\n  other: { type: server }', []],

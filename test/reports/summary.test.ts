@@ -258,7 +258,9 @@ components:
     ['rate limit', 'gate: { type: rate limiter, rate: 20/s, calls: api }\n  api: { type: server }'],
     ['connection limit', 'gate: { type: sql database, max connections: 2, cores: 64, service time: 50ms }'],
   ])('is a %s that rejects requests', (resource, components) => {
-    const summary = summarise(`duration: 6s\ncomponents:\n  users: { type: clients, rate: 100/s, calls: gate }\n  ${components}`);
+    const summary = summarise(
+      `duration: 6s\ncomponents:\n  users: { type: clients, rate: 100/s, calls: gate }\n  ${components}`,
+    );
     expect(summary.bottleneck).toMatchObject({ component: 'gate', resource, saturated: true });
     expect(component(summary, 'gate').rejected?.count).toBe(users(summary).requests.errors);
     expectNear(component(summary, 'gate').throughputPerSecond, users(summary).throughputPerSecond, 0.05);

@@ -9,7 +9,9 @@ test('the conclusion makes no claim about pairs that were not tested', () => {
     { ...damage, nodes: ['b'] },
   ];
   expect(weakPointsText(alone)).toMatch(/no single point of failure; pairs were not tested$/);
-  expect(weakPointsText([...alone, { ...damage, nodes: ['a', 'b'] }])).toMatch(/no pair of failures takes the service down either$/);
+  expect(weakPointsText([...alone, { ...damage, nodes: ['a', 'b'] }])).toMatch(
+    /no pair of failures takes the service down either$/,
+  );
   expect(weakPointsText([...alone, { ...damage, nodes: ['a', 'b'], takesDown: true }])).toMatch(
     /these pairs take the service down: a \+ b$/,
   );
@@ -20,5 +22,7 @@ test('a zone is a single point of failure, but the whole network is not', () => 
   expect(weakPointsText([{ ...down, shared: { is: 'zone', name: 'east' } }])).toMatch(
     /single point of failure: zone east$/,
   );
-  expect(weakPointsText([{ ...down, shared: { is: 'network' } }])).toMatch(/the network .*DOWN[^]*no part takes/);
+  expect(weakPointsText([{ ...down, shared: { is: 'network' } }])).toMatch(
+    /the network .*DOWN[^]*no single point of failure/,
+  );
 });

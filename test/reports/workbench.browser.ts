@@ -95,11 +95,11 @@ describeInBrowser('the workbench', (browser) => {
   test('shows every error at its line, and runs again when they are fixed', async () => {
     const { page, complaints, close } = await visit(browser(), url);
     const text = await page.locator('#text').inputValue();
-    await page.locator('#text').fill(text.replace('rate: 110/s', 'rate: often').replace('work: 1ms', 'wrok: 1ms'));
+    await page.locator('#text').fill(text.replace('rate: 110/s', 'rate: often').replace('cores: 4', 'croes: 4'));
     await page.locator('#shown u').nth(1).waitFor();
     expect(await page.locator('.problems li').allInnerTexts()).toEqual([
-      expect.stringContaining('parts.visitors.rate: expected 250/s'),
-      expect.stringContaining('did you mean work?'),
+      expect.stringContaining('components.visitors.rate: '),
+      expect.stringMatching(/components\.web\.croes: .*cores/),
     ]);
     await page.locator('#text').fill(text);
     await said(page, digestOf('retries.yaml'));

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { parseDesign, scenarioOf, type Design } from '../../design/index.ts';
 import { ejectionsOf } from '../../reports/map/ejections.ts';
+import { checksMarkup } from '../../reports/workbench/checks-table.ts';
 import { highlighted } from '../../reports/workbench/highlight.ts';
 import type { FoundFault, Outcome, WorkerMessage } from '../../reports/workbench/messages.ts';
 import { narrationAt } from '../../reports/workbench/narration.ts';
@@ -37,6 +38,14 @@ const CHECKS = `checks:
   latency: p99 <= 100ms
 `;
 
+const withDeprecatedKeys = (text: string): string =>
+  text
+    .replace('duration:', 'run:')
+    .replace('components:', 'parts:')
+    .replace('checks:', 'promises:')
+    .replaceAll('type:', 'is:')
+    .replaceAll('service time:', 'work:');
+
 test('every example meets its expectation with the digest of its scenario, and runs each variant', () => {
   for (const file of readdirSync(EXAMPLES)) {
     const name = file.replace('.yaml', '');
@@ -62,6 +71,7 @@ test('a design with errors reports all of them and does not run', () => {
 
 test.each([
   ['no faults', SMALL + CHECKS],
+  ['the deprecated keys', withDeprecatedKeys(SMALL + CHECKS)],
   ['no faults and no checks', SMALL],
   ['no final newline', SMALL.trimEnd()],
   ['an empty list', `${SMALL}faults: []\n${CHECKS}`],
@@ -87,6 +97,16 @@ test.each([
   expect({ ...only.design, faults: [], places: {} }).toEqual({ ...before, faults: [], places: {} });
 });
 
+test.each([
+  ['preferred', SMALL + CHECKS, 'checks:'],
+  ['deprecated', withDeprecatedKeys(SMALL + CHECKS), 'promises:'],
+])('with the %s keys, new faults go before the checks, and checks are shown as written', (_name, text, key) => {
+  const design = designOf(text);
+  const fault: FoundFault = { kind: 'crash', on: 'shop', at: s(1), for: s(1) };
+  expect(edited(text, withFault(text, design, fault))).toContain(`for: 1s }\n\n${key}\n`);
+  expect(checksMarkup(outcomesIn(request(text, 'a')), 0, design, text).text).toContain('latency: p99 &lt;= 100ms');
+});
+
 test('syntax highlighting preserves and escapes the text', () => {
   const text = 'a: <img src=x onerror=alert(1)> # & more\n"b: \'}\n\n';
   const { text: markup } = highlighted(text, { problems: [], faults: [{ line: 1, until: 1 }] });
@@ -102,7 +122,11 @@ test('the narration of a retry storm reports that the fault has ended, that no r
   const text = example('retries');
   const [first] = outcomesIn(request(text, 'retries')) as [Outcome];
   const design = designOf(text);
-  expect(narrationAt(first, design, s(4))).toMatchObject({ struck: 'No fault has started yet.', isBad: false, why: '' });
+  expect(narrationAt(first, design, s(4))).toMatchObject({
+    struck: 'No fault has started yet.',
+    isBad: false,
+    why: '',
+  });
   expect(narrationAt(first, design, s(7)).struck).toBe('stock is slow.');
   const after = narrationAt(first, design, s(16));
   expect(after.struck).toBe('The fault on stock ended 8 s ago.');
