@@ -111,6 +111,6 @@ describe('the default recovery check', () => {
   test('becomes a warning if the clients send nothing after the faults', () => {
     const ended = judged(service({ until: 8 }), fault);
     expect(ended.verdicts).toEqual([]);
-    expect(ended.warnings).toContain('recovery was not judged: clients asked for nothing that long after the faults');
+    expect(ended.warnings).toContain('recovery was not evaluated: clients sent no requests after the recovery period');
   });
 });

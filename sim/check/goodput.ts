@@ -69,10 +69,10 @@ interface Target {
  * the run or its load ends before the outcome is known, or if goodput falls as far in the same run without faults.
  */
 export function goodputRecovers(options: GoodputOptions): Check {
-  checkOptions(options, GOODPUT_OPTIONS, 'goodputReturns');
-  const within = parseDuration(options.within, 'goodputReturns.within');
+  checkOptions(options, GOODPUT_OPTIONS, 'goodputRecovers');
+  const within = parseDuration(options.within, 'goodputRecovers.within');
   const { share = RECOVERY_SHARE.scenarioDefault, name = GOODPUT_RECOVERS } = options;
-  numberWithin(share, 'goodputReturns.share', { above: 0, most: 1 }, 'a share');
+  numberWithin(share, 'goodputRecovers.share', { above: 0, most: 1 }, 'a share');
   const target = { name, within, share };
   return {
     ...titleAndId(name),

@@ -50,7 +50,7 @@ const OPTIONS: OptionFields<ViewMatchesLogOptions<unknown, unknown>> = {
  * of the run.
  */
 export function viewMatchesLog<V, E>(options: ViewMatchesLogOptions<V, E>): Check {
-  checkOptions(options, OPTIONS, 'viewIsFold');
+  checkOptions(options, OPTIONS, 'viewMatchesLog');
   const { name, view, events } = options;
   const verdict = (run: RunView): Verdict => {
     const common = { check: name, kind: 'history' } as const;

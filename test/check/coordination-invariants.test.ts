@@ -90,7 +90,7 @@ describe('SWIM', () => {
     const unseen = crashed().set('n1', member(0, { n2: ['alive', 0] }), 2_000_000);
     expect(unseen.violated()).toEqual(['every crash is noticed']);
     expect(unseen.verdict('every crash is noticed').message).toBe(
-      'n1 still takes n2 for alive at 2.0000 s, 1.996s after it crashed',
+      'n1 still considers n2 alive at 2.0000 s, 1.996s after it crashed',
     );
   });
 
@@ -109,7 +109,7 @@ describe('SWIM', () => {
     run.now = 20_000_000;
     expect(run.verdict('every crash is noticed')).toMatchObject({
       status: 'violated',
-      message: 'n1 still takes n2 for alive at 20.0000 s, 19.996s after it crashed',
+      message: 'n1 still considers n2 alive at 20.0000 s, 19.996s after it crashed',
     });
   });
 
@@ -147,7 +147,7 @@ describe('SWIM', () => {
       message: '0 times; 2 more were not due before the end',
     });
     expect(run.set('n1', begun(11)).verdict('every crash is noticed').message).toBe(
-      'n1 still takes n2 for alive at 19.0010 s, in the 4th of its periods after the crash',
+      'n1 still considers n2 alive at 19.0010 s, in the 4th of its periods after the crash',
     );
   });
 
@@ -182,7 +182,7 @@ describe('SWIM', () => {
       .set('n1', member(0, { n2: ['dead', 0] }));
     expect(run.verdict('n3 is not declared dead')).toMatchObject({
       status: 'held',
-      message: '0 mistakes, 1 more that may be excused',
+      message: '0 false positives, and 1 more that are acceptable',
     });
     run.set('n1', member(0, { n2: ['dead', 0], n3: ['dead', 0] }));
     expect(run.violated()).toEqual(['n3 is not declared dead']);
@@ -271,7 +271,7 @@ describe('atomic commitment', () => {
     expect(changed.violated()).toEqual(['decisions and votes are final']);
     const forgot = prepared().crash('p1').set('p1', {});
     expect(forgot.verdict('decisions and votes are final').message).toBe(
-      'p1 had voted yes on transaction t1, and knows nothing of it after a restart',
+      'p1 voted yes on transaction t1 but has no record of it after a restart',
     );
     const unvoted = stage().set('p1', part('working')).crash('p1').set('p1', {});
     expect(unvoted.violated()).toEqual([]);
@@ -337,7 +337,7 @@ describe('sagas', () => {
     [['book', '-pay', '-book'], 'compensated', /pay was undone, but never done/],
     [['pay', '-pay'], 'compensated', /pay was done before book/],
     [['book', '-book', 'pay', '-pay'], 'compensated', /pay was done after book was undone/],
-    [['refund'], 'compensated', /"refund" is none of its steps/],
+    [['refund'], 'compensated', /"refund" is not one of its steps/],
   ])('%j, %s, is a violation', (effects, outcome, message) => {
     expect(judge(effects, outcome)).toMatchObject({ status: 'violated', message: expect.stringMatching(message) });
   });

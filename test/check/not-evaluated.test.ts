@@ -47,25 +47,25 @@ function over(check: Check, names: readonly string[]): Verdict {
 describe('a check that has nothing to evaluate is undecided', () => {
   const survivors = () => [];
   test.each<[Check, string]>([
-    [linearizable(register()), 'no read or cas was answered, clients began 1 get and 1 put'],
-    [linearizable(counter()), 'no read was answered'],
-    [linearizable(fifoQueue()), 'no dequeue was answered'],
-    [sequential(), 'no read or cas was answered'],
-    [causal(), 'no read or cas was answered'],
-    [monotonicReads(), 'no read or cas was answered'],
-    [boundedStaleness({ within: '1s' }), 'no read or cas was answered'],
-    [boundedStaleness({ versions: 1 }), 'no read or cas was answered'],
-    [noAcknowledgedWriteLost({ survivors }), 'no write was answered'],
-    [exactlyOnce({ f: 'charge', effects: survivors }), 'no charge was answered'],
-    [messageQueueDelivery({ contents: () => ({ queued: [], dead: [] }) }), 'no publish was answered'],
+    [linearizable(register()), 'no read or cas succeeded; clients invoked 1 get and 1 put'],
+    [linearizable(counter()), 'no read succeeded'],
+    [linearizable(fifoQueue()), 'no dequeue succeeded'],
+    [sequential(), 'no read or cas succeeded'],
+    [causal(), 'no read or cas succeeded'],
+    [monotonicReads(), 'no read or cas succeeded'],
+    [boundedStaleness({ within: '1s' }), 'no read or cas succeeded'],
+    [boundedStaleness({ versions: 1 }), 'no read or cas succeeded'],
+    [noAcknowledgedWriteLost({ survivors }), 'no write succeeded'],
+    [exactlyOnce({ f: 'charge', effects: survivors }), 'no charge succeeded'],
+    [messageQueueDelivery({ contents: () => ({ queued: [], dead: [] }) }), 'no publish succeeded'],
     [messageOrder(), 'no message was published and processed'],
-    [generatedIds(), 'no generate was answered'],
-    [conservation({ total: 1, accounts: ['a'] }), 'no read was answered'],
-    [serializable(), 'no txn was answered'],
+    [generatedIds(), 'no generate succeeded'],
+    [conservation({ total: 1, accounts: ['a'] }), 'no read succeeded'],
+    [serializable(), 'no txn succeeded'],
   ])('%j', (check, why) => {
     const verdict = over(check, ['get', 'put']);
     expect(verdict).toMatchObject({ status: 'undecided', unjudged: true });
-    expect(verdict.message).toContain(`nothing to judge: ${why}`);
+    expect(verdict.message).toContain(`not evaluated: ${why}`);
   });
 
   test('and suggests the operation that was probably meant', () => {
@@ -155,7 +155,7 @@ describe('in a run', () => {
   test('no check holds if a fault would have started after the end', () => {
     const late = run(asked('read'), { seed: 'a', faults: [pause({ node: 'client', at: '10s', for: '1s' })] });
     expect(late.verdicts.map(({ status }) => status)).toEqual(['undecided', 'undecided']);
-    expect(late.verdicts[1]?.message).toContain('F1 would have begun after the end of the run');
+    expect(late.verdicts[1]?.message).toContain('F1 would have started after the end of the run');
   });
 });
 

@@ -162,7 +162,7 @@ export function faultOf<S>(
   if (![...mandatory].every((id) => shown.has(id))) return 'a mandatory operation is not shown';
   const told = operations.filter(({ id }) => shown.has(id));
   const settled = new Set(settledOperations(operations, (witness.facts?.['settledValues'] as number | undefined) ?? 0));
-  if ([...settled].some((op) => shown.has(op.id))) return 'an operation is shown and told as left out';
+  if ([...settled].some((op) => shown.has(op.id))) return 'an operation is both shown and reported as left out';
   const isApart = (op: Operation): boolean =>
     settled.has(op) || (!shown.has(op.id) && subject.isApart?.(op, told) === true);
   const relaxed = prefix
@@ -205,7 +205,7 @@ function faultOfLegal<S>(
 ): string | undefined {
   for (const output of legal) {
     const changed = prefix.map((op) => (op.id === culprit ? { ...op, output } : op));
-    if (!explains(subject, changed)) return `${JSON.stringify(output)} is told as legal, and is not`;
+    if (!explains(subject, changed)) return `${JSON.stringify(output)} is reported as valid, but is not`;
   }
   return undefined;
 }

@@ -127,7 +127,7 @@ describe('a violation is described in terms of the object', () => {
       'a value overtaken in a queue',
       fifoQueue(),
       history(['c1', 'enqueue', 'a', no, 1, 2], ['c1', 'enqueue', 'b', no, 3, 4], ['c2', 'dequeue', no, 'b', 5, 6]),
-      `c2's dequeue returned "b" (0.0050–0.0060 s) although nobody had dequeued "a"; c1's enqueue of "a" had ended at 0.0020 s, before c1's enqueue of "b" was invoked at 0.0030 s`,
+      `c2's dequeue returned "b" (0.0050–0.0060 s) although no client had dequeued "a"; c1's enqueue of "a" had ended at 0.0020 s, before c1's enqueue of "b" was invoked at 0.0030 s`,
       [0, 1, 2],
     ],
     [
@@ -148,7 +148,7 @@ describe('a violation is described in terms of the object', () => {
       'a counter that went back',
       counter(),
       history(['c1', 'add', no, no, 1, 20], ['c2', 'read', no, 1, 2, 3], ['c3', 'read', no, 0, 4, 5]),
-      `c3's read returned 0 (0.0040–0.0050 s) although c2's read returned 1 (0.0020–0.0030 s) before, and no addition leads back`,
+      `c3's read returned 0 (0.0040–0.0050 s) although c2's read returned 1 (0.0020–0.0030 s) before, and no addition reverses the count`,
       [1, 2],
     ],
     [
@@ -162,7 +162,7 @@ describe('a violation is described in terms of the object', () => {
       'a lock held twice',
       ownedLock(),
       history(['c1', 'acquire', no, no, 1, 2], ['c2', 'acquire', no, no, 3, 4], ['c1', 'release', no, no, 5, 6]),
-      'the lock was held twice at once: by c1 from 0.0020 s at the latest, not released by then, and by c2 from 0.0040 s at the latest, not released by then',
+      'the lock had two holders at the same time: c1 from 0.0020 s at the latest, not released by then, and c2 from 0.0040 s at the latest, not released by then',
       [0, 1],
     ],
     [
@@ -181,7 +181,7 @@ describe('a violation is described in terms of the object', () => {
       'a timestamp that is not greater',
       timestampOracle(),
       history(['c1', 'timestamp', no, 7, 1, 2], ['c2', 'timestamp', no, 6, 3, 4]),
-      "c2's timestamp returned 6 (0.0030–0.0040 s), not more than 7; but c1's timestamp had ended at 0.0020 s, before c2's timestamp was invoked at 0.0030 s",
+      "c2's timestamp returned 6 (0.0030–0.0040 s), which is not greater than 7; but c1's timestamp had ended at 0.0020 s, before c2's timestamp was invoked at 0.0030 s",
       [0, 1],
     ],
     [
@@ -240,7 +240,7 @@ describe('a violation is described in terms of the object', () => {
       'a mutex acquired twice',
       mutex(),
       history(['c1', 'acquire', no, no, 1, 2], ['c2', 'acquire', no, no, 3, 4]),
-      'the lock was held twice at once: by c1 from 0.0020 s at the latest, not released by then, and by c2 from 0.0040 s at the latest, not released by then',
+      'the lock had two holders at the same time: c1 from 0.0020 s at the latest, not released by then, and c2 from 0.0040 s at the latest, not released by then',
       [0, 1],
     ],
     [
@@ -263,10 +263,10 @@ describe('a violation is described in terms of the object', () => {
       [0, 1, 2, 3],
     ],
     [
-      'a mutex released by somebody before it was acquired',
+      'a mutex released before it was acquired',
       mutex(),
       history(['c1', 'release', no, no, 1, 2], ['c2', 'acquire', no, no, 3, 4]),
-      "c1's release succeeded (0.0010–0.0020 s), but nobody had acquired the lock",
+      "c1's release succeeded (0.0010–0.0020 s), but no client had acquired the lock",
       [0],
     ],
   ])('%s', (_name, object, operations, sentence, shown) => {
@@ -298,19 +298,19 @@ describe('an order that the model proposes', () => {
     [[0, 2, 3], "operation 1, c2's write, succeeded and is missing"],
     [[3, 0, 1, 2], "operation 3, c4's read, could not have had its outcome there"],
     [[0, 1, 2, 3, 4], "operation 4, c4's write, failed"],
-    [[0, 0, 1, 2, 3], 'operation 0 stands in it twice, or is none of those judged'],
-    [[2, 3, 0, 1], "operation 0, c1's write, ended before operation 3, which stands earlier, was invoked"],
+    [[0, 0, 1, 2, 3], 'operation 0 appears twice, or is not one of the checked operations'],
+    [[2, 3, 0, 1], "operation 0, c1's write, ended before operation 3, which is earlier in the order, was invoked"],
   ])('is rejected if it is %j, and the search decides', (order, reason) => {
     const { status, message } = checkLinearizable(register(), operations, order);
     expect(status).toBe('held');
-    expect(message).toContain(`the model's own order is not a legal one: ${reason}`);
+    expect(message).toContain(`the model's own order is not valid: ${reason}`);
   });
 
   test('may omit read-only operations, which are inserted where they fit', () => {
     const message = (order: number[]): string => checkLinearizable(register(), operations, order).message;
     expect(message([0, 1, 2])).toBe("linearizable in the model's own order: 5 operations");
     expect(message([2, 0, 1])).toContain("operation 3, c4's read, succeeded and is missing");
-    expect(message([0, 1, 9])).toContain('operation 9 stands in it twice, or is none of those judged');
+    expect(message([0, 1, 9])).toContain('operation 9 appears twice, or is not one of the checked operations');
   });
 
   test('is valid with only the updates whenever the full order is', () => {
@@ -406,7 +406,7 @@ test('each of several objects is checked separately', () => {
   expect({ status, key, message }).toEqual({
     status: 'violated',
     key: 'q',
-    message: "c2's dequeue on q returned 1 (0.0030–0.0040 s), but nobody had enqueued 1",
+    message: "c2's dequeue on q returned 1 (0.0030–0.0040 s), but no client had enqueued 1",
   });
 });
 
@@ -426,7 +426,7 @@ test.each<[string, () => unknown, string]>([
   [
     'a counter of text',
     () => counter().decide(history(['c', 'add', 'x', no, 1, 2])),
-    'input of add: got "x", expected a whole number',
+    'input of add: got "x", expected an integer',
   ],
   [
     'a set that is none',
@@ -434,17 +434,17 @@ test.each<[string, () => unknown, string]>([
     'output of read: got 5, expected a list of elements',
   ],
   [
-    'a text in a store of lists',
+    'a string in a store of lists',
     () => appendStore({ initial: [] }).decide(history(['c', 'read', no, 'a', 1, 2])),
-    'expected a list, as the initial value is',
+    'expected a list, like the initial value',
   ],
   [
     'a token that is no number',
     () => fencedLock().decide(history(['c', 'acquire', no, 'a', 1, 2])),
-    'expected a whole number, the fencing token',
+    'expected an integer fencing token',
   ],
   ['a budget of nothing', () => mutex({ budget: 0 }).decide([]), 'budget: got 0'],
-  ['an initial value that is no number', () => counter({ initial: 0.5 }), 'initial: got 0.5, expected a whole number'],
+  ['an initial value that is no number', () => counter({ initial: 0.5 }), 'initial: got 0.5, expected an integer'],
   [
     'an observer that changes something',
     () => badObserver().decide(history(['c', 'touch', no, 1, 1, 2])),

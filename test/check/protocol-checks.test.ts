@@ -108,13 +108,13 @@ describe('no acknowledged write is lost', () => {
     const first: Operation = { ...operation(0, 'write', 'a'), node: 'n1' };
     const { witness } = judge(survivors('b'), [first, operation(1, 'write', 'b')]);
     expect(witness).toMatchObject({ operations: [0], nodes: ['n1'] });
-    expect(witness?.sentence).toMatch(/1 of 2 acknowledged writes are gone: c1 wrote "a", acknowledged by n1/);
+    expect(witness?.sentence).toMatch(/1 of 2 acknowledged writes are lost: c1 wrote "a", acknowledged by n1/);
   });
 
   test('is violated by a value that no client wrote', () => {
     expect(judge(survivors('a', 'ghost'), [operation(0, 'write', 'a')])).toMatchObject({
       status: 'violated',
-      message: expect.stringMatching(/nobody wrote/),
+      message: expect.stringMatching(/no client wrote/),
     });
   });
 
@@ -201,7 +201,7 @@ describe('quorum intersection', () => {
   });
 
   test('rejects an invalid quorum size', () => {
-    expect(() => disjointQuorums(3, 0, 1)).toThrow(/r: got 0, expected a whole number from 1 to 3/);
+    expect(() => disjointQuorums(3, 0, 1)).toThrow(/r: got 0, expected an integer from 1 to 3/);
     expect(() => disjointQuorums(3, 1, 4)).toThrow(/w: got 4/);
   });
 });
@@ -288,7 +288,7 @@ describe('no acknowledged message is lost', () => {
   test('is violated by a message that was never published', () => {
     expect(judge(check(), [processed(0, 'ghost')])).toMatchObject({
       status: 'violated',
-      message: expect.stringMatching(/nobody published/),
+      message: expect.stringMatching(/was never published/),
     });
   });
 
@@ -311,9 +311,9 @@ describe('exactly-once processing', () => {
   test.each([
     ['two effects of one operation', ['a', 'a'], 'ok', /a took effect 2 times/],
     ['two effects of one of unknown outcome', ['a', 'a'], 'info', /a took effect 2 times/],
-    ['no effect of one that ended ok', [], 'ok', /is done, and it took no effect/],
-    ['an effect of one that certainly failed', ['a'], 'fail', /has failed, and it took effect/],
-    ['an effect that nobody asked for', ['a', 'ghost'], 'ok', /ghost took effect, which nobody asked for/],
+    ['no effect of one that ended ok', [], 'ok', /was acknowledged to c1 but had no effect/],
+    ['an effect of one that certainly failed', ['a'], 'fail', /as failed but took effect/],
+    ['an effect that no client requested', ['a', 'ghost'], 'ok', /ghost took effect but no client requested it/],
   ] as const)('is violated by %s', (_what, effects, outcome, message) => {
     const verdict = judge(check(effects), [paid(7, 'a', outcome)]);
     expect(verdict).toMatchObject({ status: 'violated', message: expect.stringMatching(message) });
@@ -335,7 +335,7 @@ describe('each order has its bill', () => {
   test.each([
     ['an order without one', ['a', 'b'], ['a'], 'order b has no bill'],
     ['an order with two', ['a'], ['a', 'a'], 'order a has 2 bills'],
-    ['a bill of nothing', ['a'], ['a', 'ghost'], 'there is a bill for ghost, and no such order'],
+    ['a bill of nothing', ['a'], ['a', 'ghost'], 'there is a bill for ghost, but no such order'],
   ])('is violated by %s', (_what, orders, bills, message) => {
     expect(judge(check(orders, bills), [])).toMatchObject({ status: 'violated', message });
   });
@@ -362,18 +362,18 @@ describe('a view matches its log', () => {
     const view = new Map([['tea', 2], ['jam', 1]]); // prettier-ignore
     expect(judge(check(view, ['jam', 'tea', 'tea']), [])).toMatchObject({
       status: 'held',
-      message: 'the sales report says what 3 sales add up to',
+      message: 'the sales report matches 3 sales',
     });
   });
 
   test.each([
-    ['a sale that it lacks', [['tea', 1]], 'the sales report says 1 for tea, and the sales add up to 2'],
-    ['one that counts twice', [['tea', 3]], 'the sales report says 3 for tea, and the sales add up to 2'],
-    ['an entry that it lacks', [], 'the sales report says nothing for tea, and the sales add up to 2'],
+    ['a sale that it lacks', [['tea', 1]], 'the sales report shows 1 for tea, but the sales add up to 2'],
+    ['one that counts twice', [['tea', 3]], 'the sales report shows 3 for tea, but the sales add up to 2'],
+    ['an entry that it lacks', [], 'the sales report shows nothing for tea, but the sales add up to 2'],
     [
       'entries of nothing',
       [['tea', 2], ['ink', 1], ['jam', 1]], // prettier-ignore
-      'the sales report says 1 for ink, and the sales add up to nothing (and 1 more differ)',
+      'the sales report shows 1 for ink, but the sales add up to nothing (and 1 more differ)',
     ],
   ])('is violated by %s', (_what, view, message) => {
     const verdict = judge(check(new Map(view as [string, number][]), ['tea', 'tea']), []);

@@ -161,7 +161,7 @@ describe('each invariant in isolation', () => {
       .set('n2', server({ term: 2, log: other, commit: 1, applied: 1 }));
     expect(two.violated()).toEqual(['state-machine safety']);
     expect(two.verdict('state-machine safety').message).toBe(
-      'n1 took c1.1 of term 1 for committed at index 1 at 0.0010 s, and n2 takes c1.2 of term 2',
+      'n1 committed c1.1 of term 1 at index 1 at 0.0010 s, and n2 commits c1.2 of term 2',
     );
     const back = stage()
       .set('n1', server({ term: 2, log: one, commit: 1 }))

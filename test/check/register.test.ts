@@ -88,7 +88,7 @@ describe('a violation is described by its two contradictory facts', () => {
 
   test('a value never written', () => {
     const told = violation(history(['c1', 'write', 1, 1, 2], ['c2', 'read', 7, 3, 4]));
-    expect(told.sentence).toBe('c2 read x=7 (0.0030–0.0040 s), but nobody had written x=7; x could only be 1 there');
+    expect(told.sentence).toBe('c2 read x=7 (0.0030–0.0040 s), but no client had written x=7; x could only be 1 there');
     expect(told.operations).toEqual([1]);
   });
 
@@ -128,7 +128,7 @@ describe('a violation is described by its two contradictory facts', () => {
     expect(checkRegister(rows).status).toBe('held');
     const told = violation(rows, { failedCasObserves: true });
     expect(told.sentence).toBe(
-      "c2's compare-and-set of x from 1 to 2 was refused (0.0030–0.0040 s) although nothing but x=1 was possible there",
+      "c2's compare-and-set of x from 1 to 2 was rejected (0.0030–0.0040 s) although only x=1 was possible there",
     );
     expect(
       checkRegister(history(['c1', 'write', 1, 1, 2], ['c2', 'cas', [1, 2], 3, 4, failed('busy')]), {
@@ -164,7 +164,8 @@ describe('the witness', () => {
       {
         before: 2,
         after: 1,
-        reason: "overwritten: c1's write of x=2 came when x=1 was over, so c2, which observed x=1, comes before it",
+        reason:
+          "overwritten: c1's write of x=2 came after x=1 was replaced, so c2, which observed x=1, comes before it",
       },
     ]);
   });
@@ -177,7 +178,7 @@ describe('the witness', () => {
       ['c2', 'read', 1, 5, 6],
     );
     expect(violation(rows).witness?.facts?.['indefinite']).toEqual([
-      { operations: 1, why: 'they write other values than x=1, so they cannot explain it' },
+      { operations: 1, why: 'they write values other than x=1, so they cannot explain it' },
     ]);
   });
 

@@ -364,7 +364,7 @@ describe('quorum replicas', () => {
 
   test('the option w is rejected without the options that it needs', () => {
     expect(() => quorumReplicaInvariants({ ...options, w: 2 })).toThrow(
-      /w: got 2, expected roles, clients and written/,
+      /w: got 2, expected to be given together with roles, clients and written/,
     );
   });
 });

@@ -455,7 +455,7 @@ describe('ids', () => {
       ])?.status,
     ).toBe('held');
     expect(judge({ layout }, [{ id: 19, node: 'g1', ...at }])?.message).toBe(
-      '19, given to c0, has sequence 9: not from 0 to 7',
+      '19, given to c0, has sequence 9, outside the range 0 to 7',
     );
     expect(
       judge({ layout }, [

@@ -46,7 +46,7 @@ describe('no request is lost', () => {
     const { status, witness } = run.verdict(NO_REQUEST_LOST);
     expect(status).toBe('violated');
     expect(witness).toMatchObject({ at: s(2) + ms(50), operations: [0], facts: { lost: 1, requests: 2 } });
-    expect(witness?.sentence).toMatch(/^c lost its request \(#0\) of 2\.0000 s, although somebody could serve it/);
+    expect(witness?.sentence).toMatch(/^c lost its request \(#0\) at 2\.0000 s, although a replica was available/);
   });
 
   test.each([
@@ -109,11 +109,11 @@ describe('latency SLO', () => {
   test('counts late responses, failures and open requests alike', () => {
     expect(judged([...quick(99), [ms(101), 'ok']])).toMatchObject({
       status: 'held',
-      message: '99 % of 100 requests were answered within 100ms',
+      message: '99 % of 100 requests succeeded within 100ms',
     });
     expect(judged([...quick(98), [ms(101), 'ok'], [ms(1), 'fail']])).toMatchObject({
       status: 'violated',
-      message: '98 % of 100 requests were answered within 100ms, 99 % were promised',
+      message: '98 % of 100 requests succeeded within 100ms, 99 % were promised',
       witness: { operations: [98, 99], facts: { late: 2, requests: 100 } },
     });
     expect(judged([...quick(1), [0, 'pending']], 0.5).status).toBe('held');

@@ -93,7 +93,7 @@ describe('textbook histories', () => {
 
   test('an unwritten value is distinguished from the value of a failed write', () => {
     expect(checkCausal(sessionsFrom('a w x 1, b r x 7'), 'causal').message).toBe(
-      'b read x=7 (1.0000–1.5000 s), but nobody had written it',
+      'b read x=7 (1.0000–1.5000 s), but no client wrote that value',
     );
     expect(checkCausal(sessionsFrom('a w x 1!, b r x 1'), 'causal').message).toMatch(
       /although a's write of x=1 .* failed and nothing else wrote it/,
@@ -107,8 +107,8 @@ describe('textbook histories', () => {
     );
     expect(message).toBe(
       "c read x=null (6.0000–6.5000 s), the initial value, although a's write of x=1 (1.0000–1.5000 s) comes before that read: " +
-        "a's write of x=1 → b's read of x=1: b saw it; b's read of x=1 → b's write of y=2: b did one after the other; " +
-        "b's write of y=2 → c's read of y=2: c saw it; c's read of y=2 → c's read of x=null: c did one after the other",
+        "a's write of x=1 → b's read of x=1: b saw it; b's read of x=1 → b's write of y=2: session order of b; " +
+        "b's write of y=2 → c's read of y=2: c saw it; c's read of y=2 → c's read of x=null: session order of c",
     );
     expect(witness?.operations).toEqual([1, 2, 3, 5, 6]);
     expect(witness?.edges?.map(({ before, after }) => [before, after])).toEqual([
@@ -125,7 +125,7 @@ describe('undecided results', () => {
     const { status, message } = checkCausal(sessionsFrom('a w x 1, b w x 1, c r x 1'), 'causal');
     expect(status).toBe('undecided');
     expect(message).toBe(
-      'x=1 was written more than once, and read by c (operation 2): who read from whom is not known; write unique values',
+      'x=1 was written more than once, and read by c (operation 2): the write that it observed is ambiguous; write unique values',
     );
   });
 
@@ -147,11 +147,11 @@ describe('undecided results', () => {
     });
     expect(checkSequential(operations, { budget: 2 })).toEqual({
       status: 'undecided',
-      message: '2 moves were not enough to find or to refute an order',
+      message: 'the search budget of 2 steps ran out before an order was found or ruled out',
       steps: 2,
     });
     expect(() => checkSequential(operations, { budget: 0 })).toThrow(
-      'budget: got 0, expected a whole number of moves of at least 1',
+      'budget: got 0, expected an integer of moves of at least 1',
     );
   });
 
@@ -159,7 +159,7 @@ describe('undecided results', () => {
     const [one, two] = sessionsFrom('a w x 1, a r x 1') as [Operation, Operation];
     expect(checkCausal([{ ...one, completed: 5 }, two], 'causal')).toMatchObject({
       status: 'undecided',
-      message: expect.stringContaining('that is no session'),
+      message: expect.stringContaining('a session must be sequential'),
     });
   });
 });

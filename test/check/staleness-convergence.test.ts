@@ -71,7 +71,7 @@ describe('bounded staleness in versions', () => {
     const { status, message, witness } = checkVersionsBehind(history, 1);
     expect([status, witness?.operations]).toEqual(['violated', [0, 1, 2, 3]]);
     expect(message).toBe(
-      "b read x=1 (3.0000–3.5000 s), 2 versions behind where 1 are allowed: a's write of x=3 (2.0000–2.5000 s) is number 2 after it",
+      "b read x=1 (3.0000–3.5000 s), 2 versions behind where 1 are allowed: a's write of x=3 (2.0000–2.5000 s) is newer write number 2",
     );
   });
 
@@ -135,7 +135,7 @@ describe('eventual convergence', () => {
     );
     expect(status).toBe('violated');
     expect(message).toBe(
-      'at 9.0000 s, after everything had come to rest, 2 different states remained: n1, n3: [1] · n2: [1,2]',
+      'at 9.0000 s, after the system became quiescent, 2 different states remained: n1, n3: [1] · n2: [1,2]',
     );
     expect(witness?.nodes).toEqual(['n1', 'n2']);
   });
@@ -143,15 +143,15 @@ describe('eventual convergence', () => {
   test('the counts of acknowledged, indeterminate and failed additions are reported', () => {
     expect(judged('a w x 1, a w x 2?, b w x 3!, b w x 4?', [1, 2])).toMatchObject({
       status: 'held',
-      message: '2 replicas agree; 1 acknowledged, 2 indeterminate (1 there), 1 failed, 2 there',
+      message: '2 replicas agree; 1 acknowledged, 2 indeterminate (1 present), 1 failed, 2 present',
     });
   });
 
   test.each([
-    ['lost', 'a w x 1, a w x 2', [1], "a's add of x=2 (1.0000–1.5000 s) was acknowledged, and is gone"],
-    ['failed', 'a w x 1!', [1], "a's add of x=1 (0.0000–0.5000 s) failed, and is there"],
+    ['lost', 'a w x 1, a w x 2', [1], "a's add of x=2 (1.0000–1.5000 s) was acknowledged but is missing"],
+    ['failed', 'a w x 1!', [1], "a's add of x=1 (0.0000–0.5000 s) failed but is present"],
     ['resurrected', 'a w x 1, b r x 1', [1], "1 is there although b's remove of x=undefined"],
-    ['from-nowhere', 'a w x 1', [1, 5], '5 is there, and nobody added it'],
+    ['from-nowhere', 'a w x 1', [1, 5], '5 is present but no client added it'],
   ])('an element that is %s is named', (kind, text, state, sentence) => {
     const result = judged(text, state);
     expect([result.status, result.witness?.facts?.['wrong']]).toEqual(['violated', kind]);
@@ -266,7 +266,7 @@ describe('as checks of a scenario', () => {
   test('an invalid bound is rejected', () => {
     expect(() => boundedStaleness({ within: 'soon' })).toThrow('boundedStaleness.within');
     expect(() => boundedStaleness({ versions: -1 })).toThrow(
-      'boundedStaleness.versions: got -1, expected a whole number of versions of at least 0',
+      'boundedStaleness.versions: got -1, expected an integer number of versions of at least 0',
     );
   });
 });

@@ -92,7 +92,7 @@ describe('a bad version', () => {
 
   test('must have at least one effect', () => {
     expect(() => plan.badVersion({ at: 0, nodes: 'a' })).toThrow(
-      'bad-version.errors: got undefined, expected what is bad',
+      'bad-version.errors: got undefined, expected at least one of errors, factor and diesAfter',
     );
     expect(() => parseFault({ kind: 'bad-versions', at: 0 }, 'fault')).toThrow('did you mean "bad-version"?');
   });

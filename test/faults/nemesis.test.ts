@@ -318,14 +318,11 @@ describe('invalid limits', () => {
     [{ roles: { replica: ['crush' as FaultFamily] } }, 'limits.roles.replica[0]: got "crush"'],
     [{ quietBefore: '15s', quietAfter: '6s' }, 'between quietBefore and quietAfter'],
     [{ minDuration: '2s', maxDuration: '1s' }, 'limits.maxDuration: got "1s", expected at least minDuration'],
-    [
-      { maxConcurrentDown: 0.5 },
-      'limits.maxConcurrentDown: got 0.5, expected a whole number of at least 0, or "minority"',
-    ],
+    [{ maxConcurrentDown: 0.5 }, 'limits.maxConcurrentDown: got 0.5, expected an integer of at least 0, or "minority"'],
     [{ maxFaults: -1 }, 'limits.maxFaults: got -1'],
     [{ mustHeal: ['crush' as FaultKind] }, 'limits.mustHeal[0]: got "crush", expected a kind of fault: '],
     [{ quietAfter: 'soon' }, 'limits.quietAfter: got "soon"'],
-    [{ maxConcurrentDown: 'most' as never }, 'limits.maxConcurrentDown: got "most", expected a whole number'],
+    [{ maxConcurrentDown: 'most' as never }, 'limits.maxConcurrentDown: got "most", expected an integer'],
     [{ maxFault: 1 } as NemesisLimits, 'limits.maxFault: got 1, expected one of the fields'],
   ])('are rejected with the field and the value: %j', (limits, message) => {
     expect(() => draw(FIVE, 'mixed', limits, 1)).toThrow(message);

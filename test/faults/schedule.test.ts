@@ -70,7 +70,7 @@ const MISTAKES: [label: string, fault: unknown, field: string, value: string, ex
   ['a kind misspelt', { kind: 'partiton' }, '.kind', '"partiton"', /did you mean "partition"/],
   ['a kind of every object', { kind: 'toString' }, '.kind', '"toString"', /one of crash/],
   ['no time', { kind: 'pause', node: 'n1' }, '.at', 'undefined', /a duration such as/],
-  ['a negative time', { kind: 'pause', node: 'n1', at: -1 }, '.at', '-1', /non-negative/],
+  ['a negative time', { kind: 'pause', node: 'n1', at: -1 }, '.at', '-1', /from 0 to 2\^52/],
   ['a wrong unit', { kind: 'pause', node: 'n1', at: '5 parsecs' }, '.at', '"5 parsecs"', /"250ms"/],
   ['no length', { kind: 'pause', node: 'n1', at, for: 0 }, '.for', '0', /above 0/],
   ['no node', { kind: 'pause', at }, '.node', 'undefined', /the name of a node/],
@@ -154,12 +154,12 @@ const MISTAKES: [label: string, fault: unknown, field: string, value: string, ex
   ['a triple', { kind: 'partition-partial', at, pairs: [['n1', 'n2', 'n3']] }, '.pairs[0][2]', '"n3"', /a pair/],
   ['a clog of nothing', { kind: 'clog', at }, '.nodes', 'undefined', /either `nodes`, or/],
   ['a clog of both', { kind: 'clog', at, from: '*', nodes: ['n1'] }, '.nodes', '["n1"]', /either `nodes`, or/],
-  ['ends as a text', { kind: 'loss', at, probability: 1, from: 'n1' }, '.from', '"n1"', /a list of node names/],
+  ['ends as a string', { kind: 'loss', at, probability: 1, from: 'n1' }, '.from', '"n1"', /a list of node names/],
   ['a probability above 1', { kind: 'loss', at, probability: 1.1 }, '.probability', '1.1', /from 0 to 1/],
   ['not a number', { kind: 'loss', at, probability: NaN }, '.probability', 'NaN', /from 0 to 1/],
   ['no bandwidth', { kind: 'bandwidth', at, bytesPerSecond: 0 }, '.bytesPerSecond', '0', /from 1/],
   ['a faster link', { kind: 'link-delay', at, factor: 0.5 }, '.factor', '0.5', /from 1/],
-  ['a step of 0', { kind: 'clock-step', at, node: 'n1', by: 0 }, '.by', '0', /not 0/],
+  ['a step of 0', { kind: 'clock-step', at, node: 'n1', by: 0 }, '.by', '0', /non-zero/],
   ['a step by a word', { kind: 'clock-step', at, node: 'n1', by: '--5ms' }, '.by', '"--5ms"', /"-1\.5s"/],
   ['an impossible drift', { kind: 'clock-drift', at, node: 'n1', ppm: -2e6 }, '.ppm', '-2000000', /parts per million/],
   [
@@ -307,7 +307,7 @@ describe('a schedule', () => {
     ['one that ends after the run', [plan.pause({ node: 'a', at: '1s', for: '10s' })], undefined],
     ['one that begins after the run', [plan.pause({ node: 'a', at: '10s' })], 0],
     ['a crash that does not restart', [plan.crash({ node: 'a', at: '1s', for: '1s', restart: false })], undefined],
-    ['a loss for ever', [plan.destroy({ node: 'a', at: '1s' })], undefined],
+    ['a permanent loss', [plan.destroy({ node: 'a', at: '1s' })], undefined],
     ['instants', [plan.restart({ node: 'a', at: '3s' }), plan.bitRot({ node: 'a', at: '2s', probability: 1 })], s(3)],
   ];
   test.each(healing)('is healed: %s', (_label, faults, healed) => {

@@ -39,7 +39,7 @@ const lock = defineActor<{ holder: string; token: number; until: number }, Lock>
   },
 });
 
-const NO_OLD_TOKEN = 'nobody saves under a lease that is over';
+const NO_OLD_TOKEN = 'no editor saves under an expired lease';
 
 /** Accepts every write, without fencing. */
 const page = defineActor<{ newest: number; old: boolean }, Document>({

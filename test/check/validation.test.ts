@@ -35,7 +35,7 @@ const runWith = (parts: Readonly<Record<string, unknown>>) => {
 
 const later = async (): Promise<unknown> => ({});
 const told = async (): Promise<never> => {
-  throw new Error('nobody waits for this');
+  throw new Error('this promise is never awaited');
 };
 
 test('the verdict of a custom check is used as it is', () => {
@@ -65,17 +65,17 @@ describe('a malformed value is rejected with the name of its field:', () => {
     ['scenario odd: checks', 'a list of checks', { checks: () => check }],
     ['scenario odd: checks', 'a list of checks', { checks: () => undefined }],
     ['scenario odd: checks[1]', 'a check, such as', { checks: () => [check, true] }],
-    ['scenario odd: checks[0].name', 'a non-empty text', { checks: () => [{ ...check, name: undefined }] }],
+    ['scenario odd: checks[0].name', 'a non-empty string', { checks: () => [{ ...check, name: undefined }] }],
     ['scenario odd: expect', 'holds() or violates(check)', { expect: () => undefined }],
     ['scenario odd: expect', 'holds() or violates(check)', { expect: {} }],
     ['faults', 'a list of faults', { faults: () => ({}) }],
-    ['the check “mine”: begin', 'a function finish', { checks: () => [{ name: 'mine', begin: () => ({}) }] }],
+    ['the check “mine”: begin', 'a finish function', { checks: () => [{ name: 'mine', begin: () => ({}) }] }],
     ['the check “mine”: verdict', 'an object with', { checks: () => [checkThat(undefined)] }],
     ['verdict.status', 'held, violated, undecided', { checks: () => [checkThat({ ...held, status: 'failed' })] }],
     ['verdict.status', 'did you mean "violated"?', { checks: () => [checkThat({ ...held, status: 'violate' })] }],
     ['verdict.kind', 'one of always', { checks: () => [checkThat({ ...held, kind: undefined })] }],
-    ['verdict.message', 'a text', { checks: () => [checkThat({ ...held, message: 7 })] }],
-    ['verdict.witness.at', 'an instant', { checks: () => [checkThat({ ...held, witness: { sentence: 'no' } })] }],
+    ['verdict.message', 'a string', { checks: () => [checkThat({ ...held, message: 7 })] }],
+    ['verdict.witness.at', 'a time in µs', { checks: () => [checkThat({ ...held, witness: { sentence: 'no' } })] }],
     ['the check “odd answer”', 'a sentence', { checks: () => [always('odd answer', () => ({}) as never)] }],
   ])('%s, expected %s', (field, expected, parts) => {
     let message = '';
